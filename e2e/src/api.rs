@@ -6,7 +6,7 @@ use anyhow::{Context, Result};
 use reqwest::StatusCode;
 use serde_json::{Value, json};
 
-use crate::{fleet::TOKEN, forward::Forward, wait::until};
+use crate::{forward::Forward, wait::until};
 
 /// An HTTP client with a timeout.
 pub fn http_client() -> Result<reqwest::Client> {
@@ -16,6 +16,7 @@ pub fn http_client() -> Result<reqwest::Client> {
 /// A client of one signer, or of the group's Service, which leads to any ready signer.
 pub struct Api {
     forward: Forward,
+    token: String,
     http: reqwest::Client,
 }
 
@@ -40,13 +41,17 @@ impl Ask<'_> {
 }
 
 impl Api {
-    pub fn new(forward: Forward) -> Result<Self> {
-        Ok(Self { forward, http: http_client()? })
+    pub fn new(forward: Forward, token: String) -> Result<Self> {
+        Ok(Self { forward, token, http: http_client()? })
+    }
+
+    pub fn token(&self) -> &str {
+        &self.token
     }
 
     /// Sends an event. Returns the status code and the answer.
     pub async fn send(&self, ask: &Ask<'_>) -> Result<(StatusCode, Value)> {
-        self.post(&ask.body().to_string(), Some(TOKEN)).await
+        self.post(&ask.body().to_string(), Some(&self.token)).await
     }
 
     /// Sends any bytes with any token.
@@ -67,7 +72,7 @@ impl Api {
     /// One event's session, or `None` if this signer does not know it.
     pub async fn event(&self, key: &str) -> Result<Option<Value>> {
         let url = format!("{}/v1/events/{key}", self.forward.url());
-        let answer = self.http.get(url).bearer_auth(TOKEN).send().await?;
+        let answer = self.http.get(url).bearer_auth(&self.token).send().await?;
         if answer.status() == StatusCode::NOT_FOUND {
             return Ok(None);
         }
@@ -77,7 +82,7 @@ impl Api {
     /// The group as this signer sees it.
     pub async fn group(&self) -> Result<Value> {
         let url = format!("{}/v1/group", self.forward.url());
-        let answer = self.http.get(url).bearer_auth(TOKEN).send().await?;
+        let answer = self.http.get(url).bearer_auth(&self.token).send().await?;
         Ok(answer.error_for_status()?.json().await?)
     }
 

@@ -9,7 +9,9 @@ use serde_json::Value;
 use crate::{
     api::Ask,
     environment::Environment,
+    fleet::igra,
     kubectl::Kubectl,
+    process,
     progress::Progress,
     stage::{GROUP, OPERATOR_NAMESPACE, Stage},
 };
@@ -41,8 +43,7 @@ async fn story(environment: Environment, keep: bool) -> Result<()> {
     let recipient = stage.recipient.clone();
     let ask = Ask { id: "invoice-0001", recipient: &recipient, sompi: PAYMENT.0 };
 
-    let key = progress.step(&format!("event sent: pay {PAYMENT}"), send(&stage, &ask)).await?;
-    let transaction = progress.step("settled", follow(&stage, &key)).await?;
+    let (key, transaction) = progress.step(&format!("igra pay: {PAYMENT}"), pay(&stage, &ask)).await?;
     progress.step("the recipient's coin is on the node", coin(&stage, &transaction)).await?;
     progress.step("the same event again: same answer, no second payment", again(&stage, &ask, &key)).await?;
     let other = Ask { sompi: PAYMENT.0 + 1, ..ask.clone() };
@@ -63,19 +64,17 @@ async fn story(environment: Environment, keep: bool) -> Result<()> {
     Ok(())
 }
 
-async fn send(stage: &Stage, ask: &Ask<'_>) -> Result<(String, String)> {
-    let (status, answer) = stage.api.send(ask).await?;
-    ensure!(status.is_success(), "the API answered {status}: {answer}");
-    let key = answer["event"].as_str().unwrap_or_default().to_owned();
-    ensure!(!key.is_empty(), "the API named no event: {answer}");
-    Ok((key.clone(), format!("event {key}")))
-}
-
-async fn follow(stage: &Stage, key: &str) -> Result<(String, String)> {
-    let session = stage.api.event_in(key, &["settled", "paid"], 120).await?;
-    let transaction = session["transaction"].as_str().unwrap_or_default().to_owned();
-    ensure!(!transaction.is_empty(), "a settled event without a transaction: {session}");
-    Ok((transaction.clone(), format!("transaction {transaction}")))
+async fn pay(stage: &Stage, ask: &Ask<'_>) -> Result<((String, String), String)> {
+    let mut pay = igra(&stage.environment, GROUP);
+    let kas = Sompi(ask.sompi).to_kas();
+    let told =
+        process::output(pay.args(["pay", ask.recipient, &kas, "--id", ask.id, "--output", "json"])).await?;
+    let paid: Value = serde_json::from_str(&told)?;
+    let text = |field: &str| paid[field].as_str().unwrap_or_default().to_owned();
+    let transaction = text("transaction");
+    ensure!(!transaction.is_empty(), "a settled event without a transaction: {paid}");
+    let found = format!("{}, transaction {transaction}", text("state"));
+    Ok(((text("event"), transaction), found))
 }
 
 async fn coin(stage: &Stage, transaction: &str) -> Result<((), String)> {
@@ -110,23 +109,21 @@ fn why(answer: &Value) -> String {
 }
 
 async fn show(stage: &Stage, transaction: &str, key: &str) -> Result<()> {
-    let table = stage.kubectl.run(&["get", "signergroups", "--namespace", GROUP]).await?;
+    let status = process::output(igra(&stage.environment, GROUP).arg("status")).await?;
     let pods = stage.kubectl.run(&["get", "pods", "--namespace", GROUP]).await?;
-    println!("\naddress      {}\ntransaction  {transaction}\nevent        {key}\n", stage.address);
-    println!(
-        "$ kubectl get signergroups --namespace {GROUP}\n{table}\n$ kubectl get pods --namespace {GROUP}\n{pods}"
-    );
-    let kubeconfig = stage.environment.kubeconfig.display();
+    println!("\ntransaction  {transaction}\nevent        {key}\n");
+    println!("$ igra status\n{status}\n$ kubectl get pods --namespace {GROUP}\n{pods}");
+    let (kubeconfig, token) = (stage.environment.kubeconfig.display(), stage.fleet.token()?);
     println!("Look further while it is kept up (cargo xtask demo --keep):");
     println!("  export KUBECONFIG={kubeconfig}");
+    println!("  export IGRA_HOME={}", stage.fleet.access.parent().unwrap_or(&stage.fleet.access).display());
+    println!("  {} pay {} 2", stage.environment.igra.display(), stage.recipient);
     println!("  kubectl describe signergroup {GROUP} --namespace {GROUP}");
     println!("  kubectl logs deployment/igra-operator --namespace {OPERATOR_NAMESPACE}");
     println!("  kubectl port-forward --namespace {GROUP} service/{GROUP}-api 8080 &");
     println!(
-        "  open http://localhost:8080/ in a browser: the group on one page (any name, password {})",
-        crate::fleet::TOKEN
+        "  open http://localhost:8080/ in a browser: the group on one page (any name, password {token})"
     );
-    println!("  curl -H 'Authorization: Bearer {}' localhost:8080/v1/events/{key}", crate::fleet::TOKEN);
     let signer = format!("kubectl exec --namespace {GROUP} {} -- igra-signer", stage.fleet.pod("alpha"));
     println!("\nWhat happened, why a payment is where it is, and dashboards for the Grafana of a cluster:");
     println!("  {signer} audit --since 1h");

@@ -18,7 +18,7 @@ pub struct Environment {
     pub signer_image: String,
     /// The same signer under another name. Only our own cluster has it.
     pub next_signer_image: String,
-    pub signer: PathBuf,
+    pub igra: PathBuf,
     pub devnet: PathBuf,
     /// Only the tests need it, so it may be missing in a demo.
     pub prometheus: PathBuf,
@@ -42,7 +42,7 @@ impl Environment {
             operator_image: text("IGRA_OPERATOR_IMAGE")?,
             signer_image: text("IGRA_SIGNER_IMAGE")?,
             next_signer_image: text("IGRA_NEXT_SIGNER_IMAGE")?,
-            signer: path("IGRA_SIGNER_BIN")?,
+            igra: path("IGRA_BIN")?,
             devnet: path("IGRA_DEVNET_BIN")?,
             prometheus: path("IGRA_PROMETHEUS")?,
             host_ip: text("IGRA_HOST_IP")?.parse().context("IGRA_HOST_IP is not an address")?,

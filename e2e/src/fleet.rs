@@ -1,9 +1,10 @@
-//! Creates a group in the same way as an administrator: makes keys with `igra-signer keygen`, puts them into Secrets
-//! and into the samples, and applies all with kubectl.
+//! Creates a group in the same way as an administrator: with `igra init`.
 
-use anyhow::{Context, Result, ensure};
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, Result};
 use igra_group::{Depths, Group, Member, MemberKey, Network, SignatureScheme};
-use serde_json::{Value, json};
+use serde_json::Value;
 use serde_yaml::Value as Yaml;
 use tokio::process::Command;
 
@@ -12,20 +13,17 @@ use crate::{environment::Environment, kubectl::Kubectl, process, wait::until};
 /// Names of the members in the samples.
 pub const MEMBERS: [&str; 3] = ["alpha", "beta", "gamma"];
 
-/// The token for sending events to the group's API.
-pub const TOKEN: &str = "an-end-to-end-token";
-/// The token for halting all members.
-pub const HALT_TOKEN: &str = "an-end-to-end-halt-token";
-
 /// A group in the cluster, with its public keys.
 pub struct Fleet {
     pub kubectl: Kubectl,
     pub namespace: String,
     pub name: String,
     pub members: Vec<PublicMember>,
+    /// The folder with the tokens that `igra init` has made.
+    pub access: PathBuf,
 }
 
-/// The public part of a member's keys, as `igra-signer keygen` prints it.
+/// The public part of a member, as it is in the SignerGroup.
 #[derive(Clone, Debug, serde::Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct PublicMember {
@@ -49,20 +47,41 @@ impl Fleet {
     /// Creates keys, Secrets, the policy and the group. Does not wait for pods.
     pub async fn apply(environment: &Environment, kubectl: &Kubectl, wish: &Wish<'_>) -> Result<Self> {
         kubectl.restricted_namespace(wish.namespace).await?;
-        let mut members = Vec::new();
-        for name in wish.members {
-            members.push(make_keys(environment, kubectl, wish, name).await?);
-        }
-        kubectl.apply(&tokens_secret(environment, wish).await?).await?;
-        let fleet = Self {
+        // The policy comes first, because `igra init` makes one that pays nobody, unless there is one.
+        kubectl.apply(&policy(environment, wish)?).await?;
+        let backups = environment.run_dir.join("keys").join(wish.namespace);
+        // With the backups of an earlier run, the group would get the same keys again.
+        let _ = tokio::fs::remove_dir_all(&backups).await;
+        let mut init = igra(environment, wish.namespace);
+        init.args(["init", wish.name, "--namespace", wish.namespace, "--network", "simnet"]);
+        init.args(["--threshold", "2", "--members", &wish.members.join(","), "--node", wish.node]);
+        init.args(["--storage", "1Gi", "--no-passphrase", "--timeout", "0s", "--backup"]).arg(&backups);
+        process::output(&mut init).await?;
+        let group = ["get", "signergroup", wish.name, "--namespace", wish.namespace];
+        let group = kubectl.json(&group).await?;
+        Ok(Self {
             kubectl: kubectl.clone(),
             namespace: wish.namespace.to_owned(),
             name: wish.name.to_owned(),
-            members,
-        };
-        kubectl.apply(&policy(environment, wish)?).await?;
-        kubectl.apply(&group(environment, wish, &fleet.members)?).await?;
-        Ok(fleet)
+            members: serde_json::from_value(group["spec"]["members"].clone())?,
+            access: newest_folder(&home(environment, wish.namespace))?,
+        })
+    }
+
+    /// The token for sending and reading events.
+    pub fn token(&self) -> Result<String> {
+        self.read_token("api.token")
+    }
+
+    /// The token for halting all members.
+    pub fn halt_token(&self) -> Result<String> {
+        self.read_token("halt.token")
+    }
+
+    fn read_token(&self, file: &str) -> Result<String> {
+        let file = self.access.join(file);
+        let text = std::fs::read_to_string(&file);
+        Ok(text.with_context(|| format!("could not read {}", file.display()))?.trim().to_owned())
     }
 
     /// The group's address. This program computes it by itself, to compare it with the operator's.
@@ -132,56 +151,31 @@ pub fn condition_of<'a>(status: &'a Value, kind: &str) -> &'a Value {
     all.iter().find(|condition| condition["type"] == kind).unwrap_or(&Value::Null)
 }
 
-/// Makes a member's keys and puts them into the Secret that the samples name.
-pub async fn make_keys(
-    environment: &Environment,
-    kubectl: &Kubectl,
-    wish: &Wish<'_>,
-    member: &str,
-) -> Result<PublicMember> {
-    let secret = format!("{}-{member}", wish.name);
-    let folder = environment.run_dir.join("keys").join(wish.namespace);
-    tokio::fs::create_dir_all(&folder).await?;
-    let backup = folder.join(format!("{secret}.yaml"));
-    // keygen never overwrites a key, so a backup of an earlier run would stop it.
-    let _ = tokio::fs::remove_file(&backup).await;
-    let mut keygen = Command::new(&environment.signer);
-    keygen.args([
-        "keygen",
-        "--member",
-        member,
-        "--network",
-        "simnet",
-        "--output",
-        "json",
-        "--format",
-        "secret",
-    ]);
-    keygen.args(["--secret-name", &secret, "--namespace", wish.namespace, "--backup"]).arg(&backup);
-    let done = process::run(&mut keygen, None).await?;
-    ensure!(done.status.success(), "{}", process::failure(&keygen, &done));
-    kubectl.create(&String::from_utf8_lossy(&done.stdout)).await?;
-    let entry = String::from_utf8_lossy(&done.stderr);
-    serde_json::from_str(&entry).with_context(|| format!("keygen did not print a member: {entry}"))
+/// The program `igra`, which keeps a person's tokens in a folder for each namespace here.
+pub fn igra(environment: &Environment, namespace: &str) -> Command {
+    let mut igra = Command::new(&environment.igra);
+    igra.env("KUBECONFIG", &environment.kubeconfig).env("IGRA_HOME", home(environment, namespace));
+    igra
 }
 
-/// The Secret with the API's tokens, which every member's pod reads. `igra-signer token` makes the entries.
-async fn tokens_secret(environment: &Environment, wish: &Wish<'_>) -> Result<String> {
-    let mut file = "tokens:\n".to_owned();
-    for (name, roles, token) in [("e2e", "submit,read", TOKEN), ("stop", "halt", HALT_TOKEN)] {
-        let mut command = Command::new(&environment.signer);
-        command.args(["token", "--existing", "--name", name, "--role", roles]);
-        let done = process::run(&mut command, Some(token)).await?;
-        ensure!(done.status.success(), process::failure(&command, &done));
-        file += &String::from_utf8(done.stdout)?;
-    }
-    let secret = json!({
-        "apiVersion": "v1",
-        "kind": "Secret",
-        "metadata": {"name": format!("{}-tokens", wish.name), "namespace": wish.namespace},
-        "stringData": {"tokens.yaml": file},
-    });
-    Ok(secret.to_string())
+fn home(environment: &Environment, namespace: &str) -> PathBuf {
+    environment.run_dir.join("access").join(namespace)
+}
+
+fn newest_folder(parent: &Path) -> Result<PathBuf> {
+    let mut found = std::fs::read_dir(parent)?.collect::<std::io::Result<Vec<_>>>()?;
+    found.sort_by_key(|entry| entry.metadata().and_then(|data| data.modified()).ok());
+    let newest = found.pop().with_context(|| format!("{} is empty", parent.display()))?;
+    Ok(newest.path())
+}
+
+/// Gives a member keys that are not those in the group.
+pub async fn wrong_keys(environment: &Environment, wish: &Wish<'_>, member: &str) -> Result<()> {
+    let backups = environment.run_dir.join("keys").join(format!("{}-wrong", wish.namespace));
+    let _ = tokio::fs::remove_dir_all(&backups).await;
+    let mut join = igra(environment, wish.namespace);
+    join.args(["join", wish.name, "--member", member, "--namespace", wish.namespace, "--network", "simnet"]);
+    process::output(join.args(["--no-passphrase", "--backup"]).arg(&backups)).await.map(drop)
 }
 
 /// The sample policy, changed so that it allows payments to the recipient.

@@ -86,7 +86,7 @@ impl Hanging {
         let fleet = Fleet::apply(&stage.environment, &stage.kubectl, &wish).await?;
         fleet.condition("Ready", "True", 120).await?;
         let pod = format!("pod/{}", fleet.pod(ASKED));
-        let api = Api::new(Forward::open(&stage.kubectl, NAME, &pod, 8080).await?)?;
+        let api = Api::new(Forward::open(&stage.kubectl, NAME, &pod, 8080).await?, fleet.token()?)?;
         let inspect = runbook::inspection(stage)?.replace("treasury", NAME) + " --output json";
         Ok(Self { fleet, api, inspect, took: Vec::new() })
     }

@@ -39,17 +39,7 @@ impl Kubectl {
 
     /// `kubectl apply` of this text.
     pub async fn apply(&self, yaml: &str) -> Result<String> {
-        self.send("apply", yaml).await
-    }
-
-    /// `kubectl create` of this text. It is for keys: an apply would overwrite existing ones, and copy the new ones
-    /// into an annotation.
-    pub async fn create(&self, yaml: &str) -> Result<String> {
-        self.send("create", yaml).await
-    }
-
-    async fn send(&self, verb: &str, yaml: &str) -> Result<String> {
-        let mut command = self.command(&[verb, "--filename", "-"]);
+        let mut command = self.command(&["apply", "--filename", "-"]);
         let done = process::run(&mut command, Some(yaml)).await?;
         if !done.status.success() {
             bail!("{}", process::failure(&command, &done));

@@ -6,6 +6,7 @@
 pub mod api;
 pub mod demo;
 pub mod environment;
+pub mod first_hour;
 pub mod fleet;
 pub mod forward;
 pub mod hanging;

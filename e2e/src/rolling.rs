@@ -15,7 +15,6 @@ use crate::{
     kubectl::MISSING_IMAGE,
     scenarios::submit,
     stage::{GROUP, Stage},
-    wait::until,
 };
 
 const SUBMITTED: [&str; 4] = ["submitted", "accepted", "settled", "paid"];

@@ -8,7 +8,7 @@ use tokio::process::Command;
 
 use crate::{
     api::Ask,
-    fleet::{HALT_TOKEN, MEMBERS, condition_of},
+    fleet::{MEMBERS, condition_of},
     process,
     scenarios::{PAID, submit},
     stage::Stage,
@@ -17,7 +17,7 @@ use crate::{
 
 /// Runs every command of the section "Orders". Each one must work, or say that it has nothing to do.
 pub async fn orders_work(stage: &Stage) -> Result<String> {
-    fs::write(stage.environment.run_dir.join("halt.token"), HALT_TOKEN)?;
+    fs::write(stage.environment.run_dir.join("halt.token"), stage.fleet.halt_token()?)?;
     let commands = commands(stage)?;
     let (halt, clear) = (with(&commands, " halt --reason")?, with(&commands, " halt clear")?);
     // While the other members are halted, the group cannot pay, so the event is still open when it is cancelled.

@@ -6,7 +6,8 @@ use serde_json::{Value, json};
 use crate::{
     api::{Api, Ask, http_client},
     environment::Environment,
-    fleet::{self, Fleet, MEMBERS, TOKEN, Wish, condition_of},
+    first_hour,
+    fleet::{self, Fleet, MEMBERS, Wish, condition_of},
     hanging,
     host::{HostProcess, Signal},
     progress::Progress,
@@ -31,6 +32,7 @@ pub async fn test(environment: Environment, all: bool, only: Option<&str>) -> Re
     let mut failed = Vec::new();
     let names = [
         "an event is paid and its coin found",
+        "a first hour with igra",
         "bad requests are refused",
         "Prometheus finds the signers",
         "the orders in the docs",
@@ -49,6 +51,7 @@ pub async fn test(environment: Environment, all: bool, only: Option<&str>) -> Re
             .step(name, async {
                 let found = match name {
                     "an event is paid and its coin found" => an_event_is_paid(&stage).await?,
+                    "a first hour with igra" => first_hour::from_nothing_to_payouts(&stage).await?,
                     "bad requests are refused" => bad_requests_are_refused(&stage).await?,
                     "Prometheus finds the signers" => watching::signers_are_scraped(&stage).await?,
                     "the orders in the docs" => runbook::orders_work(&stage).await?,
@@ -96,17 +99,18 @@ async fn bad_requests_are_refused(stage: &Stage) -> Result<String> {
         body[field] = value;
         body.to_string()
     };
+    let token = Some(stage.api.token());
     let foreign = "kaspa:qpauqsvk7yf9unexwmxsnmg547mhyga37csh0kj53q6xxgl24ydxjsgzthw5j";
     let cases: [(&str, String, Option<&str>, u16); 9] = [
         ("a wrong token", good.body().to_string(), Some("wrong"), 401),
         ("no token", good.body().to_string(), None, 401),
-        ("malformed JSON", "{".to_owned(), Some(TOKEN), 400),
-        ("amount 0", body("amountSompi", "0".into()), Some(TOKEN), 400),
-        ("an amount over 64 bits", body("amountSompi", "18446744073709551616".into()), Some(TOKEN), 400),
-        ("an address of another network", body("recipient", foreign.into()), Some(TOKEN), 400),
-        ("an unknown source", body("source", "nobody".into()), Some(TOKEN), 400),
-        ("over the policy's limit", body("amountSompi", "90000000000000".into()), Some(TOKEN), 422),
-        ("a body that is too large", body("memo", "x".repeat(2_000_000).into()), Some(TOKEN), 413),
+        ("malformed JSON", "{".to_owned(), token, 400),
+        ("amount 0", body("amountSompi", "0".into()), token, 400),
+        ("an amount over 64 bits", body("amountSompi", "18446744073709551616".into()), token, 400),
+        ("an address of another network", body("recipient", foreign.into()), token, 400),
+        ("an unknown source", body("source", "nobody".into()), token, 400),
+        ("over the policy's limit", body("amountSompi", "90000000000000".into()), token, 422),
+        ("a body that is too large", body("memo", "x".repeat(2_000_000).into()), token, 413),
     ];
     for (name, body, token, wanted) in &cases {
         let (status, answer) = stage.api.post(body, *token).await.with_context(|| (*name).to_owned())?;
@@ -157,7 +161,7 @@ async fn a_wrong_key_shows_in_the_status(stage: &Stage) -> Result<String> {
     let fleet = Fleet::apply(&stage.environment, &stage.kubectl, &wish).await?;
     let secret = format!("{name}-beta");
     stage.kubectl.run(&["delete", "secret", &secret, "--namespace", namespace]).await?;
-    fleet::make_keys(&stage.environment, &stage.kubectl, &wish, "beta").await?;
+    fleet::wrong_keys(&stage.environment, &wish, "beta").await?;
     // The pod may have started with the right key before the Secret was replaced.
     stage
         .kubectl

@@ -49,9 +49,7 @@ impl Stage {
             async { kubectl.install_operator(OPERATOR_NAMESPACE).await.map(|()| ((), String::new())) };
         progress.step("operator installed by helm", install).await?;
         let recipient = recipient::new_address();
-        let fleet = progress
-            .step("keys, policy and SignerGroup applied", apply(&environment, &kubectl, &node, &recipient))
-            .await?;
+        let fleet = progress.step("igra init", apply(&environment, &kubectl, &node, &recipient)).await?;
         let address = progress.step("the group knows its address", know_address(&fleet)).await?;
         progress
             .step("group Ready", async {
@@ -62,7 +60,8 @@ impl Stage {
         // The coins must come after the members have started. A new member that finds coins of its group on the chain
         // assumes that it has lost its records.
         progress.step("funded", fund(&node, &address)).await?;
-        let api = Api::new(Forward::open(&kubectl, GROUP, &format!("service/{GROUP}-api"), 8080).await?)?;
+        let forward = Forward::open(&kubectl, GROUP, &format!("service/{GROUP}-api"), 8080).await?;
+        let api = Api::new(forward, fleet.token()?)?;
         Ok(Self { environment, kubectl, node, fleet, address, recipient, api })
     }
 
@@ -74,7 +73,7 @@ impl Stage {
     /// Opens a connection to the API of one member.
     pub async fn member_api(&self, member: &str) -> Result<Api> {
         let target = format!("pod/{}", self.fleet.pod(member));
-        Api::new(Forward::open(&self.kubectl, GROUP, &target, 8080).await?)
+        Api::new(Forward::open(&self.kubectl, GROUP, &target, 8080).await?, self.fleet.token()?)
     }
 
     /// Waits until the recipient has a coin of this transaction. Returns its amount in sompi.
@@ -96,7 +95,10 @@ async fn apply(
 ) -> Result<(Fleet, String)> {
     let endpoint = node.endpoint();
     let wish = Wish { namespace: GROUP, name: GROUP, node: &endpoint, recipient, members: &MEMBERS };
-    Ok((Fleet::apply(environment, kubectl, &wish).await?, format!("namespace {GROUP}, 2-of-3")))
+    Ok((
+        Fleet::apply(environment, kubectl, &wish).await?,
+        format!("keys, tokens, policy and a 2-of-3 group in namespace {GROUP}"),
+    ))
 }
 
 async fn know_address(fleet: &Fleet) -> Result<(String, String)> {

@@ -8,11 +8,11 @@ pub mod audit;
 pub mod chain;
 pub mod cli;
 pub mod disk;
-pub mod events;
 pub mod gossip;
-pub mod keys;
 pub mod log;
 pub mod metrics;
 pub mod node;
 mod page;
 pub mod store;
+
+pub use {igra_events as events, igra_keys as keys};

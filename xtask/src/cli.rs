@@ -177,7 +177,11 @@ fn set_up(places: &Places, without_cluster: bool) -> Result<()> {
 
 fn play(places: &Places, e2e: &E2e) -> Result<()> {
     let tools = setup::setup(places, Scope::Cluster)?;
-    workspace::build(places, &["igra-devnet", "igra-e2e", "igra-operator", "igra-signer"], "20 minutes")?;
+    workspace::build(
+        places,
+        &["igra", "igra-devnet", "igra-e2e", "igra-operator", "igra-signer"],
+        "20 minutes",
+    )?;
     let mut arguments = vec!["test"];
     arguments.extend(e2e.all.then_some("--all"));
     arguments.extend(e2e.name.iter().flat_map(|name| ["--only", name]));

@@ -21,7 +21,7 @@ const KIND: &str = "igra-demo";
 
 /// The programs that every demo needs, and those that a demo on a cluster needs as well.
 const PAYMENT: [&str; 2] = ["igra-signer", "igra-devnet"];
-const CLUSTER: [&str; 2] = ["igra-operator", "igra-e2e"];
+const CLUSTER: [&str; 3] = ["igra", "igra-operator", "igra-e2e"];
 
 /// Show how a group on a cluster pays an event on a real Kaspa node.
 #[derive(Args, Debug)]
@@ -108,7 +108,7 @@ impl Demo {
     fn on_the_current(&self, places: &Places) -> Result<()> {
         let (tools, kubeconfig) = (Tools::installed()?, current_kubeconfig()?);
         setup::provide_packages(places, Scope::Build)?;
-        workspace::build(places, &[&PAYMENT[..], &["igra-e2e"]].concat(), "21 minutes")?;
+        workspace::build(places, &[&PAYMENT[..], &["igra", "igra-e2e"]].concat(), "21 minutes")?;
         let stage = Stage {
             kubeconfig,
             operator_image: self.operator_image.clone().context("--operator-image is needed")?,
@@ -126,7 +126,7 @@ impl Demo {
         }
         let tools = Tools::installed()?;
         setup::provide_packages(places, Scope::Images)?;
-        workspace::build(places, &[PAYMENT, CLUSTER].concat(), "21 minutes")?;
+        workspace::build(places, &[&PAYMENT[..], &CLUSTER].concat(), "21 minutes")?;
         let images = images::make(places)?;
         let kind = KindCluster::up(places, self.keep)?;
         kind.load(&images)?;

@@ -86,7 +86,7 @@ fn program(places: &Places, tools: &Tools, stage: &Stage, arguments: &[&str]) ->
         .env("IGRA_OPERATOR_IMAGE", &stage.operator_image)
         .env("IGRA_SIGNER_IMAGE", &stage.signer_image)
         .env("IGRA_NEXT_SIGNER_IMAGE", NEXT_SIGNER)
-        .env("IGRA_SIGNER_BIN", workspace::built(places, "igra-signer")?)
+        .env("IGRA_BIN", workspace::built(places, "igra")?)
         .env("IGRA_DEVNET_BIN", workspace::built(places, "igra-devnet")?)
         .env("IGRA_PROMETHEUS", setup::prometheus_folder(places).join("prometheus"))
         .env("IGRA_HOST_IP", &stage.host_address)

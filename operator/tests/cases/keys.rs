@@ -1,4 +1,4 @@
-//! Makes keys with the commands in `docs/operations.md`, on a real API server.
+//! Makes groups with `igra`, on a real API server: keys are made once, whatever happens.
 
 use std::{
     env,
@@ -6,70 +6,96 @@ use std::{
 };
 
 use anyhow::{Context, Result, ensure};
+use igra_crds::{GroupPolicy, SignerGroup};
 use k8s_openapi::api::core::v1::Secret;
-use kube::Api;
+use kube::{Api, api::DeleteParams};
 use tokio::process::Command;
 
-use super::{Case, Stage, read_tree};
+use super::{Case, Stage, condition_of};
 
 pub fn cases() -> Vec<(&'static str, Case)> {
-    vec![("the_documented_way_to_make_keys_keeps_the_first_ones", |stage| Box::pin(made_twice(stage)))]
+    vec![
+        ("igra_init_makes_keys_once_and_restores_lost_ones", |stage| Box::pin(made_twice(stage))),
+        ("igra_join_makes_entries_for_groups_in_several_clusters", |stage| Box::pin(joined(stage))),
+    ]
 }
 
-async fn made_twice(stage: &Stage) -> Result<()> {
-    let commands = documented_commands()?;
-    let secrets: Api<Secret> = Api::namespaced(stage.admin.clone(), "treasury");
-    let (here, elsewhere) = (tempfile::tempdir()?, tempfile::tempdir()?);
-    run(stage, &commands, here.path()).await?;
-    let first = secrets.get("treasury-alpha").await?;
-    let keys = first.data.context("a Secret without data")?;
-    let backup = std::fs::read_to_string(here.path().join("treasury-alpha.yaml")).unwrap_or_default();
-    // A second run must change nothing. In the same folder it finds the backup. In another folder it makes new keys
-    // first.
-    for folder in [&here, &elsewhere] {
-        let said = run(stage, &commands, folder.path()).await?;
-        let second = secrets.get("treasury-alpha").await?.data.context("a Secret without data")?;
-        ensure!(second == keys, "the first keys are gone; the second run said: {said}");
-    }
+const INIT: &str = "init treasury --namespace made --network testnet-10 --threshold 2 --members alpha,beta,gamma \
+                    --node grpc://kaspad:16210 --no-passphrase --timeout 0s";
 
-    let still = std::fs::read_to_string(here.path().join("treasury-alpha.yaml"))?;
-    ensure!(still == backup, "the backup was overwritten");
-    ensure!(keys.len() == 2, "{} keys", keys.len());
-    let backed_up: Secret = serde_yaml::from_str(&backup)?;
-    let backed_up = backed_up.string_data.unwrap_or_default();
-    for (name, key) in &keys {
-        ensure!(
-            backed_up.get(name).map(String::as_bytes) == Some(&key.0),
-            "{name} is in the cluster and not in the backup"
-        );
-    }
+async fn made_twice(stage: &Stage) -> Result<()> {
+    let (here, elsewhere) = (tempfile::tempdir()?, tempfile::tempdir()?);
+    succeeds(stage, here.path(), INIT).await?;
+    let secrets: Api<Secret> = Api::namespaced(stage.admin.clone(), "made");
+    let first = secrets.get("treasury-alpha").await?;
     ensure!(first.immutable == Some(true), "the Secret can be changed");
-    ensure!(first.metadata.annotations.is_none(), "there may be keys in {:?}", first.metadata.annotations);
+    ensure!(first.data.as_ref().is_some_and(|keys| keys.len() == 2), "a Secret has the two key files");
+
+    succeeds(stage, here.path(), INIT).await?;
+    // The group is there, so a run without the backups has nothing to make either.
+    succeeds(stage, elsewhere.path(), INIT).await?;
+    ensure!(secrets.get("treasury-alpha").await?.data == first.data, "the first keys are gone");
+    let other = run(stage, here.path(), &INIT.replace("alpha,beta", "alpha,delta")).await?;
+    ensure!(other.is_err_and(|said| said.contains("another group")), "another group was not refused");
+
+    // As after an interruption: the group is missing, and so is one of the Secrets.
+    let groups: Api<SignerGroup> = Api::namespaced(stage.admin.clone(), "made");
+    groups.delete("treasury", &DeleteParams::default()).await?;
+    secrets.delete("treasury-alpha", &DeleteParams::default()).await?;
+    let without = run(stage, elsewhere.path(), INIT).await?;
+    ensure!(without.is_err_and(|said| said.contains("--backup")), "a run without the backups should say so");
+    ensure!(secrets.get_opt("treasury-alpha").await?.is_none(), "new keys were made beside the old ones");
+    succeeds(stage, here.path(), INIT).await?;
+    ensure!(secrets.get("treasury-alpha").await?.data == first.data, "the keys are not those of the backup");
+
+    let ground = stage.namespace("made").await?;
+    stage.with_operator(async { ground.condition("treasury", "Valid", "True", "Valid").await }).await?;
+    let policies: Api<GroupPolicy> = Api::namespaced(stage.admin.clone(), "made");
+    let policy = serde_json::to_value(policies.get("treasury").await?.status)?;
+    ensure!(condition_of(&policy, "Accepted")["reason"] == "PaysNothing", "{policy}");
     Ok(())
 }
 
-/// The block of shell commands that makes a member's keys.
-fn documented_commands() -> Result<String> {
-    let text = read_tree("docs/operations.md")?;
-    let mut blocks = text.split("```sh\n").skip(1).filter_map(|rest| rest.split("```").next());
-    let found = blocks.find(|block| block.contains("igra-signer keygen"));
-    found.map(str::to_owned).context("docs/operations.md does not say how keys are made")
+async fn joined(stage: &Stage) -> Result<()> {
+    let folder = tempfile::tempdir()?;
+    for (member, cluster) in [("alpha", "here"), ("beta", "here"), ("gamma", "there")] {
+        let join = format!(
+            "join shared --namespace {cluster} --member {member} --network testnet-10 --no-passphrase \
+             --address {member}.example.org:31120 --backup keys-{cluster}"
+        );
+        let entry = succeeds(stage, folder.path(), &join).await?;
+        std::fs::write(folder.path().join(format!("{member}.yaml")), entry)?;
+    }
+    let init = "init shared --network testnet-10 --threshold 2 --entry alpha.yaml --entry beta.yaml --entry gamma.yaml \
+                --node grpc://kaspad:16210 --timeout 0s --namespace";
+    let mut wallets = Vec::new();
+    for (namespace, local) in [("here", 2), ("there", 1)] {
+        succeeds(stage, folder.path(), &format!("{init} {namespace}")).await?;
+        let group = Api::<SignerGroup>::namespaced(stage.admin.clone(), namespace).get("shared").await?;
+        let here = group.spec.members.iter().filter(|member| member.local.is_some()).count();
+        ensure!(here == local, "{namespace} runs {here} members");
+        wallets.push(group.spec.members.into_iter().map(|member| member.public_key).collect::<Vec<_>>());
+    }
+    ensure!(wallets[0] == wallets[1], "the two clusters have different wallets");
+    Ok(())
 }
 
-/// Runs the commands in a shell, as if somebody had pasted them. Returns what they wrote to standard error.
-async fn run(stage: &Stage, commands: &str, folder: &Path) -> Result<String> {
-    let path = env::var_os("PATH").unwrap_or_default();
-    let folders = [signer_folder()?, stage.programs.clone()].into_iter().chain(env::split_paths(&path));
-    let mut shell = Command::new("sh");
-    shell.args(["-c", commands]).current_dir(folder).env("KUBECONFIG", &stage.kubeconfig);
-    let done = shell.env("PATH", env::join_paths(folders)?).output().await?;
-    Ok(String::from_utf8_lossy(&done.stderr).into_owned())
+async fn succeeds(stage: &Stage, folder: &Path, arguments: &str) -> Result<String> {
+    run(stage, folder, arguments).await?.map_err(|said| anyhow::anyhow!("igra {arguments}: {said}"))
 }
 
-/// The folder where the workspace's build has put igra-signer: that of this test program, or the one above it.
-fn signer_folder() -> Result<PathBuf> {
+/// Runs `igra` in a folder that is also its user's home. Returns what it printed, or its error.
+async fn run(stage: &Stage, folder: &Path, arguments: &str) -> Result<Result<String, String>> {
+    let mut igra = Command::new(program()?);
+    igra.args(arguments.split_whitespace()).current_dir(folder).env("KUBECONFIG", &stage.kubeconfig);
+    let done = igra.env("IGRA_HOME", folder.join("home")).output().await?;
+    let text = |bytes: Vec<u8>| String::from_utf8_lossy(&bytes).into_owned();
+    Ok(if done.status.success() { Ok(text(done.stdout)) } else { Err(text(done.stderr)) })
+}
+
+/// The program in the folder where the workspace's build has put it: that of this test program, or the one above it.
+fn program() -> Result<PathBuf> {
     let own = env::current_exe()?;
-    let mut folders = own.ancestors().skip(1).take(2);
-    let found = folders.find(|folder| folder.join("igra-signer").is_file());
-    found.map(Path::to_owned).context("igra-signer is not built: cargo build --workspace")
+    let found = own.ancestors().skip(1).take(2).map(|folder| folder.join("igra")).find(|file| file.is_file());
+    found.context("igra is not built: cargo build --workspace")
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use igra_group::MemberIndex;
 use igra_tx::ProposalId;
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use crate::{
     Millis, RefusalCode, UnixSeconds, Verdict, VerifiedEvent, contradictions::HeldPayment,
@@ -13,7 +13,7 @@ use crate::{
 };
 
 /// How far an event is, as the records and this member's node show.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum SessionState {
     /// Verified here, no proposal approved yet.

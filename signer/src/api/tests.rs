@@ -25,8 +25,8 @@ use tokio::{
 use self::http::Answer;
 use super::*;
 use crate::{
-    events::{Verifier, VerifyCode, tests::address},
-    keys::tests::group,
+    events::{Verifier, VerifyCode},
+    keys::test_keys::{address, group},
     node::{Check, CheckStatus, Heartbeat, Request, RuleNames, Submitted},
 };
 

@@ -13,7 +13,8 @@ use serde_json::{Value, json};
 use super::{FileLines, Files, Line, files::FilesError, in_words};
 use crate::{
     disk::Room,
-    events::{Approval, SignedRequest, tests::request},
+    events::{Approval, Request, SignedRequest},
+    keys::test_keys::address,
     store::{Identity, Store},
 };
 
@@ -158,7 +159,14 @@ fn after_an_older_copy_of_the_store_the_files_have_both_and_the_check_names_it()
 
 fn taken() -> Vec<u8> {
     let approval = Approval { approver: "anna".to_owned(), signature: [5; 64] };
-    let request = request();
+    let request = Request {
+        source: "desk".to_owned(),
+        id: "invoice-42".to_owned(),
+        recipient: address(Network::Simnet, 3),
+        amount: Sompi(150_000_000),
+        deadline: Some(1_790_000_000),
+        memo: "rent".to_owned(),
+    };
     let recipient = request.check(Network::Simnet).unwrap();
     let event = VerifiedEvent {
         payment: Payment {

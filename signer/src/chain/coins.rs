@@ -202,7 +202,7 @@ impl Read {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::keys::tests::group;
+    use crate::keys::test_keys::group;
 
     fn block(number: u8) -> BlockId {
         BlockId::from_bytes([number; 32])

@@ -94,8 +94,8 @@ impl From<Scheme> for ApproverScheme {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::keys::tests::{ed25519_key, group, schnorr_key};
-    use crate::{events::Verifier, events::tests::address};
+    use crate::events::Verifier;
+    use crate::keys::test_keys::{address, ed25519_key, group, schnorr_key};
     use igra_config::{ApiSource, Approver, PolicyFile, SourceRule};
     use igra_group::Network;
 

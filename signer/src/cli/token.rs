@@ -9,8 +9,7 @@ use std::{
 use anyhow::{Context, ensure};
 use clap::{Args, ValueEnum};
 use igra_config::{Role, TokenEntry, TokenHash, TokensFile};
-use rand::{Rng, distributions::Alphanumeric, rngs::OsRng};
-use zeroize::Zeroizing;
+use igra_keys::new_token;
 
 use crate::cli::{
     Output,
@@ -29,9 +28,6 @@ taken or the file has another fault. Without it, the entry is printed.
 
 submit may send events, read may look, halt may halt any member and do nothing else, admin may do everything at one member.
 Commands beside a signer need no token.";
-
-/// Characters of a token after its prefix: 238 bits.
-const LENGTH: usize = 40;
 
 #[derive(Debug, Args)]
 pub struct NewToken {
@@ -65,7 +61,7 @@ enum MayDo {
 impl NewToken {
     pub fn run(self) -> anyhow::Result<()> {
         let (existing, output, file) = (self.existing, self.output, self.add_to.clone());
-        let token = if existing { read_token(Path::new("-"))? } else { draw() };
+        let token = if existing { read_token(Path::new("-"))? } else { new_token() };
         let entry = self.entry(&token)?;
         if let Some(file) = &file {
             add(&entry, file)?;
@@ -108,12 +104,6 @@ fn add(entry: &TokenEntry, file: &Path) -> anyhow::Result<()> {
     fs::write(&unfinished, text)
         .and_then(|()| fs::rename(&unfinished, file))
         .with_context(|| format!("could not write {}", file.display()))
-}
-
-/// The prefix shows people, and scanners for leaked secrets, what it is.
-fn draw() -> Token {
-    let random = OsRng.sample_iter(Alphanumeric).take(LENGTH).map(char::from);
-    Zeroizing::new("igra_".chars().chain(random).collect())
 }
 
 impl From<MayDo> for Role {

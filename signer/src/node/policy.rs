@@ -216,7 +216,7 @@ pub(super) async fn watch(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::keys::tests::{group, schnorr_key};
+    use crate::keys::test_keys::{address, group, schnorr_key};
     use igra_group::Sompi;
 
     #[test]
@@ -237,7 +237,7 @@ mod tests {
         let text = format!(
             "consolidate: {{coins: 20, maxSompiPerGram: 120}}\nsuccessor: '{}'\n\
              internalFees: {{maxSompi: 7, seconds: 60}}",
-            crate::events::tests::address(Network::Simnet, 9)
+            address(Network::Simnet, 9)
         );
         let internal = read(&text).unwrap().policy.internal;
         assert_eq!(internal.consolidate, Some(Consolidate { coins: 20, max_sompi_per_gram: 120 }));
@@ -251,7 +251,7 @@ mod tests {
         let own = format!("successor: '{}'", group().wallet().address());
         let refusal = read(&own).err().unwrap().to_string();
         assert!(refusal.ends_with("key successor: it is this group's own address"), "{refusal}");
-        let foreign = format!("successor: '{}'", crate::events::tests::address(Network::Mainnet, 9));
+        let foreign = format!("successor: '{}'", address(Network::Mainnet, 9));
         assert!(matches!(read(&foreign), Err(PolicyError::Address { .. })));
     }
 

@@ -27,7 +27,7 @@ use crate::{
     events::Request,
     keys::{
         ApproverKey,
-        tests::{ed25519_key, group, schnorr_key},
+        test_keys::{ed25519_key, group, schnorr_key},
     },
 };
 

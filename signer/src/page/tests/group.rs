@@ -14,10 +14,10 @@ use igra_tx::{Coin, FeeLimits, FeeRate, Outpoint, Proposal, Script, TransactionI
 use serde_json::json;
 
 use crate::{
-    events::{Verifier, tests::address},
+    events::Verifier,
     keys::{
         SigningKey, TransportKey,
-        tests::{ed25519_key, group, schnorr_key},
+        test_keys::{address, ed25519_key, group, schnorr_key},
     },
     node::{RuleNames, utc_now},
 };

@@ -7,7 +7,7 @@ use igra_core::{Evidence, SourceName, UnixSeconds, VerifiedEvent};
 use igra_group::{Group, GroupId, Network};
 use igra_tx::{Payment, Script};
 
-use crate::events::{
+use crate::{
     RequestJson, SignedRequest, VerifyCode, VerifyError, approvals::KnownKey, limits, request::too_large,
 };
 
@@ -128,14 +128,12 @@ impl Source {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        events::{Approval, request::tests::request},
-        keys::{
-            ApproverKey,
-            tests::{ed25519_key, group, schnorr_key},
-        },
-    };
+    use crate::{Approval, request::tests::request};
     use igra_config::{ApiSource, Approver, ApproverScheme};
+    use igra_keys::{
+        ApproverKey,
+        test_keys::{ed25519_key, group, schnorr_key},
+    };
     use proptest::prelude::*;
 
     /// Source `desk` needs two of anna (Schnorr), bo (Ed25519) and cy (Schnorr); source `dev` takes anything.
@@ -241,7 +239,7 @@ mod tests {
     #[test]
     fn a_source_that_trusts_ingress_needs_no_approval_and_an_unknown_one_takes_none() {
         let of = |source: &str| {
-            let request = crate::events::Request { source: source.to_owned(), ..request() };
+            let request = crate::Request { source: source.to_owned(), ..request() };
             let bytes = SignedRequest { request, approvals: vec![] }.encode();
             verifier().verify(&Evidence { source: SourceName(source.to_owned()), bytes })
         };

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use igra_config::ApproverScheme;
 
-use crate::keys::{KeyError, SigningKey, TransportKey};
+use crate::{KeyError, SigningKey, TransportKey};
 
 /// An approver's key in one of the two schemes that a policy may name.
 pub enum ApproverKey {
@@ -29,7 +29,7 @@ impl ApproverKey {
         }
     }
 
-    /// Signs [`crate::events::Request::hash`].
+    /// Signs the hash of a request.
     pub fn sign(&self, hash: &[u8; 32]) -> [u8; 64] {
         match self {
             Self::Schnorr(key) => key.approve(hash),

@@ -5,7 +5,7 @@ use ed25519_dalek::VerifyingKey;
 use igra_config::{Approver, ApproverScheme};
 use secp256k1::{Message, SECP256K1, XOnlyPublicKey, schnorr};
 
-/// One approver's signature of [`crate::events::Request::hash`].
+/// One approver's signature of [`crate::Request::hash`].
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Approval {
     /// The approver's name in the policy.

@@ -12,7 +12,7 @@ use igra_group::Network;
 use rand::{RngCore, rngs::OsRng};
 use zeroize::Zeroizing;
 
-use crate::keys::KeyError;
+use crate::KeyError;
 
 /// 32 bytes that are wiped when dropped. A key file holds them as 64 digits of hex. Two more lines may say when the key
 /// came into use, in UTC seconds since 1970, and for which network it is: `born 1797494400` and `network mainnet`.
@@ -95,7 +95,8 @@ impl Secret {
         &self.bytes
     }
 
-    fn parse(text: &[u8]) -> Option<Self> {
+    /// Reads the text of a key file.
+    pub fn parse(text: &[u8]) -> Option<Self> {
         let mut lines = text.trim_ascii_end().split(|byte| *byte == b'\n').map(<[u8]>::trim_ascii_end);
         let mut bytes = Zeroizing::new([0; 32]);
         hex::decode_to_slice(lines.next()?, bytes.as_mut()).ok()?;
@@ -112,11 +113,6 @@ impl Secret {
             }
         }
         Some(secret)
-    }
-
-    #[cfg(test)]
-    pub(super) fn of(byte: u8) -> Self {
-        Self { bytes: Zeroizing::new([byte; 32]), born: None, network: None }
     }
 }
 

@@ -14,9 +14,3 @@ pub use error::{VerifyCode, VerifyError};
 pub use json::{ApprovalJson, RequestJson};
 pub use request::{Request, SignedRequest, event_key, limits};
 pub use verifier::{Verifier, VerifierError};
-
-/// Requests for tests of other modules.
-#[cfg(test)]
-pub(crate) mod tests {
-    pub(crate) use super::request::tests::{address, request};
-}

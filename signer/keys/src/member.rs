@@ -5,18 +5,30 @@ use std::{fs, path::Path};
 use igra_config::KeysConfig;
 use igra_group::{MemberKey, Network, TransportId};
 
-use crate::keys::{KeyError, Secret, SigningKey, TransportKey};
+use crate::{KeyError, Secret, SigningKey, TransportKey};
 
 /// Both secrets of a member.
 pub struct MemberSecrets {
-    pub(crate) signing: Secret,
-    pub(crate) transport: Secret,
+    signing: Secret,
+    transport: Secret,
 }
 
 impl MemberSecrets {
     /// Makes new secrets for one Kaspa network.
     pub fn generate(network: Network) -> Self {
         Self { signing: Secret::generate(network), transport: Secret::generate(network) }
+    }
+
+    pub fn new(signing: Secret, transport: Secret) -> Self {
+        Self { signing, transport }
+    }
+
+    pub fn signing(&self) -> &Secret {
+        &self.signing
+    }
+
+    pub fn transport(&self) -> &Secret {
+        &self.transport
     }
 
     /// The member's key in the group's script.

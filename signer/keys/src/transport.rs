@@ -6,7 +6,7 @@ use ed25519_dalek::Signer;
 use igra_group::{Digest, Group, MemberIndex, TransportId};
 use zeroize::Zeroizing;
 
-use crate::keys::{KeyError, Secret, WrongMember};
+use crate::{KeyError, Secret, WrongMember};
 
 /// A member's Ed25519 transport key.
 pub struct TransportKey {
@@ -67,13 +67,13 @@ impl TransportKey {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::keys::signing::tests::group;
+    use crate::test_keys::{group, secret};
 
     #[test]
     fn a_member_is_taken_with_its_own_transport_key_only() {
         let group = group();
         let beta = group.index_by_name("beta").unwrap();
-        let key = |byte| TransportKey::from_secret(&Secret::of(byte), "/keys/transport.key");
+        let key = |byte| TransportKey::from_secret(&secret(byte), "/keys/transport.key");
         key(2).check_member(&group, beta).unwrap();
 
         let error = key(3).check_member(&group, beta).unwrap_err().to_string();
@@ -84,7 +84,7 @@ mod tests {
 
     #[test]
     fn what_it_signs_verifies_under_its_id() {
-        let key = TransportKey::from_secret(&Secret::of(5), "");
+        let key = TransportKey::from_secret(&secret(5), "");
         let signature = ed25519_dalek::Signature::from_bytes(&key.sign(b"message"));
         let public = ed25519_dalek::VerifyingKey::from_bytes(&key.id().0.0).unwrap();
         public.verify_strict(b"message", &signature).unwrap();

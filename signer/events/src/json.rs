@@ -5,7 +5,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, error::Category};
 
-use crate::events::{Approval, Request, SignedRequest, VerifyCode, VerifyError, limits};
+use crate::{Approval, Request, SignedRequest, VerifyCode, VerifyError, limits};
 
 /// A request as clients write it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -195,7 +195,7 @@ fn named_field(what: &str) -> Option<&str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::events::request::tests::{GROUP, address, request};
+    use crate::request::tests::{GROUP, address, request};
     use serde_json::json;
 
     fn body() -> Value {

@@ -7,7 +7,7 @@ use igra_group::{Group, MemberIndex, MemberKey, Network, SignatureScheme};
 use igra_tx::{SigHash, Signature};
 use secp256k1::{Keypair, Message, SECP256K1};
 
-use crate::keys::{KeyError, Secret, WrongMember};
+use crate::{KeyError, Secret, WrongMember};
 
 /// A member's signing key: BIP-340 over secp256k1. It cannot be printed, copied or serialised, which a test checks.
 pub struct SigningKey {
@@ -93,26 +93,13 @@ impl Drop for SigningKey {
 }
 
 #[cfg(test)]
-pub(super) mod tests {
+mod tests {
     use super::*;
-    use crate::keys::TransportKey;
-    use igra_group::{Member, Network};
+    use crate::{
+        TransportKey,
+        test_keys::{group, schnorr_key as key, secret},
+    };
     use secp256k1::XOnlyPublicKey;
-
-    pub(crate) fn key(byte: u8) -> SigningKey {
-        SigningKey::from_secret(&Secret::of(byte), &format!("/keys/{byte}/signing.key")).ok().unwrap()
-    }
-
-    /// 2 of 3: alpha has the secrets of bytes 1, beta of 2, gamma of 3.
-    pub(crate) fn group() -> Group {
-        let member = |(byte, name): (u8, &str)| Member {
-            name: name.to_owned(),
-            key: key(byte).public_key(),
-            transport: TransportKey::from_secret(&Secret::of(byte), "").id(),
-        };
-        let members = [(1, "alpha"), (2, "beta"), (3, "gamma")].map(member).to_vec();
-        Group::schnorr(Network::Simnet, 2, members).unwrap()
-    }
 
     #[test]
     fn a_signature_verifies_under_the_printed_key_and_is_the_same_each_time() {
@@ -193,7 +180,7 @@ pub(super) mod tests {
     #[test]
     fn zero_and_numbers_past_the_order_are_refused() {
         for byte in [0, 0xff] {
-            let error = SigningKey::from_secret(&Secret::of(byte), "signing.key").err().unwrap();
+            let error = SigningKey::from_secret(&secret(byte), "signing.key").err().unwrap();
             assert!(matches!(error, KeyError::NotAKey(_)));
         }
     }

@@ -6,7 +6,7 @@ use borsh::{BorshDeserialize, BorshSerialize};
 use igra_group::{GroupId, Network, Sompi, tagged_hash};
 use igra_tx::{EventKey, PayloadHash, Script};
 
-use crate::events::{Approval, VerifyCode, VerifyError};
+use crate::{Approval, VerifyCode, VerifyError};
 
 /// Limits of a request, in bytes unless said otherwise.
 pub mod limits {
@@ -168,16 +168,10 @@ fn encoded(value: &impl BorshSerialize) -> Vec<u8> {
 #[cfg(test)]
 pub(super) mod tests {
     use super::*;
+    pub(crate) use igra_keys::test_keys::address;
     use proptest::prelude::*;
 
     pub(crate) const GROUP: GroupId = GroupId::from_bytes([7; 32]);
-
-    /// An address of a key that consists of this byte. Any 32 bytes make an address.
-    pub(crate) fn address(network: Network, byte: u8) -> String {
-        Script { version: 0, bytes: [&[0x20][..], &[byte; 32], &[0xac]].concat() }
-            .to_address(network)
-            .unwrap()
-    }
 
     pub(crate) fn request() -> Request {
         Request {
@@ -216,7 +210,7 @@ pub(super) mod tests {
         let page = include_str!("../../../docs/reference/request.md");
         let (_, example) = page.split_once("```json\n").unwrap();
         let (example, _) = example.split_once("```").unwrap();
-        let json = crate::events::RequestJson::parse(example.as_bytes()).unwrap();
+        let json = crate::RequestJson::parse(example.as_bytes()).unwrap();
         let (network, group) = json.signed_for().unwrap();
         let request = json.request().unwrap();
         request.check(network).unwrap();

@@ -1,0 +1,108 @@
+//! What a newcomer does with `igra`: a group from nothing, the first payment, a list, a lost Secret, a halt.
+
+use std::{fs, path::Path};
+
+use anyhow::{Context, Result, ensure};
+use serde_json::Value;
+use tokio::process::Command;
+
+use crate::{fleet::igra, process, recipient, runbook, stage::Stage, wait::until};
+
+const NAME: &str = "shop";
+
+/// Follows the steps that `igra init` prints.
+pub async fn from_nothing_to_payouts(stage: &Stage) -> Result<String> {
+    let folder = stage.environment.run_dir.join(NAME);
+    let _ = fs::remove_dir_all(&folder);
+    fs::create_dir_all(&folder)?;
+    fs::write(folder.join("passphrase"), "correct horse battery staple\n")?;
+
+    let told = succeeds(&mut init(stage, &folder)).await?;
+    let again = succeeds(&mut init(stage, &folder)).await?;
+    ensure!(told == again, "the second run said something else: {again}");
+    let address = told.lines().find_map(|line| line.strip_prefix("The group's address: "));
+    let address = address.context("igra init printed no address")?;
+    for kas in ["100", "100"] {
+        stage.node.fund(address, kas).await?;
+    }
+    stage.node.mine(150).await?;
+
+    let shop = recipient::new_address();
+    refused(pay(stage, &folder, &[&shop, "1.5"]), "destinations.allow").await?;
+    let allow = told.lines().find(|line| line.contains("kubectl patch grouppolicy"));
+    let allow = allow.context("igra init does not say how to allow an address")?.replace("ADDRESS", &shop);
+    runbook::run(stage, &allow, "").await?;
+    until("the first payment, when the new policy has reached the signers", 90, async || {
+        let done = process::run(&mut pay(stage, &folder, &[&shop, "1.5"]), None).await?;
+        Ok(if done.status.success() {
+            Ok(())
+        } else {
+            Err(String::from_utf8_lossy(&done.stderr).into_owned())
+        })
+    })
+    .await?;
+    succeeds(&mut pay(stage, &folder, &[&shop, "1.5"])).await?;
+
+    let lines = (1..=20).map(|number| format!("payout-{number},{shop},0.{},\n", 50 + number));
+    let list = format!("id,address,amount,memo\n{}", lines.collect::<String>());
+    fs::write(folder.join("bad.csv"), list.replace("payout-7,", "payout-6,").replace("0.59", "-1"))?;
+    refused(pay(stage, &folder, &["--file", "bad.csv", "--yes"]), "2 problems").await?;
+    fs::write(folder.join("payouts.csv"), list)?;
+    for _ in 0..2 {
+        succeeds(&mut pay(stage, &folder, &["--file", "payouts.csv", "--yes"])).await?;
+    }
+    let coins = stage.node.coins(&shop).await?;
+    ensure!(coins.len() == 21, "the shop has {} coins: {coins:?}", coins.len());
+    let results = fs::read_to_string(folder.join("payouts.results.csv"))?;
+    ensure!(
+        results.lines().filter(|line| line.contains("settled") || line.contains("paid")).count() == 20,
+        "{results}"
+    );
+
+    let status = succeeds(command(stage, &folder).args(["status", NAME, "--output", "json"])).await?;
+    let status: Value = serde_json::from_str(&status)?;
+    ensure!(status["funds"]["balanceSompi"].as_str().is_some_and(|sompi| sompi.len() >= 10), "{status}");
+
+    let secret = ["get", "secret", "shop-beta", "--namespace", NAME];
+    let before = stage.kubectl.json(&secret).await?;
+    stage.kubectl.run(&["delete", "secret", "shop-beta", "--namespace", NAME]).await?;
+    let restore = ["restore", "keys/shop-beta.yaml", "--passphrase-file", "passphrase"];
+    succeeds(command(stage, &folder).args(restore)).await?;
+    ensure!(stage.kubectl.json(&secret).await?["data"] == before["data"], "the restored keys are others");
+
+    succeeds(command(stage, &folder).args(["halt", NAME, "--reason", "e2e: enough"])).await?;
+    refused(pay(stage, &folder, &[&shop, "1", "--timeout", "2s"]), "").await?;
+    stage.kubectl.run(&["delete", "namespace", NAME, "--wait=false"]).await?;
+    Ok("a second run of each command changed nothing; 21 payments, one coin for each".to_owned())
+}
+
+fn init(stage: &Stage, folder: &Path) -> Command {
+    let mut init = command(stage, folder);
+    init.args(["init", NAME, "--network", "simnet", "--threshold", "2", "--members", "alpha,beta,gamma"]);
+    init.args(["--node", &stage.node.endpoint(), "--storage", "1Gi", "--passphrase-file", "passphrase"]);
+    init
+}
+
+fn pay(stage: &Stage, folder: &Path, arguments: &[&str]) -> Command {
+    let mut pay = command(stage, folder);
+    pay.arg("pay").args(arguments).args(["--group", NAME]);
+    pay
+}
+
+fn command(stage: &Stage, folder: &Path) -> Command {
+    let mut igra = igra(&stage.environment, NAME);
+    igra.current_dir(folder);
+    igra
+}
+
+async fn succeeds(command: &mut Command) -> Result<String> {
+    process::output(command).await
+}
+
+/// The command must fail, and say this.
+async fn refused(mut command: Command, words: &str) -> Result<()> {
+    let done = process::run(&mut command, None).await?;
+    let said = String::from_utf8_lossy(&done.stderr);
+    ensure!(!done.status.success() && said.contains(words), "it should be refused with \"{words}\": {said}");
+    Ok(())
+}

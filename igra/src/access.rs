@@ -1,0 +1,100 @@
+//! This person's own access to a group: a token for the signers' API, a token that halts them, and the key with which
+//! the person approves payments. They are in files of the user's configuration folder.
+
+use std::{
+    env, fs,
+    io::{ErrorKind, Write},
+    os::unix::fs::OpenOptionsExt,
+    path::{Path, PathBuf},
+};
+
+use anyhow::{Context, Result, bail};
+use igra_config::ApproverScheme;
+use igra_group::{GroupId, Network};
+use igra_keys::{ApproverKey, Secret, new_token};
+use zeroize::Zeroizing;
+
+/// The files of one group.
+pub struct Access {
+    pub folder: PathBuf,
+}
+
+const TOKEN: &str = "api.token";
+const HALT_TOKEN: &str = "halt.token";
+const APPROVER_KEY: &str = "approver.key";
+
+impl Access {
+    /// The folder belongs to the wallet, whatever the cluster, the namespace and the group are called.
+    pub fn to(group: &str, id: GroupId) -> Result<Self> {
+        let folder = format!("{group}-{}", &id.to_string()[..8]);
+        Ok(Self { folder: configuration()?.join(folder) })
+    }
+
+    /// Makes what is missing.
+    pub fn make(&self, network: Network) -> Result<()> {
+        fs::create_dir_all(&self.folder)
+            .with_context(|| format!("could not make {}", self.folder.display()))?;
+        for name in [TOKEN, HALT_TOKEN] {
+            let file = self.folder.join(name);
+            if !file.exists() {
+                write_new(&file, &new_token())?;
+            }
+        }
+        let key = self.folder.join(APPROVER_KEY);
+        if !key.exists() {
+            Secret::generate(network).write_new(&key)?;
+        }
+        Ok(())
+    }
+
+    /// The token with which this person sends payments and reads the group's state.
+    pub fn token(&self) -> Result<Zeroizing<String>> {
+        self.read(TOKEN, "submit,read")
+    }
+
+    /// The token that halts signers, and does nothing else.
+    pub fn halt_token(&self) -> Result<Zeroizing<String>> {
+        self.read(HALT_TOKEN, "halt")
+    }
+
+    /// The key with which this person approves payments, if there is one.
+    pub fn approver(&self) -> Result<Option<ApproverKey>> {
+        let file = self.folder.join(APPROVER_KEY);
+        if !file.exists() {
+            return Ok(None);
+        }
+        Ok(Some(ApproverKey::read(ApproverScheme::Schnorr, &file)?))
+    }
+
+    fn read(&self, name: &str, roles: &str) -> Result<Zeroizing<String>> {
+        let file = self.folder.join(name);
+        match fs::read_to_string(&file) {
+            Ok(text) => Ok(Zeroizing::new(text.trim().to_owned())),
+            Err(error) if error.kind() == ErrorKind::NotFound => bail!(
+                "you have no token for this group on this machine: {} is not there. Whoever runs the group can make one \
+                 with `igra-signer token --name YOU --role {roles}`, and add its entry to the Secret with the tokens",
+                file.display()
+            ),
+            Err(error) => Err(error).with_context(|| format!("could not read {}", file.display())),
+        }
+    }
+}
+
+/// `IGRA_HOME`, or `igra` in the user's configuration folder.
+fn configuration() -> Result<PathBuf> {
+    let set = |name: &str| env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from);
+    set("IGRA_HOME")
+        .or_else(|| set("XDG_CONFIG_HOME").map(|folder| folder.join("igra")))
+        .or_else(|| set("HOME").map(|home| home.join(".config/igra")))
+        .context("could not find your configuration folder: set HOME or IGRA_HOME")
+}
+
+fn write_new(file: &Path, text: &str) -> Result<()> {
+    let mut opened = fs::OpenOptions::new()
+        .write(true)
+        .create_new(true)
+        .mode(0o600)
+        .open(file)
+        .with_context(|| format!("could not write {}", file.display()))?;
+    writeln!(opened, "{text}").with_context(|| format!("could not write {}", file.display()))
+}

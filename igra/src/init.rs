@@ -1,0 +1,369 @@
+//! `igra init`: makes a group, from an empty namespace to signers that are ready.
+
+use std::{fs, path::PathBuf, time::Duration};
+
+use anyhow::{Context, Result, ensure};
+use clap::Args;
+use igra_config::{Role, TokenEntry, TokenHash};
+use igra_crds::{GroupPolicy, SignerGroup};
+use igra_group::{Depths, Group, Member, MemberKey, Network, SignatureScheme};
+use igra_keys::ApproverKey;
+use k8s_openapi::api::core::v1::Secret;
+use kube::{Api, Resource, ResourceExt, api::PostParams};
+use serde::{Serialize, de::DeserializeOwned};
+use serde_json::{Value, json};
+
+use crate::{
+    Output,
+    access::Access,
+    cluster::{Cluster, Target},
+    keys::{self, Entry, KeyPlaces, Provided, secret_name},
+    passphrase::Passphrase,
+    progress::Progress,
+    ready,
+};
+
+pub const EXAMPLES: &str = "Examples:
+  igra init treasury --network testnet-10 --threshold 2 --members alpha,beta,gamma --node grpc://kaspad:16210
+  igra init treasury --network mainnet --threshold 2 --entry alpha.yaml --entry beta.yaml --entry gamma.yaml --node grpc://kaspad:16110
+
+The keys are made on this machine. They go to encrypted backups in the folder `keys`, and then into the cluster. Move the
+backups to a safe place offline. Your own token and approver key go to ~/.config/igra.
+
+A second run continues after an interruption, and changes nothing that is there. A group of several clusters needs the
+entries of all members, which `igra join` prints.";
+
+#[derive(Args, Debug)]
+pub struct Init {
+    /// The group's name, also that of its namespace if --namespace is not given
+    name: String,
+    /// The Kaspa network: mainnet, testnet-10, devnet or simnet
+    #[arg(long, value_name = "NETWORK")]
+    network: Network,
+    /// How many members must sign a payment
+    #[arg(long, value_name = "NUMBER")]
+    threshold: u8,
+    /// Names of the members that this cluster runs; their keys are made now
+    #[arg(long, value_name = "NAMES", value_delimiter = ',', required_unless_present = "entry")]
+    members: Vec<String>,
+    /// A member's entry from `igra join`; repeat it for each member
+    #[arg(long, value_name = "FILE", conflicts_with = "members")]
+    entry: Vec<PathBuf>,
+    /// The members' Kaspa node; repeat it for others that help out
+    #[arg(long, value_name = "GRPC://HOST:PORT", required = true)]
+    node: Vec<String>,
+    /// The folder for backups of the keys
+    #[arg(long, value_name = "FOLDER", default_value = "keys")]
+    backup: PathBuf,
+    #[command(flatten)]
+    passphrase: Passphrase,
+    /// Your name as an approver of payments [default: your login]
+    #[arg(long, value_name = "NAME")]
+    approver: Option<String>,
+    /// The size of each member's volume
+    #[arg(long, value_name = "SIZE", default_value = "10Gi")]
+    storage: String,
+    /// The storage class of the volumes [default: the cluster's]
+    #[arg(long, value_name = "CLASS")]
+    storage_class: Option<String>,
+    /// Use the access mode ReadWriteOnce, for storage drivers without ReadWriteOncePod
+    #[arg(long)]
+    shared_storage: bool,
+    #[command(flatten)]
+    target: Target,
+    /// How long to wait until the group is ready; 0s does not wait
+    #[arg(long, value_name = "TIME", default_value = "10m")]
+    timeout: humantime::Duration,
+    #[arg(long, value_enum, default_value_t)]
+    output: Output,
+}
+
+/// A member of the new group.
+struct Joined {
+    entry: Entry,
+    /// Whether this cluster has its keys.
+    is_local: bool,
+}
+
+impl Init {
+    pub async fn run(self) -> Result<()> {
+        self.check()?;
+        let progress = Progress::new();
+        let cluster = self.target.connect(&self.name).await?;
+        if let Some(group) = cluster.groups().get_opt(&self.name).await? {
+            self.compare(&group)?;
+            progress.done(format!("the group {} is there already, and was not changed", self.name));
+            return self.finish(&cluster, &progress, None).await;
+        }
+        if cluster.make_namespace().await? {
+            progress.done(format!("namespace {}", cluster.namespace));
+        }
+        let members = self.members(&cluster, &progress).await?;
+        let wallet = self.wallet(&members)?;
+        let access = Access::to(&self.name, wallet.id())?;
+        access.make(self.network)?;
+        if create(&cluster.api(), &self.tokens(&access)?).await? {
+            progress.done(format!("tokens for the API; yours are in {}", access.folder.display()));
+        }
+        let approver = access.approver()?.context("the approver's key was made a moment ago")?;
+        if create(&cluster.policies(), &self.policy(&approver)?).await? {
+            progress.done("policy, which pays nobody yet");
+        }
+        create(&cluster.groups(), &self.group(&members)?).await?;
+        progress.done(format!("group {}", self.name));
+        self.finish(&cluster, &progress, Some(&wallet)).await
+    }
+
+    /// Finds mistakes before anything is made.
+    fn check(&self) -> Result<()> {
+        let count = self.members.len().max(self.entry.len());
+        ensure!(
+            (1..=count).contains(&usize::from(self.threshold)),
+            "--threshold {} does not fit {count} members",
+            self.threshold
+        );
+        for (at, name) in self.members.iter().enumerate() {
+            ensure!(!self.members[..at].contains(name), "the member {name} is named twice");
+            let fits = name.len() <= igra_crds::MEMBER_NAME_MAX
+                && !name.is_empty()
+                && name.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit());
+            ensure!(fits, "\"{name}\" cannot be a member's name: use up to 15 lower-case letters and digits");
+        }
+        Ok(())
+    }
+
+    /// Fails if the group that is there is another one than the one that was asked for.
+    fn compare(&self, group: &SignerGroup) -> Result<()> {
+        let names: Vec<&str> = group.spec.members.iter().map(|member| member.name.as_str()).collect();
+        let network = serde_json::to_value(group.spec.network)?;
+        let is_same = group.spec.threshold == self.threshold
+            && network == self.network.as_str()
+            && (self.members.is_empty() || names == self.members);
+        ensure!(
+            is_same,
+            "there is another group {} already: {}-of-{} on {}, with the members {}",
+            self.name,
+            group.spec.threshold,
+            names.len(),
+            network.as_str().unwrap_or_default(),
+            names.join(", ")
+        );
+        Ok(())
+    }
+
+    async fn members(&self, cluster: &Cluster, progress: &Progress) -> Result<Vec<Joined>> {
+        let places = KeyPlaces {
+            cluster,
+            group: &self.name,
+            network: self.network,
+            folder: &self.backup,
+            passphrase: &self.passphrase,
+        };
+        // With a wrong folder, some members would get new keys beside the old ones of others.
+        for name in &self.members {
+            places.check(name).await?;
+        }
+        let mut members = Vec::new();
+        for name in &self.members {
+            let (entry, provided) = places.provide(name).await?;
+            let backup = places.backup(name);
+            progress.done(match provided {
+                Provided::Made => format!("keys of {name}, with a backup in {}", backup.display()),
+                Provided::Restored => format!("keys of {name} from the backup {}", backup.display()),
+                Provided::Present => format!("keys of {name} are there already"),
+            });
+            members.push(Joined { entry, is_local: true });
+        }
+        for file in &self.entry {
+            let text =
+                fs::read_to_string(file).with_context(|| format!("could not read {}", file.display()))?;
+            let entry: Entry = serde_yaml::from_str(&text)
+                .with_context(|| format!("{} is not a member's entry", file.display()))?;
+            ensure!(
+                entry.network == self.network,
+                "{}: the keys of {} are for {}",
+                file.display(),
+                entry.name,
+                entry.network
+            );
+            let found = keys::find(cluster, &secret_name(&self.name, &entry.name)).await?;
+            let is_local = found.is_some_and(|secret| secret.public_key.as_ref() == Some(&entry.public_key));
+            ensure!(
+                is_local || !entry.addresses.is_empty(),
+                "this cluster does not have the keys of {}, and its entry has no addresses: its owner has to run \
+                 `igra join` again with --address",
+                entry.name
+            );
+            members.push(Joined { entry, is_local });
+        }
+        Ok(members)
+    }
+
+    /// The wallet, computed on this machine, to compare it with what the cluster says.
+    fn wallet(&self, members: &[Joined]) -> Result<Group> {
+        let scheme = SignatureScheme::Schnorr;
+        let member = |joined: &Joined| {
+            Ok(Member {
+                name: joined.entry.name.clone(),
+                key: MemberKey::from_hex(scheme, &joined.entry.public_key)?,
+                transport: joined.entry.transport_id.parse()?,
+            })
+        };
+        let members = members.iter().map(member).collect::<Result<Vec<_>>>()?;
+        let (depths, dust) = (Depths::default(), Group::DEFAULT_DUST);
+        Ok(Group::new(self.network, scheme, self.threshold, None, members, depths, dust)?)
+    }
+
+    /// The Secret with the hashes of this person's tokens.
+    fn tokens(&self, access: &Access) -> Result<Secret> {
+        let entry = |name: String, token: &str, roles: &[Role]| TokenEntry {
+            name,
+            member: None,
+            hash: TokenHash::of(token.as_bytes()),
+            roles: roles.to_vec(),
+            in_clear: false,
+        };
+        let name = self.approver_name();
+        let stop = format!("{name}-halt");
+        let tokens = [
+            entry(name, &access.token()?, &[Role::Submit, Role::Read]),
+            entry(stop, &access.halt_token()?, &[Role::Halt]),
+        ];
+        let file = serde_yaml::to_string(&json!({"tokens": tokens}))?;
+        object(json!({
+            "metadata": {"name": self.tokens_name()},
+            "stringData": {"tokens.yaml": file},
+        }))
+    }
+
+    fn tokens_name(&self) -> String {
+        format!("{}-tokens", self.name)
+    }
+
+    /// It has limits from the start, so that a new destination alone cannot empty the wallet.
+    fn policy(&self, approver: &ApproverKey) -> Result<GroupPolicy> {
+        let name = self.approver_name();
+        object(json!({
+            "metadata": {"name": self.name},
+            "spec": {
+                "amount": {"max": "100"},
+                "volumes": [{"name": "day", "window": {"utcDay": true}, "limit": "1000", "scope": "group"}],
+                "destinations": {"allow": []},
+                "approvers": [{"name": name, "scheme": "schnorr", "publicKey": approver.public_key()}],
+                "sources": [{"name": "desk", "api": {"approvers": [name], "approvals": 1}}],
+            },
+        }))
+    }
+
+    fn group(&self, members: &[Joined]) -> Result<SignerGroup> {
+        let member = |Joined { entry, is_local }: &Joined| {
+            let mut member = json!({
+                "name": entry.name,
+                "publicKey": entry.public_key,
+                "transportId": entry.transport_id,
+            });
+            match is_local {
+                true => {
+                    member["local"] = json!({"keySecretRef": {"name": secret_name(&self.name, &entry.name)}})
+                }
+                false => member["remote"] = json!({"addresses": entry.addresses}),
+            }
+            member
+        };
+        let mut spec = json!({
+            "network": self.network,
+            "threshold": self.threshold,
+            "members": members.iter().map(member).collect::<Vec<_>>(),
+            "policyRef": {"name": self.name},
+            "kaspaNode": {"endpoints": self.node},
+            "storage": {"size": self.storage},
+            "api": {"tokensSecretRef": {"name": self.tokens_name()}},
+        });
+        if let Some(class) = &self.storage_class {
+            spec["storage"]["storageClassName"] = class.as_str().into();
+        }
+        if self.shared_storage {
+            spec["storage"]["accessMode"] = "ReadWriteOnce".into();
+        }
+        if self.network == Network::Simnet {
+            // A node on simnet makes blocks only when it is asked to.
+            spec["depths"] = json!({"coin": 10, "deposit": 20, "settled": 20, "final": 200});
+        }
+        object(json!({"metadata": {"name": self.name}, "spec": spec}))
+    }
+
+    fn approver_name(&self) -> String {
+        let login = std::env::var("USER").unwrap_or_default();
+        let name: String = self
+            .approver
+            .clone()
+            .unwrap_or(login)
+            .to_lowercase()
+            .chars()
+            .filter(|letter| letter.is_ascii_lowercase() || letter.is_ascii_digit() || *letter == '-')
+            .collect();
+        let name = name.trim_matches('-');
+        if name.is_empty() { "owner".to_owned() } else { name.to_owned() }
+    }
+
+    /// Waits until the group is ready, compares its address with the one that was computed here, and says what to do
+    /// next.
+    async fn finish(&self, cluster: &Cluster, progress: &Progress, wallet: Option<&Group>) -> Result<()> {
+        let timeout: Duration = self.timeout.into();
+        let group = match timeout.is_zero() {
+            true => cluster.groups().get(&self.name).await?,
+            false => ready::wait(cluster, &self.name, timeout, progress).await?,
+        };
+        let status = group.status.unwrap_or_default();
+        let (address, id) = (status.address.unwrap_or_default(), status.group_id.unwrap_or_default());
+        if let Some(expected) = wallet.map(|group| group.wallet().address().to_string())
+            && !address.is_empty()
+        {
+            ensure!(
+                expected == address,
+                "the cluster says that the group's address is {address}, but by its keys it is {expected}: do not pay to it"
+            );
+        }
+        if self.output == Output::Json {
+            let made = json!({"namespace": cluster.namespace, "group": self.name, "groupId": id, "address": address});
+            println!("{made}");
+            return Ok(());
+        }
+        let namespace = &cluster.namespace;
+        println!(
+            "
+The group's address: {address}
+
+Next:
+1. Move the backups in {backup} to safe places offline. If the cluster is lost, {threshold} of them save the coins.
+2. Send a small amount to the address.
+3. Say who may be paid. The policy allows nobody yet, at most 100 KAS at once and 1000 KAS a day:
+   kubectl patch grouppolicy {name} -n {namespace} --type merge --patch '{{\"spec\": {{\"destinations\": {{\"allow\": [\"ADDRESS\"]}}}}}}'
+4. Pay:
+   igra pay ADDRESS 1.5",
+            backup = self.backup.display(),
+            threshold = self.threshold,
+            name = self.name,
+        );
+        Ok(())
+    }
+}
+
+/// Turns JSON into an object. A field that is misspelled here would be found by a test on a real API server.
+fn object<K: DeserializeOwned>(json: Value) -> Result<K> {
+    serde_json::from_value(json).context("could not make an object from the arguments")
+}
+
+/// Creates an object, and leaves one that is there as it is. Returns whether it is new.
+async fn create<K>(api: &Api<K>, object: &K) -> Result<bool>
+where
+    K: Resource<DynamicType = ()> + Clone + DeserializeOwned + Serialize + std::fmt::Debug,
+{
+    match api.create(&PostParams::default(), object).await {
+        Ok(_) => Ok(true),
+        Err(kube::Error::Api(status)) if status.is_already_exists() => Ok(false),
+        Err(error) => {
+            Err(error).with_context(|| format!("could not make {} {}", K::kind(&()), object.name_any()))
+        }
+    }
+}

@@ -1,0 +1,74 @@
+//! `igra join`: makes the keys of one member of a group that several clusters run.
+
+use std::path::PathBuf;
+
+use anyhow::{Result, ensure};
+use clap::Args;
+use igra_config::HostPort;
+use igra_group::Network;
+
+use crate::{
+    cluster::Target,
+    keys::{Entry, KeyPlaces, Provided},
+    passphrase::Passphrase,
+    progress::Progress,
+};
+
+pub const EXAMPLES: &str = "Examples:
+  igra join treasury --member alpha --network mainnet --address alpha.example.org:31120 > alpha.yaml
+
+Send the printed entry to the others, and get theirs. Then everybody runs `igra init` with the entries of all members.
+The entry has no secrets, but make sure that nobody changes it on its way: compare the group's address in the end.";
+
+#[derive(Args, Debug)]
+pub struct Join {
+    /// The group's name, also that of its namespace if --namespace is not given
+    group: String,
+    /// The member's name
+    #[arg(long, value_name = "NAME")]
+    member: String,
+    /// The Kaspa network: mainnet, testnet-10, devnet or simnet
+    #[arg(long, value_name = "NETWORK")]
+    network: Network,
+    /// Where the other clusters reach the member's gossip port (UDP); repeat it for more
+    #[arg(long, value_name = "HOST:PORT")]
+    address: Vec<HostPort>,
+    /// The folder for the backup of the keys
+    #[arg(long, value_name = "FOLDER", default_value = "keys")]
+    backup: PathBuf,
+    #[command(flatten)]
+    passphrase: Passphrase,
+    #[command(flatten)]
+    target: Target,
+}
+
+impl Join {
+    pub async fn run(self) -> Result<()> {
+        let name = &self.member;
+        let fits = (1..=igra_crds::MEMBER_NAME_MAX).contains(&name.len())
+            && name.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit());
+        ensure!(fits, "\"{name}\" cannot be a member's name: use up to 15 lower-case letters and digits");
+        let progress = Progress::new();
+        let cluster = self.target.connect(&self.group).await?;
+        cluster.make_namespace().await?;
+        let places = KeyPlaces {
+            cluster: &cluster,
+            group: &self.group,
+            network: self.network,
+            folder: &self.backup,
+            passphrase: &self.passphrase,
+        };
+        let (entry, provided) = places.provide(name).await?;
+        let backup = places.backup(name);
+        progress.done(match provided {
+            Provided::Made => {
+                format!("keys of {name}, with a backup in {}: keep it offline", backup.display())
+            }
+            Provided::Restored => format!("keys of {name} from the backup {}", backup.display()),
+            Provided::Present => format!("keys of {name} are there already"),
+        });
+        let addresses = self.address.iter().map(ToString::to_string).collect();
+        print!("{}", serde_yaml::to_string(&Entry { addresses, ..entry })?);
+        Ok(())
+    }
+}

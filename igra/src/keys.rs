@@ -1,0 +1,208 @@
+//! Makes sure that a member has its keys in the cluster, and a backup of them outside.
+
+use std::{
+    collections::BTreeMap,
+    fs,
+    path::{Path, PathBuf},
+};
+
+use anyhow::{Context, Result, bail, ensure};
+use igra_config::KeysConfig;
+use igra_group::Network;
+use igra_keys::{Backup, MemberSecrets};
+use k8s_openapi::api::core::v1::Secret;
+use kube::api::{ObjectMeta, PostParams};
+use serde::{Deserialize, Serialize};
+
+use crate::{cluster::Cluster, passphrase::Passphrase};
+
+/// Annotations of a member's Secret. They let this program compare keys without reading them.
+const PUBLIC_KEY: &str = "igra.dev/public-key";
+const TRANSPORT_ID: &str = "igra.dev/transport-id";
+
+/// The public part of a member, for the group's specification in every cluster.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct Entry {
+    pub name: String,
+    pub network: Network,
+    pub public_key: String,
+    pub transport_id: String,
+    /// Where members in other clusters reach its gossip port, as `host:port`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub addresses: Vec<String>,
+}
+
+/// Where the keys of a group's members are.
+pub struct KeyPlaces<'a> {
+    pub cluster: &'a Cluster,
+    pub group: &'a str,
+    pub network: Network,
+    /// The folder of the backups.
+    pub folder: &'a Path,
+    pub passphrase: &'a Passphrase,
+}
+
+/// What there is of a member's keys.
+pub enum State {
+    Nothing,
+    OnlyBackup(Backup),
+    Complete(Backup),
+}
+
+/// What had to be done.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Provided {
+    /// The keys are new.
+    Made,
+    /// The Secret was made from the backup.
+    Restored,
+    /// Everything was there.
+    Present,
+}
+
+/// A member's Secret in the cluster.
+pub struct Found {
+    /// `None` if another program made the Secret.
+    pub public_key: Option<String>,
+}
+
+/// The name of a member's Secret, and of its backup.
+pub fn secret_name(group: &str, member: &str) -> String {
+    format!("{group}-{member}")
+}
+
+impl KeyPlaces<'_> {
+    /// The file of a member's backup.
+    pub fn backup(&self, member: &str) -> PathBuf {
+        self.folder.join(format!("{}.yaml", secret_name(self.group, member)))
+    }
+
+    /// Fails if the member's Secret and its backup do not belong together. Changes nothing.
+    pub async fn check(&self, member: &str) -> Result<State> {
+        let name = secret_name(self.group, member);
+        let file = self.backup(member);
+        let found = find(self.cluster, &name).await?;
+        if !file.exists() {
+            ensure!(
+                found.is_none(),
+                "the Secret {name} is in the cluster, but {} is not there. If its backup is in another folder, name that \
+                 with --backup. If there is no backup and nobody needs the keys: kubectl delete secret {name} -n {}",
+                file.display(),
+                self.cluster.namespace
+            );
+            return Ok(State::Nothing);
+        }
+        let backup = Backup::read(&file)?;
+        ensure!(
+            (backup.group.as_str(), backup.member.as_str(), backup.network)
+                == (self.group, member, self.network),
+            "{} has keys of member {} of the group {} on {}; name another folder with --backup",
+            file.display(),
+            backup.member,
+            backup.group,
+            backup.network
+        );
+        match found {
+            Some(Found { public_key: Some(key) }) if key != backup.public_key => {
+                bail!("the Secret {name} has other keys than the backup {}", file.display())
+            }
+            Some(_) => Ok(State::Complete(backup)),
+            None => Ok(State::OnlyBackup(backup)),
+        }
+    }
+
+    /// Makes new keys only if the member has none. The backup is on the disk before the Secret is in the cluster, so
+    /// after an interruption the next run continues with the same keys.
+    pub async fn provide(&self, member: &str) -> Result<(Entry, Provided)> {
+        let name = secret_name(self.group, member);
+        let file = self.backup(member);
+        match self.check(member).await? {
+            State::Nothing => {
+                let (backup, secrets) = self.make(member, &file)?;
+                create(self.cluster, &name, &backup, &secrets).await?;
+                Ok((entry(&backup), Provided::Made))
+            }
+            State::OnlyBackup(backup) => {
+                let secrets = open(&backup, self.passphrase).with_context(|| file.display().to_string())?;
+                create(self.cluster, &name, &backup, &secrets).await?;
+                Ok((entry(&backup), Provided::Restored))
+            }
+            State::Complete(backup) => Ok((entry(&backup), Provided::Present)),
+        }
+    }
+
+    fn make(&self, member: &str, file: &Path) -> Result<(Backup, MemberSecrets)> {
+        let passphrase = self.passphrase.for_new()?;
+        let secrets = MemberSecrets::generate(self.network);
+        let passphrase = passphrase.as_ref().map(|text| text.as_str());
+        let backup = Backup::new(self.group, member, self.network, &secrets, passphrase)?;
+        fs::create_dir_all(self.folder)
+            .with_context(|| format!("could not make {}", self.folder.display()))?;
+        backup.write_new(file)?;
+        Ok((backup, secrets))
+    }
+}
+
+/// Asks for the passphrase only if the backup is encrypted.
+pub fn open(backup: &Backup, passphrase: &Passphrase) -> Result<MemberSecrets> {
+    let passphrase = backup.is_encrypted().then(|| passphrase.for_existing()).transpose()?;
+    Ok(backup.open(passphrase.as_ref().map(|text| text.as_str()))?)
+}
+
+/// Makes a member's Secret. It never replaces one: a changed key would make the member useless, and a lost one can cost
+/// the coins.
+pub async fn create(cluster: &Cluster, name: &str, backup: &Backup, secrets: &MemberSecrets) -> Result<()> {
+    let secret = secret(name, backup, secrets);
+    cluster.api::<Secret>().create(&PostParams::default(), &secret).await.map_err(|error| match error {
+        kube::Error::Api(status) if status.is_already_exists() => {
+            anyhow::anyhow!(
+                "the Secret {name} is in namespace {} already, and is never replaced",
+                cluster.namespace
+            )
+        }
+        // The request holds the keys, so only the server's own words are repeated.
+        kube::Error::Api(status) => anyhow::anyhow!("could not make the Secret {name}: {}", status.message),
+        _ => anyhow::anyhow!("could not make the Secret {name}: the API server did not answer"),
+    })?;
+    Ok(())
+}
+
+/// The Secret that the member's pod mounts.
+pub fn secret(name: &str, backup: &Backup, secrets: &MemberSecrets) -> Secret {
+    let text = |secret: &igra_keys::Secret| secret.text().trim_end().to_owned();
+    let annotations = [(PUBLIC_KEY, &backup.public_key), (TRANSPORT_ID, &backup.transport_id)];
+    Secret {
+        metadata: ObjectMeta {
+            name: Some(name.to_owned()),
+            annotations: Some(annotations.map(|(name, value)| (name.to_owned(), value.clone())).into()),
+            ..ObjectMeta::default()
+        },
+        immutable: Some(true),
+        string_data: Some(BTreeMap::from([
+            (KeysConfig::SIGNING_KEY.to_owned(), text(secrets.signing())),
+            (KeysConfig::TRANSPORT_KEY.to_owned(), text(secrets.transport())),
+        ])),
+        type_: Some("Opaque".to_owned()),
+        ..Secret::default()
+    }
+}
+
+/// Finds a member's Secret without fetching the keys.
+pub async fn find(cluster: &Cluster, name: &str) -> Result<Option<Found>> {
+    let found = cluster.api::<Secret>().get_metadata_opt(name).await;
+    let found = found.with_context(|| format!("could not look for the Secret {name}"))?;
+    Ok(found.map(|secret| Found {
+        public_key: secret.metadata.annotations.and_then(|mut all| all.remove(PUBLIC_KEY)),
+    }))
+}
+
+fn entry(backup: &Backup) -> Entry {
+    Entry {
+        name: backup.member.clone(),
+        network: backup.network,
+        public_key: backup.public_key.clone(),
+        transport_id: backup.transport_id.clone(),
+        addresses: Vec::new(),
+    }
+}

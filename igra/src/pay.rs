@@ -1,0 +1,225 @@
+//! `igra pay`: pays one address, or a list of payments.
+
+use std::{path::PathBuf, time::Duration};
+
+use anyhow::{Context, Result, ensure};
+use clap::Args;
+use igra_events::{Request, RequestJson, event_key};
+use igra_group::Sompi;
+use serde_json::json;
+
+use crate::{
+    Output,
+    access::Access,
+    cluster::Target,
+    follow::{self, Event},
+    payouts,
+    progress::Progress,
+    request::{Source, Wallet},
+    rules,
+    signer::Signer,
+};
+
+pub const EXAMPLES: &str = "Examples:
+  igra pay kaspa:qq… 12.5
+  igra pay kaspa:qq… 12.5 --id invoice-42 --memo \"rent for May\"
+  igra pay --file payouts.csv
+
+The same command pays only once, however often you run it: a payment is known by its id. Without --id, the id is made from
+address, amount and memo.
+
+A list has a head and one payment in each line:
+  id,address,amount,memo
+  may-anna,kaspa:qq…,12.5,salary
+The whole list is checked before anything is paid. After an interruption, run the command again.";
+
+#[derive(Args, Debug)]
+pub struct Pay {
+    /// The address to pay
+    #[arg(required_unless_present = "file", requires = "amount")]
+    address: Option<String>,
+    /// How much, in KAS
+    #[arg(value_name = "KAS")]
+    amount: Option<String>,
+    /// Pay this list instead: a CSV file with the columns id, address, amount and memo
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["address", "amount", "id", "memo"])]
+    file: Option<PathBuf>,
+    /// The payment's own name. Another payment of the same amount to the same address needs another one
+    #[arg(long, value_name = "ID")]
+    id: Option<String>,
+    /// What the payment is for
+    #[arg(long, value_name = "TEXT", default_value = "")]
+    memo: String,
+    #[command(flatten)]
+    pub from: From,
+    /// Pay a list without asking first
+    #[arg(long, requires = "file")]
+    yes: bool,
+    /// How long to wait until the payment is settled; 0s does not wait
+    #[arg(long, value_name = "TIME", default_value = "10m")]
+    timeout: humantime::Duration,
+    #[arg(long, value_enum, default_value_t)]
+    output: Output,
+}
+
+/// Which wallet pays, and by which rule.
+#[derive(Args, Debug)]
+pub struct From {
+    /// The group that pays [default: the only one]
+    #[arg(long, value_name = "NAME")]
+    group: Option<String>,
+    /// The source of the policy under which you ask [default: the only one that fits]
+    #[arg(long, value_name = "NAME")]
+    source: Option<String>,
+    #[command(flatten)]
+    target: Target,
+}
+
+/// Everything that is needed to ask a group for payments.
+pub struct Desk {
+    pub wallet: Wallet,
+    pub policy: igra_crds::GroupPolicySpec,
+    pub source: Source,
+    pub signers: Vec<Signer>,
+    pub group: String,
+}
+
+impl From {
+    pub async fn open(&self) -> Result<Desk> {
+        let (cluster, group) = self.target.group(self.group.as_deref()).await?;
+        let wallet = Wallet::of(&group)?;
+        let name = group.metadata.name.clone().unwrap_or_default();
+        let access = Access::to(&name, wallet.group)?;
+        let policy = &group.spec.policy_ref.name;
+        let policy = cluster
+            .policies()
+            .get(policy)
+            .await
+            .with_context(|| format!("could not read the policy {policy}"))?;
+        let source = Source::choose(&policy, self.source.as_deref(), access.approver()?)?;
+        let signers = Signer::ready_ones(&cluster, &group, &access.token()?)?;
+        Ok(Desk { wallet, policy: policy.spec, source, signers, group: name })
+    }
+}
+
+impl Pay {
+    pub async fn run(self) -> Result<()> {
+        let mut desk = self.from.open().await?;
+        let timeout: Duration = self.timeout.into();
+        if let Some(file) = &self.file {
+            return payouts::pay(desk, file, self.yes, timeout, self.output).await;
+        }
+        let request = self.request(&desk)?;
+        if let Some(refusal) = rules::refusal(&desk.policy, &request.recipient, request.amount) {
+            anyhow::bail!(refusal);
+        }
+        let (id, amount) = (request.id.clone(), request.amount);
+        let key = event_key(desk.wallet.network, &request.source, &request.id).to_string();
+        let signed = desk.source.sign(desk.wallet, request)?;
+        if signed.approvals.len() < desk.source.needed {
+            return save(&signed, &id, desk.source.needed);
+        }
+        let progress = Progress::new();
+        let sent = send(&mut desk.signers, &signed).await?;
+        progress.done(format!("{amount} asked for, as {id}"));
+        let event = match timeout.is_zero() {
+            true => sent,
+            false => follow::until_settled(&mut desk.signers, &key, timeout, &progress).await?,
+        };
+        self.show(&event, &id)
+    }
+
+    fn request(&self, desk: &Desk) -> Result<Request> {
+        let (Some(recipient), Some(amount)) = (&self.address, &self.amount) else {
+            anyhow::bail!("name an address and an amount, or --file");
+        };
+        let amount = Sompi::from_kas(amount)?;
+        let id = self.id.clone().unwrap_or_else(|| id_of(recipient, amount, &self.memo));
+        Ok(Request {
+            source: desk.source.name.clone(),
+            id,
+            recipient: recipient.clone(),
+            amount,
+            deadline: None,
+            memo: self.memo.clone(),
+        })
+    }
+
+    fn show(&self, event: &Event, id: &str) -> Result<()> {
+        let transaction = event.transaction.as_deref().unwrap_or("none yet");
+        let state = serde_json::to_value(event.state)?;
+        match self.output {
+            Output::Json => println!(
+                "{}",
+                json!({"id": id, "event": event.event, "state": state, "transaction": event.transaction})
+            ),
+            Output::Text => {
+                println!("{}, transaction {transaction}", state.as_str().unwrap_or_default());
+                if self.id.is_none() {
+                    eprintln!(
+                        "To pay the same amount to the same address again, give that payment a name: --id NAME"
+                    );
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Sends a request to the first member that takes it.
+pub async fn send(signers: &mut [Signer], request: &RequestJson) -> Result<Event> {
+    let mut last = None;
+    for signer in signers {
+        match signer.post::<Event>("/v1/events", request).await {
+            Ok(event) => return Ok(event),
+            // All members have the same rules, so another one would say the same.
+            Err(error) if is_final(&error) => return Err(error),
+            Err(error) => last = Some(error),
+        }
+    }
+    Err(last.context("the group has no members here")?)
+}
+
+fn is_final(error: &anyhow::Error) -> bool {
+    error
+        .downcast_ref::<crate::signer::Refused>()
+        .is_some_and(|refused| (400..500).contains(&refused.status) && refused.status != 429)
+}
+
+/// Somebody else has to sign too, so the request goes into a file.
+fn save(request: &RequestJson, id: &str, needed: usize) -> Result<()> {
+    let file =
+        PathBuf::from(format!("{}.json", id.replace(|letter: char| !letter.is_ascii_alphanumeric(), "-")));
+    ensure!(!file.exists(), "{} is there already: send that one to the other approvers", file.display());
+    std::fs::write(&file, serde_json::to_string_pretty(request)? + "\n")
+        .with_context(|| format!("could not write {}", file.display()))?;
+    println!(
+        "Nothing is paid yet: {needed} approvers must sign, and {} did.\nSend {file} to the next one: igra approve {file}",
+        request.approvals.len(),
+        file = file.display()
+    );
+    Ok(())
+}
+
+/// The same payment gets the same id, so that a repeated command does not pay again.
+fn id_of(recipient: &str, amount: Sompi, memo: &str) -> String {
+    let digest = igra_group::tagged_hash(
+        "igra.dev 2026 id of a payment",
+        format!("{recipient}\n{}\n{memo}", amount.0).as_bytes(),
+    );
+    format!("pay-{}", &hex::encode(digest)[..16])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_same_payment_has_the_same_id() {
+        let id = |to, kas, memo| id_of(to, Sompi::from_kas(kas).unwrap(), memo);
+        assert_eq!(id("a", "1", ""), id("a", "1.0", ""));
+        for other in [id("b", "1", ""), id("a", "2", ""), id("a", "1", "rent")] {
+            assert_ne!(other, id("a", "1", ""));
+        }
+    }
+}

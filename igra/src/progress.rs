@@ -1,0 +1,81 @@
+//! Shows the steps of a command on standard error. On a terminal, the present step changes in place.
+
+use std::{cell::RefCell, io::IsTerminal, time::Duration};
+
+use indicatif::{ProgressBar, ProgressStyle};
+
+/// The steps of a command.
+pub struct Progress {
+    line: ProgressBar,
+    /// The last text that was printed without a terminal.
+    last: RefCell<String>,
+}
+
+impl Progress {
+    pub fn new() -> Self {
+        let line = ProgressBar::new_spinner();
+        line.set_style(
+            ProgressStyle::with_template("{spinner} {msg} ({elapsed})").expect("a valid template"),
+        );
+        Self { line, last: RefCell::default() }
+    }
+
+    /// Says what is done now.
+    pub fn doing(&self, text: impl Into<String>) {
+        let text = text.into();
+        if std::io::stderr().is_terminal() {
+            self.line.enable_steady_tick(Duration::from_millis(120));
+            self.line.set_message(text);
+        } else if *self.last.borrow() != text {
+            eprintln!("  {text}");
+            self.last.replace(text);
+        }
+    }
+
+    /// Keeps a line that says what was done.
+    pub fn done(&self, text: impl AsRef<str>) {
+        self.line.suspend(|| eprintln!("✓ {}", text.as_ref()));
+    }
+
+    /// Keeps a line that the user should read.
+    pub fn warn(&self, text: impl AsRef<str>) {
+        self.line.suspend(|| eprintln!("! {}", text.as_ref()));
+    }
+}
+
+impl Drop for Progress {
+    fn drop(&mut self) {
+        self.line.finish_and_clear();
+    }
+}
+
+/// A bar for many equal steps. Without a terminal, it prints a line every ten seconds.
+pub struct Bar {
+    bar: ProgressBar,
+    printed: RefCell<std::time::Instant>,
+}
+
+impl Bar {
+    pub fn new(name: &str, steps: usize) -> Self {
+        let bar = ProgressBar::new(steps as u64).with_message(name.to_owned());
+        let template = "{msg} {wide_bar} {pos}/{len} ({eta} left)";
+        bar.set_style(ProgressStyle::with_template(template).expect("a valid template"));
+        Self { bar, printed: RefCell::new(std::time::Instant::now()) }
+    }
+
+    pub fn set(&self, steps: usize) {
+        self.bar.set_position(steps as u64);
+        let mut printed = self.printed.borrow_mut();
+        if !std::io::stderr().is_terminal() && printed.elapsed() > Duration::from_secs(10) {
+            let total = self.bar.length().unwrap_or_default();
+            eprintln!("  {} {steps} of {total}", self.bar.message());
+            *printed = std::time::Instant::now();
+        }
+    }
+}
+
+impl Drop for Bar {
+    fn drop(&mut self) {
+        self.bar.finish_and_clear();
+    }
+}

@@ -1,0 +1,106 @@
+//! Makes signed payment requests that the group's policy accepts.
+
+use anyhow::{Context, Result, bail, ensure};
+use igra_crds::{GroupPolicy, SignerGroup, SourceSpec};
+use igra_events::{ApprovalJson, Request, RequestJson};
+use igra_group::{GroupId, Network};
+use igra_keys::ApproverKey;
+use kube::ResourceExt;
+
+/// The wallet for which a request is signed.
+#[derive(Clone, Copy, Debug)]
+pub struct Wallet {
+    pub network: Network,
+    pub group: GroupId,
+}
+
+/// The source of the policy under which this person asks for payments.
+pub struct Source {
+    pub name: String,
+    /// How many approvers must sign.
+    pub needed: usize,
+    /// This person's name in the policy, and the key.
+    signer: Option<(String, ApproverKey)>,
+}
+
+impl Wallet {
+    pub fn of(group: &SignerGroup) -> Result<Self> {
+        let network = serde_json::to_value(group.spec.network)?;
+        let network = network.as_str().context("a network is a text")?.parse()?;
+        let id = group.status.as_ref().and_then(|status| status.group_id.as_deref());
+        let id = id.with_context(|| {
+            format!(
+                "the operator has not accepted the group {0} yet: `igra status {0}` says why",
+                group.name_any()
+            )
+        })?;
+        Ok(Self { network, group: id.parse().context("the status has no valid group id")? })
+    }
+}
+
+impl Source {
+    /// Finds the source by its name, or the only one for which this person may sign.
+    pub fn choose(policy: &GroupPolicy, wanted: Option<&str>, key: Option<ApproverKey>) -> Result<Self> {
+        let public_key = key.as_ref().map(ApproverKey::public_key);
+        let is_mine = |approver: &&igra_crds::ApproverSpec| Some(&approver.public_key) == public_key.as_ref();
+        let me = policy.spec.approvers.iter().find(is_mine).map(|approver| approver.name.clone());
+        let fits = |source: &&SourceSpec| {
+            source.api.trust_ingress || me.as_ref().is_some_and(|me| source.api.approvers.contains(me))
+        };
+        let is_wanted = |source: &&SourceSpec| wanted.is_none_or(|name| source.name == name);
+        let mut found = policy.spec.sources.iter().filter(is_wanted).filter(fits);
+        let (Some(source), others) = (found.next(), found.next()) else {
+            let name = policy.name_any();
+            match (wanted, public_key) {
+                (Some(wanted), _) if !policy.spec.sources.iter().any(|source| source.name == wanted) => {
+                    bail!("the policy {name} has no source {wanted}")
+                }
+                (_, Some(key)) => bail!(
+                    "the policy {name} lets nobody with your key ask for payments. To allow it, add this to its approvers, \
+                     and the name to the approvers of a source: {{name: YOU, scheme: schnorr, publicKey: {key}}}"
+                ),
+                (_, None) => {
+                    bail!("you have no approver key on this machine, and the policy {name} asks for one")
+                }
+            }
+        };
+        ensure!(others.is_none(), "several sources of the policy fit, so choose one with --source");
+        Ok(Self {
+            name: source.name.clone(),
+            needed: if source.api.trust_ingress { 0 } else { usize::from(source.api.approvals) },
+            signer: if source.api.trust_ingress { None } else { me.zip(key) },
+        })
+    }
+
+    /// The request in the form that approvers sign, with this person's signature if the source needs any.
+    pub fn sign(&self, wallet: Wallet, request: Request) -> Result<RequestJson> {
+        request.check(wallet.network)?;
+        let mut json = RequestJson {
+            network: Some(wallet.network.to_string()),
+            group: Some(wallet.group.to_string()),
+            source: request.source,
+            id: request.id,
+            recipient: request.recipient,
+            amount_sompi: request.amount.0.to_string().into(),
+            deadline: request.deadline,
+            memo: request.memo,
+            approvals: Vec::new(),
+        };
+        if self.signer.is_some() {
+            self.add_signature(wallet, &mut json)?;
+        }
+        Ok(json)
+    }
+
+    /// Adds this person's signature, unless it is there already. Returns whether the request has enough of them.
+    pub fn add_signature(&self, wallet: Wallet, json: &mut RequestJson) -> Result<bool> {
+        if let Some((name, key)) = &self.signer
+            && !json.approvals.iter().any(|approval| approval.approver == *name)
+        {
+            let hash = json.request()?.hash(wallet.network, wallet.group);
+            json.approvals
+                .push(ApprovalJson { approver: name.clone(), signature: hex::encode(key.sign(&hash)) });
+        }
+        Ok(json.approvals.len() >= self.needed)
+    }
+}

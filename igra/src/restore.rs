@@ -1,0 +1,53 @@
+//! `igra restore`: brings a member's keys back from their backup.
+
+use std::path::PathBuf;
+
+use anyhow::{Context, Result};
+use clap::Args;
+use igra_keys::Backup;
+
+use crate::{
+    cluster::Target,
+    keys::{self, secret_name},
+    passphrase::Passphrase,
+    progress::Progress,
+};
+
+pub const EXAMPLES: &str = "Examples:
+  igra restore keys/treasury-alpha.yaml
+  igra restore keys/treasury-alpha.yaml --print | kubectl create -n treasury -f -
+
+The Secret is never replaced. If the member's volume is lost too, the member starts in quarantine until the group has moved
+its coins once.";
+
+#[derive(Args, Debug)]
+pub struct Restore {
+    /// The backup of one member
+    #[arg(value_name = "FILE")]
+    backup: PathBuf,
+    /// Print the Secret, with the keys in clear, instead of making it in the cluster
+    #[arg(long)]
+    print: bool,
+    #[command(flatten)]
+    passphrase: Passphrase,
+    #[command(flatten)]
+    target: Target,
+}
+
+impl Restore {
+    pub async fn run(self) -> Result<()> {
+        let backup = Backup::read(&self.backup)?;
+        let secrets =
+            keys::open(&backup, &self.passphrase).with_context(|| self.backup.display().to_string())?;
+        let name = secret_name(&backup.group, &backup.member);
+        if self.print {
+            print!("{}", serde_yaml::to_string(&keys::secret(&name, &backup, &secrets))?);
+            return Ok(());
+        }
+        let cluster = self.target.connect(&backup.group).await?;
+        cluster.make_namespace().await?;
+        keys::create(&cluster, &name, &backup, &secrets).await?;
+        Progress::new().done(format!("Secret {name} in namespace {}", cluster.namespace));
+        Ok(())
+    }
+}

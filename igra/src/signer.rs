@@ -1,0 +1,181 @@
+//! Calls the API of a signer through the API server of its cluster, as `kubectl port-forward` does.
+
+use std::{fmt, time::Duration};
+
+use anyhow::{Context, Result, bail};
+use http_body_util::{BodyExt, Limited};
+use hyper::{
+    Method, Request, StatusCode,
+    client::conn::http1::{self, SendRequest},
+    header::{AUTHORIZATION, CONTENT_TYPE, HOST},
+};
+use hyper_util::rt::TokioIo;
+use igra_crds::SignerGroup;
+use k8s_openapi::api::core::v1::Pod;
+use kube::{Api, ResourceExt, api::Portforwarder};
+use serde::{Deserialize, de::DeserializeOwned};
+use serde_json::Value;
+use tokio::{task::JoinHandle, time::timeout};
+use zeroize::Zeroizing;
+
+use crate::cluster::Cluster;
+
+/// For one call, until its whole answer is there.
+const PATIENCE: Duration = Duration::from_secs(15);
+const MAX_ANSWER_BYTES: usize = 8 * 1024 * 1024;
+
+/// The signer of one member.
+pub struct Signer {
+    pub member: String,
+    pods: Api<Pod>,
+    pod: String,
+    port: u16,
+    token: Zeroizing<String>,
+    connection: Option<Connection>,
+}
+
+/// It ends when the value is dropped.
+struct Connection {
+    sender: SendRequest<String>,
+    driver: JoinHandle<()>,
+    forward: Portforwarder,
+}
+
+impl Drop for Connection {
+    fn drop(&mut self) {
+        self.driver.abort();
+        self.forward.abort();
+    }
+}
+
+/// The signer answered, and refused.
+#[derive(Debug, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Refused {
+    #[serde(skip)]
+    pub status: u16,
+    pub code: String,
+    pub message: String,
+    #[serde(default)]
+    pub details: Value,
+}
+
+impl fmt::Display for Refused {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} ({})", self.message, self.code)
+    }
+}
+
+impl std::error::Error for Refused {}
+
+impl Refused {
+    /// How long to wait before the same call can succeed, if that is all that it needs.
+    pub fn retry_after(&self) -> Option<Duration> {
+        let seconds = self.details["retryAfterSeconds"].as_u64()?;
+        (self.status == 429 || self.status == 503).then(|| Duration::from_secs(seconds.clamp(1, 30)))
+    }
+}
+
+impl Signer {
+    /// The signers of all members in this cluster that are ready.
+    pub fn ready_ones(
+        cluster: &Cluster,
+        group: &SignerGroup,
+        token: &Zeroizing<String>,
+    ) -> Result<Vec<Self>> {
+        let members = group.status.iter().flat_map(|status| &status.members);
+        let ready: Vec<Self> = members
+            .filter(|member| member.ready)
+            .map(|member| Self::of(cluster, group, &member.name, token))
+            .collect();
+        if ready.is_empty() {
+            bail!("no member of {0} is ready here: `igra status {0}` says why", group.name_any());
+        }
+        Ok(ready)
+    }
+
+    pub fn of(cluster: &Cluster, group: &SignerGroup, member: &str, token: &Zeroizing<String>) -> Self {
+        Self {
+            member: member.to_owned(),
+            pods: cluster.api(),
+            pod: format!("{}-{member}-0", group.name_any()),
+            port: group.spec.api.port,
+            token: token.clone(),
+            connection: None,
+        }
+    }
+
+    pub async fn get<T: DeserializeOwned>(&mut self, path: &str) -> Result<T> {
+        self.call(Method::GET, path, None).await
+    }
+
+    /// Every call of ours can be repeated safely, so a broken connection is tried a second time.
+    pub async fn post<T: DeserializeOwned>(&mut self, path: &str, body: &impl serde::Serialize) -> Result<T> {
+        self.call(Method::POST, path, Some(serde_json::to_string(body)?)).await
+    }
+
+    async fn call<T: DeserializeOwned>(
+        &mut self,
+        method: Method,
+        path: &str,
+        body: Option<String>,
+    ) -> Result<T> {
+        let had_connection = self.connection.is_some();
+        let answer = match self.try_once(&method, path, body.clone()).await {
+            Err(_) if had_connection => self.try_once(&method, path, body).await,
+            answer => answer,
+        };
+        let (status, text) =
+            answer.with_context(|| format!("could not reach the signer of {}", self.member))?;
+        if !status.is_success() {
+            let mut refused: Refused = serde_json::from_slice(&text)
+                .with_context(|| format!("the signer of {} answers {status}", self.member))?;
+            refused.status = status.as_u16();
+            return Err(refused.into());
+        }
+        serde_json::from_slice(&text).context("could not read the signer's answer: is it of another version?")
+    }
+
+    async fn try_once(
+        &mut self,
+        method: &Method,
+        path: &str,
+        body: Option<String>,
+    ) -> Result<(StatusCode, Vec<u8>)> {
+        // Dropped if anything goes wrong or takes too long.
+        let connection = self.connection.take().filter(|connection| !connection.sender.is_closed());
+        let exchange = async {
+            let mut connection = match connection {
+                Some(connection) => connection,
+                None => self.connect().await?,
+            };
+            let request = Request::builder()
+                .method(method)
+                .uri(path)
+                .header(HOST, "signer")
+                .header(AUTHORIZATION, format!("Bearer {}", *self.token))
+                .header(CONTENT_TYPE, "application/json")
+                .body(body.unwrap_or_default())?;
+            connection.sender.ready().await?;
+            let answer = connection.sender.send_request(request).await?;
+            let status = answer.status();
+            let text = Limited::new(answer.into_body(), MAX_ANSWER_BYTES).collect().await;
+            let text = text.map_err(|error| anyhow::anyhow!("{error}"))?.to_bytes().to_vec();
+            anyhow::Ok((connection, status, text))
+        };
+        let (connection, status, text) = timeout(PATIENCE, exchange).await.context("no answer in time")??;
+        self.connection = Some(connection);
+        Ok((status, text))
+    }
+
+    async fn connect(&self) -> Result<Connection> {
+        let mut forward = self.pods.portforward(&self.pod, &[self.port]).await?;
+        let stream = forward.take_stream(self.port).context("the port was not forwarded")?;
+        let (sender, driver) = http1::handshake(TokioIo::new(stream)).await?;
+        let driver = tokio::spawn(async move {
+            // An error shows in the call that needs the connection.
+            let _ = driver.await;
+        });
+        Ok(Connection { sender, driver, forward })
+    }
+}

@@ -1,0 +1,285 @@
+//! Keeps a member's keys in a file outside of its cluster, encrypted with a passphrase.
+
+use std::{
+    fs::{self, File, OpenOptions},
+    io::{self, ErrorKind, Write},
+    os::unix::fs::OpenOptionsExt,
+    path::{Path, PathBuf},
+};
+
+use argon2::{Algorithm, Argon2, Params, Version};
+use chacha20poly1305::{KeyInit, XChaCha20Poly1305, XNonce, aead::Aead};
+use igra_group::Network;
+use rand::{RngCore, rngs::OsRng};
+use serde::{Deserialize, Serialize};
+use zeroize::Zeroizing;
+
+use crate::{KeyError, MemberSecrets, Secret};
+
+/// A backup of one member's keys. Everything but the keys can be read without the passphrase.
+#[derive(Deserialize, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct Backup {
+    pub group: String,
+    pub member: String,
+    pub network: Network,
+    pub public_key: String,
+    pub transport_id: String,
+    keys: Kept,
+}
+
+/// The two key files, one after the other.
+#[derive(Deserialize, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+enum Kept {
+    /// For trials.
+    Plain(Zeroizing<String>),
+    Encrypted(Encrypted),
+}
+
+/// XChaCha20-Poly1305 under a key that Argon2id makes from the passphrase. Bytes are in hex.
+#[derive(Deserialize, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+struct Encrypted {
+    argon2id: Derivation,
+    nonce: String,
+    ciphertext: String,
+}
+
+#[derive(Deserialize, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+struct Derivation {
+    memory_kib: u32,
+    passes: u32,
+    lanes: u32,
+    salt: String,
+}
+
+/// Why a backup could not be written or opened. No text contains a secret.
+#[derive(Debug, thiserror::Error)]
+pub enum BackupError {
+    #[error("the backup {} exists already and is never overwritten", .0.display())]
+    Exists(PathBuf),
+    #[error("could not write the backup {}", file.display())]
+    Write { file: PathBuf, source: io::Error },
+    #[error("could not read the backup {}", file.display())]
+    Read { file: PathBuf, source: io::Error },
+    #[error("{} is not a backup of a member's keys{}", file.display(), place(.line))]
+    Shape { file: PathBuf, line: Option<usize> },
+    #[error("the backup is encrypted, so it needs its passphrase")]
+    PassphraseNeeded,
+    #[error("the passphrase is wrong, or the backup was changed")]
+    WrongPassphrase,
+    #[error("the keys in the backup are not those of the member that it names")]
+    OtherKeys,
+    #[error(transparent)]
+    Key(#[from] KeyError),
+}
+
+/// The second recommendation of RFC 9106: 64 MiB, three passes, four lanes.
+const MEMORY_KIB: u32 = 65_536;
+const PASSES: u32 = 3;
+const LANES: u32 = 4;
+/// More than a file of ours ever asks for. A changed file must not take all memory.
+const MAX_MEMORY_KIB: u32 = 1_048_576;
+const MAX_PASSES: u32 = 100;
+
+impl Backup {
+    /// Without a passphrase, the backup has the keys in clear.
+    pub fn new(
+        group: &str,
+        member: &str,
+        network: Network,
+        secrets: &MemberSecrets,
+        passphrase: Option<&str>,
+    ) -> Result<Self, KeyError> {
+        let text = Zeroizing::new(
+            [secrets.signing().text().as_str(), secrets.transport().text().as_str()].join("\n"),
+        );
+        let keys = match passphrase {
+            Some(passphrase) => Kept::Encrypted(Encrypted::new(&text, passphrase)),
+            None => Kept::Plain(text),
+        };
+        Ok(Self {
+            group: group.to_owned(),
+            member: member.to_owned(),
+            network,
+            public_key: secrets.public_key()?.to_string(),
+            transport_id: secrets.transport_id().to_string(),
+            keys,
+        })
+    }
+
+    pub fn is_encrypted(&self) -> bool {
+        matches!(self.keys, Kept::Encrypted(_))
+    }
+
+    /// Returns the keys, after comparing them with the public ones in the file.
+    pub fn open(&self, passphrase: Option<&str>) -> Result<MemberSecrets, BackupError> {
+        let text = match &self.keys {
+            Kept::Plain(text) => text.clone(),
+            Kept::Encrypted(keys) => keys.open(passphrase.ok_or(BackupError::PassphraseNeeded)?)?,
+        };
+        let (signing, transport) = text.split_once("\n\n").ok_or(BackupError::OtherKeys)?;
+        let secret = |text: &str| Secret::parse(text.as_bytes()).ok_or(BackupError::OtherKeys);
+        let secrets = MemberSecrets::new(secret(signing)?, secret(transport)?);
+        let is_same = secrets.public_key()?.to_string() == self.public_key
+            && secrets.transport_id().to_string() == self.transport_id;
+        if is_same { Ok(secrets) } else { Err(BackupError::OtherKeys) }
+    }
+
+    pub fn read(file: &Path) -> Result<Self, BackupError> {
+        let text = fs::read_to_string(file)
+            .map(Zeroizing::new)
+            .map_err(|source| BackupError::Read { file: file.to_owned(), source })?;
+        // The reader's own message may quote the text, which may hold keys.
+        serde_yaml::from_str(&text).map_err(|error| BackupError::Shape {
+            file: file.to_owned(),
+            line: error.location().map(|at| at.line()),
+        })
+    }
+
+    /// Writes a new file that only its owner may read, and returns once the disk has it.
+    pub fn write_new(&self, file: &Path) -> Result<(), BackupError> {
+        let failed = |source| BackupError::Write { file: file.to_owned(), source };
+        let mut opened = match OpenOptions::new().write(true).create_new(true).mode(0o600).open(file) {
+            Ok(opened) => opened,
+            Err(error) if error.kind() == ErrorKind::AlreadyExists => {
+                return Err(BackupError::Exists(file.to_owned()));
+            }
+            Err(error) => return Err(failed(error)),
+        };
+        let written = opened.write_all(self.text().as_bytes()).and_then(|()| opened.sync_all());
+        written.and_then(|()| sync_folder_of(file)).map_err(|error| {
+            // Nobody uses these keys yet, and half a file would be in the way of the next try.
+            let _ = fs::remove_file(file);
+            failed(error)
+        })
+    }
+
+    fn text(&self) -> Zeroizing<String> {
+        let Self { group, member, .. } = self;
+        let needed = if self.is_encrypted() { "this file and its passphrase" } else { "this file" };
+        let fields =
+            Zeroizing::new(serde_yaml::to_string(self).expect("texts and numbers can be written as YAML"));
+        Zeroizing::new(format!(
+            "# The keys of member {member} of the group {group}. `igra restore FILE` brings them back into a cluster.\n\
+             # Anybody who has {needed} can sign for the member.\n{}",
+            *fields
+        ))
+    }
+}
+
+impl Encrypted {
+    fn new(text: &str, passphrase: &str) -> Self {
+        let (mut salt, mut nonce) = ([0; 16], [0; 24]);
+        OsRng.fill_bytes(&mut salt);
+        OsRng.fill_bytes(&mut nonce);
+        let argon2id =
+            Derivation { memory_kib: MEMORY_KIB, passes: PASSES, lanes: LANES, salt: hex::encode(salt) };
+        let cipher = argon2id.cipher(passphrase).expect("our own parameters are within the bounds");
+        let ciphertext =
+            cipher.encrypt(&XNonce::from(nonce), text.as_bytes()).expect("a short text can be encrypted");
+        Self { argon2id, nonce: hex::encode(nonce), ciphertext: hex::encode(ciphertext) }
+    }
+
+    fn open(&self, passphrase: &str) -> Result<Zeroizing<String>, BackupError> {
+        let mut nonce = [0; 24];
+        hex::decode_to_slice(&self.nonce, &mut nonce).map_err(|_| BackupError::WrongPassphrase)?;
+        let ciphertext = hex::decode(&self.ciphertext).map_err(|_| BackupError::WrongPassphrase)?;
+        let cipher = self.argon2id.cipher(passphrase).ok_or(BackupError::WrongPassphrase)?;
+        let text = cipher
+            .decrypt(&XNonce::from(nonce), ciphertext.as_slice())
+            .map_err(|_| BackupError::WrongPassphrase)?;
+        String::from_utf8(text).map(Zeroizing::new).map_err(|_| BackupError::WrongPassphrase)
+    }
+}
+
+impl Derivation {
+    /// `None` if the parameters make no sense.
+    fn cipher(&self, passphrase: &str) -> Option<XChaCha20Poly1305> {
+        if self.memory_kib > MAX_MEMORY_KIB || self.passes > MAX_PASSES {
+            return None;
+        }
+        let params = Params::new(self.memory_kib, self.passes, self.lanes, Some(32)).ok()?;
+        let salt = hex::decode(&self.salt).ok()?;
+        let mut key = Zeroizing::new([0; 32]);
+        Argon2::new(Algorithm::Argon2id, Version::V0x13, params)
+            .hash_password_into(passphrase.as_bytes(), &salt, key.as_mut())
+            .ok()?;
+        XChaCha20Poly1305::new_from_slice(key.as_ref()).ok()
+    }
+}
+
+/// A new file survives a crash only when its entry in the folder is on the disk as well.
+fn sync_folder_of(file: &Path) -> io::Result<()> {
+    let folder = file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    File::open(folder)?.sync_all()
+}
+
+fn place(line: &Option<usize>) -> String {
+    line.map(|line| format!(" (line {line})")).unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::os::unix::fs::PermissionsExt;
+
+    use super::*;
+
+    fn backup(secrets: &MemberSecrets, passphrase: Option<&str>) -> Backup {
+        Backup::new("treasury", "alpha", Network::Simnet, secrets, passphrase).unwrap()
+    }
+
+    #[test]
+    fn a_backup_gives_the_keys_back_for_its_passphrase_only() {
+        let secrets = MemberSecrets::generate(Network::Simnet);
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("alpha.yaml");
+        backup(&secrets, Some("correct horse")).write_new(&file).unwrap();
+
+        let read = Backup::read(&file).unwrap();
+        let opened = read.open(Some("correct horse")).ok().unwrap();
+
+        assert_eq!(*opened.signing().text(), *secrets.signing().text());
+        assert_eq!(*opened.transport().text(), *secrets.transport().text());
+        assert!(matches!(read.open(Some("battery staple")), Err(BackupError::WrongPassphrase)));
+        assert!(matches!(read.open(None), Err(BackupError::PassphraseNeeded)));
+        let text = fs::read_to_string(&file).unwrap();
+        let digits = secrets.signing().text()[..64].to_owned();
+        assert!(!text.contains(&digits), "the key is in the file in clear");
+        assert_eq!(fs::metadata(&file).unwrap().permissions().mode() & 0o777, 0o600);
+    }
+
+    #[test]
+    fn a_backup_is_never_overwritten() {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("alpha.yaml");
+        let secrets = MemberSecrets::generate(Network::Simnet);
+        backup(&secrets, None).write_new(&file).unwrap();
+        let text = fs::read_to_string(&file).unwrap();
+
+        let again = backup(&MemberSecrets::generate(Network::Simnet), None).write_new(&file);
+
+        assert!(matches!(again, Err(BackupError::Exists(_))));
+        assert_eq!(fs::read_to_string(&file).unwrap(), text);
+    }
+
+    #[test]
+    fn keys_of_somebody_else_are_not_taken_for_the_members() {
+        let (alpha, beta) =
+            (MemberSecrets::generate(Network::Simnet), MemberSecrets::generate(Network::Simnet));
+        let other = Backup { keys: backup(&beta, None).keys, ..backup(&alpha, None) };
+        assert!(matches!(other.open(None), Err(BackupError::OtherKeys)));
+    }
+
+    #[test]
+    fn a_damaged_file_is_refused_without_showing_it() {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("alpha.yaml");
+        let digits = "ab".repeat(32);
+        fs::write(&file, format!("group: treasury\nkeys: {digits}\n")).unwrap();
+        let error = Backup::read(&file).err().unwrap();
+        assert!(!format!("{error:?} {error}").contains(&digits), "{error:?}");
+    }
+}

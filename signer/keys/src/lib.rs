@@ -1,0 +1,26 @@
+//! The two secrets of a member: the signing key, and the transport key that signs its messages.
+//!
+//! Signing keys exist only in this crate. Other code can ask a key for signatures, but cannot read it. It has no
+//! `Clone`, `Debug` or `Serialize`, and is wiped when it is dropped.
+
+mod approver;
+mod backup;
+mod error;
+mod member;
+mod protect;
+mod secret;
+mod signing;
+#[doc(hidden)]
+pub mod test_keys;
+mod token;
+mod transport;
+
+pub use approver::ApproverKey;
+pub use backup::{Backup, BackupError};
+pub use error::{KeyError, WrongMember};
+pub use member::MemberSecrets;
+pub use protect::forbid_core_dumps;
+pub use secret::Secret;
+pub use signing::SigningKey;
+pub use token::new_token;
+pub use transport::TransportKey;
