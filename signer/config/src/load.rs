@@ -43,6 +43,15 @@ const TOP_KEYS: [&str; 21] = [
 
 /// Reads a strict YAML file. Environment variables do not change it.
 pub(crate) fn yaml<T: DeserializeOwned>(file: &Path, content: &[u8]) -> Result<T, ConfigError> {
+    // The reader's error would quote such a text. It may be a key file: the operator chooses the paths, and reads the error.
+    if let Ok(serde_yaml::Value::String(_) | serde_yaml::Value::Number(_)) = serde_yaml::from_slice(content) {
+        return Err(Problem::at(
+            file,
+            "",
+            "this file has a plain text instead of settings: is it the right one?",
+        )
+        .into());
+    }
     Ok(serde_yaml::from_slice(content).map_err(|error| Problem::from_yaml(file, &error))?)
 }
 

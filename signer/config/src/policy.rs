@@ -7,6 +7,7 @@ use ed25519_dalek::VerifyingKey;
 use igra_group::{Group, MemberKey, SignatureScheme, Sompi};
 use kaspa_addresses::Address;
 use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
 
 use crate::{ConfigError, Problem, defaults, load};
 
@@ -272,6 +273,11 @@ impl PolicyFile {
         serde_yaml::to_string(self).expect("a policy has only keys that YAML can write")
     }
 
+    /// A short hash of a file's content. A signer reports it, so that the operator knows which file is in force.
+    pub fn hash(content: &[u8]) -> String {
+        hex::encode(&Sha256::digest(content)[..16])
+    }
+
     /// The approver with this name.
     pub fn approver(&self, name: &str) -> Option<&Approver> {
         self.approvers.iter().find(|approver| approver.name == name)
@@ -442,6 +448,15 @@ internalFees: {maxSompi: 1000, seconds: 86400}
         match load(text).unwrap_err() {
             ConfigError::Invalid(problem) => *problem,
             ConfigError::Read { file, source } => panic!("{}: {source}", file.display()),
+        }
+    }
+
+    #[test]
+    fn a_key_file_that_is_named_as_the_policy_is_not_repeated_in_the_error() {
+        let key = "c0ffee12".repeat(8);
+        for content in [format!("{key}\nborn 5\nnetwork simnet\n"), key] {
+            let error = PolicyFile::parse(Path::new("signing.key"), content.as_bytes()).unwrap_err();
+            assert!(!format!("{error} {error:?}").contains("c0ffee"), "{error}");
         }
     }
 
