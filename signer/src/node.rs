@@ -213,6 +213,7 @@ impl Signer {
                 self.performer.verifier = rules.verifier.clone();
                 let _ = self.input(Input::Policy(rules.policy.clone()), turn);
                 self.rules.send_replace(rules);
+                turn.standing_changed = true;
                 self.metrics.group.forget_budgets();
             }
             Arrival::Request(request) => self.request(request, turn),
@@ -311,7 +312,7 @@ impl Signer {
     }
 
     fn show_standing(&mut self, view: &GroupView) {
-        self.standing.set(view);
+        self.standing.set(view, &self.rules.borrow().file_hash);
         self.metrics.group.show_standing(view);
         if self.suspected && view.quarantine.is_none() {
             self.suspected = false;

@@ -72,7 +72,15 @@ impl GroupView {
 
     /// The number of members that say that they can approve and sign, this one included.
     pub fn members_able(&self) -> usize {
-        self.members.iter().filter(|member| self.trouble_of(member).is_none()).count()
+        self.able_names().count()
+    }
+
+    /// The names of the members that say that they can approve and sign.
+    pub fn able_names(&self) -> impl Iterator<Item = &str> {
+        self.members
+            .iter()
+            .filter(|member| self.trouble_of(member).is_none())
+            .map(|member| member.name.as_str())
     }
 }
 

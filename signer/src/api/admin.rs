@@ -56,7 +56,9 @@ async fn all(State(health): State<Health>) -> Response {
         (false, false) => (StatusCode::OK, "healthy"),
     };
     let checks: Vec<Value> = checks.iter().map(shown).collect();
-    (code, Json(json!({"status": status, "checks": checks, "timestamp": timestamp()}))).into_response()
+    let version = env!("CARGO_PKG_VERSION");
+    (code, Json(json!({"status": status, "version": version, "checks": checks, "timestamp": timestamp()})))
+        .into_response()
 }
 
 fn shown(check: &Check) -> Value {

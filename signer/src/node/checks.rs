@@ -1,6 +1,9 @@
 //! Runs the checks of `/health`.
 
-use std::{sync::Arc, time::Duration};
+use std::{
+    sync::Arc,
+    time::{Duration, UNIX_EPOCH},
+};
 
 use futures::join;
 use igra_group::Group;
@@ -12,7 +15,7 @@ use tokio::{
 
 use super::{Check, CheckStatus, error::in_one_line, memory, reread::Concern, standing::Standing};
 use crate::{
-    chain::{CLOCK_TOLERANCE, HealthReader},
+    chain::{CLOCK_TOLERANCE, HealthReader, shows_time},
     disk::Disk,
     gossip::GossipHandle,
     metrics::{ErrorKind, Metrics},
@@ -60,16 +63,17 @@ impl Checks {
 
     pub(super) async fn run(self) -> Vec<Check> {
         let (storage, node, gossip) = join!(self.storage(), self.kaspa_node(), self.gossip());
+        let facts = self.standing.facts();
         vec![
             storage,
-            node,
-            gossip,
+            node.with("balanceSompi", facts.balance_sompi.to_string()),
+            gossip.with("able", facts.able),
             // These only read what is known, so none of them waits.
             Check::timed("alarm", async { self.alarm() }).await,
             Check::timed("quarantine", async { self.quarantine() }).await,
             Check::timed("successor", async { self.successor() }).await,
             Check::timed("predecessor", async { self.predecessor() }).await,
-            Check::timed("policy", async { as_in_file(&self.policy) }).await,
+            Check::timed("policy", async { as_in_file(&self.policy) }).await.with("file", facts.policy_file),
             Check::timed("tokens", async { as_in_file(&self.tokens) }).await,
             Check::timed("memory", async { memory::check() }).await,
             Check::timed("audit", async { self.audit() }).await,
@@ -135,6 +139,10 @@ impl Checks {
         };
         let check = Check::timed("kaspa-node", async { (status, health.message()) }).await;
         let mut check = check.with("endpoint", health.endpoint).with("virtualDaa", health.virtual_daa);
+        if let Some(made) = health.last_block.filter(|_| shows_time(self.group.network())) {
+            let now = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();
+            check = check.with("lagSeconds", now.saturating_sub(made.0));
+        }
         if let Some(error) = health.error {
             check = check.with("error", error.code()).with("method", error.method());
         }

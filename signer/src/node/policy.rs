@@ -31,6 +31,7 @@ pub(super) struct Rules {
     pub(super) verifier: Arc<Verifier>,
     /// The names of the policy's volumes.
     pub(super) volumes: RuleNames,
+    pub(super) file_hash: String,
 }
 
 /// The group and the settings that a policy must fit.
@@ -75,6 +76,7 @@ impl Rules {
     }
 
     fn parse(file: &Path, content: &[u8], setting: &Setting) -> Result<Self, PolicyError> {
+        let file_hash = PolicyFile::hash(content);
         let (content, group) = (PolicyFile::parse(file, content)?, &setting.group);
         setting.check_ingress(file, &content)?;
         content
@@ -84,7 +86,7 @@ impl Rules {
             .map_err(|source| PolicyError::Address { file: file.to_owned(), source })?;
         let verifier = Verifier::new(group, &content)
             .map_err(|source| PolicyError::Source { file: file.to_owned(), source })?;
-        Ok(Self { policy, verifier: Arc::new(verifier), volumes: volume_names(&content) })
+        Ok(Self { policy, verifier: Arc::new(verifier), volumes: volume_names(&content), file_hash })
     }
 }
 

@@ -1,4 +1,4 @@
-//! Keeps what stops this signer from promising, as text for the health checks.
+//! Keeps the state of the loop for the health checks: what stops this signer from promising, and facts for the operator.
 
 use std::sync::{Arc, Mutex, MutexGuard};
 
@@ -6,46 +6,63 @@ use igra_core::{Awaited, GroupView, Missing, PredecessorView, QuarantineView, Su
 
 /// The loop writes, the checks read.
 #[derive(Clone, Default)]
-pub(super) struct Standing(Arc<Mutex<Against>>);
+pub(super) struct Standing(Arc<Mutex<Known>>);
 
 #[derive(Default)]
-struct Against {
+struct Known {
     halt: Option<String>,
     quarantine: Option<String>,
     successor: Option<String>,
     predecessor: Option<String>,
+    facts: Facts,
+}
+
+/// The facts that the operator shows in the group's status.
+#[derive(Clone, Default)]
+pub(super) struct Facts {
+    /// The hash of the policy file that is in force.
+    pub(super) policy_file: String,
+    pub(super) balance_sompi: u64,
+    /// The members that can approve payments.
+    pub(super) able: Vec<String>,
 }
 
 impl Standing {
-    pub(super) fn set(&self, view: &GroupView) {
+    pub(super) fn set(&self, view: &GroupView, policy_file: &str) {
         let halt = view.halt.as_ref().map(|halt| format!("halted ({}): {}", halt.cause.as_str(), halt.text));
         let predecessor = view.predecessor.as_ref().filter(|from| from.begun.is_none()).map(awaits);
         let quarantine = view.quarantine.as_ref().map(told);
         let successor = view.successor.as_ref().filter(|successor| !successor.confirmed).map(unconfirmed);
-        *self.against() = Against { halt, quarantine, successor, predecessor };
+        let able = view.able_names().map(str::to_owned).collect();
+        let facts = Facts { policy_file: policy_file.to_owned(), balance_sompi: view.balance.0, able };
+        *self.known() = Known { halt, quarantine, successor, predecessor, facts };
+    }
+
+    pub(super) fn facts(&self) -> Facts {
+        self.known().facts.clone()
     }
 
     /// Why the signer halted, if it did.
     pub(super) fn halt(&self) -> Option<String> {
-        self.against().halt.clone()
+        self.known().halt.clone()
     }
 
     /// Why the signer is quarantined and what it waits for, if it is.
     pub(super) fn quarantine(&self) -> Option<String> {
-        self.against().quarantine.clone()
+        self.known().quarantine.clone()
     }
 
     /// The successor that the policy names and nobody confirmed here, if there is one.
     pub(super) fn successor(&self) -> Option<String> {
-        self.against().successor.clone()
+        self.known().successor.clone()
     }
 
     /// The predecessor for whose coins the signer waits, and what is missing, if it waits.
     pub(super) fn predecessor(&self) -> Option<String> {
-        self.against().predecessor.clone()
+        self.known().predecessor.clone()
     }
 
-    fn against(&self) -> MutexGuard<'_, Against> {
+    fn known(&self) -> MutexGuard<'_, Known> {
         self.0.lock().expect("nothing panics while it holds these texts")
     }
 }

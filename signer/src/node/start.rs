@@ -203,8 +203,14 @@ struct Edges {
 
 /// Restores the core and takes its first step, which begins a new epoch and repeats what was not finished.
 async fn begin(own: Own, store: Store, records: Records, edges: Edges) -> Result<Signer, StoreError> {
-    let Own { config, group, me, signing_key, transport_key, rules: Rules { policy, verifier, volumes: _ } } =
-        own;
+    let Own {
+        config,
+        group,
+        me,
+        signing_key,
+        transport_key,
+        rules: Rules { policy, verifier, volumes: _, file_hash: _ },
+    } = own;
     let Edges { gossip, submitting, watching, audited, disk, rules, heartbeat, standing, pace, metrics } =
         edges;
     let clock = Clock::new();
