@@ -7,7 +7,7 @@ use clap::Args;
 use igra_events::{RequestJson, event_key};
 
 use crate::{
-    follow,
+    confirm, follow,
     pay::{From, send},
     progress::Progress,
     rules,
@@ -16,8 +16,7 @@ use crate::{
 pub const EXAMPLES: &str = "Examples:
   igra approve invoice-42.json
 
-`igra pay` writes such a file if the policy asks for several approvers. Read first what it says: you sign the recipient, the
-amount and the memo.";
+`igra pay` writes such a file if the policy asks for several approvers. The command shows the payment and asks before it signs.";
 
 #[derive(Args, Debug)]
 pub struct Approve {
@@ -26,6 +25,9 @@ pub struct Approve {
     request: PathBuf,
     #[command(flatten)]
     from: From,
+    /// Sign without asking first
+    #[arg(long)]
+    yes: bool,
     /// How long to wait until the payment is settled; 0s does not wait
     #[arg(long, value_name = "TIME", default_value = "10m")]
     timeout: humantime::Duration,
@@ -53,12 +55,16 @@ impl Approve {
         if let Some(refusal) = rules::refusal(&desk.policy, &request.recipient, request.amount) {
             anyhow::bail!(refusal);
         }
+        eprintln!(
+            "{} to {}\nid {:?}, memo {:?}",
+            request.amount, request.recipient, request.id, request.memo
+        );
+        confirm::ask("Sign this payment?", self.yes)?;
         let progress = Progress::new();
         let is_complete = desk.source.add_signature(desk.wallet, &mut json)?;
         fs::write(&self.request, serde_json::to_string_pretty(&json)? + "\n")
             .with_context(|| format!("could not write {file}"))?;
-        let memo = if request.memo.is_empty() { String::new() } else { format!(" for \"{}\"", request.memo) };
-        progress.done(format!("signed: {} to {}{memo}", request.amount, request.recipient));
+        progress.done("signed");
         if !is_complete {
             println!(
                 "{} of {} approvers have signed. Send {file} to the next one.",

@@ -45,6 +45,10 @@ impl Halt {
                 }
             }
         }
+        for member in group.spec.members.iter().filter(|member| member.remote.is_some()) {
+            progress
+                .warn(format!("{} runs in another cluster and is not halted: tell its owner", member.name));
+        }
         if !running.is_empty() {
             bail!(
                 "{} may still sign. To stop every member in any case: kubectl patch signergroup {name} -n {} --type merge \

@@ -4,7 +4,7 @@ use std::{fs, path::PathBuf, time::Duration};
 
 use anyhow::{Context, Result, ensure};
 use clap::Args;
-use igra_config::{Role, TokenEntry, TokenHash};
+use igra_config::{HostPort, Role, TokenEntry, TokenHash};
 use igra_crds::{GroupPolicy, SignerGroup};
 use igra_group::{Depths, Group, Member, MemberKey, Network, SignatureScheme};
 use igra_keys::ApproverKey;
@@ -25,7 +25,7 @@ use crate::{
 
 pub const EXAMPLES: &str = "Examples:
   igra init treasury --network testnet-10 --threshold 2 --members alpha,beta,gamma --node grpc://kaspad:16210
-  igra init treasury --network mainnet --threshold 2 --entry alpha.yaml --entry beta.yaml --entry gamma.yaml --node grpc://kaspad:16110
+  igra init treasury --network mainnet --threshold 2 --entry alpha.yaml --entry beta.yaml --entry gamma.yaml --node grpc://kaspad:16110 --expose LoadBalancer
 
 The keys are made on this machine. They go to encrypted backups in the folder `keys`, and then into the cluster. Move the
 backups to a safe place offline. Your own token and approver key go to ~/.config/igra.
@@ -44,7 +44,7 @@ pub struct Init {
     #[arg(long, value_name = "NUMBER")]
     threshold: u8,
     /// Names of the members that this cluster runs; their keys are made now
-    #[arg(long, value_name = "NAMES", value_delimiter = ',', required_unless_present = "entry")]
+    #[arg(long, value_name = "NAMES", value_delimiter = ',', value_parser = keys::member_name, required_unless_present = "entry")]
     members: Vec<String>,
     /// A member's entry from `igra join`; repeat it for each member
     #[arg(long, value_name = "FILE", conflicts_with = "members")]
@@ -69,6 +69,9 @@ pub struct Init {
     /// Use the access mode ReadWriteOnce, for storage drivers without ReadWriteOncePod
     #[arg(long)]
     shared_storage: bool,
+    /// Give each local member a Service for members in other clusters. A NodePort gets the port of its entry's address
+    #[arg(long, value_name = "TYPE", value_parser = ["LoadBalancer", "NodePort"])]
+    expose: Option<String>,
     #[command(flatten)]
     target: Target,
     /// How long to wait until the group is ready; 0s does not wait
@@ -98,6 +101,7 @@ impl Init {
         if cluster.make_namespace().await? {
             progress.done(format!("namespace {}", cluster.namespace));
         }
+        self.rehearse(&cluster).await?;
         let members = self.members(&cluster, &progress).await?;
         let wallet = self.wallet(&members)?;
         let access = Access::to(&self.name, wallet.id())?;
@@ -124,12 +128,29 @@ impl Init {
         );
         for (at, name) in self.members.iter().enumerate() {
             ensure!(!self.members[..at].contains(name), "the member {name} is named twice");
-            let fits = name.len() <= igra_crds::MEMBER_NAME_MAX
-                && !name.is_empty()
-                && name.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit());
-            ensure!(fits, "\"{name}\" cannot be a member's name: use up to 15 lower-case letters and digits");
         }
         Ok(())
+    }
+
+    /// Asks the API server whether it would take such a group, before keys are made for it.
+    async fn rehearse(&self, cluster: &Cluster) -> Result<()> {
+        if self.members.is_empty() {
+            return Ok(());
+        }
+        let stand_in = |(at, name): (usize, &String)| {
+            let key = format!("{at:064x}");
+            let entry = Entry {
+                name: name.clone(),
+                network: self.network,
+                public_key: key.clone(),
+                transport_id: key,
+                addresses: Vec::new(),
+            };
+            Joined { entry, is_local: true }
+        };
+        let group = self.group(&self.members.iter().enumerate().map(stand_in).collect::<Vec<_>>())?;
+        let trial = PostParams { dry_run: true, ..PostParams::default() };
+        cluster.groups().create(&trial, &group).await.map(drop).context("no keys were made")
     }
 
     /// Fails if the group that is there is another one than the one that was asked for.
@@ -268,6 +289,10 @@ impl Init {
                 }
                 false => member["remote"] = json!({"addresses": entry.addresses}),
             }
+            if *is_local && self.expose.as_deref() == Some("NodePort") {
+                let address = entry.addresses.first().and_then(|text| text.parse::<HostPort>().ok());
+                member["local"]["expose"] = json!({"nodePort": address.map(|address| address.port())});
+            }
             member
         };
         let mut spec = json!({
@@ -281,6 +306,9 @@ impl Init {
         });
         if let Some(class) = &self.storage_class {
             spec["storage"]["storageClassName"] = class.as_str().into();
+        }
+        if let Some(type_) = &self.expose {
+            spec["gossip"] = json!({"expose": {"type": type_}});
         }
         if self.shared_storage {
             spec["storage"]["accessMode"] = "ReadWriteOnce".into();
@@ -324,6 +352,8 @@ impl Init {
                 "the cluster says that the group's address is {address}, but by its keys it is {expected}: do not pay to it"
             );
         }
+        let address = wallet.map_or(address, |group| group.wallet().address().to_string());
+        let id = wallet.map_or(id, |group| group.id().to_string());
         if self.output == Output::Json {
             let made = json!({"namespace": cluster.namespace, "group": self.name, "groupId": id, "address": address});
             println!("{made}");
@@ -339,8 +369,9 @@ Next:
 2. Send a small amount to the address.
 3. Say who may be paid. The policy allows nobody yet, at most 100 KAS at once and 1000 KAS a day:
    kubectl patch grouppolicy {name} -n {namespace} --type merge --patch '{{\"spec\": {{\"destinations\": {{\"allow\": [\"ADDRESS\"]}}}}}}'
+   kubectl wait grouppolicy {name} -n {namespace} --for=condition=Programmed --timeout 3m
 4. Pay:
-   igra pay ADDRESS 1.5",
+   igra pay ADDRESS 1.5 --group {name}",
             backup = self.backup.display(),
             threshold = self.threshold,
             name = self.name,

@@ -2,14 +2,14 @@
 
 use std::path::PathBuf;
 
-use anyhow::{Result, ensure};
+use anyhow::Result;
 use clap::Args;
 use igra_config::HostPort;
 use igra_group::Network;
 
 use crate::{
     cluster::Target,
-    keys::{Entry, KeyPlaces, Provided},
+    keys::{Entry, KeyPlaces, Provided, member_name},
     passphrase::Passphrase,
     progress::Progress,
 };
@@ -25,7 +25,7 @@ pub struct Join {
     /// The group's name, also that of its namespace if --namespace is not given
     group: String,
     /// The member's name
-    #[arg(long, value_name = "NAME")]
+    #[arg(long, value_name = "NAME", value_parser = member_name)]
     member: String,
     /// The Kaspa network: mainnet, testnet-10, devnet or simnet
     #[arg(long, value_name = "NETWORK")]
@@ -45,9 +45,6 @@ pub struct Join {
 impl Join {
     pub async fn run(self) -> Result<()> {
         let name = &self.member;
-        let fits = (1..=igra_crds::MEMBER_NAME_MAX).contains(&name.len())
-            && name.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit());
-        ensure!(fits, "\"{name}\" cannot be a member's name: use up to 15 lower-case letters and digits");
         let progress = Progress::new();
         let cluster = self.target.connect(&self.group).await?;
         cluster.make_namespace().await?;

@@ -8,6 +8,7 @@ use std::{
 
 use anyhow::{Context, Result, bail, ensure};
 use igra_config::KeysConfig;
+use igra_crds::{MEMBER_NAME_MAX, RESERVED_MEMBER_NAMES};
 use igra_group::Network;
 use igra_keys::{Backup, MemberSecrets};
 use k8s_openapi::api::core::v1::Secret;
@@ -65,6 +66,18 @@ pub enum Provided {
 pub struct Found {
     /// `None` if another program made the Secret.
     pub public_key: Option<String>,
+}
+
+/// Checks a member's name on the command line.
+pub fn member_name(name: &str) -> Result<String> {
+    let fits = (1..=MEMBER_NAME_MAX).contains(&name.len())
+        && name.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit());
+    ensure!(fits, "use up to {MEMBER_NAME_MAX} lower-case letters and digits");
+    ensure!(
+        name != "tokens" && !RESERVED_MEMBER_NAMES.contains(&name),
+        "another object of the group has this name"
+    );
+    Ok(name.to_owned())
 }
 
 /// The name of a member's Secret, and of its backup.
@@ -134,6 +147,10 @@ impl KeyPlaces<'_> {
 
     fn make(&self, member: &str, file: &Path) -> Result<(Backup, MemberSecrets)> {
         let passphrase = self.passphrase.for_new()?;
+        ensure!(
+            passphrase.is_some() || self.network != Network::Mainnet,
+            "keys for mainnet need a passphrase: leave --no-passphrase out"
+        );
         let secrets = MemberSecrets::generate(self.network);
         let passphrase = passphrase.as_ref().map(|text| text.as_str());
         let backup = Backup::new(self.group, member, self.network, &secrets, passphrase)?;

@@ -121,7 +121,10 @@ impl Pay {
         }
         let progress = Progress::new();
         let sent = send(&mut desk.signers, &signed).await?;
-        progress.done(format!("{amount} asked for, as {id}"));
+        match follow::is_done(sent.state) {
+            true => progress.warn(format!("{id} was paid earlier, so nothing is paid now")),
+            false => progress.done(format!("{amount} asked for, as {id}")),
+        }
         let event = match timeout.is_zero() {
             true => sent,
             false => follow::until_settled(&mut desk.signers, &key, timeout, &progress).await?,

@@ -3,7 +3,6 @@
 
 use std::{
     collections::{BTreeMap, VecDeque},
-    io::{BufRead, IsTerminal, Write},
     path::{Path, PathBuf},
     sync::Mutex,
     time::{Duration, Instant},
@@ -17,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::{
-    Output,
+    Output, confirm,
     follow::{Event, has_failed, is_done},
     pay::Desk,
     progress::{Bar, Progress},
@@ -120,7 +119,7 @@ pub async fn pay(mut desk: Desk, file: &Path, yes: bool, timeout: Duration, outp
 
 /// Reads and checks the whole list.
 fn read(file: &Path, desk: &Desk) -> Result<Vec<Payment>> {
-    let reader = csv::ReaderBuilder::new().trim(csv::Trim::All).comment(Some(b'#')).from_path(file);
+    let reader = csv::ReaderBuilder::new().trim(csv::Trim::All).from_path(file);
     let mut reader = reader.with_context(|| format!("could not read {}", file.display()))?;
     let mut lines: BTreeMap<String, u64> = BTreeMap::new();
     let (mut payments, mut problems) = (Vec::new(), Vec::new());
@@ -196,16 +195,7 @@ async fn confirm(payments: &[Payment], desk: &mut Desk, yes: bool) -> Result<()>
             "! That is not enough, unless a part of the list is paid already. The rest will wait for money."
         );
     }
-    if yes {
-        return Ok(());
-    }
-    ensure!(std::io::stdin().is_terminal(), "nobody can be asked here, so add --yes to pay the list");
-    eprint!("Pay them? [y/N] ");
-    std::io::stderr().flush()?;
-    let mut answer = String::new();
-    std::io::stdin().lock().read_line(&mut answer)?;
-    ensure!(matches!(answer.trim(), "y" | "Y" | "yes"), "nothing was paid");
-    Ok(())
+    confirm::ask("Pay them?", yes)
 }
 
 type Answer = Result<Event, Refused>;

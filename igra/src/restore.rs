@@ -46,6 +46,13 @@ impl Restore {
         }
         let cluster = self.target.connect(&backup.group).await?;
         cluster.make_namespace().await?;
+        if keys::find(&cluster, &name)
+            .await?
+            .is_some_and(|found| found.public_key.as_ref() == Some(&backup.public_key))
+        {
+            Progress::new().done(format!("the Secret {name} has these keys already"));
+            return Ok(());
+        }
         keys::create(&cluster, &name, &backup, &secrets).await?;
         Progress::new().done(format!("Secret {name} in namespace {}", cluster.namespace));
         Ok(())

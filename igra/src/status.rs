@@ -1,6 +1,6 @@
 //! `igra status`: shows a group as a person wants to see it.
 
-use anyhow::Result;
+use anyhow::{Context, Result};
 use clap::Args;
 use igra_core::SessionState;
 use igra_crds::{MemberStatus, SettingsState, SignerGroup, SignerGroupStatus};
@@ -96,13 +96,16 @@ async fn look_inside(cluster: &Cluster, group: &SignerGroup) -> Result<Inside> {
     let name = group.metadata.name.clone().unwrap_or_default();
     let token = Access::to(&name, Wallet::of(group)?.group)?.token()?;
     let mut last = None;
-    for mut signer in Signer::ready_ones(cluster, group, &token)? {
-        match ask(&mut signer).await {
+    // A halted member is not ready, and still knows the money and the payments.
+    let mut members: Vec<&MemberStatus> = group.status.iter().flat_map(|status| &status.members).collect();
+    members.sort_by_key(|member| !member.ready);
+    for member in members {
+        match ask(&mut Signer::of(cluster, group, &member.name, &token)).await {
             Ok(inside) => return Ok(inside),
             Err(error) => last = Some(error),
         }
     }
-    Err(last.expect("there is at least one ready member"))
+    Err(last.context("the group has no members here")?)
 }
 
 async fn ask(signer: &mut Signer) -> Result<Inside> {
@@ -129,11 +132,11 @@ fn print_group(cluster: &Cluster, group: &SignerGroup, status: &SignerGroupStatu
         Some(ready) => println!("state    not ready: {}", ready.message),
         None => println!("state    the operator has not looked at it yet"),
     }
-    // These say what the line about `Ready` does not.
-    for kind in ["Valid", "Available", "Progressing"] {
-        if let Some(bad) = condition(status, kind).filter(|condition| condition.status == "False") {
-            println!("         {kind}: {}", bad.message);
-        }
+    if let Some(bad) = condition(status, "Available").filter(|condition| condition.status == "False") {
+        println!("         cannot pay: {}", bad.message);
+    }
+    if let Some(policy) = condition(status, "PolicyProgrammed") {
+        println!("policy   {}", policy.message);
     }
     println!("address  {}", status.address.as_deref().unwrap_or("not known yet"));
 }
@@ -169,7 +172,9 @@ fn here(member: &MemberStatus) -> String {
         Some(SettingsState::Updated) | None => "",
     };
     let message = member.message.as_ref().map(|message| format!(": {message}")).unwrap_or_default();
-    format!("{state}{settings}{message}")
+    let version = member.version.as_ref().map(|version| format!(", version {version}")).unwrap_or_default();
+    let address = member.gossip_address.as_ref().map(|address| format!(", at {address}")).unwrap_or_default();
+    format!("{state}{version}{address}{settings}{message}")
 }
 
 fn elsewhere(peer: Option<&Peer>) -> String {

@@ -1,0 +1,19 @@
+//! Asks the user before money moves.
+
+use std::io::{BufRead, IsTerminal, Write};
+
+use anyhow::{Result, ensure};
+
+/// Fails unless the user agrees, now or with `--yes`.
+pub fn ask(question: &str, yes: bool) -> Result<()> {
+    if yes {
+        return Ok(());
+    }
+    ensure!(std::io::stdin().is_terminal(), "nobody can be asked here, so add --yes if you agree");
+    eprint!("{question} [y/N] ");
+    std::io::stderr().flush()?;
+    let mut answer = String::new();
+    std::io::stdin().lock().read_line(&mut answer)?;
+    ensure!(matches!(answer.trim(), "y" | "Y" | "yes"), "nothing was signed");
+    Ok(())
+}
