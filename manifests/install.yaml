@@ -5,6 +5,60 @@ kind: Namespace
 metadata:
   name: igra-system
 ---
+# Source: igra-operator/templates/networkpolicy.yaml
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: igra-operator
+  namespace: igra-system
+  labels:
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: igra-operator-0.1.0
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: igra-operator
+      app.kubernetes.io/instance: igra
+  policyTypes: [Ingress, Egress]
+  ingress:
+  - ports: [{port: admin, protocol: TCP}]
+  egress:
+  - ports:
+    - {port: 53, protocol: UDP}
+    - {port: 53, protocol: TCP}
+    - {port: 443, protocol: TCP}
+    - {port: 6443, protocol: TCP}
+    - {port: 8443, protocol: TCP}
+    - {port: 16443, protocol: TCP}
+  - ports: [{port: 9090, protocol: TCP}]
+    to:
+    - namespaceSelector: {}
+      podSelector:
+        matchLabels: {app.kubernetes.io/name: igra-signer}
+---
+# Source: igra-operator/templates/poddisruptionbudget.yaml
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: igra-operator
+  namespace: igra-system
+  labels:
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: igra-operator-0.1.0
+spec:
+  maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: igra-operator
+      app.kubernetes.io/instance: igra
+---
 # Source: igra-operator/templates/serviceaccount.yaml
 apiVersion: v1
 kind: ServiceAccount
@@ -46,6 +100,10 @@ spec:
       type: string
     - jsonPath: .status.conditions[?(@.type=="Accepted")].status
       name: Accepted
+      type: string
+    - description: whether all local members enforce this version
+      jsonPath: .status.conditions[?(@.type=="Programmed")].status
+      name: Programmed
       type: string
     - jsonPath: .metadata.creationTimestamp
       name: Age
@@ -377,28 +435,22 @@ spec:
             description: Whether signers can enforce the policy.
             properties:
               conditions:
-                description: The policy's conditions. There is only `Accepted`.
+                description: 'The policy''s conditions: `Accepted` and `Programmed`.'
                 items:
                   properties:
                     lastTransitionTime:
-                      description: When `status` last changed.
                       format: date-time
                       type: string
                     message:
-                      description: The reason in a sentence for people.
                       type: string
                     observedGeneration:
-                      description: The generation of the resource that this condition describes.
                       format: int64
                       type: integer
                     reason:
-                      description: The reason in one word, for programs.
                       type: string
                     status:
-                      description: True, False or Unknown.
                       type: string
                     type:
-                      description: The type of the condition, for example `Ready`.
                       type: string
                   required:
                   - lastTransitionTime
@@ -407,7 +459,6 @@ spec:
                   - status
                   - type
                   type: object
-                maxItems: 16
                 type: array
                 x-kubernetes-list-map-keys:
                 - type
@@ -464,8 +515,15 @@ spec:
     - jsonPath: .status.conditions[?(@.type=="Ready")].reason
       name: Reason
       type: string
+    - jsonPath: .status.balance
+      name: Balance
+      type: string
+    - jsonPath: .status.policyInForce
+      name: Policy
+      type: string
     - jsonPath: .status.address
       name: Address
+      priority: 1
       type: string
     - jsonPath: .metadata.creationTimestamp
       name: Age
@@ -610,6 +668,33 @@ spec:
                   port: 31120
                 description: The messages between the members.
                 properties:
+                  expose:
+                    description: Gives each local member a Service through which members in other clusters reach it.
+                    properties:
+                      annotations:
+                        additionalProperties:
+                          type: string
+                        description: Annotations of the Services, for example for a cloud's load balancer.
+                        type: object
+                      loadBalancerSourceRanges:
+                        description: The networks that a load balancer lets in. By default all.
+                        items:
+                          maxLength: 43
+                          type: string
+                        maxItems: 16
+                        type: array
+                        x-kubernetes-validations:
+                        - messageExpression: '''a network is written as 10.0.0.0/8 or fd00::/8; wrong: %s''.format([self.filter(e, !isCIDR(e) || string(cidr(e)) != e)])'
+                          rule: '!self.exists(e, !isCIDR(e) || string(cidr(e)) != e)'
+                      type:
+                        description: The type of the Services.
+                        enum:
+                        - LoadBalancer
+                        - NodePort
+                        type: string
+                    required:
+                    - type
+                    type: object
                   port:
                     default: 31120
                     description: The UDP port of each local member.
@@ -679,6 +764,21 @@ spec:
                     local:
                       description: Set this if this cluster runs the member.
                       properties:
+                        expose:
+                          description: Settings of the Service that `gossip.expose` makes for this member.
+                          properties:
+                            annotations:
+                              additionalProperties:
+                                type: string
+                              description: More annotations of this member's Service, for example its DNS name.
+                              type: object
+                            nodePort:
+                              description: The port on the cluster's machines. By default Kubernetes chooses one.
+                              format: int32
+                              maximum: 65535
+                              minimum: 1
+                              type: integer
+                          type: object
                         kaspaNode:
                           description: This member's Kaspa node, instead of the group's.
                           properties:
@@ -712,6 +812,493 @@ spec:
                                 rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                           required:
                           - name
+                          type: object
+                        pod:
+                          description: The fields in which this member's pod differs from the group's.
+                          properties:
+                            affinity:
+                              description: See `kubectl explain pod.spec.affinity`. Without `podAntiAffinity`, members prefer different machines.
+                              properties:
+                                nodeAffinity:
+                                  properties:
+                                    preferredDuringSchedulingIgnoredDuringExecution:
+                                      items:
+                                        properties:
+                                          preference:
+                                            properties:
+                                              matchExpressions:
+                                                items:
+                                                  properties:
+                                                    key:
+                                                      type: string
+                                                    operator:
+                                                      type: string
+                                                    values:
+                                                      items:
+                                                        type: string
+                                                      type: array
+                                                  required:
+                                                  - key
+                                                  - operator
+                                                  type: object
+                                                type: array
+                                              matchFields:
+                                                items:
+                                                  properties:
+                                                    key:
+                                                      type: string
+                                                    operator:
+                                                      type: string
+                                                    values:
+                                                      items:
+                                                        type: string
+                                                      type: array
+                                                  required:
+                                                  - key
+                                                  - operator
+                                                  type: object
+                                                type: array
+                                            type: object
+                                          weight:
+                                            format: int32
+                                            type: integer
+                                        required:
+                                        - preference
+                                        - weight
+                                        type: object
+                                      type: array
+                                    requiredDuringSchedulingIgnoredDuringExecution:
+                                      properties:
+                                        nodeSelectorTerms:
+                                          items:
+                                            properties:
+                                              matchExpressions:
+                                                items:
+                                                  properties:
+                                                    key:
+                                                      type: string
+                                                    operator:
+                                                      type: string
+                                                    values:
+                                                      items:
+                                                        type: string
+                                                      type: array
+                                                  required:
+                                                  - key
+                                                  - operator
+                                                  type: object
+                                                type: array
+                                              matchFields:
+                                                items:
+                                                  properties:
+                                                    key:
+                                                      type: string
+                                                    operator:
+                                                      type: string
+                                                    values:
+                                                      items:
+                                                        type: string
+                                                      type: array
+                                                  required:
+                                                  - key
+                                                  - operator
+                                                  type: object
+                                                type: array
+                                            type: object
+                                          type: array
+                                      required:
+                                      - nodeSelectorTerms
+                                      type: object
+                                  type: object
+                                podAffinity:
+                                  properties:
+                                    preferredDuringSchedulingIgnoredDuringExecution:
+                                      items:
+                                        properties:
+                                          podAffinityTerm:
+                                            properties:
+                                              labelSelector:
+                                                properties:
+                                                  matchExpressions:
+                                                    items:
+                                                      properties:
+                                                        key:
+                                                          type: string
+                                                        operator:
+                                                          type: string
+                                                        values:
+                                                          items:
+                                                            type: string
+                                                          type: array
+                                                      required:
+                                                      - key
+                                                      - operator
+                                                      type: object
+                                                    type: array
+                                                  matchLabels:
+                                                    additionalProperties:
+                                                      type: string
+                                                    type: object
+                                                type: object
+                                              matchLabelKeys:
+                                                items:
+                                                  type: string
+                                                type: array
+                                              mismatchLabelKeys:
+                                                items:
+                                                  type: string
+                                                type: array
+                                              namespaceSelector:
+                                                properties:
+                                                  matchExpressions:
+                                                    items:
+                                                      properties:
+                                                        key:
+                                                          type: string
+                                                        operator:
+                                                          type: string
+                                                        values:
+                                                          items:
+                                                            type: string
+                                                          type: array
+                                                      required:
+                                                      - key
+                                                      - operator
+                                                      type: object
+                                                    type: array
+                                                  matchLabels:
+                                                    additionalProperties:
+                                                      type: string
+                                                    type: object
+                                                type: object
+                                              namespaces:
+                                                items:
+                                                  type: string
+                                                type: array
+                                              topologyKey:
+                                                type: string
+                                            required:
+                                            - topologyKey
+                                            type: object
+                                          weight:
+                                            format: int32
+                                            type: integer
+                                        required:
+                                        - podAffinityTerm
+                                        - weight
+                                        type: object
+                                      type: array
+                                    requiredDuringSchedulingIgnoredDuringExecution:
+                                      items:
+                                        properties:
+                                          labelSelector:
+                                            properties:
+                                              matchExpressions:
+                                                items:
+                                                  properties:
+                                                    key:
+                                                      type: string
+                                                    operator:
+                                                      type: string
+                                                    values:
+                                                      items:
+                                                        type: string
+                                                      type: array
+                                                  required:
+                                                  - key
+                                                  - operator
+                                                  type: object
+                                                type: array
+                                              matchLabels:
+                                                additionalProperties:
+                                                  type: string
+                                                type: object
+                                            type: object
+                                          matchLabelKeys:
+                                            items:
+                                              type: string
+                                            type: array
+                                          mismatchLabelKeys:
+                                            items:
+                                              type: string
+                                            type: array
+                                          namespaceSelector:
+                                            properties:
+                                              matchExpressions:
+                                                items:
+                                                  properties:
+                                                    key:
+                                                      type: string
+                                                    operator:
+                                                      type: string
+                                                    values:
+                                                      items:
+                                                        type: string
+                                                      type: array
+                                                  required:
+                                                  - key
+                                                  - operator
+                                                  type: object
+                                                type: array
+                                              matchLabels:
+                                                additionalProperties:
+                                                  type: string
+                                                type: object
+                                            type: object
+                                          namespaces:
+                                            items:
+                                              type: string
+                                            type: array
+                                          topologyKey:
+                                            type: string
+                                        required:
+                                        - topologyKey
+                                        type: object
+                                      type: array
+                                  type: object
+                                podAntiAffinity:
+                                  properties:
+                                    preferredDuringSchedulingIgnoredDuringExecution:
+                                      items:
+                                        properties:
+                                          podAffinityTerm:
+                                            properties:
+                                              labelSelector:
+                                                properties:
+                                                  matchExpressions:
+                                                    items:
+                                                      properties:
+                                                        key:
+                                                          type: string
+                                                        operator:
+                                                          type: string
+                                                        values:
+                                                          items:
+                                                            type: string
+                                                          type: array
+                                                      required:
+                                                      - key
+                                                      - operator
+                                                      type: object
+                                                    type: array
+                                                  matchLabels:
+                                                    additionalProperties:
+                                                      type: string
+                                                    type: object
+                                                type: object
+                                              matchLabelKeys:
+                                                items:
+                                                  type: string
+                                                type: array
+                                              mismatchLabelKeys:
+                                                items:
+                                                  type: string
+                                                type: array
+                                              namespaceSelector:
+                                                properties:
+                                                  matchExpressions:
+                                                    items:
+                                                      properties:
+                                                        key:
+                                                          type: string
+                                                        operator:
+                                                          type: string
+                                                        values:
+                                                          items:
+                                                            type: string
+                                                          type: array
+                                                      required:
+                                                      - key
+                                                      - operator
+                                                      type: object
+                                                    type: array
+                                                  matchLabels:
+                                                    additionalProperties:
+                                                      type: string
+                                                    type: object
+                                                type: object
+                                              namespaces:
+                                                items:
+                                                  type: string
+                                                type: array
+                                              topologyKey:
+                                                type: string
+                                            required:
+                                            - topologyKey
+                                            type: object
+                                          weight:
+                                            format: int32
+                                            type: integer
+                                        required:
+                                        - podAffinityTerm
+                                        - weight
+                                        type: object
+                                      type: array
+                                    requiredDuringSchedulingIgnoredDuringExecution:
+                                      items:
+                                        properties:
+                                          labelSelector:
+                                            properties:
+                                              matchExpressions:
+                                                items:
+                                                  properties:
+                                                    key:
+                                                      type: string
+                                                    operator:
+                                                      type: string
+                                                    values:
+                                                      items:
+                                                        type: string
+                                                      type: array
+                                                  required:
+                                                  - key
+                                                  - operator
+                                                  type: object
+                                                type: array
+                                              matchLabels:
+                                                additionalProperties:
+                                                  type: string
+                                                type: object
+                                            type: object
+                                          matchLabelKeys:
+                                            items:
+                                              type: string
+                                            type: array
+                                          mismatchLabelKeys:
+                                            items:
+                                              type: string
+                                            type: array
+                                          namespaceSelector:
+                                            properties:
+                                              matchExpressions:
+                                                items:
+                                                  properties:
+                                                    key:
+                                                      type: string
+                                                    operator:
+                                                      type: string
+                                                    values:
+                                                      items:
+                                                        type: string
+                                                      type: array
+                                                  required:
+                                                  - key
+                                                  - operator
+                                                  type: object
+                                                type: array
+                                              matchLabels:
+                                                additionalProperties:
+                                                  type: string
+                                                type: object
+                                            type: object
+                                          namespaces:
+                                            items:
+                                              type: string
+                                            type: array
+                                          topologyKey:
+                                            type: string
+                                        required:
+                                        - topologyKey
+                                        type: object
+                                      type: array
+                                  type: object
+                              type: object
+                            annotations:
+                              additionalProperties:
+                                type: string
+                              description: More annotations for the pod.
+                              type: object
+                            imagePullSecrets:
+                              description: Secrets with which the signer's image is pulled.
+                              items:
+                                properties:
+                                  name:
+                                    type: string
+                                required:
+                                - name
+                                type: object
+                              type: array
+                            labels:
+                              additionalProperties:
+                                type: string
+                              description: More labels for the pod.
+                              type: object
+                            nodeSelector:
+                              additionalProperties:
+                                type: string
+                              description: The pod runs only on machines with these labels.
+                              type: object
+                            priorityClassName:
+                              description: The PriorityClass of the pod.
+                              type: string
+                            tolerations:
+                              description: See `kubectl explain pod.spec.tolerations`.
+                              items:
+                                properties:
+                                  effect:
+                                    type: string
+                                  key:
+                                    type: string
+                                  operator:
+                                    type: string
+                                  tolerationSeconds:
+                                    format: int64
+                                    type: integer
+                                  value:
+                                    type: string
+                                type: object
+                              type: array
+                            topologySpreadConstraints:
+                              description: See `kubectl explain pod.spec.topologySpreadConstraints`. By default members prefer different zones.
+                              items:
+                                properties:
+                                  labelSelector:
+                                    properties:
+                                      matchExpressions:
+                                        items:
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              items:
+                                                type: string
+                                              type: array
+                                          required:
+                                          - key
+                                          - operator
+                                          type: object
+                                        type: array
+                                      matchLabels:
+                                        additionalProperties:
+                                          type: string
+                                        type: object
+                                    type: object
+                                  matchLabelKeys:
+                                    items:
+                                      type: string
+                                    type: array
+                                  maxSkew:
+                                    format: int32
+                                    type: integer
+                                  minDomains:
+                                    format: int32
+                                    type: integer
+                                  nodeAffinityPolicy:
+                                    type: string
+                                  nodeTaintsPolicy:
+                                    type: string
+                                  topologyKey:
+                                    type: string
+                                  whenUnsatisfiable:
+                                    type: string
+                                required:
+                                - maxSkew
+                                - topologyKey
+                                - whenUnsatisfiable
+                                type: object
+                              type: array
                           type: object
                         resources:
                           description: This member's resources, instead of the group's.
@@ -754,42 +1341,27 @@ spec:
                               type: object
                           type: object
                         storage:
-                          description: This member's volume, instead of the group's.
+                          description: The fields in which this member's volume differs from the group's.
                           properties:
                             accessMode:
-                              default: ReadWriteOncePod
-                              description: |-
-                                ReadWriteOncePod lets only one pod use the volume, and needs a storage driver that supports it. Cannot be
-                                changed.
+                              description: The access mode of a new claim.
                               enum:
                               - ReadWriteOncePod
                               - ReadWriteOnce
                               type: string
-                              x-kubernetes-validations:
-                              - message: accessMode is immutable
-                                reason: FieldValueForbidden
-                                rule: self == oldSelf
                             size:
-                              default: 10Gi
-                              description: |-
-                                The size of the volume. It can grow if the storage class allows that. It never shrinks: a claim that is larger
-                                already keeps its size.
+                              description: The size of the volume.
                               maxLength: 20
                               type: string
                               x-kubernetes-validations:
                               - message: size must be a positive quantity, for example 10Gi or 500m
                                 rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
                             storageClassName:
-                              description: The storage class of the volume. By default the cluster's default class. Cannot be changed.
+                              description: The storage class of a new claim.
                               maxLength: 253
                               minLength: 1
                               type: string
                           type: object
-                          x-kubernetes-validations:
-                          - fieldPath: .storageClassName
-                            message: storageClassName is immutable
-                            reason: FieldValueForbidden
-                            rule: has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)
                         suspend:
                           default: false
                           description: While true, this member does not run.
@@ -838,7 +1410,7 @@ spec:
                       - addresses
                       type: object
                     transportId:
-                      description: 'The member''s public key for gossip: 64 digits of lower-case hex. `igra-signer keygen` prints it.'
+                      description: 'The member''s public key for gossip: 64 digits of lower-case hex. `igra join` prints it.'
                       maxLength: 64
                       type: string
                       x-kubernetes-validations:
@@ -880,10 +1452,708 @@ spec:
                 - message: network is immutable, because the group's address depends on it. If the group never had coins, delete it and its claims, and apply it again
                   reason: FieldValueForbidden
                   rule: self == oldSelf
-              paused:
-                default: false
-                description: While true, the operator only writes the group's status and stops suspended members. It changes nothing else.
-                type: boolean
+              networkPolicy:
+                description: The signers' NetworkPolicy. They may connect only to DNS, to the ports of their Kaspa nodes, and to each other.
+                properties:
+                  apiFrom:
+                    description: The clients that may connect to the API, written as `from` in a NetworkPolicy. By default everybody.
+                    items:
+                      properties:
+                        ipBlock:
+                          properties:
+                            cidr:
+                              type: string
+                            except:
+                              items:
+                                type: string
+                              type: array
+                          required:
+                          - cidr
+                          type: object
+                        namespaceSelector:
+                          properties:
+                            matchExpressions:
+                              items:
+                                properties:
+                                  key:
+                                    type: string
+                                  operator:
+                                    type: string
+                                  values:
+                                    items:
+                                      type: string
+                                    type: array
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              type: object
+                          type: object
+                        podSelector:
+                          properties:
+                            matchExpressions:
+                              items:
+                                properties:
+                                  key:
+                                    type: string
+                                  operator:
+                                    type: string
+                                  values:
+                                    items:
+                                      type: string
+                                    type: array
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              type: object
+                          type: object
+                      type: object
+                    type: array
+                  enabled:
+                    description: With false, the group has no NetworkPolicy. By default true.
+                    type: boolean
+                  extraEgress:
+                    description: |-
+                      More connections that signers may open, written as `egress` in a NetworkPolicy. You need this if the Service of
+                      a Kaspa node has another port than its pods.
+                    items:
+                      properties:
+                        ports:
+                          items:
+                            properties:
+                              endPort:
+                                format: int32
+                                type: integer
+                              port:
+                                x-kubernetes-int-or-string: true
+                              protocol:
+                                type: string
+                            type: object
+                          type: array
+                        to:
+                          items:
+                            properties:
+                              ipBlock:
+                                properties:
+                                  cidr:
+                                    type: string
+                                  except:
+                                    items:
+                                      type: string
+                                    type: array
+                                required:
+                                - cidr
+                                type: object
+                              namespaceSelector:
+                                properties:
+                                  matchExpressions:
+                                    items:
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          items:
+                                            type: string
+                                          type: array
+                                      required:
+                                      - key
+                                      - operator
+                                      type: object
+                                    type: array
+                                  matchLabels:
+                                    additionalProperties:
+                                      type: string
+                                    type: object
+                                type: object
+                              podSelector:
+                                properties:
+                                  matchExpressions:
+                                    items:
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          items:
+                                            type: string
+                                          type: array
+                                      required:
+                                      - key
+                                      - operator
+                                      type: object
+                                    type: array
+                                  matchLabels:
+                                    additionalProperties:
+                                      type: string
+                                    type: object
+                                type: object
+                            type: object
+                          type: array
+                      type: object
+                    type: array
+                  metricsFrom:
+                    description: The clients that may read health and metrics, besides the operator. By default everybody.
+                    items:
+                      properties:
+                        ipBlock:
+                          properties:
+                            cidr:
+                              type: string
+                            except:
+                              items:
+                                type: string
+                              type: array
+                          required:
+                          - cidr
+                          type: object
+                        namespaceSelector:
+                          properties:
+                            matchExpressions:
+                              items:
+                                properties:
+                                  key:
+                                    type: string
+                                  operator:
+                                    type: string
+                                  values:
+                                    items:
+                                      type: string
+                                    type: array
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              type: object
+                          type: object
+                        podSelector:
+                          properties:
+                            matchExpressions:
+                              items:
+                                properties:
+                                  key:
+                                    type: string
+                                  operator:
+                                    type: string
+                                  values:
+                                    items:
+                                      type: string
+                                    type: array
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              type: object
+                          type: object
+                      type: object
+                    type: array
+                type: object
+              pod:
+                description: Settings of each local member's pod, for example on which machines it runs.
+                properties:
+                  affinity:
+                    description: See `kubectl explain pod.spec.affinity`. Without `podAntiAffinity`, members prefer different machines.
+                    properties:
+                      nodeAffinity:
+                        properties:
+                          preferredDuringSchedulingIgnoredDuringExecution:
+                            items:
+                              properties:
+                                preference:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: string
+                                          operator:
+                                            type: string
+                                          values:
+                                            items:
+                                              type: string
+                                            type: array
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                    matchFields:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: string
+                                          operator:
+                                            type: string
+                                          values:
+                                            items:
+                                              type: string
+                                            type: array
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                  type: object
+                                weight:
+                                  format: int32
+                                  type: integer
+                              required:
+                              - preference
+                              - weight
+                              type: object
+                            type: array
+                          requiredDuringSchedulingIgnoredDuringExecution:
+                            properties:
+                              nodeSelectorTerms:
+                                items:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: string
+                                          operator:
+                                            type: string
+                                          values:
+                                            items:
+                                              type: string
+                                            type: array
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                    matchFields:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: string
+                                          operator:
+                                            type: string
+                                          values:
+                                            items:
+                                              type: string
+                                            type: array
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                  type: object
+                                type: array
+                            required:
+                            - nodeSelectorTerms
+                            type: object
+                        type: object
+                      podAffinity:
+                        properties:
+                          preferredDuringSchedulingIgnoredDuringExecution:
+                            items:
+                              properties:
+                                podAffinityTerm:
+                                  properties:
+                                    labelSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: string
+                                          type: object
+                                      type: object
+                                    matchLabelKeys:
+                                      items:
+                                        type: string
+                                      type: array
+                                    mismatchLabelKeys:
+                                      items:
+                                        type: string
+                                      type: array
+                                    namespaceSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: string
+                                          type: object
+                                      type: object
+                                    namespaces:
+                                      items:
+                                        type: string
+                                      type: array
+                                    topologyKey:
+                                      type: string
+                                  required:
+                                  - topologyKey
+                                  type: object
+                                weight:
+                                  format: int32
+                                  type: integer
+                              required:
+                              - podAffinityTerm
+                              - weight
+                              type: object
+                            type: array
+                          requiredDuringSchedulingIgnoredDuringExecution:
+                            items:
+                              properties:
+                                labelSelector:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: string
+                                          operator:
+                                            type: string
+                                          values:
+                                            items:
+                                              type: string
+                                            type: array
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                    matchLabels:
+                                      additionalProperties:
+                                        type: string
+                                      type: object
+                                  type: object
+                                matchLabelKeys:
+                                  items:
+                                    type: string
+                                  type: array
+                                mismatchLabelKeys:
+                                  items:
+                                    type: string
+                                  type: array
+                                namespaceSelector:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: string
+                                          operator:
+                                            type: string
+                                          values:
+                                            items:
+                                              type: string
+                                            type: array
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                    matchLabels:
+                                      additionalProperties:
+                                        type: string
+                                      type: object
+                                  type: object
+                                namespaces:
+                                  items:
+                                    type: string
+                                  type: array
+                                topologyKey:
+                                  type: string
+                              required:
+                              - topologyKey
+                              type: object
+                            type: array
+                        type: object
+                      podAntiAffinity:
+                        properties:
+                          preferredDuringSchedulingIgnoredDuringExecution:
+                            items:
+                              properties:
+                                podAffinityTerm:
+                                  properties:
+                                    labelSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: string
+                                          type: object
+                                      type: object
+                                    matchLabelKeys:
+                                      items:
+                                        type: string
+                                      type: array
+                                    mismatchLabelKeys:
+                                      items:
+                                        type: string
+                                      type: array
+                                    namespaceSelector:
+                                      properties:
+                                        matchExpressions:
+                                          items:
+                                            properties:
+                                              key:
+                                                type: string
+                                              operator:
+                                                type: string
+                                              values:
+                                                items:
+                                                  type: string
+                                                type: array
+                                            required:
+                                            - key
+                                            - operator
+                                            type: object
+                                          type: array
+                                        matchLabels:
+                                          additionalProperties:
+                                            type: string
+                                          type: object
+                                      type: object
+                                    namespaces:
+                                      items:
+                                        type: string
+                                      type: array
+                                    topologyKey:
+                                      type: string
+                                  required:
+                                  - topologyKey
+                                  type: object
+                                weight:
+                                  format: int32
+                                  type: integer
+                              required:
+                              - podAffinityTerm
+                              - weight
+                              type: object
+                            type: array
+                          requiredDuringSchedulingIgnoredDuringExecution:
+                            items:
+                              properties:
+                                labelSelector:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: string
+                                          operator:
+                                            type: string
+                                          values:
+                                            items:
+                                              type: string
+                                            type: array
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                    matchLabels:
+                                      additionalProperties:
+                                        type: string
+                                      type: object
+                                  type: object
+                                matchLabelKeys:
+                                  items:
+                                    type: string
+                                  type: array
+                                mismatchLabelKeys:
+                                  items:
+                                    type: string
+                                  type: array
+                                namespaceSelector:
+                                  properties:
+                                    matchExpressions:
+                                      items:
+                                        properties:
+                                          key:
+                                            type: string
+                                          operator:
+                                            type: string
+                                          values:
+                                            items:
+                                              type: string
+                                            type: array
+                                        required:
+                                        - key
+                                        - operator
+                                        type: object
+                                      type: array
+                                    matchLabels:
+                                      additionalProperties:
+                                        type: string
+                                      type: object
+                                  type: object
+                                namespaces:
+                                  items:
+                                    type: string
+                                  type: array
+                                topologyKey:
+                                  type: string
+                              required:
+                              - topologyKey
+                              type: object
+                            type: array
+                        type: object
+                    type: object
+                  annotations:
+                    additionalProperties:
+                      type: string
+                    description: More annotations for the pod.
+                    type: object
+                  imagePullSecrets:
+                    description: Secrets with which the signer's image is pulled.
+                    items:
+                      properties:
+                        name:
+                          type: string
+                      required:
+                      - name
+                      type: object
+                    type: array
+                  labels:
+                    additionalProperties:
+                      type: string
+                    description: More labels for the pod.
+                    type: object
+                  nodeSelector:
+                    additionalProperties:
+                      type: string
+                    description: The pod runs only on machines with these labels.
+                    type: object
+                  priorityClassName:
+                    description: The PriorityClass of the pod.
+                    type: string
+                  tolerations:
+                    description: See `kubectl explain pod.spec.tolerations`.
+                    items:
+                      properties:
+                        effect:
+                          type: string
+                        key:
+                          type: string
+                        operator:
+                          type: string
+                        tolerationSeconds:
+                          format: int64
+                          type: integer
+                        value:
+                          type: string
+                      type: object
+                    type: array
+                  topologySpreadConstraints:
+                    description: See `kubectl explain pod.spec.topologySpreadConstraints`. By default members prefer different zones.
+                    items:
+                      properties:
+                        labelSelector:
+                          properties:
+                            matchExpressions:
+                              items:
+                                properties:
+                                  key:
+                                    type: string
+                                  operator:
+                                    type: string
+                                  values:
+                                    items:
+                                      type: string
+                                    type: array
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              type: object
+                          type: object
+                        matchLabelKeys:
+                          items:
+                            type: string
+                          type: array
+                        maxSkew:
+                          format: int32
+                          type: integer
+                        minDomains:
+                          format: int32
+                          type: integer
+                        nodeAffinityPolicy:
+                          type: string
+                        nodeTaintsPolicy:
+                          type: string
+                        topologyKey:
+                          type: string
+                        whenUnsatisfiable:
+                          type: string
+                      required:
+                      - maxSkew
+                      - topologyKey
+                      - whenUnsatisfiable
+                      type: object
+                    type: array
+                type: object
               policyRef:
                 description: The GroupPolicy that the local members enforce. It is in the same namespace.
                 properties:
@@ -1016,16 +2286,12 @@ spec:
                   accessMode:
                     default: ReadWriteOncePod
                     description: |-
-                      ReadWriteOncePod lets only one pod use the volume, and needs a storage driver that supports it. Cannot be
-                      changed.
+                      ReadWriteOncePod lets only one pod use the volume, and needs a storage driver that supports it. A claim that
+                      exists keeps its mode.
                     enum:
                     - ReadWriteOncePod
                     - ReadWriteOnce
                     type: string
-                    x-kubernetes-validations:
-                    - message: accessMode is immutable
-                      reason: FieldValueForbidden
-                      rule: self == oldSelf
                   size:
                     default: 10Gi
                     description: |-
@@ -1037,20 +2303,15 @@ spec:
                     - message: size must be a positive quantity, for example 10Gi or 500m
                       rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
                   storageClassName:
-                    description: The storage class of the volume. By default the cluster's default class. Cannot be changed.
+                    description: The storage class of the volume. By default the cluster's default class. A claim that exists keeps its class.
                     maxLength: 253
                     minLength: 1
                     type: string
                 type: object
-                x-kubernetes-validations:
-                - fieldPath: .storageClassName
-                  message: storageClassName is immutable
-                  reason: FieldValueForbidden
-                  rule: has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)
               suspend:
                 default: false
                 description: |-
-                  While true, no local member runs. This also works if the group is paused or invalid. When the last pod is gone,
+                  While true, no local member runs. This also works if the group is invalid. When the last pod is gone,
                   the condition `Ready` has the reason `Suspended`.
                 type: boolean
               threshold:
@@ -1121,29 +2382,26 @@ spec:
               address:
                 description: The group's Kaspa address. It is known before any pod runs.
                 type: string
+              balance:
+                description: The group's coins as a local member saw them within the last minute, for example `12.5 KAS`.
+                type: string
               conditions:
                 description: The group's conditions, for example `Ready`.
                 items:
                   properties:
                     lastTransitionTime:
-                      description: When `status` last changed.
                       format: date-time
                       type: string
                     message:
-                      description: The reason in a sentence for people.
                       type: string
                     observedGeneration:
-                      description: The generation of the resource that this condition describes.
                       format: int64
                       type: integer
                     reason:
-                      description: The reason in one word, for programs.
                       type: string
                     status:
-                      description: True, False or Unknown.
                       type: string
                     type:
-                      description: The type of the condition, for example `Ready`.
                       type: string
                   required:
                   - lastTransitionTime
@@ -1152,7 +2410,6 @@ spec:
                   - status
                   - type
                   type: object
-                maxItems: 16
                 type: array
                 x-kubernetes-list-map-keys:
                 - type
@@ -1164,12 +2421,29 @@ spec:
                 description: One line for each local member.
                 items:
                   properties:
+                    gossipAddress:
+                      description: The address at which other clusters reach it, with `gossip.expose`. `NODE` stands for any machine of the cluster.
+                      type: string
+                    halted:
+                      description: Whether its signer is halted.
+                      type: boolean
                     message:
                       description: Why the member is not ready, or a warning about it.
                       type: string
                     name:
                       description: The member's name.
                       type: string
+                    nodeLagMinutes:
+                      description: The age of the last block that its Kaspa node showed, in whole minutes. Missing on simnet and devnet.
+                      format: int64
+                      minimum: 0
+                      type: integer
+                    policyFile:
+                      description: A hash of the policy file that its signer enforces.
+                      type: string
+                    quarantined:
+                      description: Whether its signer is in quarantine.
+                      type: boolean
                     ready:
                       default: false
                       description: Whether the member's pod is ready.
@@ -1184,6 +2458,9 @@ spec:
                     transportId:
                       description: The member's public key for gossip.
                       type: string
+                    version:
+                      description: The version of its signer.
+                      type: string
                   required:
                   - name
                   type: object
@@ -1196,6 +2473,9 @@ spec:
                 description: The generation of the specification that this status describes.
                 format: int64
                 type: integer
+              policyInForce:
+                description: The name and generation of the last policy that all local members enforced, for example `treasury@3`.
+                type: string
               quorum:
                 description: 'q: how many members must approve a payment.'
                 format: int32
@@ -1241,8 +2521,6 @@ spec:
       status: {}
 ---
 # Source: igra-operator/templates/rbac.yaml
-# The operator has no right to read Secrets, because only the members' pods mount the keys. But anyone who may write
-# StatefulSets can mount every Secret of the namespace, so keep the keys in their own namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -1256,7 +2534,7 @@ metadata:
 rules:
 - apiGroups: [igra.dev]
   resources: [signergroups, grouppolicies]
-  verbs: [get, list, watch]
+  verbs: [list, watch]
 - apiGroups: [igra.dev]
   resources: [signergroups/status, grouppolicies/status]
   verbs: [patch]
@@ -1269,13 +2547,16 @@ rules:
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
   verbs: [get, list, watch, create, patch, delete]
+- apiGroups: [networking.k8s.io]
+  resources: [networkpolicies]
+  verbs: [get, list, watch, create, patch, delete]
 # The operator must not delete a claim, because it holds a signer's promises.
 - apiGroups: [""]
   resources: [persistentvolumeclaims]
   verbs: [get, list, watch, create, patch]
 - apiGroups: [""]
   resources: [pods]
-  verbs: [get, list, watch]
+  verbs: [list, watch]
 # To restart members with new settings, one at a time.
 - apiGroups: [""]
   resources: [pods/eviction]
@@ -1283,6 +2564,10 @@ rules:
 - apiGroups: [events.k8s.io]
   resources: [events]
   verbs: [create, patch]
+# To say why a claim gets no volume.
+- apiGroups: [""]
+  resources: [events]
+  verbs: [list]
 ---
 # Source: igra-operator/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1304,6 +2589,48 @@ subjects:
   name: igra-operator
   namespace: igra-system
 ---
+# Source: igra-operator/templates/rbac.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: igra-operator-election
+  namespace: igra-system
+  labels:
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: igra-operator-0.1.0
+rules:
+- apiGroups: [coordination.k8s.io]
+  resources: [leases]
+  verbs: [create]
+- apiGroups: [coordination.k8s.io]
+  resources: [leases]
+  resourceNames: [igra-operator]
+  verbs: [get, update]
+---
+# Source: igra-operator/templates/rbac.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: igra-operator-election
+  namespace: igra-system
+  labels:
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: igra-operator-0.1.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: igra-operator-election
+subjects:
+- kind: ServiceAccount
+  name: igra-operator
+  namespace: igra-system
+---
 # Source: igra-operator/templates/deployment.yaml
 apiVersion: apps/v1
 kind: Deployment
@@ -1317,8 +2644,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: igra-operator-0.1.0
 spec:
-  # Two operators would overwrite each other's changes. So there is one replica, and it ends before a new one starts.
-  replicas: 1
+  replicas: 2
+  # Operators of two versions must not take turns, because each would restart the signers with its own settings.
   strategy: {type: Recreate}
   selector:
     matchLabels:
@@ -1341,26 +2668,18 @@ spec:
         runAsUser: 65532
         runAsGroup: 65532
         seccompProfile: {type: RuntimeDefault}
+      topologySpreadConstraints:
+      - maxSkew: 1
+        topologyKey: kubernetes.io/hostname
+        whenUnsatisfiable: ScheduleAnyway
+        labelSelector:
+          matchLabels:
+            app.kubernetes.io/name: igra-operator
+            app.kubernetes.io/instance: igra
       containers:
       - name: operator
         image: "igra.dev/operator:0.1.0"
         imagePullPolicy: IfNotPresent
-        args:
-        - run
-        - --signer-image=igra.dev/signer:0.1.0
-        - --log-format=json
-        - --log-level=info
-        ports:
-        - {name: admin, containerPort: 8081, protocol: TCP}
-        livenessProbe:
-          httpGet: {path: /livez, port: admin}
-          periodSeconds: 10
-          timeoutSeconds: 5
-          failureThreshold: 6
-        readinessProbe:
-          httpGet: {path: /readyz, port: admin}
-          periodSeconds: 2
-          timeoutSeconds: 5
         resources:
           limits:
             memory: 128Mi
@@ -1371,3 +2690,275 @@ spec:
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true
           capabilities: {drop: [ALL]}
+        args:
+        - run
+        - --lease=igra-system/igra-operator
+        - --signer-image=igra.dev/signer:0.1.0
+        - --log-format=json
+        - --log-level=info
+        ports:
+        - {name: admin, containerPort: 8081, protocol: TCP}
+        livenessProbe:
+          httpGet: {path: /livez, port: admin}
+          initialDelaySeconds: 10
+          periodSeconds: 10
+          timeoutSeconds: 5
+          failureThreshold: 6
+        readinessProbe:
+          httpGet: {path: /readyz, port: admin}
+          initialDelaySeconds: 3
+          periodSeconds: 2
+          timeoutSeconds: 5
+---
+# Source: igra-operator/templates/admission-bounds.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: signer-pods.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: igra-operator-0.1.0
+spec:
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [apps], apiVersions: [v1], resources: [statefulsets], operations: [CREATE, UPDATE]}
+  matchConditions:
+  - name: by-the-operator
+    expression: request.userInfo.username == 'system:serviceaccount:igra-system:igra-operator'
+  # Stopping a member must work whatever its pod looks like.
+  - name: not-only-stopping
+    expression: oldObject == null || object.spec.replicas != 0 || object.spec.template != oldObject.spec.template
+  variables:
+  - {name: pod, expression: dyn(object.spec.template.spec)}
+  - {name: signer, expression: "variables.pod.containers[0]"}
+  validations:
+  - message: a member has one pod with one container
+    expression: >-
+      object.spec.replicas <= 1 && size(variables.pod.containers) == 1 && !has(variables.pod.initContainers)
+  - message: the image must be signerImage or one of signerImages in the values of the operator's chart
+    expression: >-
+      variables.signer.image in ["igra.dev/signer:0.1.0"]
+  - message: the container may run no other command than the signer
+    expression: >-
+      !has(variables.signer.command) && !has(variables.signer.lifecycle) &&
+      variables.signer.?args.orValue([]) == ['run', '--config', '/etc/igra/config/config.yaml'] &&
+      !variables.signer.?startupProbe.?exec.hasValue() && !variables.signer.?livenessProbe.?exec.hasValue() &&
+      !variables.signer.?readinessProbe.?exec.hasValue()
+  - message: the container may have no other variables than the signer's, and none from a Secret
+    expression: >-
+      !has(variables.signer.envFrom) && variables.signer.?env.orValue([]).all(e,
+      e.name in ['IGRA_LOG_SETTINGS_FILE', 'IGRA_VOLUME_ID'] &&
+      (!has(e.valueFrom) || has(e.valueFrom.configMapKeyRef)))
+  - message: the pod may have no other volumes than its settings, its keys, its tokens and its own claim
+    expression: >-
+      !has(object.spec.volumeClaimTemplates) && variables.pod.?volumes.orValue([]).all(v,
+      v.name == 'config' ? has(v.projected) && v.projected.sources.all(s, has(s.configMap)) :
+      v.name == 'data' ? v.?persistentVolumeClaim.?claimName.orValue('') == object.metadata.name :
+      v.name == 'keys' ? v.?secret.?items.orValue([]).map(i, i.key) == ['signing.key', 'transport.key'] :
+      v.name == 'tokens' && v.?secret.?items.orValue([]).map(i, i.key) == ['tokens.yaml'])
+  - message: volumes and the termination message must be at their usual paths
+    expression: >-
+      variables.signer.terminationMessagePath == '/dev/termination-log' &&
+      variables.signer.?volumeMounts.orValue([]).all(m, !has(m.subPath) && !has(m.subPathExpr) &&
+      m.mountPath == (m.name == 'data' ? '/var/lib/igra' : '/etc/igra/' + m.name))
+  - message: the pod may have no privileges, no token and no access to its machine
+    expression: >-
+      !variables.pod.?automountServiceAccountToken.orValue(true) &&
+      variables.pod.?serviceAccountName.orValue('') == object.metadata.name &&
+      !has(variables.pod.hostNetwork) && !has(variables.pod.hostPID) && !has(variables.pod.hostIPC) &&
+      variables.signer.?ports.orValue([]).all(p, !has(p.hostPort)) &&
+      variables.pod.?securityContext.?runAsNonRoot.orValue(false) &&
+      size(variables.signer.securityContext) == 3 && variables.signer.securityContext.readOnlyRootFilesystem &&
+      !variables.signer.securityContext.allowPrivilegeEscalation &&
+      !has(variables.signer.securityContext.capabilities.add)
+---
+# Source: igra-operator/templates/admission-bounds.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: own-objects.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: igra-operator-0.1.0
+spec:
+  matchConstraints:
+    resourceRules:
+    - apiGroups: ["", apps, policy, networking.k8s.io]
+      apiVersions: [v1]
+      resources: [configmaps, services, serviceaccounts, statefulsets, poddisruptionbudgets, networkpolicies]
+      operations: [CREATE, UPDATE, DELETE]
+  matchConditions:
+  - name: by-the-operator
+    expression: request.userInfo.username == 'system:serviceaccount:igra-system:igra-operator'
+  validations:
+  - message: the operator may change only objects that belong to a SignerGroup
+    expression: >-
+      [dyn(object), dyn(oldObject)].all(o, o == null ||
+      o.metadata.?labels[?'app.kubernetes.io/managed-by'].orValue('') == 'igra-operator' ||
+      o.metadata.?ownerReferences.orValue([]).exists(owner, owner.kind == 'SignerGroup'))
+---
+# Source: igra-operator/templates/admission-deletion.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: delete-group.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: igra-operator-0.1.0
+  annotations: {helm.sh/resource-policy: keep}
+spec:
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [igra.dev], apiVersions: ["*"], resources: [signergroups], operations: [DELETE]}
+  validations:
+  - expression: oldObject.metadata.?annotations[?'igra.dev/confirm-delete'].orValue('') == oldObject.metadata.name
+    reason: Forbidden
+    messageExpression: >-
+      ('this would stop the signers of the group; its keys and volumes would stay. To confirm, first run: ' +
+      'kubectl annotate signergroup %s -n %s --overwrite igra.dev/confirm-delete=%s')
+      .format([oldObject.metadata.name, request.namespace, oldObject.metadata.name])
+---
+# Source: igra-operator/templates/admission-deletion.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: delete-namespace.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: igra-operator-0.1.0
+  annotations: {helm.sh/resource-policy: keep}
+spec:
+  # With Fail, no namespace of the cluster could be deleted while the definition of SignerGroup is missing.
+  failurePolicy: Ignore
+  paramKind: {apiVersion: igra.dev/v1alpha1, kind: SignerGroup}
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [""], apiVersions: [v1], resources: [namespaces], operations: [DELETE]}
+  validations:
+  - expression: params.metadata.?annotations[?'igra.dev/confirm-delete'].orValue('') == params.metadata.name
+    reason: Forbidden
+    messageExpression: >-
+      ('this would destroy the keys and volumes of SignerGroup %s (balance: %s). Without backups of the keys, ' +
+      'its coins would be lost. To confirm, first run: ' +
+      'kubectl annotate signergroup %s -n %s --overwrite igra.dev/confirm-delete=%s')
+      .format([params.metadata.name, params.?status.?balance.orValue('unknown'),
+      params.metadata.name, oldObject.metadata.name, params.metadata.name])
+---
+# Source: igra-operator/templates/admission-deletion.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: delete-definition.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: igra-operator-0.1.0
+  annotations: {helm.sh/resource-policy: keep}
+spec:
+  matchConstraints:
+    resourceRules:
+    - apiGroups: [apiextensions.k8s.io]
+      apiVersions: [v1]
+      resources: [customresourcedefinitions]
+      resourceNames: [signergroups.igra.dev, grouppolicies.igra.dev]
+      operations: [DELETE]
+  validations:
+  - expression: oldObject.metadata.?annotations[?'igra.dev/confirm-delete'].orValue('') == oldObject.metadata.name
+    reason: Forbidden
+    messageExpression: >-
+      ('this would delete all objects of this kind in all namespaces. To confirm, first run: ' +
+      'kubectl annotate crd %s --overwrite igra.dev/confirm-delete=%s')
+      .format([oldObject.metadata.name, oldObject.metadata.name])
+---
+# Source: igra-operator/templates/admission-bounds.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: signer-pods.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: igra-operator-0.1.0
+spec:
+  policyName: signer-pods.igra-operator.igra-system
+  validationActions: [Deny]
+---
+# Source: igra-operator/templates/admission-bounds.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: own-objects.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: igra-operator-0.1.0
+spec:
+  policyName: own-objects.igra-operator.igra-system
+  validationActions: [Deny]
+---
+# Source: igra-operator/templates/admission-deletion.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: delete-group.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: igra-operator-0.1.0
+  annotations: {helm.sh/resource-policy: keep}
+spec:
+  policyName: delete-group.igra-operator.igra-system
+  validationActions: [Deny]
+---
+# Source: igra-operator/templates/admission-deletion.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: delete-namespace.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: igra-operator-0.1.0
+  annotations: {helm.sh/resource-policy: keep}
+spec:
+  policyName: delete-namespace.igra-operator.igra-system
+  validationActions: [Deny]
+  paramRef: {selector: {}, parameterNotFoundAction: Allow}
+---
+# Source: igra-operator/templates/admission-deletion.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: delete-definition.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: igra-operator-0.1.0
+  annotations: {helm.sh/resource-policy: keep}
+spec:
+  policyName: delete-definition.igra-operator.igra-system
+  validationActions: [Deny]

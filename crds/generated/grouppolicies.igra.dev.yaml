@@ -23,6 +23,10 @@ spec:
     - jsonPath: .status.conditions[?(@.type=="Accepted")].status
       name: Accepted
       type: string
+    - description: whether all local members enforce this version
+      jsonPath: .status.conditions[?(@.type=="Programmed")].status
+      name: Programmed
+      type: string
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
@@ -353,28 +357,22 @@ spec:
             description: Whether signers can enforce the policy.
             properties:
               conditions:
-                description: The policy's conditions. There is only `Accepted`.
+                description: 'The policy''s conditions: `Accepted` and `Programmed`.'
                 items:
                   properties:
                     lastTransitionTime:
-                      description: When `status` last changed.
                       format: date-time
                       type: string
                     message:
-                      description: The reason in a sentence for people.
                       type: string
                     observedGeneration:
-                      description: The generation of the resource that this condition describes.
                       format: int64
                       type: integer
                     reason:
-                      description: The reason in one word, for programs.
                       type: string
                     status:
-                      description: True, False or Unknown.
                       type: string
                     type:
-                      description: The type of the condition, for example `Ready`.
                       type: string
                   required:
                   - lastTransitionTime
@@ -383,7 +381,6 @@ spec:
                   - status
                   - type
                   type: object
-                maxItems: 16
                 type: array
                 x-kubernetes-list-map-keys:
                 - type

@@ -7,7 +7,10 @@ use kube::{CustomResource, KubeSchema};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{SignerGroupStatus, rules};
+use crate::{
+    GossipSpec, MemberExpose, MemberStorage, NetworkPolicySpec, PodSettings, ResourcesSpec,
+    SignerGroupStatus, StorageSpec, rules,
+};
 
 /// An m-of-n Kaspa multisig wallet and its signers.
 #[derive(CustomResource, KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -46,7 +49,9 @@ use crate::{SignerGroupStatus, rules};
         type_ = "string",
         json_path = r#".status.conditions[?(@.type=="Ready")].reason"#
     ),
-    printcolumn(name = "Address", type_ = "string", json_path = ".status.address"),
+    printcolumn(name = "Balance", type_ = "string", json_path = ".status.balance"),
+    printcolumn(name = "Policy", type_ = "string", json_path = ".status.policyInForce"),
+    printcolumn(name = "Address", type_ = "string", json_path = ".status.address", priority = 1),
     printcolumn(name = "Age", type_ = "date", json_path = ".metadata.creationTimestamp"),
     printcolumn(name = "Quorum", type_ = "integer", json_path = ".status.quorum", priority = 1)
 )]
@@ -105,6 +110,12 @@ pub struct SignerGroupSpec {
     pub image_pull_policy: Option<ImagePullPolicy>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resources: Option<ResourcesSpec>,
+    /// Settings of each local member's pod, for example on which machines it runs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pod: Option<Box<PodSettings>>,
+    /// The signers' NetworkPolicy. They may connect only to DNS, to the ports of their Kaspa nodes, and to each other.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub network_policy: Option<NetworkPolicySpec>,
     pub api: ApiSpec,
     /// The messages between the members.
     #[serde(default)]
@@ -129,10 +140,7 @@ pub struct SignerGroupSpec {
     /// How new settings reach the members, which restart one after another.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rollout: Option<RolloutSpec>,
-    /// While true, the operator only writes the group's status and stops suspended members. It changes nothing else.
-    #[serde(default)]
-    pub paused: bool,
-    /// While true, no local member runs. This also works if the group is paused or invalid. When the last pod is gone,
+    /// While true, no local member runs. This also works if the group is invalid. When the last pod is gone,
     /// the condition `Ready` has the reason `Suspended`.
     #[serde(default)]
     pub suspend: bool,
@@ -183,7 +191,7 @@ pub struct MemberSpec {
     #[x_kube(validation = rules::public_key_hex())]
     #[x_kube(validation = rules::of_the_wallet("publicKey"))]
     pub public_key: String,
-    /// The member's public key for gossip: 64 digits of lower-case hex. `igra-signer keygen` prints it.
+    /// The member's public key for gossip: 64 digits of lower-case hex. `igra join` prints it.
     #[schemars(length(max = 64))]
     #[x_kube(validation = rules::hex64("transportId"))]
     pub transport_id: String,
@@ -208,9 +216,15 @@ pub struct LocalMember {
     /// This member's resources, instead of the group's.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resources: Option<ResourcesSpec>,
-    /// This member's volume, instead of the group's.
+    /// The fields in which this member's volume differs from the group's.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub storage: Option<StorageSpec>,
+    pub storage: Option<MemberStorage>,
+    /// The fields in which this member's pod differs from the group's.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pod: Option<Box<PodSettings>>,
+    /// Settings of the Service that `gossip.expose` makes for this member.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expose: Option<MemberExpose>,
     /// While true, this member does not run.
     #[serde(default)]
     pub suspend: bool,
@@ -243,64 +257,11 @@ pub struct KaspaNodeSpec {
     pub endpoints: Vec<String>,
 }
 
-#[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[x_kube(validation = rules::storage_class_immutable())]
-#[serde(rename_all = "camelCase")]
-pub struct StorageSpec {
-    /// The size of the volume. It can grow if the storage class allows that. It never shrinks: a claim that is larger
-    /// already keeps its size.
-    #[serde(default = "default_storage_size")]
-    #[schemars(length(max = 20))]
-    #[x_kube(validation = rules::quantity("size"))]
-    pub size: String,
-    /// The storage class of the volume. By default the cluster's default class. Cannot be changed.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(length(min = 1, max = 253))]
-    pub storage_class_name: Option<String>,
-    /// ReadWriteOncePod lets only one pod use the volume, and needs a storage driver that supports it. Cannot be
-    /// changed.
-    #[serde(default)]
-    #[x_kube(validation = rules::immutable("accessMode"))]
-    pub access_mode: AccessMode,
-}
-
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub enum AccessMode {
-    #[default]
-    ReadWriteOncePod,
-    ReadWriteOnce,
-}
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum ImagePullPolicy {
     Always,
     IfNotPresent,
     Never,
-}
-
-/// CPU and memory of a signer's container.
-#[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct ResourcesSpec {
-    /// The amounts that are reserved for the container.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub requests: Option<ResourceAmounts>,
-    /// The most that the container may use.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub limits: Option<ResourceAmounts>,
-}
-
-#[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct ResourceAmounts {
-    /// For example `500m`, half of a core.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(length(max = 20))]
-    #[x_kube(validation = rules::quantity("cpu"))]
-    pub cpu: Option<String>,
-    /// For example `512Mi`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(length(max = 20))]
-    #[x_kube(validation = rules::quantity("memory"))]
-    pub memory: Option<String>,
 }
 
 /// The HTTP API of the members, and the Service in front of them.
@@ -346,14 +307,6 @@ pub struct RateLimitSpec {
 #[serde(rename_all = "lowercase")]
 pub enum ApiAuth {
     None,
-}
-
-#[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct GossipSpec {
-    /// The UDP port of each local member.
-    #[serde(default = "default_gossip_port")]
-    #[schemars(range(min = 1024, max = 65535))]
-    pub port: u16,
 }
 
 /// The log of the signers.
@@ -433,26 +386,6 @@ impl DepthsSpec {
     pub const DEFAULT: Self = Self { coin: 100, deposit: 1_000, settled: 1_000, final_: 36_000 };
 }
 
-fn default_storage_size() -> String {
-    "10Gi".to_owned()
-}
-
 fn default_api_port() -> u16 {
     8080
-}
-
-fn default_gossip_port() -> u16 {
-    31120
-}
-
-impl Default for StorageSpec {
-    fn default() -> Self {
-        Self { size: default_storage_size(), storage_class_name: None, access_mode: AccessMode::default() }
-    }
-}
-
-impl Default for GossipSpec {
-    fn default() -> Self {
-        Self { port: default_gossip_port() }
-    }
 }

@@ -3,17 +3,21 @@
 //! server.
 
 mod group;
+mod network;
+mod pod;
 mod policy;
 mod rules;
 mod schema;
 mod status;
+mod storage;
 
 pub use group::{
-    AccessMode, ApiAuth, ApiSpec, AuditSpec, DepthsSpec, GossipSpec, ImagePullPolicy, KaspaNodeSpec,
-    LocalMember, LocalRef, LogFormat, LogLevel, LogSpec, MemberSpec, NetworkName, PredecessorSpec,
-    RateLimitSpec, RemoteMember, ResourceAmounts, ResourcesSpec, RolloutSpec, Scheme, SignerGroup,
-    SignerGroupSpec, StorageSpec,
+    ApiAuth, ApiSpec, AuditSpec, DepthsSpec, ImagePullPolicy, KaspaNodeSpec, LocalMember, LocalRef,
+    LogFormat, LogLevel, LogSpec, MemberSpec, NetworkName, PredecessorSpec, RateLimitSpec, RemoteMember,
+    RolloutSpec, Scheme, SignerGroup, SignerGroupSpec,
 };
+pub use network::{ExposeSpec, ExposeType, GossipSpec, MemberExpose, NetworkPolicySpec};
+pub use pod::{PodSettings, ResourceAmounts, ResourcesSpec};
 pub use policy::{
     AmountSpec, ApiSourceSpec, ApproverSchemeName, ApproverSpec, BatchSpec, ConsolidateSpec,
     DestinationsSpec, FeeSpec, GroupPolicy, GroupPolicySpec, InternalFeesSpec, ScopeName, SourceSpec,
@@ -24,9 +28,13 @@ pub use status::{
     ConditionStatus, ConditionType, GroupPolicyStatus, MemberStatus, Reason, SettingsState,
     SignerGroupStatus, Tolerates, condition,
 };
+pub use storage::{AccessMode, MemberStorage, StorageSpec};
 
 /// The API group of our resources, and the prefix of our labels and annotations.
 pub const API_GROUP: &str = "igra.dev";
+/// Annotation of a SignerGroup. With the value `disabled`, the operator only writes the group's status and stops
+/// suspended members.
+pub const RECONCILE: &str = "igra.dev/reconcile";
 /// The longest name of a SignerGroup.
 pub const GROUP_NAME_MAX: usize = 36;
 /// The longest name of a member. It keeps `<group>-<member>` within the 52 characters that a StatefulSet's name may

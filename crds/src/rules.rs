@@ -7,12 +7,6 @@ use crate::DepthsSpec;
 
 const MAX_OF_M_AND_MAJORITY: &str = "[self.threshold, size(self.members) / 2 + 1].max()";
 
-pub(crate) fn immutable(field: &str) -> Rule {
-    Rule::new("self == oldSelf")
-        .message(format!("{field} is immutable").as_str())
-        .reason(Reason::FieldValueForbidden)
-}
-
 /// For a field on which the group's address depends.
 pub(crate) fn of_the_wallet(field: &str) -> Rule {
     let message = format!(
@@ -222,13 +216,6 @@ pub(crate) fn object_name() -> Rule {
 pub(crate) fn quantity(field: &str) -> Rule {
     Rule::new("self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))")
         .message(format!("{field} must be a positive quantity, for example 10Gi or 500m").as_str())
-}
-
-pub(crate) fn storage_class_immutable() -> Rule {
-    let rule = "has(self.storageClassName) == has(oldSelf.storageClassName) \
-                && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)";
-    at(".storageClassName", Rule::new(rule).message("storageClassName is immutable"))
-        .reason(Reason::FieldValueForbidden)
 }
 
 pub(crate) fn tokens_or_none() -> Rule {

@@ -2,6 +2,10 @@
 
 use k8s_openapi::apiextensions_apiserver::pkg::apis::apiextensions::v1::CustomResourceDefinition;
 use kube::CustomResourceExt;
+use schemars::{
+    JsonSchema, Schema, SchemaGenerator,
+    transform::{RecursiveTransform, Transform},
+};
 use serde_json::{Value, json};
 
 use crate::{GROUP_NAME_MAX, GroupPolicy, SignerGroup};
@@ -25,6 +29,13 @@ pub fn generated_files() -> Vec<(String, String)> {
         (format!("{name}.yaml"), format!("# Written by `igra-operator crds`; do not edit.\n{yaml}"))
     };
     definitions().into_iter().map(file).collect()
+}
+
+/// The schema of a type of Kubernetes without its descriptions, which would make a definition four times as large.
+pub(crate) fn brief<T: JsonSchema>(generator: &mut SchemaGenerator) -> Schema {
+    let mut schema = T::json_schema(generator);
+    RecursiveTransform(|part: &mut Schema| drop(part.remove("description"))).transform(&mut schema);
+    schema
 }
 
 fn finished(mut crd: CustomResourceDefinition, name: Value) -> CustomResourceDefinition {

@@ -3,8 +3,11 @@
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 use kube::KubeSchema;
-use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use strum::AsRefStr;
+
+use crate::schema::brief;
 
 /// The state of the group, as the operator sees it.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -30,9 +33,15 @@ pub struct SignerGroupStatus {
     /// How many of the local members are ready, for example `2/3`. Members in other clusters are not counted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ready_members: Option<String>,
+    /// The group's coins as a local member saw them within the last minute, for example `12.5 KAS`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub balance: Option<String>,
+    /// The name and generation of the last policy that all local members enforced, for example `treasury@3`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub policy_in_force: Option<String>,
     /// The group's conditions, for example `Ready`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schemars(schema_with = "schema_of_conditions")]
+    #[schemars(schema_with = "brief::<Vec<Condition>>")]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["type".into()]))]
     pub conditions: Vec<Condition>,
     /// One line for each local member.
@@ -65,6 +74,24 @@ pub struct MemberStatus {
     /// The member's public key for gossip.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub transport_id: Option<String>,
+    /// The version of its signer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub version: Option<String>,
+    /// A hash of the policy file that its signer enforces.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub policy_file: Option<String>,
+    /// Whether its signer is in quarantine.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub quarantined: Option<bool>,
+    /// Whether its signer is halted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub halted: Option<bool>,
+    /// The age of the last block that its Kaspa node showed, in whole minutes. Missing on simnet and devnet.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node_lag_minutes: Option<u32>,
+    /// The address at which other clusters reach it, with `gossip.expose`. `NODE` stands for any machine of the cluster.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub gossip_address: Option<String>,
     /// Why the member is not ready, or a warning about it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub message: Option<String>,
@@ -89,21 +116,21 @@ pub struct GroupPolicyStatus {
     /// The generation of the specification that this status describes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub observed_generation: Option<i64>,
-    /// The policy's conditions. There is only `Accepted`.
+    /// The policy's conditions: `Accepted` and `Programmed`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schemars(schema_with = "schema_of_conditions")]
+    #[schemars(schema_with = "brief::<Vec<Condition>>")]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["type".into()]))]
     pub conditions: Vec<Condition>,
 }
 
 /// The types of conditions.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, AsRefStr)]
 pub enum ConditionType {
     /// The specification and the policy are valid, so the group can run.
     Valid,
     /// Enough members are ready to approve payments.
     Available,
-    /// All local members are ready.
+    /// All local members are ready, and run with the present settings and policy.
     Ready,
     /// This cluster alone cannot pay.
     TrustDistributed,
@@ -113,13 +140,19 @@ pub enum ConditionType {
     Synced,
     /// New settings reach the pods, or have reached all of them.
     Progressing,
-    /// The operator changes nothing, except that it stops suspended members.
-    Paused,
+    /// Every local member that should run enforces the newest policy.
+    PolicyProgrammed,
+    /// A local member is in quarantine.
+    Quarantined,
+    /// A member's volume grows.
+    StorageResizing,
+    /// All groups that name a GroupPolicy enforce its newest version.
+    Programmed,
     /// The rules of a GroupPolicy can be enforced.
     Accepted,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, AsRefStr)]
 pub enum ConditionStatus {
     True,
     False,
@@ -127,7 +160,7 @@ pub enum ConditionStatus {
 }
 
 /// Why a condition has its status.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, AsRefStr)]
 pub enum Reason {
     Valid,
     InvalidSpec,
@@ -159,35 +192,33 @@ pub enum Reason {
     ForeignFields,
     ForeignOwner,
     ApplyFailed,
-    Paused,
-    NotPaused,
+    ReconcileDisabled,
+    PolicyInForce,
+    PolicyArriving,
+    PolicyRefused,
+    NotReported,
+    NotUsed,
+    MembersQuarantined,
+    NoQuarantine,
+    Resizing,
+    ResizeRefused,
+    ClaimDiffers,
+    SizeReached,
     Accepted,
     PaysNothing,
 }
 
 impl ConditionType {
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Valid => "Valid",
-            Self::Available => "Available",
-            Self::Ready => "Ready",
-            Self::TrustDistributed => "TrustDistributed",
-            Self::ApproversRequired => "ApproversRequired",
-            Self::Synced => "Synced",
-            Self::Progressing => "Progressing",
-            Self::Paused => "Paused",
-            Self::Accepted => "Accepted",
-        }
+    /// Finds the condition of this type.
+    pub fn among(self, conditions: &[Condition]) -> Option<&Condition> {
+        conditions.iter().find(|condition| condition.type_ == self.as_ref())
     }
 }
 
-impl ConditionStatus {
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Self::True => "True",
-            Self::False => "False",
-            Self::Unknown => "Unknown",
-        }
+impl SignerGroupStatus {
+    /// Whether the group has this condition with this status.
+    pub fn has(&self, type_: ConditionType, status: ConditionStatus) -> bool {
+        type_.among(&self.conditions).is_some_and(|condition| condition.status == status.as_ref())
     }
 }
 
@@ -195,76 +226,6 @@ impl From<bool> for ConditionStatus {
     fn from(holds: bool) -> Self {
         if holds { Self::True } else { Self::False }
     }
-}
-
-impl Reason {
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Valid => "Valid",
-            Self::InvalidSpec => "InvalidSpec",
-            Self::InvalidPolicy => "InvalidPolicy",
-            Self::PolicyNotFound => "PolicyNotFound",
-            Self::NotSupportedYet => "NotSupportedYet",
-            Self::ImageNotAllowed => "ImageNotAllowed",
-            Self::WalletTaken => "WalletTaken",
-            Self::Unreadable => "Unreadable",
-            Self::QuorumReady => "QuorumReady",
-            Self::BelowQuorum => "BelowQuorum",
-            Self::AwaitsPredecessor => "AwaitsPredecessor",
-            Self::RemoteMembersUnseen => "RemoteMembersUnseen",
-            Self::AllMembersReady => "AllMembersReady",
-            Self::MembersNotReady => "MembersNotReady",
-            Self::Stopping => "Stopping",
-            Self::Suspended => "Suspended",
-            Self::SomeSuspended => "SomeSuspended",
-            Self::RolledOut => "RolledOut",
-            Self::RollingOut => "RollingOut",
-            Self::Stalled => "Stalled",
-            Self::NothingDeployed => "NothingDeployed",
-            Self::LocalMembersBelowThreshold => "LocalMembersBelowThreshold",
-            Self::LocalMembersReachThreshold => "LocalMembersReachThreshold",
-            Self::EverySourceHasApprovers => "EverySourceHasApprovers",
-            Self::TrustIngress => "TrustIngress",
-            Self::PolicyNotInForce => "PolicyNotInForce",
-            Self::UpToDate => "UpToDate",
-            Self::ForeignFields => "ForeignFields",
-            Self::ForeignOwner => "ForeignOwner",
-            Self::ApplyFailed => "ApplyFailed",
-            Self::Paused => "Paused",
-            Self::NotPaused => "NotPaused",
-            Self::Accepted => "Accepted",
-            Self::PaysNothing => "PaysNothing",
-        }
-    }
-}
-
-/// The schema of a list of conditions. It is written by hand, because `k8s-openapi` takes half a minute longer to
-/// compile with the schemas of all Kubernetes types.
-fn schema_of_conditions(_: &mut SchemaGenerator) -> Schema {
-    json_schema!({
-        "type": "array",
-        "maxItems": 16,
-        "items": {
-            "type": "object",
-            "required": ["lastTransitionTime", "message", "reason", "status", "type"],
-            "properties": {
-                "type": {"type": "string", "description": "The type of the condition, for example `Ready`."},
-                "status": {"type": "string", "description": "True, False or Unknown."},
-                "reason": {"type": "string", "description": "The reason in one word, for programs."},
-                "message": {"type": "string", "description": "The reason in a sentence for people."},
-                "observedGeneration": {
-                    "type": "integer",
-                    "format": "int64",
-                    "description": "The generation of the resource that this condition describes."
-                },
-                "lastTransitionTime": {
-                    "type": "string",
-                    "format": "date-time",
-                    "description": "When `status` last changed."
-                }
-            }
-        }
-    })
 }
 
 /// A condition that got its status at `now`. If the status has not changed, the caller keeps the older time.
@@ -277,9 +238,9 @@ pub fn condition(
     now: Time,
 ) -> Condition {
     Condition {
-        type_: type_.as_str().to_owned(),
-        status: status.as_str().to_owned(),
-        reason: reason.as_str().to_owned(),
+        type_: type_.as_ref().to_owned(),
+        status: status.as_ref().to_owned(),
+        reason: reason.as_ref().to_owned(),
         message: message.into(),
         observed_generation: generation,
         last_transition_time: now,

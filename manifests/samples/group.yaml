@@ -1,7 +1,5 @@
-# A 2-of-3 group on simnet. All its members run in this cluster. The keys are only examples. Make your own with
-# `igra-signer keygen`, which makes the Secret and prints the member's entry for this file:
-#   igra-signer keygen --member alpha --network simnet --format secret --secret-name treasury-alpha \
-#     --backup treasury-alpha.yaml | kubectl create -f -
+# A 2-of-3 group on simnet. All its members run in this cluster. The keys are only examples. `igra init` makes
+# such a group with new keys.
 apiVersion: igra.dev/v1alpha1
 kind: SignerGroup
 metadata:

@@ -1,33 +1,27 @@
 //! The operator's HTTP server for health and metrics: `/livez`, `/readyz` and `/metrics`.
 
-use std::{
-    net::SocketAddr,
-    sync::{
-        Arc,
-        atomic::{AtomicBool, Ordering},
-    },
-};
+use std::{net::SocketAddr, sync::Arc, time::Instant};
 
 use axum::{Router, extract::State, http::StatusCode, routing::get};
 
 use crate::{
-    fleet::{Facts, Fleet},
+    fetch::{Cache, Watch},
+    fleet::{self, Facts},
     metrics::Metrics,
 };
 
 #[derive(Clone)]
 pub(crate) struct Admin {
     pub metrics: Arc<Metrics>,
-    pub fleet: Fleet,
-    /// Whether the caches are filled. They stay empty while our resource definitions are not installed.
-    pub ready: Arc<AtomicBool>,
+    pub cache: Arc<Cache>,
+    pub watches: Vec<Arc<Watch>>,
 }
 
 impl Admin {
     /// Serves until the listener fails.
     pub async fn serve(self, address: SocketAddr) -> std::io::Result<()> {
         let router = Router::new()
-            .route("/livez", get(async || "ok\n"))
+            .route("/livez", get(livez))
             .route("/readyz", get(readyz))
             .route("/metrics", get(metrics))
             .with_state(self);
@@ -37,19 +31,26 @@ impl Admin {
     }
 }
 
-async fn metrics(State(admin): State<Admin>) -> String {
-    // While the cache of pods is being filled, it would seem that no signer runs.
-    let is_ready = admin.ready.load(Ordering::Relaxed);
-    admin.metrics.text(&if is_ready { admin.fleet.facts() } else { Facts::default() })
+async fn livez(State(admin): State<Admin>) -> (StatusCode, String) {
+    answer(admin.watches.iter().find_map(|watch| watch.why_dead(Instant::now())))
 }
 
-async fn readyz(State(admin): State<Admin>) -> (StatusCode, &'static str) {
-    if admin.ready.load(Ordering::Relaxed) {
-        (StatusCode::OK, "ok\n")
-    } else {
-        (
-            StatusCode::SERVICE_UNAVAILABLE,
-            "caches are not filled: are the custom resource definitions installed?\n",
-        )
+/// A standby is ready too.
+async fn readyz(State(admin): State<Admin>) -> (StatusCode, String) {
+    answer(admin.watches.iter().find_map(|watch| watch.why_not_ready(Instant::now())))
+}
+
+async fn metrics(State(Admin { metrics, cache, watches }): State<Admin>) -> String {
+    // While the cache of pods is being filled, it would seem that no signer runs.
+    if !watches.iter().all(|watch| watch.is_filled()) {
+        return metrics.text(&Facts::default());
+    }
+    metrics.text(&fleet::facts(&cache.groups.store.state(), &cache.signers.running()))
+}
+
+fn answer(problem: Option<String>) -> (StatusCode, String) {
+    match problem {
+        Some(problem) => (StatusCode::SERVICE_UNAVAILABLE, problem + "\n"),
+        None => (StatusCode::OK, "ok\n".to_owned()),
     }
 }

@@ -1,26 +1,25 @@
 //! Writes a group's objects to the cluster. It applies the objects that differ, and deletes those that the group no
 //! longer needs.
 
-use std::{collections::BTreeMap, fmt::Debug, future::Future};
+use std::collections::BTreeMap;
 
 use k8s_openapi::{
     api::core::v1::Pod,
     apimachinery::pkg::apis::meta::v1::{ObjectMeta, OwnerReference},
 };
 use kube::{
-    Api, Client, Resource, ResourceExt,
-    api::{DeleteParams, DynamicObject, EvictParams, Patch, PatchParams, Preconditions},
-    core::NamespaceResourceScope,
+    Api, Client, ResourceExt,
+    api::{DeleteParams, DynamicObject, EvictParams, ListParams, Patch, PatchParams, Preconditions},
 };
-use serde::{Serialize, de::DeserializeOwned};
 use serde_json::Value;
 
 use crate::{
-    Error, FIELD_MANAGER,
+    Class, Error, FIELD_MANAGER,
     build::{ADOPT, GROUP_LABEL, Intent, Kind, MANAGED_BY, MANAGED_BY_LABEL},
     differ,
-    fetch::Cache,
+    fetch::{Cache, Key, catch_up},
     metrics::Metrics,
+    reconcile::Operator,
     validate::ValidGroup,
 };
 
@@ -31,7 +30,9 @@ pub struct Applied {
     /// The first field that still differs after the apply. Somebody else has changed it in a way that an apply does not
     /// undo.
     pub foreign: Option<String>,
-    /// Whether the object was written.
+    /// Whether somebody has added to the pods of a StatefulSet. No member may be restarted with that.
+    pub has_foreign_pod_field: bool,
+    /// Whether the object has changed.
     pub written: bool,
 }
 
@@ -45,35 +46,46 @@ pub(crate) struct Applier<'a> {
 impl Applier<'_> {
     /// Makes the object equal to the intent. If it is equal already, no request is sent.
     pub async fn apply(&self, intent: &Intent) -> Result<Applied, Error> {
-        let live = self.cache.object(intent.kind, &self.group.namespace, &intent.name);
-        match live {
-            Some(live) => {
-                self.refuse_foreign(intent, &live)?;
-                let live_json = as_json(intent.kind, &live);
-                if differ::is_applied(&intent.object, &live_json) {
-                    let foreign = differ::foreign_pod_field(&intent.object, &live_json);
-                    return Ok(Applied { uid: uid_of(&live), foreign, written: false });
-                }
+        self.apply_over(intent, self.find(intent.kind, &intent.name).await?.as_ref()).await
+    }
+
+    /// The object of this name, if there is one. Fails if it belongs to somebody else, because an apply would take it over.
+    pub async fn find(&self, kind: Kind, name: &str) -> Result<Option<DynamicObject>, Error> {
+        // The cache has only objects with our label.
+        let found = match self.cache.object(kind, &self.key().sibling(name)) {
+            Some(cached) => Some(cached),
+            None => {
+                request(format!("could not look for {} {name}", kind.as_str()), self.api(kind).get_opt(name))
+                    .await?
             }
-            None => self.refuse_unseen(intent).await?,
-        }
-        self.write(intent).await
-    }
-
-    /// The UID of the object, if it exists and belongs to the group. Its fields may differ from the intent.
-    pub fn uid(&self, intent: &Intent) -> Option<String> {
-        let live = self.cache.object(intent.kind, &self.group.namespace, &intent.name)?;
-        self.refuse_foreign(intent, &live).is_ok().then(|| uid_of(&live))
-    }
-
-    /// The storage that each claim requests now, by the claim's name.
-    pub fn claim_sizes(&self) -> BTreeMap<String, String> {
-        let claims = self.cache.objects(Kind::PersistentVolumeClaim, &self.group.namespace, &self.group.name);
-        let size = |claim: &DynamicObject| {
-            let size = claim.data.pointer("/spec/resources/requests/storage")?.as_str()?;
-            Some((claim.metadata.name.clone()?, size.to_owned()))
         };
-        claims.iter().filter_map(|claim| size(claim)).collect()
+        match found {
+            Some(live) if !self.may_write(kind, &live) => {
+                Err(Error::ForeignOwner { kind, name: name.to_owned() })
+            }
+            found => Ok(found),
+        }
+    }
+
+    /// Like [`Self::apply`], for a caller that has the answer of [`Self::find`] already.
+    pub async fn apply_over(&self, intent: &Intent, live: Option<&DynamicObject>) -> Result<Applied, Error> {
+        let Some(live) = live else { return self.write(intent).await };
+        let live_json = as_json(intent.kind, live);
+        let added = differ::foreign_pod_field(&intent.object, &live_json);
+        let unchanged = Applied {
+            uid: uid_of(live),
+            has_foreign_pod_field: added.is_some(),
+            foreign: added,
+            written: false,
+        };
+        if differ::is_applied(&intent.object, &live_json) {
+            return Ok(unchanged);
+        }
+        match self.write(intent).await {
+            // The admission policy refuses the field that somebody added. Naming that field helps more than the refusal.
+            Err(error) if unchanged.has_foreign_pod_field && error.class() == Class::Invalid => Ok(unchanged),
+            written => written,
+        }
     }
 
     /// Deletes objects that have the group's label, are owned by this group and are not wanted any more. Claims have no
@@ -82,13 +94,15 @@ impl Applier<'_> {
     pub async fn prune(&self, wanted: &[Intent]) -> Vec<Error> {
         let mut errors = Vec::new();
         for kind in Kind::ALL.into_iter().filter(|kind| kind.is_owned()) {
-            for object in self.cache.objects(kind, &self.group.namespace, &self.group.name) {
-                let name = object.metadata.name.clone().unwrap_or_default();
-                let is_wanted = wanted.iter().any(|intent| intent.kind == kind && intent.name == name)
-                    || kind == Kind::ConfigMap
-                        && self.cache.is_start_config(&name, &self.group.namespace, &self.group.name);
-                if !is_wanted && self.owns(&object) && object.metadata.deletion_timestamp.is_none() {
-                    errors.extend(self.delete(kind, &name, &object).await.err());
+            for key in self.cache.keys(kind, &self.key()) {
+                let is_wanted = wanted.iter().any(|intent| intent.kind == kind && intent.name == key.name)
+                    || kind == Kind::ConfigMap && self.cache.is_start_config(&key.name, &self.key());
+                if !is_wanted
+                    && let Some(object) = self.cache.object(kind, &key)
+                    && self.owns(&object)
+                    && object.metadata.deletion_timestamp.is_none()
+                {
+                    errors.extend(self.delete(kind, &key.name, &object).await.err());
                 }
             }
         }
@@ -99,25 +113,40 @@ impl Applier<'_> {
         let parameters = PatchParams::apply(FIELD_MANAGER).force();
         let patch = Patch::Apply(&intent.object);
         let what = format!("could not apply {} {}", intent.kind.as_str(), intent.name);
+        let key = self.key().sibling(&intent.name);
+        let before = self.cache.version(intent.kind, &key);
         let written = request(what, self.api(intent.kind).patch(&intent.name, &parameters, &patch)).await?;
+        let is_changed = written.metadata.resource_version != before;
+        catch_up(|| !is_changed || self.cache.version(intent.kind, &key) != before).await;
         self.metrics.write(intent.kind);
         tracing::info!(group = %self.group.name, namespace = %self.group.namespace, kind = intent.kind.as_str(), name = %intent.name, "applied");
         let (wanted, found) = (&intent.object, as_json(intent.kind, &written));
-        let foreign = differ::first_difference(wanted, &found);
+        let added = differ::foreign_pod_field(wanted, &found);
         Ok(Applied {
             uid: uid_of(&written),
-            foreign: foreign.or_else(|| differ::foreign_pod_field(wanted, &found)),
-            written: true,
+            has_foreign_pod_field: added.is_some(),
+            foreign: added.or_else(|| differ::first_difference(wanted, &found)),
+            written: is_changed,
         })
     }
 
-    /// Has a pod replaced. The group's disruption budget may forbid that, and then it is tried again later.
-    pub async fn evict(&self, pod: &Pod) -> Result<(), Error> {
+    /// Has a member's pod replaced, if the group's pods are still those by which the rollout decided. The group's disruption
+    /// budget may forbid that, and then it is tried again later.
+    pub async fn evict(&self, member: &str, pods: &BTreeMap<String, Pod>) -> Result<(), Error> {
+        let Some(pod) = pods.get(member) else { return Ok(()) };
         let (name, namespace) = (pod.name_any(), &self.group.namespace);
         let same = Preconditions { uid: pod.metadata.uid.clone(), resource_version: None };
         let options = DeleteParams { preconditions: Some(same), ..DeleteParams::default() };
         let parameters = EvictParams { delete_options: Some(options), ..EvictParams::default() };
         let api: Api<Pod> = Api::namespaced(self.client.clone(), namespace);
+        let of_group = ListParams::default().labels(&format!("{GROUP_LABEL}={}", self.group.name));
+        let live =
+            request("could not list the group's pods".to_owned(), api.list_metadata(&of_group)).await?;
+        let is_unchanged =
+            |pod: &Pod| live.iter().any(|live| live.resource_version() == pod.resource_version());
+        if !pods.values().all(is_unchanged) {
+            return Ok(());
+        }
         match request(format!("could not evict pod {name}"), api.evict(&name, &parameters)).await {
             Ok(_) => {
                 tracing::info!(group = %self.group.name, namespace, name, "restarted with new settings");
@@ -146,31 +175,16 @@ impl Applier<'_> {
         }
     }
 
-    /// An object that is not in our cache may belong to somebody else. An apply would take it over.
-    async fn refuse_unseen(&self, intent: &Intent) -> Result<(), Error> {
-        let what = format!("could not look for {} {}", intent.kind.as_str(), intent.name);
-        let found = request(what, self.api(intent.kind).get_metadata_opt(&intent.name)).await?;
-        let Some(found) = found else { return Ok(()) };
-        let ours = if intent.kind.is_owned() {
-            is_labelled(&found.metadata, &self.group.name)
-        } else {
-            is_of_group(&found.metadata, &self.group.name)
-        };
-        self.refuse_unless(ours, intent)
+    fn may_write(&self, kind: Kind, live: &DynamicObject) -> bool {
+        if !kind.is_owned() {
+            return is_of_group(&live.metadata, &self.group.name);
+        }
+        // Without a controller, somebody else removed the owner reference. The next apply restores it.
+        self.owns(live) || controller(live).is_none() && is_labelled(&live.metadata, &self.group.name)
     }
 
-    fn refuse_foreign(&self, intent: &Intent, live: &DynamicObject) -> Result<(), Error> {
-        let ours = if intent.kind.is_owned() {
-            // Without a controller, somebody else removed the owner reference. The next apply restores it.
-            controller(live).is_none() || self.owns(live)
-        } else {
-            is_of_group(&live.metadata, &self.group.name)
-        };
-        self.refuse_unless(ours, intent)
-    }
-
-    fn refuse_unless(&self, ours: bool, intent: &Intent) -> Result<(), Error> {
-        if ours { Ok(()) } else { Err(Error::ForeignOwner { kind: intent.kind, name: intent.name.clone() }) }
+    fn key(&self) -> Key {
+        Key::new(&self.group.namespace, &self.group.name)
     }
 
     fn owns(&self, object: &DynamicObject) -> bool {
@@ -178,26 +192,26 @@ impl Applier<'_> {
     }
 
     fn api(&self, kind: Kind) -> Api<DynamicObject> {
-        Api::namespaced_with(self.client.clone(), &self.group.namespace, &kind.api_resource())
+        kind.api(self.client, &self.group.namespace)
     }
 }
 
-/// Writes the status of one of our custom resources.
-pub(crate) async fn write_status<K>(client: &Client, object: &K, status: &impl Serialize) -> Result<(), Error>
-where
-    K: Resource<DynamicType = (), Scope = NamespaceResourceScope> + Clone + DeserializeOwned + Debug,
-{
-    let name = object.name_any();
-    let api: Api<K> = Api::namespaced(client.clone(), &object.namespace().unwrap_or_default());
-    let body = serde_json::json!({
-        "apiVersion": K::api_version(&()),
-        "kind": K::kind(&()),
-        "metadata": {"name": name},
-        "status": status,
-    });
-    let parameters = PatchParams::apply(FIELD_MANAGER).force();
-    let what = format!("could not write the status of {} {name}", K::kind(&()));
-    request(what, api.patch_status(&name, &parameters, &Patch::Apply(&body))).await.map(drop)
+/// Changes single fields of an object. An apply cannot do that, because it has to contain the whole object.
+pub(crate) async fn change_fields(
+    operator: &Operator,
+    kind: Kind,
+    live: &DynamicObject,
+    mut fields: Value,
+) -> Result<(), Error> {
+    let Key { namespace, name } = Key::of(live);
+    // The UID makes the request fail if the object has been replaced by another one with the same name.
+    fields["metadata"]["uid"] = live.uid().into();
+    let parameters = PatchParams { field_manager: Some(FIELD_MANAGER.to_owned()), ..PatchParams::default() };
+    let what = format!("could not change {} {name}", kind.as_str());
+    request(what, kind.api(&operator.client, &namespace).patch(&name, &parameters, &Patch::Merge(fields)))
+        .await?;
+    operator.metrics.write(kind);
+    Ok(())
 }
 
 /// Sends a request with a time limit. An error says what the request was for.

@@ -3,13 +3,13 @@
 use std::{net::SocketAddr, path::PathBuf, time::Duration};
 
 use anyhow::Context as _;
-use clap::{Parser, Subcommand, ValueEnum};
+use clap::{Args, Parser, Subcommand, ValueEnum};
 use kube::{Client, Config};
 use tokio::signal::unix::{SignalKind, signal};
 use tracing::Subscriber;
 use tracing_subscriber::{EnvFilter, fmt::MakeWriter, util::SubscriberInitExt};
 
-use crate::{Options, SignerImages, crd_files, plan, run};
+use crate::{Election, Options, SignerImages, check::check, crd_files, plan, run};
 
 /// Runs Kaspa threshold-signing groups (SignerGroups) on Kubernetes.
 #[derive(Debug, Parser)]
@@ -29,6 +29,8 @@ enum Command {
         /// Another signer image that groups may name in spec.image. Can be given several times.
         #[arg(long, value_name = "IMAGE")]
         allow_signer_image: Vec<String>,
+        #[command(flatten)]
+        reach: Reach,
         /// The address for /livez, /readyz and /metrics.
         #[arg(long, default_value = "0.0.0.0:8081")]
         admin: SocketAddr,
@@ -38,6 +40,8 @@ enum Command {
         #[arg(long, default_value = "info")]
         log_level: String,
     },
+    /// Test an installation: rights, definitions and leader. Run it with the operator's account.
+    Check(Reach),
     /// Print the custom resource definitions, or write them to files.
     Crds {
         /// Write one file for each definition to this folder.
@@ -57,6 +61,16 @@ enum Command {
     },
 }
 
+#[derive(Debug, Args)]
+struct Reach {
+    /// Manage only the groups in this namespace. Can be given several times. By default all namespaces.
+    #[arg(long, value_name = "NAMESPACE")]
+    watch_namespace: Vec<String>,
+    /// Elect a leader among several replicas with this Lease. Without it, only one replica may run.
+    #[arg(long, value_name = "NAMESPACE/NAME", value_parser = election)]
+    lease: Option<Election>,
+}
+
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum LogFormat {
     Json,
@@ -67,14 +81,28 @@ impl Cli {
     /// Runs the command.
     pub fn execute(self) -> anyhow::Result<()> {
         match self.command {
-            Command::Run { signer_image, allow_signer_image, admin, log_format, log_level } => {
+            Command::Run {
+                signer_image,
+                allow_signer_image,
+                reach: Reach { watch_namespace, lease },
+                admin,
+                log_format,
+                log_level,
+            } => {
                 start_log(log_format, &log_level)?;
                 // Two threads are enough, because the operator mostly waits for the API server.
                 let runtime =
                     tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build()?;
                 let signer_images = SignerImages { default: signer_image, others: allow_signer_image };
-                runtime.block_on(run_until_signal(Options { signer_images, admin: Some(admin) }))
+                runtime.block_on(run_until_signal(Options {
+                    signer_images,
+                    admin: Some(admin),
+                    namespaces: watch_namespace,
+                    election: lease,
+                }))
             }
+            Command::Check(Reach { watch_namespace, lease }) => tokio::runtime::Runtime::new()?
+                .block_on(async { check(connect().await?, &watch_namespace, lease).await }),
             Command::Crds { out, chart } => crd_files::write(out.as_deref(), chart.as_deref()),
             Command::Plan { file, signer_image } => {
                 let text = std::fs::read_to_string(&file)
@@ -84,6 +112,14 @@ impl Cli {
             }
         }
     }
+}
+
+fn election(text: &str) -> Result<Election, &'static str> {
+    let (namespace, lease) = text.split_once('/').ok_or("write it like igra-system/igra-operator")?;
+    // In a cluster this is the name of the pod.
+    let host = std::env::var("HOSTNAME").unwrap_or_default();
+    let identity = format!("{host}_{:016x}", rand::random::<u64>());
+    Ok(Election { namespace: namespace.to_owned(), lease: lease.to_owned(), identity })
 }
 
 fn start_log(format: LogFormat, level: &str) -> anyhow::Result<()> {
@@ -104,12 +140,16 @@ where
     }
 }
 
-async fn run_until_signal(options: Options) -> anyhow::Result<()> {
+async fn connect() -> anyhow::Result<Client> {
     let mut config = Config::infer().await.context("could not find a cluster to connect to")?;
     // The operator has its own back-off for each class of error.
     config.default_retry = false;
     config.connect_timeout = Some(Duration::from_secs(10));
-    let client = Client::try_from(config).context("could not create a client")?;
+    Client::try_from(config).context("could not create a client")
+}
+
+async fn run_until_signal(options: Options) -> anyhow::Result<()> {
+    let client = connect().await?;
     let mut terminate = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
     let stop = async move {

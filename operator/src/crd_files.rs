@@ -6,7 +6,8 @@ use anyhow::Context as _;
 use igra_crds::generated_files;
 
 /// Without this annotation, uninstalling the chart would delete the definitions and with them every group.
-const KEEP: &str = "  annotations:\n    helm.sh/resource-policy: keep\n";
+const KEEP: &str =
+    "  {{- if .Values.crds.keep }}\n  annotations:\n    helm.sh/resource-policy: keep\n  {{- end }}\n";
 
 /// Writes the definitions to the given folders, or to standard output if there are none.
 pub fn write(out: Option<&Path>, chart: Option<&Path>) -> anyhow::Result<()> {
@@ -26,7 +27,8 @@ pub fn write(out: Option<&Path>, chart: Option<&Path>) -> anyhow::Result<()> {
 
 /// The text of a definition as a template of the chart. An annotation tells helm to keep the definition.
 pub fn for_chart(text: &str) -> String {
-    text.replacen("metadata:\n", &format!("metadata:\n{KEEP}"), 1)
+    let kept = text.replacen("metadata:\n", &format!("metadata:\n{KEEP}"), 1);
+    ["{{- if .Values.crds.enabled }}\n", &kept, "{{- end }}\n"].concat()
 }
 
 fn write_file(folder: &Path, name: &str, text: &str) -> anyhow::Result<()> {
@@ -75,7 +77,7 @@ mod tests {
         for (name, text) in generated_files() {
             let template = for_chart(&text);
             assert!(template.contains("helm.sh/resource-policy: keep"), "{name}");
-            assert!(!template.contains("{{"), "helm would fill something in in {name}");
+            assert!(!text.contains("{{"), "helm would fill something in in {name}");
         }
     }
 }

@@ -95,8 +95,14 @@ fn difference(intent: &Value, live: &Value, path: &str) -> Option<String> {
                 .find_map(|(at, (wanted, found))| difference(wanted, found, &format!("{path}[{at}]")))
         }
         (wanted, found) if wanted == found => None,
+        // The API server drops empty values, which a user may write into the settings of a pod.
+        (wanted, Value::Null) if is_empty(wanted) => None,
         (_, _) => Some(path.trim_start_matches('.').to_owned()),
     }
+}
+
+fn is_empty(value: &Value) -> bool {
+    value == "" || value.as_array().is_some_and(Vec::is_empty) || value.as_object().is_some_and(Map::is_empty)
 }
 
 /// A label selector is not a map of labels itself, but contains one.

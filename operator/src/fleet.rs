@@ -8,26 +8,16 @@ use std::{
     sync::Arc,
 };
 
-use igra_crds::{ConditionType, SignerGroup};
-use k8s_openapi::api::core::v1::Pod;
-use kube::{Resource, ResourceExt, runtime::reflector::Store};
+use igra_crds::{ConditionStatus, ConditionType, SignerGroup};
+use kube::{Resource, ResourceExt};
 
 use crate::{
-    build::{GROUP_LABEL, MEMBER_LABEL},
-    fetch::FoundGroup,
-    members::is_running,
+    fetch::{FoundGroup, Key},
     suspend::is_suspended,
 };
 
 /// A number for each group, by its namespace and name.
 pub(crate) type ByGroup = BTreeMap<(String, String), i64>;
-
-/// All groups and their pods.
-#[derive(Clone)]
-pub(crate) struct Fleet {
-    pub groups: Store<FoundGroup>,
-    pub pods: Store<Pod>,
-}
 
 /// What the metrics say about the groups.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -38,19 +28,8 @@ pub(crate) struct Facts {
     pub refused: ByGroup,
 }
 
-impl Fleet {
-    pub fn facts(&self) -> Facts {
-        facts(&self.groups.state(), &self.pods.state())
-    }
-}
-
-fn facts(groups: &[Arc<FoundGroup>], pods: &[Arc<Pod>]) -> Facts {
-    let place = |pod: &Arc<Pod>| {
-        let label = |name: &str| pod.labels().get(name).cloned();
-        Some((pod.namespace()?, label(GROUP_LABEL)?, label(MEMBER_LABEL)?))
-    };
-    let running: BTreeSet<(String, String, String)> =
-        pods.iter().filter(|pod| is_running(pod)).filter_map(place).collect();
+/// `running` has the group and the member of each signer that runs.
+pub(crate) fn facts(groups: &[Arc<FoundGroup>], running: &BTreeSet<(Key, String)>) -> Facts {
     let mut facts = Facts::default();
     for found in groups.iter().filter(|group| group.meta().deletion_timestamp.is_none()) {
         let (namespace, name) = (found.namespace().unwrap_or_default(), found.name_any());
@@ -61,7 +40,7 @@ fn facts(groups: &[Arc<FoundGroup>], pods: &[Arc<Pod>]) -> Facts {
         let members = group.spec.members.iter();
         let wanted = members
             .filter(|member| member.local.is_some() && !is_suspended(&group.spec, &member.name))
-            .map(|member| (namespace.clone(), name.clone(), member.name.clone()));
+            .map(|member| (Key::of(group), member.name.clone()));
         let runs: Vec<bool> = wanted.map(|member| running.contains(&member)).collect();
         facts.refused.insert((namespace.clone(), name.clone()), i64::from(is_refused(group)));
         if !runs.is_empty() {
@@ -73,14 +52,20 @@ fn facts(groups: &[Arc<FoundGroup>], pods: &[Arc<Pod>]) -> Facts {
 }
 
 fn is_refused(group: &SignerGroup) -> bool {
-    let conditions = group.status.iter().flat_map(|status| &status.conditions);
-    conditions.into_iter().any(|one| one.type_ == ConditionType::Valid.as_str() && one.status == "False")
+    group.status.as_ref().is_some_and(|status| status.has(ConditionType::Valid, ConditionStatus::False))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{metrics::Metrics, samples};
+    use crate::{
+        build::{GROUP_LABEL, MEMBER_LABEL},
+        fetch::Resources,
+        metrics::Metrics,
+        samples,
+        signers::Signers,
+    };
+    use k8s_openapi::api::core::v1::Pod;
     use kube::core::DeserializeGuard;
     use serde_json::{Value, json};
 
@@ -88,8 +73,8 @@ mod tests {
         let labels = json!({GROUP_LABEL: "treasury", MEMBER_LABEL: member});
         let container = json!({"name": "signer", "image": "", "imageID": "", "ready": false, "restartCount": 0, "state": state});
         let pod = json!({
-            "metadata": {"namespace": "money", "name": format!("treasury-{member}-0"), "labels": labels},
-            "status": {"containerStatuses": [container]},
+            "metadata": {"namespace": "money", "name": format!("treasury-{member}-0"), "uid": member, "labels": labels},
+            "status": {"podIP": "127.0.0.1", "containerStatuses": [container]},
         });
         Arc::new(serde_json::from_value(pod).unwrap())
     }
@@ -99,7 +84,9 @@ mod tests {
     }
 
     fn line(name: &str, group: SignerGroup, pods: &[Arc<Pod>]) -> Option<String> {
-        let text = Metrics::new().text(&facts(&[Arc::new(DeserializeGuard(Ok(group)))], pods));
+        let signers = Signers::new(Arc::new(Resources::new()));
+        pods.iter().for_each(|pod| signers.note(&Key::of(&**pod), Some(pod)));
+        let text = Metrics::new().text(&facts(&[Arc::new(DeserializeGuard(Ok(group)))], &signers.running()));
         text.lines().find(|line| line.starts_with(name)).map(str::to_owned)
     }
 
@@ -118,8 +105,8 @@ mod tests {
         }
     }
 
-    #[test]
-    fn a_group_without_a_running_signer_is_seen_unless_nobody_wants_one_here() {
+    #[tokio::test]
+    async fn a_group_without_a_running_signer_is_seen_unless_nobody_wants_one_here() {
         let line = |count| {
             let labels = "{group=\"treasury\",namespace=\"money\"}";
             Some(format!("igra_operator_signers_running{labels} {count}"))

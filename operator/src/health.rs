@@ -1,81 +1,49 @@
-//! Reads `/health` of each running signer and keeps the checks that fail or warn, for the group's status. A signer is
-//! asked after every change of its pod and once a minute. A reconcile is queued only if the status has to change.
+//! Reads `/health` of a signer, and keeps what the group's status shows of it.
 
-use std::{
-    collections::BTreeMap,
-    convert::Infallible,
-    net::SocketAddr,
-    sync::{Arc, Mutex, MutexGuard},
-    time::{Duration, Instant},
-};
+use std::{net::SocketAddr, time::Duration};
 
 use anyhow::Context as _;
 use axum::body::{Body, to_bytes};
-use futures::{SinkExt, Stream, StreamExt, channel::mpsc::Sender};
 use hyper::{Request, client::conn::http1, header::HOST};
 use hyper_util::rt::TokioIo;
-use k8s_openapi::api::core::v1::Pod;
-use kube::{
-    ResourceExt,
-    runtime::{
-        Controller,
-        controller::{self, Action},
-        reflector::{ObjectRef, Store},
-    },
-};
+use igra_group::Sompi;
 use serde::Deserialize;
-use tokio::{net::TcpStream, task::JoinSet, time::timeout};
+use serde_json::Value;
+use tokio::{net::TcpStream, task::JoinSet};
 
-use crate::{
-    build::{ADMIN_PORT, GROUP_LABEL},
-    fetch::FoundGroup,
-    members::signer,
-};
-
-/// How often a signer is asked while all its checks pass.
-const EVERY: Duration = Duration::from_secs(60);
-/// How often a signer is asked while a check fails or warns.
-const EVERY_IN_TROUBLE: Duration = Duration::from_secs(10);
-/// How long a whole answer may take.
-const PATIENCE: Duration = Duration::from_secs(3);
-/// If a signer has not answered for this long, its last answer is dropped.
-const FORGOTTEN_AFTER: Duration = Duration::from_secs(300);
 const MAX_ANSWER_BYTES: usize = 64 * 1024;
 const MAX_HEAD_BYTES: usize = 16 * 1024;
-/// How many signers are asked at the same time.
-const AT_ONCE: u16 = 16;
+/// The longest version or hash that is repeated in a status.
+const MAX_FACT_BYTES: usize = 64;
+/// A new balance or lag alone is written into the status at most this often.
+const FIGURES_EVERY: Duration = Duration::from_secs(50);
 
-/// The newest answers of all signers.
-pub(crate) struct Health {
-    pods: Store<Pod>,
-    changed: Sender<ObjectRef<FoundGroup>>,
-    /// By namespace and name of the pod. A signer whose checks all pass has no entry.
-    troubles: Mutex<BTreeMap<(String, String), Known>>,
+/// The health of one signer. A fact is `None` while the signer starts, and if its version does not report the fact.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Health {
+    pub version: Option<String>,
+    /// The hash of the policy file that it enforces.
+    pub policy_file: Option<String>,
+    /// The members that can approve payments, as it sees them.
+    pub able: Option<Vec<String>>,
+    pub balance: Option<Sompi>,
+    pub node_lag_minutes: Option<u32>,
+    /// The checks that fail or warn.
+    troubles: Vec<Check>,
 }
 
-/// The checks of a signer that fail or warn.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Trouble(Vec<Check>);
-
-/// The failed checks of a signer, as the group's status shows them.
-struct Known {
-    of: Process,
-    checks: Vec<Check>,
-    since: Instant,
-    /// When the signer answered last.
-    heard: Instant,
-}
-
-/// One run of a pod's container, from its start to its end.
-#[derive(Debug, PartialEq, Eq)]
-struct Process {
-    pod: String,
-    restarts: i32,
-}
-
-#[derive(Debug, Deserialize)]
+#[derive(Deserialize)]
 struct Answer {
-    checks: Vec<Check>,
+    version: Option<String>,
+    checks: Vec<Detailed>,
+}
+
+#[derive(Deserialize)]
+struct Detailed {
+    #[serde(flatten)]
+    check: Check,
+    #[serde(default)]
+    details: Value,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
@@ -87,104 +55,54 @@ struct Check {
 }
 
 impl Health {
-    pub fn new(pods: Store<Pod>, changed: Sender<ObjectRef<FoundGroup>>) -> Self {
-        Self { pods, changed, troubles: Mutex::default() }
-    }
-
-    /// The checks of the pod's signer that fail or warn. `None` if all pass, or if nothing is known.
-    pub fn trouble(&self, pod: &Pod) -> Option<Trouble> {
-        let troubles = self.troubles();
-        let known = troubles.get(&place(pod))?;
-        (known.of == process(pod)).then(|| Trouble(known.checks.clone()))
-    }
-
-    /// Asks the signer of each pod that changes, and then regularly. The pods must be in `pods` already.
-    pub async fn follow(self: Arc<Self>, changed: impl Stream<Item = Pod> + Send + 'static) {
-        let looks = Controller::for_stream(changed.map(Ok), self.pods.clone())
-            .with_config(controller::Config::default().concurrency(AT_ONCE))
-            .run(look, |_, error: &Infallible, _| match *error {}, self.clone());
-        let forget_gone = |look| {
-            if let Err(controller::Error::ObjectNotFound(pod)) = look {
-                self.troubles().remove(&(pod.namespace.unwrap_or_default(), pod.name));
-            }
-            std::future::ready(())
+    /// Asks the signer at this address.
+    pub async fn read(address: SocketAddr) -> anyhow::Result<Self> {
+        let Answer { version, checks } = ask(address).await?;
+        let details = |name: &str| {
+            checks.iter().find(|one| one.check.name == name).map_or(&Value::Null, |one| &one.details)
         };
-        looks.for_each(forget_gone).await;
+        let short = |text: &String| text.len() <= MAX_FACT_BYTES;
+        let troubles: Vec<Check> =
+            checks.iter().map(|one| &one.check).filter(|check| check.status != "pass").cloned().collect();
+        let knows_coins = troubles.iter().all(|check| check.name != "kaspa-node");
+        let node = details("kaspa-node");
+        Ok(Self {
+            version: version.filter(short),
+            policy_file: details("policy")["file"].as_str().map(str::to_owned).filter(short),
+            able: Vec::deserialize(&details("gossip")["able"]).ok(),
+            balance: node["balanceSompi"]
+                .as_str()
+                .filter(|_| knows_coins)
+                .and_then(|text| text.parse().ok())
+                .map(Sompi),
+            node_lag_minutes: node["lagSeconds"].as_u64().and_then(|seconds| (seconds / 60).try_into().ok()),
+            troubles,
+        })
     }
 
-    /// Keeps a signer's answer. Returns whether the group's status has to change.
-    fn keep(&self, pod: &Pod, checks: Vec<Check>) -> bool {
-        let mut troubles = self.troubles();
-        let (place, of, now) = (place(pod), process(pod), Instant::now());
-        if checks.is_empty() {
-            return troubles.remove(&place).is_some();
-        }
-        if let Some(known) = troubles.get_mut(&place).filter(|known| known.of == of) {
-            known.heard = now;
-            if now - known.since < stands_for(&known.checks, &checks) {
-                return false;
-            }
-        }
-        troubles.insert(place, Known { of, checks, since: now, heard: now });
-        true
+    /// Whether the check with this name fails or warns.
+    pub fn has_trouble(&self, check: &str) -> bool {
+        self.troubles.iter().any(|found| found.name == check)
     }
 
-    /// Called when a signer did not answer. Drops an old answer, and returns whether the group's status has to change.
-    fn forget_silent(&self, pod: &Pod) -> bool {
-        let mut troubles = self.troubles();
-        let place = place(pod);
-        let is_old = troubles.get(&place).is_some_and(|known| known.heard.elapsed() > FORGOTTEN_AFTER);
-        is_old && troubles.remove(&place).is_some()
+    /// The messages of the checks that fail or warn, as the signer wrote them.
+    pub fn words(&self) -> Option<String> {
+        (!self.troubles.is_empty()).then(|| in_words(&self.troubles))
     }
 
-    fn troubles(&self) -> MutexGuard<'_, BTreeMap<(String, String), Known>> {
-        self.troubles.lock().expect("nothing panics while it holds this lock")
-    }
-}
-
-impl Trouble {
-    /// Whether the check with this name is among them.
-    pub fn is_about(&self, check: &str) -> bool {
-        self.0.iter().any(|found| found.name == check)
-    }
-
-    /// The messages of the checks, as the signer wrote them.
-    pub fn words(&self) -> String {
-        in_words(&self.0)
+    /// Whether a new answer is worth a write of the status, which has shown this one for `age`.
+    pub fn is_outdated_by(&self, new: &Self, age: Duration) -> bool {
+        let Self { version, policy_file, able, balance, node_lag_minutes, troubles } = self;
+        (version, policy_file, able) != (&new.version, &new.policy_file, &new.able)
+            || age >= FIGURES_EVERY && (*balance, *node_lag_minutes) != (new.balance, new.node_lag_minutes)
+            || age >= stands_for(troubles, &new.troubles)
     }
 
     #[cfg(test)]
-    pub fn of(name: &str, message: &str) -> Self {
-        Self(vec![Check { name: name.to_owned(), status: "warn".to_owned(), message: message.to_owned() }])
+    pub fn warning(name: &str, message: &str) -> Self {
+        let check = Check { name: name.to_owned(), status: "warn".to_owned(), message: message.to_owned() };
+        Self { troubles: vec![check], ..Self::default() }
     }
-}
-
-/// Asks one signer. If it does not answer, its last answer still counts for a while. The kubelet's probes find out
-/// whether the signer is dead.
-async fn look(pod: Arc<Pod>, health: Arc<Health>) -> Result<Action, Infallible> {
-    let Some(address) = address(&pod) else { return Ok(Action::await_change()) };
-    let answer = timeout(PATIENCE, ask(address)).await.context("no answer in time").flatten();
-    let is_news = match answer {
-        Ok(Answer { checks }) => {
-            health.keep(&pod, checks.into_iter().filter(|check| check.status != "pass").collect())
-        }
-        Err(error) => {
-            tracing::debug!(pod = pod.name_any(), error = format!("{error:#}"), "could not read its health");
-            health.forget_silent(&pod)
-        }
-    };
-    if is_news {
-        // This fails only if the receiver is gone, because the operator is stopping.
-        let _ = health.changed.clone().send(group(&pod)).await;
-    }
-    Ok(Action::requeue(if health.trouble(&pod).is_some() { EVERY_IN_TROUBLE } else { EVERY }))
-}
-
-/// The address where the signer serves its health, if it runs.
-fn address(pod: &Pod) -> Option<SocketAddr> {
-    let runs = signer(pod)?.state.as_ref()?.running.is_some() && pod.metadata.deletion_timestamp.is_none();
-    let ip = pod.status.as_ref()?.pod_ip.as_ref()?.parse().ok()?;
-    runs.then(|| SocketAddr::new(ip, ADMIN_PORT))
 }
 
 async fn ask(address: SocketAddr) -> anyhow::Result<Answer> {
@@ -235,22 +153,6 @@ fn in_words(checks: &[Check]) -> String {
     });
     let text = each.collect::<Vec<_>>().join("; ");
     text.replace(char::is_control, " ")
-}
-
-fn process(pod: &Pod) -> Process {
-    Process {
-        pod: pod.uid().unwrap_or_default(),
-        restarts: signer(pod).map_or(0, |signer| signer.restart_count),
-    }
-}
-
-fn place(pod: &Pod) -> (String, String) {
-    (pod.namespace().unwrap_or_default(), pod.name_any())
-}
-
-fn group(pod: &Pod) -> ObjectRef<FoundGroup> {
-    let name = pod.labels().get(GROUP_LABEL).map(String::as_str).unwrap_or_default();
-    ObjectRef::new(name).within(&pod.namespace().unwrap_or_default())
 }
 
 #[cfg(test)]

@@ -6,9 +6,12 @@
 pub mod admin;
 pub mod apply;
 pub mod build;
+mod check;
 pub mod cli;
+mod converge;
 mod crd_files;
 pub mod differ;
+mod election;
 mod error;
 mod fetch;
 mod fleet;
@@ -19,19 +22,29 @@ mod metrics;
 mod plan;
 pub mod quantity;
 mod reconcile;
+mod report;
 pub mod rights;
 pub mod rollout;
 mod run;
 #[cfg(test)]
 mod samples;
+mod signers;
 pub mod status;
+pub mod storage;
 mod suspend;
 pub mod validate;
 mod wallets;
 
+use std::sync::{Mutex, MutexGuard};
+
+pub use election::Election;
 pub use error::{Class, Error};
 pub use images::SignerImages;
-pub use run::{Options, run};
+pub use run::{CONCURRENCY, Options, run};
 
 /// The field manager of everything that the operator writes.
 pub const FIELD_MANAGER: &str = "igra-operator";
+
+fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().expect("nothing panics while it holds a lock")
+}

@@ -1,33 +1,40 @@
 //! Describes each local member in one line of the group's status: whether it is ready, and if not, why. These are pure
 //! functions.
 
+use std::time::Duration;
+
 use igra_crds::{LocalMember, MemberSpec, MemberStatus};
 use k8s_openapi::{
     api::core::v1::{ContainerState, ContainerStatus, Pod, PodCondition},
     jiff::Timestamp,
 };
-use kube::{ResourceExt, api::DynamicObject};
+use kube::{Resource, ResourceExt, api::DynamicObject};
 use serde_json::Value;
 
 use crate::{
     build::{SIGNER_CONTAINER, TEMPLATE},
-    health::Trouble,
+    health::Health,
     rollout::PodFacts,
     suspend,
 };
 
 /// If a StatefulSet has no pod, or a pod has no volumes, after this many seconds, somebody probably has to help.
 const PATIENCE_SECONDS: i64 = 8;
+/// How often the Events of a claim without a volume are read.
+const CLAIM_EVENTS_EVERY: Duration = Duration::from_secs(30);
 /// The longest message, in characters.
-const MESSAGE_MAX: usize = 400;
+const MESSAGE_MAX: usize = 700;
 
 /// Everything that is known about one local member.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Debug, Default)]
 pub struct Seen<'a> {
     pub pod: Option<&'a Pod>,
-    pub set: Option<&'a DynamicObject>,
-    /// The checks of its signer that fail or warn.
-    pub trouble: Option<&'a Trouble>,
+    pub set: Option<DynamicObject>,
+    /// The Service through which other clusters reach it.
+    pub service: Option<DynamicObject>,
+    pub health: Option<Health>,
+    /// The last Event about its claim, if its pod waits and the claim has no volume.
+    pub claim_event: Option<String>,
 }
 
 /// Whether a member is suspended, and whether its pod has stopped.
@@ -43,12 +50,10 @@ pub enum Suspension {
 pub struct Line {
     pub status: MemberStatus,
     pub suspension: Suspension,
-    /// The line may change without an event from Kubernetes, so it has to be written again soon.
-    pub pending: bool,
-    /// Its signer refuses the new policy and uses an older one.
-    pub refuses_policy: bool,
-    /// Its signer promises nothing until the coins of the group's predecessor have moved.
-    pub awaits_predecessor: bool,
+    /// Set if the line may change without an event from Kubernetes.
+    pub look_again: Option<Duration>,
+    /// `None` if its signer does not run, or does not answer.
+    pub health: Option<Health>,
     /// `None` if it has no pod, or one that is being deleted.
     pub pod: Option<PodFacts>,
 }
@@ -62,7 +67,8 @@ pub fn line(
     seen: Seen<'_>,
     now: Timestamp,
 ) -> Line {
-    let Seen { pod, set, trouble } = seen;
+    let Seen { pod, set, service, health, claim_event } = seen;
+    let set = set.as_ref();
     let may_start = set.is_some_and(|set| !suspend::is_stopped(set));
     let suspension = match (suspended, pod, may_start) {
         (false, _, _) => Suspension::NotAsked,
@@ -71,37 +77,46 @@ pub fn line(
     };
     // A pod that has to stop can still pay until then, so it counts as ready.
     let ready = pod.is_some_and(is_ready);
-    let trouble = trouble.filter(|_| pod.is_some_and(|pod| ready || is_running(pod)));
+    let health = health.filter(|_| pod.is_some_and(|pod| ready || is_running(pod)));
+    let trouble = health.as_ref().and_then(Health::words);
     let mut pending = false;
     let message = match pod {
         _ if suspension == Suspension::Suspended => Some("suspended".to_owned()),
         _ if suspension == Suspension::Stopping => Some(stopping(pod)),
         None => {
-            let old_set = set.filter(|set| age_seconds(set, now) >= PATIENCE_SECONDS);
+            let set = set.filter(|set| is_seen(set));
+            let old_set = set.filter(|set| age_seconds(*set, now) >= PATIENCE_SECONDS);
             pending = set.is_some() && old_set.is_none();
             Some(no_pod(old_set))
         }
         Some(pod) => {
             let secrets = [Some(local.key_secret_ref.name.as_str()), tokens_secret];
-            pending = !ready && is_creating(pod);
-            let why = match trouble {
-                Some(trouble) => Some(trouble.words()),
-                None => (!ready).then(|| why_not_ready(pod, &secrets, now)),
-            };
+            pending = !ready && (is_creating(pod) || signer(pod).is_none() && !is_slow_to_start(pod, now));
+            let why = trouble.clone().or_else(|| (!ready).then(|| why_not_ready(pod, &secrets, now)));
+            let volume = claim_event.as_deref().zip(set).map(|(event, set)| no_volume(set, event));
             let differs = set.and_then(|set| difference(pod, set)).map(str::to_owned);
-            let all: Vec<String> = why.into_iter().chain(differs).collect();
+            let all: Vec<String> = volume.into_iter().chain(why).chain(differs).collect();
             (!all.is_empty()).then(|| all.join("; "))
         }
     };
-    let is_about = |check| trouble.is_some_and(|trouble| trouble.is_about(check));
-    let message = message.map(|text| text.chars().take(MESSAGE_MAX).collect());
-    let transport_id = Some(member.transport_id.clone());
+    let has_trouble = |check| health.as_ref().map(|health| health.has_trouble(check));
+    let status = MemberStatus {
+        name: member.name.clone(),
+        ready,
+        settings: None,
+        transport_id: Some(member.transport_id.clone()),
+        version: health.as_ref().and_then(|health| health.version.clone()),
+        policy_file: health.as_ref().and_then(|health| health.policy_file.clone()),
+        quarantined: has_trouble("quarantine"),
+        halted: has_trouble("alarm"),
+        node_lag_minutes: health.as_ref().and_then(|health| health.node_lag_minutes),
+        gossip_address: service.as_ref().and_then(outside_address),
+        message: message.map(|text| text.chars().take(MESSAGE_MAX).collect()),
+    };
+    let soon = pending.then_some(Duration::from_secs(PATIENCE_SECONDS.unsigned_abs() / 2));
     Line {
-        status: MemberStatus { name: member.name.clone(), ready, settings: None, transport_id, message },
         suspension,
-        pending,
-        refuses_policy: is_about("policy"),
-        awaits_predecessor: is_about("predecessor"),
+        look_again: soon.or(claim_event.map(|_| CLAIM_EVENTS_EVERY)),
         pod: pod.filter(|pod| pod.metadata.deletion_timestamp.is_none()).map(|pod| PodFacts {
             outdated: set.is_some_and(|set| is_outdated(pod, set)),
             made: pod.metadata.creation_timestamp.as_ref().map(|made| made.0),
@@ -110,13 +125,56 @@ pub fn line(
                 .and_then(|ready| ready.last_transition_time.as_ref())
                 .map(|since| since.0),
             // A signer that runs and is not ready has a reason, which the operator may not have read yet.
-            maybe_quarantined: is_about("quarantine") || trouble.is_none() && is_running(pod),
+            maybe_quarantined: status.quarantined == Some(true) || trouble.is_none() && is_running(pod),
         }),
+        status,
+        health,
     }
 }
 
-fn age_seconds(set: &DynamicObject, now: Timestamp) -> i64 {
-    set.metadata.creation_timestamp.as_ref().map_or(0, |made| now.as_second() - made.0.as_second())
+impl Line {
+    /// Whether this check of the member's signer fails or warns.
+    pub fn has_trouble(&self, check: &str) -> bool {
+        self.health.as_ref().is_some_and(|health| health.has_trouble(check))
+    }
+
+    /// Whether the member should run.
+    pub fn is_wanted(&self) -> bool {
+        self.suspension == Suspension::NotAsked
+    }
+}
+
+/// Whether no machine has begun to start the pod, although there was time for that.
+pub(crate) fn is_slow_to_start(pod: &Pod, now: Timestamp) -> bool {
+    signer(pod).is_none() && age_seconds(pod, now) >= PATIENCE_SECONDS
+}
+
+fn no_volume(set: &DynamicObject, event: &str) -> String {
+    let event: String = event.chars().take(MESSAGE_MAX / 3).collect();
+    format!(
+        "its claim has no volume yet ({event}). If storage.storageClassName, accessMode or size does not fit this cluster, \
+         change it and delete the empty claim: kubectl delete pvc {} -n {}",
+        set.name_any(),
+        set.namespace().unwrap_or_default()
+    )
+}
+
+fn outside_address(service: &DynamicObject) -> Option<String> {
+    let port = &service.data["spec"]["ports"][0];
+    if service.data["spec"]["type"] == "NodePort" {
+        return Some(format!("NODE:{}", port["nodePort"]));
+    }
+    let balancer = &service.data["status"]["loadBalancer"]["ingress"][0];
+    let host = balancer["hostname"].as_str().or(balancer["ip"].as_str())?;
+    Some(if host.contains(':') {
+        format!("[{host}]:{}", port["port"])
+    } else {
+        format!("{host}:{}", port["port"])
+    })
+}
+
+fn age_seconds(object: &impl Resource, now: Timestamp) -> i64 {
+    object.meta().creation_timestamp.as_ref().map_or(0, |made| now.as_second() - made.0.as_second())
 }
 
 /// The events of the StatefulSet say why it creates no pod, for example because of a quota or an admission policy.
@@ -200,7 +258,7 @@ fn why_not_ready(pod: &Pod, secrets: &[Option<&str>], now: Timestamp) -> String 
         (Some((_, _)) | None, Some(ended)) => ended,
         (Some((reason, "")), None) => reason.to_owned(),
         (Some((reason, message)), None) => format!("{reason}: {message}"),
-        (None, None) => "running, not ready yet: see its log and /health".to_owned(),
+        (None, None) => "running, not ready yet: it has reported no failing check".to_owned(),
     }
 }
 
@@ -282,6 +340,8 @@ mod tests {
             kaspa_node: None,
             resources: None,
             storage: None,
+            pod: None,
+            expose: None,
             suspend: false,
         };
         let pod: Option<Pod> = pod.map(|pod| serde_json::from_value(pod).unwrap());
@@ -296,8 +356,8 @@ mod tests {
             "status": {"replicas": replicas, "observedGeneration": 2},
         }))
         .unwrap();
-        let trouble = trouble.map(|message| Trouble::of("quarantine", message));
-        let seen = Seen { pod: pod.as_ref(), set: Some(&set), trouble: trouble.as_ref() };
+        let health = trouble.map(|message| Health::warning("quarantine", message));
+        let seen = Seen { pod: pod.as_ref(), set: Some(set), health, ..Seen::default() };
         line(&member, &local, suspended, Some("tokens"), seen, NOW.parse().unwrap())
     }
 

@@ -2,8 +2,8 @@
 //! groups.
 
 use prometheus::{
-    Encoder, Histogram, HistogramOpts, IntCounter, IntCounterVec, IntGaugeVec, Opts, Registry, TextEncoder,
-    core::Collector, proto::MetricFamily,
+    Encoder, Histogram, HistogramOpts, IntCounter, IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry,
+    TextEncoder, core::Collector, proto::MetricFamily,
 };
 
 use crate::{
@@ -14,6 +14,7 @@ use crate::{
 
 pub(crate) struct Metrics {
     registry: Registry,
+    pub leader: IntGauge,
     pub reconciles: IntCounter,
     pub duration: Histogram,
     errors: IntCounterVec,
@@ -31,6 +32,8 @@ impl Metrics {
         };
         let metrics = Self {
             registry: Registry::new(),
+            leader: IntGauge::with_opts(opts("leader", "Whether this replica manages the groups"))
+                .expect(STATIC),
             reconciles: count("reconciles_total", "Groups looked at"),
             duration: Histogram::with_opts(HistogramOpts::new(
                 "igra_operator_reconcile_duration_seconds",
@@ -47,8 +50,10 @@ impl Metrics {
     }
 
     fn register(&self) {
-        let Self { registry, reconciles, duration, errors, writes, status_writes, watch_errors } = self;
-        let collectors: [Box<dyn Collector>; 6] = [
+        let Self { registry, leader, reconciles, duration, errors, writes, status_writes, watch_errors } =
+            self;
+        let collectors: [Box<dyn Collector>; 7] = [
+            Box::new(leader.clone()),
             Box::new(reconciles.clone()),
             Box::new(duration.clone()),
             Box::new(errors.clone()),

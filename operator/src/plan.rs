@@ -51,9 +51,7 @@ fn one(group: &SignerGroup, policies: &[GroupPolicy], signer_image: &str) -> any
         text.push_str(&format!("# image {image}: the operator must be installed with it (signerImages)\n"));
     }
     // A claim has a UID only when it exists, so the configuration shown here has no volumeId.
-    let intents =
-        build::claims(&valid, &BTreeMap::new()).into_iter().chain(build::objects(&valid, &BTreeMap::new()));
-    for intent in intents {
+    for intent in build::first_objects(&valid, &BTreeMap::new()) {
         text.push_str("---\n");
         text.push_str(&serde_yaml::to_string(&intent.object).context("could not write an object as YAML")?);
     }

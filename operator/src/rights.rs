@@ -9,13 +9,13 @@ use kube::{Api, Client, api::PostParams};
 
 use crate::{Error, apply::request};
 
-const READ: &[&str] = &["get", "list", "watch"];
+const READ: &[&str] = &["list", "watch"];
 const OWN: &[&str] = &["get", "list", "watch", "create", "patch", "delete"];
 /// How many rights are checked at the same time.
 const AT_ONCE: usize = 8;
 
 /// The API group, the resource (with a subresource after a slash) and the verbs.
-const USED: [(&str, &str, &[&str]); 13] = [
+const USED: [(&str, &str, &[&str]); 15] = [
     ("igra.dev", "signergroups", READ),
     ("igra.dev", "grouppolicies", READ),
     ("igra.dev", "signergroups/status", &["patch"]),
@@ -25,10 +25,12 @@ const USED: [(&str, &str, &[&str]); 13] = [
     ("", "configmaps", OWN),
     ("", "serviceaccounts", OWN),
     ("policy", "poddisruptionbudgets", OWN),
+    ("networking.k8s.io", "networkpolicies", OWN),
     // The operator must not delete a claim, because it holds a signer's promises.
     ("", "persistentvolumeclaims", &["get", "list", "watch", "create", "patch"]),
     ("", "pods", READ),
     ("", "pods/eviction", &["create"]),
+    ("", "events", &["list"]),
     ("events.k8s.io", "events", &["create", "patch"]),
 ];
 
@@ -40,23 +42,27 @@ pub struct Right {
     pub verb: &'static str,
 }
 
-/// All rights that the operator needs, in all namespaces.
+/// All rights that the operator needs in the namespaces that it manages.
 pub fn used() -> impl Iterator<Item = Right> {
     USED.into_iter()
         .flat_map(|(group, resource, verbs)| verbs.iter().map(move |verb| Right { group, resource, verb }))
 }
 
-/// The rights that the operator needs and does not have.
-pub async fn missing(client: &Client) -> Result<Vec<Right>, Error> {
+/// The rights that the operator needs and does not have, in one namespace or in all.
+pub async fn missing(client: &Client, namespace: Option<&str>) -> Result<Vec<Right>, Error> {
     let asked: Vec<Result<Option<Right>, Error>> = stream::iter(used())
-        .map(async |right| Ok((!is_granted(client, right).await?).then_some(right)))
+        .map(async |right| Ok((!is_granted(client, namespace, right).await?).then_some(right)))
         .buffered(AT_ONCE)
         .collect()
         .await;
     Ok(asked.into_iter().collect::<Result<Vec<_>, _>>()?.into_iter().flatten().collect())
 }
 
-async fn is_granted(client: &Client, right: Right) -> Result<bool, Error> {
+pub(crate) async fn is_granted(
+    client: &Client,
+    namespace: Option<&str>,
+    right: Right,
+) -> Result<bool, Error> {
     let (resource, subresource) = match right.resource.split_once('/') {
         Some((resource, subresource)) => (resource, Some(subresource.to_owned())),
         None => (right.resource, None),
@@ -67,6 +73,7 @@ async fn is_granted(client: &Client, right: Right) -> Result<bool, Error> {
                 group: Some(right.group.to_owned()),
                 resource: Some(resource.to_owned()),
                 subresource,
+                namespace: namespace.map(str::to_owned),
                 verb: Some(right.verb.to_owned()),
                 ..ResourceAttributes::default()
             }),

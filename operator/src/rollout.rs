@@ -1,9 +1,11 @@
 //! Decides how new settings reach the pods of a group: one member after another, and never so many at once that the
 //! group cannot pay. A change that does not work stops at the first member. These are pure functions.
 
+use std::cmp::Reverse;
+
 use k8s_openapi::jiff::Timestamp;
 
-use crate::members::{Line, Suspension};
+use crate::members::Line;
 
 /// A new pod has to stay ready for this many seconds before the next one is replaced.
 const SETTLED_SECONDS: i64 = 10;
@@ -12,11 +14,12 @@ pub const DEADLINE_SECONDS: i64 = 300;
 
 /// The settings of a group on which its rollouts depend.
 #[derive(Clone, Copy, Debug)]
-pub struct Terms {
-    pub quorum: usize,
-    /// Members in other clusters. They count as ready.
-    pub remote: usize,
+pub struct Terms<'a> {
+    /// How many local members must stay ready.
+    pub needed_here: usize,
     pub deadline_seconds: i64,
+    /// The member that the step before was about.
+    pub updating: Option<&'a str>,
 }
 
 /// What a rollout has to know about a member's pod.
@@ -49,33 +52,43 @@ pub enum Step {
 }
 
 /// The next step for a group, by the lines of its local members.
-pub fn next(lines: &[Line], terms: Terms, now: Timestamp) -> Step {
-    let Terms { quorum, remote, deadline_seconds } = terms;
-    let wanted = || lines.iter().filter(|line| line.suspension == Suspension::NotAsked);
+pub fn next(lines: &[Line], terms: Terms<'_>, now: Timestamp) -> Step {
+    let Terms { needed_here, deadline_seconds, updating } = terms;
+    let wanted = lines.iter().filter(|line| line.is_wanted());
+    let (outdated, current): (Vec<&Line>, Vec<&Line>) =
+        wanted.clone().partition(|line| line.pod.is_some_and(|pod| pod.outdated));
     let name = |line: &Line| line.status.name.clone();
-    let is_outdated = |line: &&Line| line.pod.is_some_and(|pod| pod.outdated);
-    if !wanted().any(|line| is_outdated(&line)) {
-        return Step::Done;
-    }
-    if let Some(line) = wanted().find(|line| !is_outdated(line) && !is_settled(line, now)) {
-        let made = line.pod.and_then(|pod| pod.made);
-        let is_late = !line.status.ready && made.is_some_and(|made| age(made, now) >= deadline_seconds);
-        return if is_late { Step::Stalled(name(line)) } else { Step::Await(name(line)) };
-    }
-    // A pod that does not work may always be replaced.
-    let is_quarantined = |line: &Line| line.pod.is_some_and(|pod| pod.maybe_quarantined);
-    let mut outdated = wanted().filter(is_outdated);
-    if let Some(broken) = outdated.clone().find(|line| !line.status.ready && !is_quarantined(line)) {
+    let wait_for = |line: &Line| {
+        let is_late = !line.status.ready && made(line).is_some_and(|made| age(made, now) >= deadline_seconds);
+        if is_late { Step::Stalled(name(line)) } else { Step::Await(name(line)) }
+    };
+    let Some(first) = outdated.first() else {
+        // The change is over when the last member is ready with it.
+        let last = current.into_iter().find(|line| !line.status.ready && updating == Some(&line.status.name));
+        return last.map_or(Step::Done, wait_for);
+    };
+    let unsettled: Vec<&Line> = current.into_iter().filter(|line| !is_settled(line, now)).collect();
+    // A pod that does not work is replaced at once, unless a younger pod is still trying the new settings. Older pods may
+    // be not ready only because they miss the broken one.
+    let is_broken = |line: &&Line| !line.status.ready && line.pod.is_some_and(|pod| !pod.maybe_quarantined);
+    if let Some(broken) = outdated.iter().copied().filter(is_broken).min_by_key(|line| Reverse(made(line)))
+        && unsettled.iter().all(|line| made(line).is_some() && made(line) < made(broken))
+    {
         return Step::Replace(name(broken));
     }
-    let ready = wanted().filter(|line| line.status.ready).count() + remote;
-    // If the group needs every member, its payments pause while one restarts.
-    let can_spare = ready > quorum || quorum == lines.len() + remote;
-    match outdated.clone().find(|line| line.status.ready) {
+    if let Some(line) = unsettled.first() {
+        return wait_for(line);
+    }
+    let can_spare = wanted.filter(|line| line.status.ready).count() > needed_here;
+    match outdated.iter().find(|line| line.status.ready) {
         Some(line) if can_spare => Step::Replace(name(line)),
         Some(_) => Step::NoneToSpare,
-        None => outdated.next().map_or(Step::Done, |line| Step::Await(name(line))),
+        None => Step::Await(name(first)),
     }
+}
+
+fn made(line: &Line) -> Option<Timestamp> {
+    line.pod?.made
 }
 
 fn is_settled(line: &Line, now: Timestamp) -> bool {
@@ -90,6 +103,7 @@ fn age(since: Timestamp, now: Timestamp) -> i64 {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::members::Suspension;
     use igra_crds::MemberStatus;
 
     const NOW: i64 = 1_800_000_000;
@@ -109,7 +123,11 @@ mod tests {
         Timestamp::from_second(NOW - seconds).unwrap()
     }
 
-    fn step(quorum: usize, remote: usize, pods: &[Option<PodFacts>]) -> Step {
+    fn step(needed_here: usize, pods: &[Option<PodFacts>]) -> Step {
+        step_after(None, needed_here, pods)
+    }
+
+    fn step_after(updating: Option<&str>, needed_here: usize, pods: &[Option<PodFacts>]) -> Step {
         let lines: Vec<Line> = ["alpha", "beta", "gamma"]
             .iter()
             .zip(pods)
@@ -120,13 +138,12 @@ mod tests {
                     ..MemberStatus::default()
                 },
                 suspension: Suspension::NotAsked,
-                pending: false,
-                refuses_policy: false,
-                awaits_predecessor: false,
+                look_again: None,
+                health: None,
                 pod: *pod,
             })
             .collect();
-        next(&lines, Terms { quorum, remote, deadline_seconds: DEADLINE_SECONDS }, ago(0))
+        next(&lines, Terms { needed_here, updating, deadline_seconds: DEADLINE_SECONDS }, ago(0))
     }
 
     #[test]
@@ -143,26 +160,40 @@ mod tests {
             ([new, new, old], replace("gamma")),
             ([new, new, new], Step::Done),
         ] {
-            assert_eq!(step(2, 0, &pods), expected, "{pods:?}");
+            assert_eq!(step(2, &pods), expected, "{pods:?}");
         }
     }
 
     #[test]
     fn a_change_that_does_not_work_stops_at_the_first_member_and_a_correction_heals_it() {
         let old = Some(ready(true, 900));
-        assert_eq!(step(2, 0, &[Some(unready(false, 300)), old, old]), Step::Stalled("alpha".to_owned()));
-        assert_eq!(step(2, 0, &[Some(unready(true, 300)), old, old]), Step::Replace("alpha".to_owned()));
+        assert_eq!(step(2, &[Some(unready(false, 300)), old, old]), Step::Stalled("alpha".to_owned()));
+        assert_eq!(step(2, &[Some(unready(true, 300)), old, old]), Step::Replace("alpha".to_owned()));
+    }
+
+    #[test]
+    fn a_change_can_be_taken_back_although_the_others_are_not_ready_without_the_broken_member() {
+        let alpha = || "alpha".to_owned();
+        assert_eq!(step(1, &[Some(unready(false, 60)), Some(unready(true, 900))]), Step::Await(alpha()));
+        assert_eq!(step(1, &[Some(unready(true, 60)), Some(unready(false, 900))]), Step::Replace(alpha()));
+    }
+
+    #[test]
+    fn a_change_that_breaks_the_last_member_is_stalled_too() {
+        let pods = [Some(unready(false, 300))];
+        assert_eq!(step_after(Some("alpha"), 0, &pods), Step::Stalled("alpha".to_owned()));
+        assert_eq!(step(0, &pods), Step::Done, "a member may fail without any change");
     }
 
     #[test]
     fn a_rollout_never_takes_the_quorum_away() {
         let old = Some(ready(true, 900));
-        assert_eq!(step(3, 0, &[old, old, old]), Step::Replace("alpha".to_owned()), "payments pause");
+        assert_eq!(step(2, &[old, old]), Step::NoneToSpare, "the member in another cluster is down");
         let quarantined = Some(PodFacts { maybe_quarantined: true, ..unready(true, 900) });
-        assert_eq!(step(2, 0, &[quarantined, old, old]), Step::NoneToSpare);
-        assert_eq!(step(2, 1, &[quarantined, old]), Step::NoneToSpare);
-        assert_eq!(step(2, 1, &[old, old]), Step::Replace("alpha".to_owned()));
+        assert_eq!(step(2, &[quarantined, old, old]), Step::NoneToSpare);
+        assert_eq!(step(1, &[quarantined, old]), Step::NoneToSpare);
+        assert_eq!(step(1, &[old, old]), Step::Replace("alpha".to_owned()));
         let new = Some(ready(false, 900));
-        assert_eq!(step(2, 0, &[quarantined, new, new]), Step::Await("alpha".to_owned()));
+        assert_eq!(step(2, &[quarantined, new, new]), Step::Await("alpha".to_owned()));
     }
 }

@@ -1,20 +1,16 @@
 //! Stops the pods of suspended members. It scales down the StatefulSets that exist, so it also works if the policy is
-//! missing, the specification is invalid, or the group is paused.
-
-use std::sync::Arc;
+//! missing, the specification is invalid, or reconciling is disabled.
 
 use futures::future::join_all;
 use igra_crds::{SignerGroup, SignerGroupSpec};
-use kube::{
-    Api, ResourceExt,
-    api::{DynamicObject, Patch, PatchParams},
-};
+use kube::{ResourceExt, api::DynamicObject};
 use serde_json::{Value, json};
 
 use crate::{
-    Error, FIELD_MANAGER,
-    apply::{is_controlled_by, request},
+    Error,
+    apply::{change_fields, is_controlled_by},
     build::{Kind, MEMBER_LABEL},
+    fetch::Key,
     reconcile::Operator,
 };
 
@@ -25,13 +21,12 @@ pub(crate) async fn stop(object: &SignerGroup, operator: &Operator) -> Result<()
         return Ok(());
     }
     let uid = object.uid().unwrap_or_default();
-    let namespace = object.namespace().unwrap_or_default();
-    let sets = operator.cache.objects(Kind::StatefulSet, &namespace, &object.name_any());
-    let runs = |set: &&Arc<DynamicObject>| {
+    let sets = operator.cache.objects(Kind::StatefulSet, &Key::of(object));
+    let runs = |set: &&DynamicObject| {
         let member = set.labels().get(MEMBER_LABEL).map(String::as_str).unwrap_or_default();
         is_suspended(spec, member) && is_controlled_by(set, &uid) && number(set, "/spec/replicas") != Some(0)
     };
-    let scaled = join_all(sets.iter().filter(runs).map(|set| scale_to_0(set, &namespace, operator))).await;
+    let scaled = join_all(sets.iter().filter(runs).map(|set| scale_to_0(set, operator))).await;
     scaled.into_iter().collect()
 }
 
@@ -54,18 +49,9 @@ fn number(set: &DynamicObject, path: &str) -> Option<i64> {
     set.data.pointer(path).and_then(Value::as_i64)
 }
 
-/// Uses a merge patch, because an apply would have to contain the whole StatefulSet.
-async fn scale_to_0(set: &DynamicObject, namespace: &str, operator: &Operator) -> Result<(), Error> {
-    let name = set.name_any();
-    let api: Api<DynamicObject> =
-        Api::namespaced_with(operator.client.clone(), namespace, &Kind::StatefulSet.api_resource());
-    // The UID makes the request fail if the StatefulSet has been replaced by another one with the same name.
-    let patch = Patch::Merge(json!({"metadata": {"uid": set.uid()}, "spec": {"replicas": 0}}));
-    let parameters = PatchParams { field_manager: Some(FIELD_MANAGER.to_owned()), ..PatchParams::default() };
-    let what = format!("could not scale StatefulSet {name} to 0");
-    request(what, api.patch(&name, &parameters, &patch)).await?;
-    operator.metrics.write(Kind::StatefulSet);
-    tracing::info!(namespace, name, "scaled to 0: suspended");
+async fn scale_to_0(set: &DynamicObject, operator: &Operator) -> Result<(), Error> {
+    change_fields(operator, Kind::StatefulSet, set, json!({"spec": {"replicas": 0}})).await?;
+    tracing::info!(set = %Key::of(set), "scaled to 0: suspended");
     Ok(())
 }
 

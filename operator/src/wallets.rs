@@ -1,35 +1,24 @@
 //! Knows which SignerGroup has which wallet. Two groups with the same keys would run every member twice, each copy with
 //! its own store, and could pay an event twice. So a wallet belongs to the group that came first, in any namespace.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    sync::{Mutex, MutexGuard},
+use std::{collections::BTreeMap, sync::Mutex};
+
+use igra_crds::{ConditionStatus, ConditionType, SignerGroup};
+use igra_group::{Digest, Group};
+
+use crate::{
+    fetch::{FoundGroup, Key},
+    locked, validate,
 };
 
-use igra_crds::SignerGroup;
-use igra_group::{Digest, Group};
-use kube::{ResourceExt, runtime::watcher::Event};
-
-use crate::{fetch::FoundGroup, validate};
-
-/// Follows the watch of SignerGroups, so that a reconcile does not have to search all groups.
+/// Follows the watches of SignerGroups, so that a reconcile does not have to compute the wallets of all groups.
 #[derive(Default)]
-pub(crate) struct Wallets(Mutex<Known>);
+pub(crate) struct Wallets(Mutex<BTreeMap<Key, Holder>>);
 
-#[derive(Default)]
-struct Known {
-    /// The groups of each wallet, in the order in which they came.
-    groups: BTreeMap<Digest, Vec<Holder>>,
-    /// The groups of a list that is not complete yet. A group that cannot be read has no wallet here, and keeps the one
-    /// that it was known to have.
-    listed: Vec<(Option<Seniority>, Option<Digest>, Holder)>,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Holder {
-    /// `namespace/name`.
-    place: String,
-    uid: String,
+    wallet: Digest,
+    uid: Option<String>,
+    seniority: Seniority,
 }
 
 /// The order of groups with the same wallet: the older one comes first. Times of creation are whole seconds. If two
@@ -38,6 +27,8 @@ struct Holder {
 struct Seniority {
     created: Option<i64>,
     never_valid: bool,
+    /// The order in which this operator saw the groups.
+    arrival: u64,
 }
 
 /// The wallet's id is the hash of its script, without the network, because a signature on one Kaspa network is valid on
@@ -48,86 +39,40 @@ pub(crate) fn wallet_of(group: &Group) -> Digest {
 }
 
 impl Wallets {
-    /// Notes an event of the watch. This must happen before the event is in the cache of groups, because reconciles
-    /// start when that cache is filled.
-    pub fn note(&self, event: &Event<FoundGroup>) {
-        let mut known = self.known();
-        match event {
-            Event::Init => known.listed.clear(),
-            Event::InitApply(found) => {
-                let group = found.0.as_ref().ok();
-                known.listed.push((group.map(seniority), group.and_then(has_wallet), holder(found)));
-            }
-            Event::InitDone => known.take_over_list(),
-            Event::Apply(found) => {
-                if let Some(wallet) = found.0.as_ref().ok().and_then(has_wallet) {
-                    known.add(wallet, holder(found));
-                }
-            }
-            Event::Delete(group) => {
-                let gone = holder(group);
-                known.retain(|known| *known != gone);
-            }
+    /// Notes a group that has changed or is gone. A group that cannot be read keeps the wallet that it was known to have.
+    pub fn note(&self, key: &Key, found: Option<&FoundGroup>) {
+        let mut holders = locked(&self.0);
+        let Some(found) = found else {
+            holders.remove(key);
+            return;
+        };
+        let Ok(group) = &found.0 else { return };
+        let is_valid = group
+            .status
+            .as_ref()
+            .is_some_and(|status| status.has(ConditionType::Valid, ConditionStatus::True));
+        // A group cannot change its wallet.
+        if let Some(known) = holders.get_mut(key).filter(|known| known.uid == group.metadata.uid) {
+            known.seniority.never_valid &= !is_valid;
+            return;
         }
+        holders.remove(key);
+        let Some(wallet) = validate::group_of(&group.spec).as_ref().map(wallet_of) else { return };
+        let seniority = Seniority {
+            created: group.metadata.creation_timestamp.as_ref().map(|time| time.0.as_second()),
+            never_valid: !is_valid,
+            arrival: holders.values().map(|holder| holder.seniority.arrival + 1).max().unwrap_or_default(),
+        };
+        holders.insert(key.clone(), Holder { wallet, uid: group.metadata.uid.clone(), seniority });
     }
 
     /// The group that has this wallet, as `namespace/name`, if it is another one.
     pub fn taken_by(&self, wallet: Digest, object: &SignerGroup) -> Option<String> {
-        let known = self.known();
-        let first = known.groups.get(&wallet)?.first()?;
-        (Some(&first.uid) != object.metadata.uid.as_ref()).then(|| first.place.clone())
+        let holders = locked(&self.0);
+        let same = holders.iter().filter(|(_, holder)| holder.wallet == wallet);
+        let (key, first) = same.min_by_key(|(_, holder)| &holder.seniority)?;
+        (first.uid != object.metadata.uid).then(|| key.to_string())
     }
-
-    fn known(&self) -> MutexGuard<'_, Known> {
-        self.0.lock().expect("nothing panics while it holds this lock")
-    }
-}
-
-impl Known {
-    /// Known groups keep their places. New groups come after them, the oldest first.
-    fn take_over_list(&mut self) {
-        let mut listed = std::mem::take(&mut self.listed);
-        listed.sort();
-        let there: BTreeSet<&Holder> = listed.iter().map(|(_, _, holder)| holder).collect();
-        self.retain(|known| there.contains(known));
-        for (_, wallet, holder) in listed {
-            if let Some(wallet) = wallet {
-                self.add(wallet, holder);
-            }
-        }
-    }
-
-    /// A group cannot change its wallet, so a known group is already in the right place.
-    fn add(&mut self, wallet: Digest, holder: Holder) {
-        let holders = self.groups.entry(wallet).or_default();
-        if !holders.contains(&holder) {
-            holders.push(holder);
-        }
-    }
-
-    fn retain(&mut self, stays: impl Fn(&Holder) -> bool) {
-        self.groups.retain(|_, holders| {
-            holders.retain(&stays);
-            !holders.is_empty()
-        });
-    }
-}
-
-fn has_wallet(group: &SignerGroup) -> Option<Digest> {
-    validate::group_of(&group.spec).map(|group| wallet_of(&group))
-}
-
-fn seniority(group: &SignerGroup) -> Seniority {
-    let conditions = group.status.as_ref().map(|status| status.conditions.as_slice()).unwrap_or_default();
-    Seniority {
-        created: group.metadata.creation_timestamp.as_ref().map(|time| time.0.as_second()),
-        never_valid: !conditions.iter().any(|one| one.type_ == "Valid" && one.status == "True"),
-    }
-}
-
-fn holder(group: &FoundGroup) -> Holder {
-    let place = format!("{}/{}", group.namespace().unwrap_or_default(), group.name_any());
-    Holder { place, uid: group.uid().unwrap_or_default() }
 }
 
 #[cfg(test)]
@@ -160,9 +105,7 @@ mod tests {
     }
 
     fn list(wallets: &Wallets, groups: &[&SignerGroup]) {
-        wallets.note(&Event::Init);
-        groups.iter().for_each(|group| wallets.note(&Event::InitApply(found((*group).clone()))));
-        wallets.note(&Event::InitDone);
+        groups.iter().for_each(|group| wallets.note(&Key::of(*group), Some(&found((*group).clone()))));
     }
 
     const EARLY: &str = "2026-01-01T00:00:00Z";
@@ -172,9 +115,7 @@ mod tests {
     fn a_wallet_belongs_to_the_first_group_until_it_is_deleted() {
         let wallets = Wallets::default();
         let (older, younger) = (group("b", EARLY, false), group("a", EARLY, false));
-        wallets.note(&Event::Apply(found(older.clone())));
-        wallets.note(&Event::Apply(found(younger.clone())));
-        wallets.note(&Event::Apply(found(older.clone())));
+        list(&wallets, &[&older, &younger, &older]);
         assert_eq!(first(&wallets).as_deref(), Some("money/b"));
         let wallet = wallet_of(&validate::group_of(&older.spec).unwrap());
         assert_eq!(wallets.taken_by(wallet, &older), None);
@@ -182,10 +123,10 @@ mod tests {
         list(&wallets, &[&younger, &older]);
         assert_eq!(first(&wallets).as_deref(), Some("money/b"));
 
-        wallets.note(&Event::Delete(found(older)));
+        wallets.note(&Key::of(&older), None);
 
         assert_eq!(first(&wallets).as_deref(), Some("money/a"));
-        list(&wallets, &[]);
+        wallets.note(&Key::of(&younger), None);
         assert_eq!(first(&wallets), None);
     }
 
@@ -199,21 +140,18 @@ mod tests {
             DeserializeGuard(Err(InvalidObject { error: "unknown field".to_owned(), metadata }))
         };
 
-        wallets.note(&Event::Apply(unreadable()));
-        wallets.note(&Event::Init);
-        wallets.note(&Event::InitApply(unreadable()));
-        wallets.note(&Event::InitApply(found(younger)));
-        wallets.note(&Event::InitDone);
+        wallets.note(&Key::of(&older), Some(&unreadable()));
+        list(&wallets, &[&younger]);
 
         assert_eq!(first(&wallets).as_deref(), Some("money/b"));
-        wallets.note(&Event::Delete(unreadable()));
+        wallets.note(&Key::of(&older), None);
         assert_eq!(first(&wallets).as_deref(), Some("money/a"));
     }
 
     #[test]
     fn the_same_keys_on_another_network_are_the_same_wallet() {
         let wallets = Wallets::default();
-        wallets.note(&Event::Apply(found(group("main", EARLY, true))));
+        list(&wallets, &[&group("main", EARLY, true)]);
         let elsewhere = samples::group(|group| group["spec"]["network"] = json!("testnet-10"));
         let wallet = wallet_of(&validate::group_of(&elsewhere.spec).unwrap());
         assert_eq!(wallets.taken_by(wallet, &elsewhere).as_deref(), Some("money/main"));

@@ -2,9 +2,11 @@
 //! has its own main function. Each argument is a part of a case's name, and only cases that match one of them run.
 
 mod cases;
+mod proxy;
+mod samples;
 mod server;
 
-use std::{env, process::ExitCode};
+use std::{env, process::ExitCode, time::Instant};
 
 use anyhow::Result;
 
@@ -30,16 +32,17 @@ fn main() -> ExitCode {
 async fn all() -> Result<bool> {
     let filters: Vec<String> = env::args().skip(1).filter(|argument| !argument.starts_with('-')).collect();
     let server = server::Server::start(&server::programs()?).await?;
-    let stage = cases::Stage::prepare(&server).await?;
+    let stage = cases::Stage::prepare(server).await?;
     let (mut passed, mut failed) = (0, 0);
     for (name, case) in cases::all() {
         if !filters.is_empty() && !filters.iter().any(|filter| name.contains(filter.as_str())) {
             continue;
         }
+        let began = Instant::now();
         match case(&stage).await {
             Ok(()) => {
                 passed += 1;
-                println!("test {name} ... ok");
+                println!("test {name} ... ok ({:.1?})", began.elapsed());
             }
             Err(error) => {
                 failed += 1;

@@ -236,6 +236,7 @@ groups:
     expr: |
       count(max_over_time(up{job="igra-operator"}[1w])) > 0
       unless on () count(up{job="igra-operator"} == 1) > 0
+      or max(igra_operator_leader) == 0
     for: 10m
     labels: {severity: warning}
     annotations:

@@ -18,3 +18,64 @@ app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{- end -}}
+
+{{/* The operator and its test run in the same kind of pod. */}}
+{{- define "igra-operator.pod" -}}
+serviceAccountName: {{ include "igra-operator.name" . }}
+automountServiceAccountToken: true
+enableServiceLinks: false
+{{- with .Values.imagePullSecrets }}
+imagePullSecrets: {{- toYaml . | nindent 2 }}
+{{- end }}
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 65532
+  runAsGroup: 65532
+  seccompProfile: {type: RuntimeDefault}
+{{- range $field := list "nodeSelector" "tolerations" "priorityClassName" }}
+{{- with get $.Values $field }}
+{{ $field }}: {{ toJson . }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{- define "igra-operator.container" -}}
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+resources: {{- toYaml .Values.resources | nindent 2 }}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+{{- end -}}
+
+{{- define "igra-operator.reach" -}}
+- --lease={{ .Release.Namespace }}/{{ include "igra-operator.name" . }}
+{{- range .Values.watchNamespaces }}
+- --watch-namespace={{ . }}
+{{- end }}
+{{- end -}}
+
+{{/* The binding of an admission policy, and the head of the policy. Takes root, name, keep and paramRef. */}}
+{{- define "igra-operator.admission" -}}
+{{- $name := printf "%s.%s.%s" .name (include "igra-operator.name" .root) .root.Release.Namespace }}
+{{- range $kind := list "ValidatingAdmissionPolicyBinding" "ValidatingAdmissionPolicy" }}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: {{ $kind }}
+metadata:
+  name: {{ $name }}
+  labels: {{- include "igra-operator.labels" $.root | nindent 4 }}
+  {{- if $.keep }}
+  annotations: {helm.sh/resource-policy: keep}
+  {{- end }}
+{{- if hasSuffix "Binding" $kind }}
+spec:
+  policyName: {{ $name }}
+  validationActions: [Deny]
+  {{- with $.paramRef }}
+  paramRef: {{ . }}
+  {{- end }}
+{{- end }}
+{{- end }}
+{{- end -}}

@@ -5,8 +5,8 @@ metadata:
   namespace: {{ .Release.Namespace }}
   labels: {{- include "igra-operator.labels" . | nindent 4 }}
 spec:
-  # Two operators would overwrite each other's changes. So there is one replica, and it ends before a new one starts.
-  replicas: 1
+  replicas: {{ .Values.replicas }}
+  # Operators of two versions must not take turns, because each would restart the signers with its own settings.
   strategy: {type: Recreate}
   selector:
     matchLabels: {{- include "igra-operator.selector" . | nindent 6 }}
@@ -14,23 +14,19 @@ spec:
     metadata:
       labels: {{- include "igra-operator.labels" . | nindent 8 }}
     spec:
-      serviceAccountName: {{ include "igra-operator.name" . }}
-      automountServiceAccountToken: true
-      enableServiceLinks: false
-      {{- with .Values.imagePullSecrets }}
-      imagePullSecrets: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        seccompProfile: {type: RuntimeDefault}
+      {{- include "igra-operator.pod" . | nindent 6 }}
+      topologySpreadConstraints:
+      - maxSkew: 1
+        topologyKey: kubernetes.io/hostname
+        whenUnsatisfiable: ScheduleAnyway
+        labelSelector:
+          matchLabels: {{- include "igra-operator.selector" . | nindent 12 }}
       containers:
       - name: operator
-        image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
-        imagePullPolicy: {{ .Values.image.pullPolicy }}
+        {{- include "igra-operator.container" . | nindent 8 }}
         args:
         - run
+        {{- include "igra-operator.reach" . | nindent 8 }}
         - --signer-image={{ .Values.signerImage }}
         {{- range .Values.signerImages }}
         - --allow-signer-image={{ . }}
@@ -41,15 +37,12 @@ spec:
         - {name: admin, containerPort: 8081, protocol: TCP}
         livenessProbe:
           httpGet: {path: /livez, port: admin}
+          initialDelaySeconds: 10
           periodSeconds: 10
           timeoutSeconds: 5
           failureThreshold: 6
         readinessProbe:
           httpGet: {path: /readyz, port: admin}
+          initialDelaySeconds: 3
           periodSeconds: 2
           timeoutSeconds: 5
-        resources: {{- toYaml .Values.resources | nindent 10 }}
-        securityContext:
-          allowPrivilegeEscalation: false
-          readOnlyRootFilesystem: true
-          capabilities: {drop: [ALL]}

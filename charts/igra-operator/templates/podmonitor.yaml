@@ -1,5 +1,5 @@
 {{- if .Values.podMonitor.enabled }}
-# Finds the signers of all groups in all namespaces. Alerts and dashboards need the labels that are set here.
+# Finds the signers of all managed groups. Alerts and dashboards need the labels that are set here.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
@@ -11,7 +11,11 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
+  {{- with .Values.watchNamespaces }}
+  namespaceSelector: {matchNames: {{ toJson . }}}
+  {{- else }}
   namespaceSelector: {any: true}
+  {{- end }}
   selector:
     matchLabels: {app.kubernetes.io/name: igra-signer}
   podMetricsEndpoints:

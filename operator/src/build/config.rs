@@ -14,7 +14,7 @@ pub(super) const CONFIG_FILE: &str = "config.yaml";
 pub(super) const KEYS_DIR: &str = "/etc/igra/keys";
 pub(super) const TOKENS_DIR: &str = "/etc/igra/tokens";
 pub(super) const DATA_DIR: &str = "/var/lib/igra";
-pub(super) const POLICY_FILE: &str = "policy.yaml";
+pub const POLICY_FILE: &str = "policy.yaml";
 pub(super) const LOG_FILE: &str = "log.yaml";
 /// The key of the live ConfigMap with the id of the member's volume.
 pub(super) const VOLUME_ID: &str = "volumeId";

@@ -3,30 +3,36 @@
 mod config;
 mod names;
 mod network;
+mod network_policy;
 #[cfg(test)]
 mod older_signers;
 mod set;
 mod storage;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use k8s_openapi::{
     api::{
         apps::v1::StatefulSet,
         core::v1::{ConfigMap, PersistentVolumeClaim, Service, ServiceAccount},
+        networking::v1::NetworkPolicy,
         policy::v1::PodDisruptionBudget,
     },
     apimachinery::pkg::apis::meta::v1::ObjectMeta,
 };
-use kube::{Resource, core::ApiResource};
+use kube::{Api, Client, Resource, api::DynamicObject, core::ApiResource};
 use serde::Serialize;
 use serde_json::Value;
 
 use self::config::Maps;
-use crate::{differ, validate::ValidGroup};
+use crate::{
+    differ,
+    validate::{Storage, ValidGroup, ValidMember},
+};
+pub use config::POLICY_FILE;
 pub use names::{
-    ADMIN_PORT, ADOPT, API_PORT_NAME, GROUP_LABEL, MANAGED_BY, MANAGED_BY_LABEL, MEMBER_LABEL,
-    SIGNER_CONTAINER, START_CONFIG, TEMPLATE, WALLET, claim_name, group_labels, live_config_name,
+    ADMIN_PORT, ADOPT, API_PORT_NAME, GROUP_LABEL, MANAGED_BY, MANAGED_BY_LABEL, MEMBER_LABEL, NAME_LABEL,
+    NODE_PORTS, SIGNER_CONTAINER, START_CONFIG, TEMPLATE, WALLET, claim_name, group_labels, live_config_name,
     member_labels, pod_dns_name, set_name,
 };
 
@@ -38,6 +44,7 @@ pub enum Kind {
     ServiceAccount,
     ConfigMap,
     Service,
+    NetworkPolicy,
     PodDisruptionBudget,
     StatefulSet,
 }
@@ -51,6 +58,15 @@ pub struct Intent {
     pub object: Value,
 }
 
+/// The facts about running signers on which a group's objects depend.
+#[derive(Clone, Debug, Default)]
+pub struct Observed {
+    /// The ports of the Kaspa nodes that the pods use. During a change, they may differ from those of the group.
+    pub node_ports: BTreeSet<u16>,
+    /// How many members in other clusters can approve payments. `None` if no local signer has reported that.
+    pub remote_able: Option<usize>,
+}
+
 impl Intent {
     /// The member to which the object belongs. `None` if it belongs to the whole group.
     pub fn member(&self) -> Option<&str> {
@@ -59,11 +75,12 @@ impl Intent {
 }
 
 impl Kind {
-    pub const ALL: [Self; 6] = [
+    pub const ALL: [Self; 7] = [
         Self::PersistentVolumeClaim,
         Self::ServiceAccount,
         Self::ConfigMap,
         Self::Service,
+        Self::NetworkPolicy,
         Self::PodDisruptionBudget,
         Self::StatefulSet,
     ];
@@ -74,6 +91,7 @@ impl Kind {
             Self::ServiceAccount => "ServiceAccount",
             Self::ConfigMap => "ConfigMap",
             Self::Service => "Service",
+            Self::NetworkPolicy => "NetworkPolicy",
             Self::PodDisruptionBudget => "PodDisruptionBudget",
             Self::StatefulSet => "StatefulSet",
         }
@@ -85,9 +103,14 @@ impl Kind {
             Self::ServiceAccount => ApiResource::erase::<ServiceAccount>(&()),
             Self::ConfigMap => ApiResource::erase::<ConfigMap>(&()),
             Self::Service => ApiResource::erase::<Service>(&()),
+            Self::NetworkPolicy => ApiResource::erase::<NetworkPolicy>(&()),
             Self::PodDisruptionBudget => ApiResource::erase::<PodDisruptionBudget>(&()),
             Self::StatefulSet => ApiResource::erase::<StatefulSet>(&()),
         }
+    }
+
+    pub fn api(self, client: &Client, namespace: &str) -> Api<DynamicObject> {
+        Api::namespaced_with(client.clone(), namespace, &self.api_resource())
     }
 
     /// Whether the group owns objects of this kind, so that they are deleted with it. A claim holds a signer's
@@ -98,32 +121,33 @@ impl Kind {
             Self::ServiceAccount
             | Self::ConfigMap
             | Self::Service
+            | Self::NetworkPolicy
             | Self::PodDisruptionBudget
             | Self::StatefulSet => true,
         }
     }
 }
 
-/// Builds the claims of all local members. They are written first, because a member's configuration names the UID of
-/// its claim. `sizes` has the current size of each claim by name. A larger claim keeps its size, because claims cannot
-/// shrink.
-pub fn claims(group: &ValidGroup, sizes: &BTreeMap<String, String>) -> Vec<Intent> {
-    group
-        .local_members()
-        .map(|(member, local)| {
-            intent(Kind::PersistentVolumeClaim, storage::claim(group, member, local, sizes))
-        })
-        .collect()
+/// Builds the claim of a member. It is written first, because the member's settings name its UID.
+pub fn claim(group: &ValidGroup, member: &ValidMember, storage: &Storage) -> Intent {
+    intent(Kind::PersistentVolumeClaim, storage::claim(group, member, storage))
+}
+
+/// Builds all objects of a group that has none yet. `volumes` is as for [`objects`].
+pub fn first_objects(group: &ValidGroup, volumes: &BTreeMap<String, String>) -> Vec<Intent> {
+    let claims = group.local_members().map(|(member, local)| claim(group, member, &local.storage));
+    claims.chain(objects(group, volumes, &Observed::default())).collect()
 }
 
 /// Builds all objects except the claims. `volumes` has the UID of each member's claim, by the member's name.
-pub fn objects(group: &ValidGroup, volumes: &BTreeMap<String, String>) -> Vec<Intent> {
+pub fn objects(group: &ValidGroup, volumes: &BTreeMap<String, String>, observed: &Observed) -> Vec<Intent> {
     let mut intents = vec![
         intent(Kind::Service, network::gossip_service(group)),
         intent(Kind::Service, network::api_service(group)),
     ];
     if group.local_members().next().is_some() {
-        intents.push(intent(Kind::PodDisruptionBudget, network::budget(group)));
+        intents.push(intent(Kind::PodDisruptionBudget, network::budget(group, observed)));
+        intents.extend(network_policy::of(group, observed).map(|policy| intent(Kind::NetworkPolicy, policy)));
     }
     for (member, local) in group.local_members() {
         let Maps { start, live } = config::maps(group, member, local, volumes.get(&member.name).cloned());
@@ -132,6 +156,9 @@ pub fn objects(group: &ValidGroup, volumes: &BTreeMap<String, String>) -> Vec<In
         intents.push(intent(Kind::ConfigMap, live));
         intents.push(intent(Kind::StatefulSet, set::stateful_set(group, member, local, &start.name)));
         intents.push(start);
+        intents.extend(
+            network::outside_service(group, member, local).map(|service| intent(Kind::Service, service)),
+        );
     }
     intents.sort_by(|a, b| (a.kind, &a.name).cmp(&(b.kind, &b.name)));
     intents
@@ -183,7 +210,7 @@ mod tests {
     ) -> Vec<Intent> {
         let valid = validate(group, Some(policy), &SignerImages::only("signer:1")).unwrap();
         let volumes = BTreeMap::from([("alpha".to_owned(), claim.to_owned())]);
-        claims(&valid, &BTreeMap::new()).into_iter().chain(objects(&valid, &volumes)).collect()
+        first_objects(&valid, &volumes)
     }
 
     fn one(intents: &[Intent], kind: Kind, name: &str) -> Value {
@@ -365,18 +392,46 @@ mod tests {
     }
 
     #[test]
-    fn a_claim_grows_and_never_shrinks() {
+    fn a_budget_counts_only_on_remote_members_that_can_pay_and_lets_a_group_that_needs_all_pause() {
+        for (quorum, able, needed) in [(2, 1, 1), (2, 0, 2), (3, 1, 1), (3, 0, 1)] {
+            let intents = observing(&Observed { remote_able: Some(able), ..Observed::default() }, |group| {
+                group["spec"]["quorum"] = json!(quorum);
+                group["spec"]["members"][2]["local"] = Value::Null;
+                group["spec"]["members"][2]["remote"] = json!({"addresses": ["gamma.example.org:31120"]});
+            });
+            assert_eq!(
+                one(&intents, Kind::PodDisruptionBudget, "treasury")["spec"]["minAvailable"],
+                needed,
+                "{quorum} {able}"
+            );
+        }
+    }
+
+    #[test]
+    fn a_mistyped_port_does_not_cut_running_members_off_from_their_node() {
+        let intents = observing(&Observed { node_ports: [16510].into(), ..Observed::default() }, |group| {
+            group["spec"]["kaspaNode"]["endpoints"] = json!(["grpc://kaspad:15610"]);
+        });
+        let egress = one(&intents, Kind::NetworkPolicy, "treasury")["spec"]["egress"].to_string();
+        assert!(egress.contains("16510") && egress.contains("15610"), "{egress}");
+    }
+
+    #[test]
+    fn an_empty_list_of_clients_does_not_open_the_api_to_everybody() {
+        let intents =
+            built(|group| group["spec"]["networkPolicy"] = json!({"apiFrom": [], "metricsFrom": []}));
+        for rule in one(&intents, Kind::NetworkPolicy, "treasury")["spec"]["ingress"].as_array().unwrap() {
+            assert_eq!(rule["from"].as_array().map(Vec::len), Some(1), "{rule}");
+        }
+    }
+
+    fn observing(observed: &Observed, change: impl FnOnce(&mut Value)) -> Vec<Intent> {
         let valid = validate(
-            &samples::group(|_| {}),
+            &samples::group(change),
             Some(&samples::policy(|_| {})),
             &SignerImages::only("signer:1"),
-        )
-        .unwrap();
-        for (live, wanted) in [("512Mi", "1Gi"), ("1Gi", "1Gi"), ("5Gi", "5Gi")] {
-            let sizes = BTreeMap::from([("treasury-alpha".to_owned(), live.to_owned())]);
-            let claim = one(&claims(&valid, &sizes), Kind::PersistentVolumeClaim, "treasury-alpha");
-            assert_eq!(claim["spec"]["resources"]["requests"]["storage"], wanted);
-        }
+        );
+        objects(&valid.unwrap(), &BTreeMap::new(), observed)
     }
 
     #[test]

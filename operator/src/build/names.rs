@@ -6,6 +6,7 @@ use igra_config::HostPort;
 
 use crate::validate::ValidGroup;
 
+pub const NAME_LABEL: &str = "app.kubernetes.io/name";
 pub const MANAGED_BY_LABEL: &str = "app.kubernetes.io/managed-by";
 pub const MANAGED_BY: &str = "igra-operator";
 pub const GROUP_LABEL: &str = "igra.dev/group";
@@ -16,6 +17,8 @@ pub const TEMPLATE: &str = "igra.dev/template";
 pub const START_CONFIG: &str = "igra.dev/start-config";
 /// Annotation of pods: the wallet that they sign for, in hex. It is too long for a label.
 pub const WALLET: &str = "igra.dev/wallet";
+/// Annotation of pods: the ports of their Kaspa nodes, with commas between them.
+pub const NODE_PORTS: &str = "igra.dev/kaspa-ports";
 /// Annotation of a claim that somebody else made. It hands the claim to the group with this name.
 pub const ADOPT: &str = "igra.dev/adopt";
 pub const SIGNER_CONTAINER: &str = "signer";
@@ -26,7 +29,7 @@ pub const API_PORT_NAME: &str = "api";
 pub(super) const GOSSIP_PORT_NAME: &str = "gossip";
 pub(super) const ADMIN_PORT_NAME: &str = "admin";
 
-/// The name of a member's StatefulSet and ServiceAccount.
+/// The name of a member's StatefulSet, ServiceAccount and Service.
 pub fn set_name(group: &str, member: &str) -> String {
     format!("{group}-{member}")
 }
@@ -78,7 +81,7 @@ pub fn member_labels(group: &str, member: &str) -> BTreeMap<String, String> {
 /// Selects the pods of all local members.
 pub(super) fn pod_selector(group: &str) -> BTreeMap<String, String> {
     BTreeMap::from([
-        ("app.kubernetes.io/name".to_owned(), "igra-signer".to_owned()),
+        (NAME_LABEL.to_owned(), "igra-signer".to_owned()),
         (GROUP_LABEL.to_owned(), group.to_owned()),
     ])
 }

@@ -1,5 +1,6 @@
 //! Builds the Services of a group, and the PodDisruptionBudget that keeps its quorum while machines are drained.
 
+use igra_crds::{ExposeSpec, ExposeType, MemberExpose};
 use k8s_openapi::{
     api::{
         core::v1::{Service, ServicePort, ServiceSpec},
@@ -8,8 +9,8 @@ use k8s_openapi::{
     apimachinery::pkg::{apis::meta::v1::LabelSelector, util::intstr::IntOrString},
 };
 
-use super::{names, owned};
-use crate::validate::ValidGroup;
+use super::{Observed, names, owned};
+use crate::validate::{Local, ValidGroup, ValidMember};
 
 /// A headless Service, which gives each pod a DNS name. Pods that are not ready have one too, because signers must find
 /// each other before they are ready.
@@ -34,12 +35,39 @@ pub(super) fn api_service(group: &ValidGroup) -> Service {
     service(group, names::api_service_name(&group.name), spec)
 }
 
-/// Keeps as many pods running as the quorum needs. Members in other clusters count as running.
-pub(super) fn budget(group: &ValidGroup) -> PodDisruptionBudget {
-    let needed = usize::from(group.group.quorum().get()).saturating_sub(group.remote_count());
-    // One member at a time may always be stopped. Otherwise a group that needs all members would block each machine for
-    // ever.
-    let needed = needed.min(group.local_members().count().saturating_sub(1));
+/// The Service through which members in other clusters reach one local member, also before it is ready.
+pub(super) fn outside_service(group: &ValidGroup, member: &ValidMember, local: &Local) -> Option<Service> {
+    let ExposeSpec { type_, mut annotations, load_balancer_source_ranges: ranges } = group.expose.clone()?;
+    let MemberExpose { node_port, annotations: own } = local.expose.clone();
+    annotations.extend(own);
+    let mut metadata = owned(
+        group,
+        names::set_name(&group.name, &member.name),
+        names::member_labels(&group.name, &member.name),
+    );
+    metadata.annotations = Some(annotations);
+    let type_ = match type_ {
+        ExposeType::LoadBalancer => "LoadBalancer",
+        ExposeType::NodePort => "NodePort",
+    };
+    let port = ServicePort {
+        node_port: node_port.map(i32::from),
+        ..port(names::GOSSIP_PORT_NAME, "UDP", group.gossip_port)
+    };
+    let spec = ServiceSpec {
+        type_: Some(type_.to_owned()),
+        selector: Some(names::member_selector(&group.name, &member.name)),
+        publish_not_ready_addresses: Some(true),
+        ports: Some(vec![port]),
+        load_balancer_source_ranges: (!ranges.is_empty()).then_some(ranges),
+        ..ServiceSpec::default()
+    };
+    Some(Service { metadata, spec: Some(spec), status: None })
+}
+
+/// Keeps as many pods running as the quorum needs.
+pub(super) fn budget(group: &ValidGroup, observed: &Observed) -> PodDisruptionBudget {
+    let needed = group.needed_here(observed.remote_able);
     PodDisruptionBudget {
         metadata: owned(group, group.name.clone(), names::group_labels(&group.name)),
         spec: Some(PodDisruptionBudgetSpec {

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
 
-use super::{Kind, objects};
+use super::{Kind, first_objects};
 use crate::{SignerImages, samples, validate::validate};
 
 /// All keys that signers of commit 8ba3da8 know in `policy.yaml`. A key that is newer must be left out while nobody uses
@@ -62,7 +62,7 @@ fn signers_of_the_version_before_know_every_key_if_no_newer_feature_is_used() {
     });
     let valid = validate(&group, Some(&policy), &SignerImages::only("signer:1")).unwrap();
 
-    let objects = objects(&valid, &BTreeMap::from([("alpha".to_owned(), "claim-uid".to_owned())]));
+    let objects = first_objects(&valid, &BTreeMap::from([("alpha".to_owned(), "claim-uid".to_owned())]));
 
     let map = objects.iter().find(|built| built.kind == Kind::ConfigMap && built.name == "treasury-alpha");
     let files = &map.unwrap().object["data"];

@@ -1,19 +1,21 @@
 //! Builds the ServiceAccount and the StatefulSet of a member. The pod meets the Pod Security level *restricted*, and no
 //! other pod mounts the member's keys.
+//!
+//! The chart's `admission-bounds.yaml` lets the operator write only pods of this form. A new volume, variable or argument
+//! has to be allowed there too.
 
 use std::collections::BTreeMap;
 
-use igra_crds::ImagePullPolicy;
+use igra_crds::{ImagePullPolicy, PodSettings};
 use k8s_openapi::{
     api::{
         apps::v1::{StatefulSet, StatefulSetSpec, StatefulSetUpdateStrategy},
         core::v1::{
-            Affinity, Capabilities, ConfigMapKeySelector, ConfigMapProjection, Container, ContainerPort,
-            EnvVar, EnvVarSource, HTTPGetAction, KeyToPath, PersistentVolumeClaimVolumeSource,
-            PodAffinityTerm, PodAntiAffinity, PodSecurityContext, PodSpec, PodTemplateSpec, Probe,
-            ProjectedVolumeSource, ResourceRequirements, SeccompProfile, SecretVolumeSource, SecurityContext,
-            ServiceAccount, TopologySpreadConstraint, Volume, VolumeMount, VolumeProjection,
-            WeightedPodAffinityTerm,
+            Capabilities, ConfigMapKeySelector, ConfigMapProjection, Container, ContainerPort, EnvVar,
+            EnvVarSource, HTTPGetAction, KeyToPath, PersistentVolumeClaimVolumeSource, PodAffinityTerm,
+            PodAntiAffinity, PodSecurityContext, PodSpec, PodTemplateSpec, Probe, ProjectedVolumeSource,
+            ResourceRequirements, SeccompProfile, SecretVolumeSource, SecurityContext, ServiceAccount,
+            TopologySpreadConstraint, Volume, VolumeMount, VolumeProjection, WeightedPodAffinityTerm,
         },
     },
     apimachinery::pkg::{
@@ -75,22 +77,45 @@ pub(super) fn stateful_set(
 fn template(group: &ValidGroup, member: &ValidMember, local: &Local, start_config: &str) -> PodTemplateSpec {
     let mut template = PodTemplateSpec {
         metadata: Some(ObjectMeta {
-            labels: Some(names::member_labels(&group.name, &member.name)),
+            labels: Some(
+                local
+                    .pod
+                    .labels
+                    .clone()
+                    .into_iter()
+                    .chain(names::member_labels(&group.name, &member.name))
+                    .collect(),
+            ),
+            annotations: Some(local.pod.annotations.clone()),
             ..ObjectMeta::default()
         }),
         spec: Some(pod(group, member, local, start_config)),
     };
     let text = serde_json::to_string(&template).expect("a pod template is JSON");
     let hash = differ::hash_text(&(text + group.restart_revision.as_deref().unwrap_or_default()));
-    template.metadata.get_or_insert_default().annotations = Some(BTreeMap::from([
+    let ports: Vec<String> = local.node_ports().map(|port| port.to_string()).collect();
+    template.metadata.get_or_insert_default().annotations.get_or_insert_default().extend([
+        (names::NODE_PORTS.to_owned(), ports.join(",")),
         (names::TEMPLATE.to_owned(), hash),
         (names::START_CONFIG.to_owned(), start_config.to_owned()),
         (names::WALLET.to_owned(), wallet_of(&group.group).to_string()),
-    ]));
+    ]);
     template
 }
 
 fn pod(group: &ValidGroup, member: &ValidMember, local: &Local, start_config: &str) -> PodSpec {
+    let PodSettings {
+        labels: _,
+        annotations: _,
+        image_pull_secrets,
+        node_selector,
+        tolerations,
+        affinity,
+        topology_spread_constraints,
+        priority_class_name,
+    } = *local.pod.clone();
+    let mut affinity = affinity.unwrap_or_default();
+    affinity.pod_anti_affinity.get_or_insert_with(|| apart(group));
     PodSpec {
         service_account_name: Some(names::set_name(&group.name, &member.name)),
         automount_service_account_token: Some(false),
@@ -110,14 +135,12 @@ fn pod(group: &ValidGroup, member: &ValidMember, local: &Local, start_config: &s
             }),
             ..PodSecurityContext::default()
         }),
-        affinity: Some(apart(group)),
-        topology_spread_constraints: Some(vec![TopologySpreadConstraint {
-            max_skew: 1,
-            topology_key: "topology.kubernetes.io/zone".to_owned(),
-            when_unsatisfiable: "ScheduleAnyway".to_owned(),
-            label_selector: Some(selector(names::pod_selector(&group.name))),
-            ..TopologySpreadConstraint::default()
-        }]),
+        affinity: Some(affinity),
+        topology_spread_constraints: topology_spread_constraints.or_else(|| Some(vec![over_zones(group)])),
+        image_pull_secrets,
+        node_selector,
+        tolerations,
+        priority_class_name,
         containers: vec![container(group, member, local)],
         volumes: Some(volumes(group, member, local, start_config)),
         ..PodSpec::default()
@@ -125,21 +148,26 @@ fn pod(group: &ValidGroup, member: &ValidMember, local: &Local, start_config: &s
 }
 
 /// Spreads the members of a group over different machines, if there are enough.
-fn apart(group: &ValidGroup) -> Affinity {
+fn apart(group: &ValidGroup) -> PodAntiAffinity {
     let term = PodAffinityTerm {
         topology_key: "kubernetes.io/hostname".to_owned(),
         label_selector: Some(selector(names::pod_selector(&group.name))),
         ..PodAffinityTerm::default()
     };
-    Affinity {
-        pod_anti_affinity: Some(PodAntiAffinity {
-            preferred_during_scheduling_ignored_during_execution: Some(vec![WeightedPodAffinityTerm {
-                weight: 100,
-                pod_affinity_term: term,
-            }]),
-            ..PodAntiAffinity::default()
-        }),
-        ..Affinity::default()
+    let preferred = vec![WeightedPodAffinityTerm { weight: 100, pod_affinity_term: term }];
+    PodAntiAffinity {
+        preferred_during_scheduling_ignored_during_execution: Some(preferred),
+        ..PodAntiAffinity::default()
+    }
+}
+
+fn over_zones(group: &ValidGroup) -> TopologySpreadConstraint {
+    TopologySpreadConstraint {
+        max_skew: 1,
+        topology_key: "topology.kubernetes.io/zone".to_owned(),
+        when_unsatisfiable: "ScheduleAnyway".to_owned(),
+        label_selector: Some(selector(names::pod_selector(&group.name))),
+        ..TopologySpreadConstraint::default()
     }
 }
 
@@ -156,7 +184,9 @@ fn container(group: &ValidGroup, member: &ValidMember, local: &Local) -> Contain
             port(names::API_PORT_NAME, "TCP", group.api_port),
             port(names::ADMIN_PORT_NAME, "TCP", names::ADMIN_PORT),
         ]),
+        // The kubelet emits a warning for each probe that fails, so the first ones wait as long as a usual start takes.
         startup_probe: Some(Probe {
+            initial_delay_seconds: Some(2),
             period_seconds: Some(1),
             failure_threshold: Some(120),
             ..probe("/health/live")
@@ -167,6 +197,7 @@ fn container(group: &ValidGroup, member: &ValidMember, local: &Local) -> Contain
             ..probe("/health/live")
         }),
         readiness_probe: Some(Probe {
+            initial_delay_seconds: Some(5),
             period_seconds: Some(2),
             failure_threshold: Some(3),
             ..probe("/health/ready")
@@ -322,6 +353,6 @@ fn pull_policy(policy: ImagePullPolicy) -> String {
     .to_owned()
 }
 
-fn selector(labels: BTreeMap<String, String>) -> LabelSelector {
+pub(super) fn selector(labels: BTreeMap<String, String>) -> LabelSelector {
     LabelSelector { match_labels: Some(labels), ..LabelSelector::default() }
 }

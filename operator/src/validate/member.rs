@@ -2,13 +2,16 @@
 
 use igra_config::HostPort;
 use igra_crds::{
-    AccessMode, KaspaNodeSpec, LocalMember, MEMBER_NAME_MAX, MemberSpec, RESERVED_MEMBER_NAMES,
-    ResourceAmounts, ResourcesSpec, SignerGroupSpec, StorageSpec,
+    AccessMode, KaspaNodeSpec, LocalMember, MEMBER_NAME_MAX, MemberExpose, MemberSpec, MemberStorage,
+    PodSettings, RESERVED_MEMBER_NAMES, ResourceAmounts, ResourcesSpec, SignerGroupSpec, StorageSpec,
 };
 use igra_group::TransportId;
 
 use super::{Problems, host_port, transport_id};
-use crate::quantity;
+use crate::{
+    build::{MANAGED_BY_LABEL, NAME_LABEL},
+    quantity,
+};
 
 /// A checked member.
 #[derive(Clone, Debug, PartialEq)]
@@ -35,6 +38,8 @@ pub struct Local {
     pub endpoints: Vec<String>,
     pub resources: Resources,
     pub storage: Storage,
+    pub pod: Box<PodSettings>,
+    pub expose: MemberExpose,
     pub suspended: bool,
 }
 
@@ -50,7 +55,14 @@ pub struct Storage {
     /// In the form of the API server.
     pub size: String,
     pub class: Option<String>,
-    pub access_mode: AccessMode,
+    pub access_modes: Vec<String>,
+}
+
+impl Local {
+    /// The ports of its Kaspa nodes.
+    pub fn node_ports(&self) -> impl Iterator<Item = u16> {
+        self.endpoints.iter().filter_map(|endpoint| endpoint.rsplit_once(':')?.1.parse().ok())
+    }
 }
 
 /// Checks every member of the specification, in its order. An invalid member is `None`.
@@ -122,7 +134,7 @@ fn local(
     field: &str,
     problems: &mut Problems,
 ) -> Option<Local> {
-    let LocalMember { key_secret_ref, kaspa_node, resources, storage, suspend } = member;
+    let LocalMember { key_secret_ref, kaspa_node, resources, storage, pod, expose, suspend } = member;
     let endpoints = match (kaspa_node, &spec.kaspa_node) {
         (Some(own), _) => endpoints(own, &format!("{field}.kaspaNode.endpoints"), problems),
         (None, Some(groups)) => endpoints(groups, "spec.kaspaNode.endpoints", problems),
@@ -136,15 +148,21 @@ fn local(
         (None, Some(groups)) => self::resources(groups, "spec.resources", problems),
         (None, None) => Some(default_resources()),
     };
-    let storage = match storage {
-        Some(own) => self::storage(own, &format!("{field}.storage"), problems),
-        None => self::storage(&spec.storage, "spec.storage", problems),
-    };
+    let storage = self::storage(storage.clone().unwrap_or_default(), &spec.storage, field, problems);
+    let pod = self::pod(pod.as_deref(), field, problems).or(self::pod(spec.pod.as_deref(), "spec", problems));
+    if expose.is_some() && spec.gossip.expose.is_none() {
+        problems.spec(
+            format!("{field}.expose"),
+            "this has no effect without spec.gossip.expose: set that, or remove this",
+        );
+    }
     Some(Local {
         key_secret: key_secret_ref.name.clone(),
         endpoints: endpoints?,
         resources: resources?,
         storage: storage?,
+        pod: Box::new(pod),
+        expose: expose.clone().unwrap_or_default(),
         suspended: *suspend || spec.suspend,
     })
 }
@@ -206,11 +224,34 @@ fn default_resources() -> Resources {
     Resources { requests: amounts(Some("50m"), "64Mi"), limits: amounts(None, "512Mi") }
 }
 
-fn storage(given: &StorageSpec, field: &str, problems: &mut Problems) -> Option<Storage> {
-    let StorageSpec { size, storage_class_name, access_mode } = given;
-    let Some(size) = quantity::canonical(size) else {
-        problems.spec(format!("{field}.size"), "size must be a positive quantity, for example 10Gi");
+fn storage(own: MemberStorage, group: &StorageSpec, field: &str, problems: &mut Problems) -> Option<Storage> {
+    let MemberStorage { size, storage_class_name, access_mode } = own;
+    let field = if size.is_some() { field } else { "spec" };
+    let Some(size) = quantity::canonical(size.as_ref().unwrap_or(&group.size)) else {
+        problems.spec(format!("{field}.storage.size"), "size must be a positive quantity, for example 10Gi");
         return None;
     };
-    Some(Storage { size, class: storage_class_name.clone(), access_mode: *access_mode })
+    let mode = match access_mode.unwrap_or(group.access_mode) {
+        AccessMode::ReadWriteOncePod => "ReadWriteOncePod",
+        AccessMode::ReadWriteOnce => "ReadWriteOnce",
+    };
+    Some(Storage {
+        size,
+        class: storage_class_name.or(group.storage_class_name.clone()),
+        access_modes: vec![mode.to_owned()],
+    })
+}
+
+/// The API server checks the other settings when the operator writes the StatefulSet.
+fn pod(given: Option<&PodSettings>, field: &str, problems: &mut Problems) -> PodSettings {
+    let settings = given.cloned().unwrap_or_default();
+    let is_reserved = |key: &&String| {
+        key.starts_with("igra.dev/") || [NAME_LABEL, MANAGED_BY_LABEL].contains(&key.as_str())
+    };
+    for (part, keys) in [("labels", settings.labels.keys()), ("annotations", settings.annotations.keys())] {
+        for key in keys.filter(is_reserved) {
+            problems.spec(format!("{field}.pod.{part}"), format!("{key} is reserved for the operator"));
+        }
+    }
+    settings
 }

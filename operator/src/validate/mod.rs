@@ -10,8 +10,8 @@ use std::{collections::BTreeMap, num::NonZeroU32};
 
 use igra_config::{AuditConfig, Cidr, HostPort, LogConfig, LogFormat, PolicyFile};
 use igra_crds::{
-    ApiAuth, AuditSpec, GROUP_NAME_MAX, GroupPolicy, ImagePullPolicy, LogLevel, LogSpec, NetworkName,
-    RateLimitSpec, Reason, Scheme, SignerGroup, SignerGroupSpec,
+    ApiAuth, AuditSpec, ExposeSpec, GROUP_NAME_MAX, GroupPolicy, ImagePullPolicy, LogLevel, LogSpec,
+    NetworkName, NetworkPolicySpec, RateLimitSpec, Reason, Scheme, SignerGroup, SignerGroupSpec,
 };
 use igra_group::{Group, TransportId};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
@@ -56,6 +56,9 @@ pub struct ValidGroup {
     /// `None` if the API is open to everyone.
     pub tokens_secret: Option<String>,
     pub gossip_port: u16,
+    pub expose: Option<ExposeSpec>,
+    /// `None` if the group has no NetworkPolicy.
+    pub network_policy: Option<NetworkPolicySpec>,
     pub log: LogConfig,
     pub audit: AuditConfig,
     pub restart_revision: Option<String>,
@@ -78,6 +81,16 @@ impl ValidGroup {
         })
     }
 
+    /// How many local members must stay ready while others are restarted or moved. `remote_able` is the number of members
+    /// in other clusters that can approve payments. If it is not known, all of them count.
+    pub fn needed_here(&self, remote_able: Option<usize>) -> usize {
+        let (quorum, local) = (usize::from(self.group.quorum().get()), self.local_members().count());
+        let needed = quorum.saturating_sub(remote_able.unwrap_or(self.remote_count()));
+        // A group that needs all its members would block each machine for ever, so its payments pause instead. And a group
+        // that cannot pay anyway loses nothing.
+        if quorum == self.members.len() || needed > local { local.saturating_sub(1) } else { needed }
+    }
+
     pub fn remote_count(&self) -> usize {
         self.members.len() - self.local_members().count()
     }
@@ -94,7 +107,7 @@ pub fn validate(
     check_name(object, &mut problems);
     let members = member::all(spec, &mut problems);
     let group = wallet_and_terms(spec, &members, &mut problems);
-    let rules = find_policy(spec, policy, &mut problems);
+    let rules = rules(spec, policy, group.as_ref(), &mut problems);
     let tokens_secret = tokens(spec, &mut problems);
     let rate_limit = rate_limit(spec, &mut problems);
     let trusted_proxies = trusted_proxies(spec, &mut problems);
@@ -105,12 +118,6 @@ pub fn validate(
         problems.spec("spec.rollout.deadline", "deadline is a duration, for example 30s, 90m, 24h or 1h30m");
     }
     let image = image(spec, images, &mut problems);
-    if let Some(rules) = &rules {
-        trust_has_bounds(spec, rules, &mut problems);
-    }
-    if let (Some(rules), Some(group)) = (&rules, &group) {
-        policy::fits(rules, group, &mut problems);
-    }
     if spec.signature_scheme == Scheme::Ecdsa {
         problems.0.push(Problem {
             field: "spec.signatureScheme".to_owned(),
@@ -133,6 +140,9 @@ pub fn validate(
             trusted_proxies,
             tokens_secret,
             gossip_port: spec.gossip.port,
+            expose: spec.gossip.expose.clone(),
+            network_policy: Some(spec.network_policy.clone().unwrap_or_default())
+                .filter(|policy| policy.enabled != Some(false)),
             log: log(spec.log.unwrap_or_default()),
             audit: audit(spec.audit.unwrap_or_default()),
             restart_revision: spec.restart_revision.clone(),
@@ -146,6 +156,12 @@ pub fn group_of(spec: &SignerGroupSpec) -> Option<Group> {
     let mut unread = Problems::default();
     let members = member::all(spec, &mut unread);
     wallet_and_terms(spec, &members, &mut unread)
+}
+
+/// The policy for the group's signers, if it is valid. The rest of the group may be invalid.
+pub fn policy_file(spec: &SignerGroupSpec, policy: Option<&GroupPolicy>) -> Option<PolicyFile> {
+    let mut problems = Problems::default();
+    rules(spec, policy, group_of(spec).as_ref(), &mut problems).filter(|_| problems.0.is_empty())
 }
 
 /// How many seconds a member may take to get ready with new settings.
@@ -202,6 +218,20 @@ fn check_name(object: &SignerGroup, problems: &mut Problems) {
         );
         problems.spec("metadata.name", what);
     }
+}
+
+fn rules(
+    spec: &SignerGroupSpec,
+    policy: Option<&GroupPolicy>,
+    group: Option<&Group>,
+    problems: &mut Problems,
+) -> Option<PolicyFile> {
+    let rules = find_policy(spec, policy, problems)?;
+    trust_has_bounds(spec, &rules, problems);
+    if let Some(group) = group {
+        policy::fits(&rules, group, problems);
+    }
+    Some(rules)
 }
 
 fn find_policy(
@@ -515,6 +545,7 @@ mod tests {
     #[test]
     fn a_members_own_settings_override_those_of_the_group() {
         let group = samples::group(|group| {
+            group["spec"]["storage"]["storageClassName"] = json!("fast");
             let local = &mut group["spec"]["members"][0]["local"];
             local["kaspaNode"] = json!({"endpoints": ["grpc://near:1"]});
             local["resources"] = json!({"limits": {"memory": "1024Mi"}});
@@ -525,7 +556,7 @@ mod tests {
         let (_, local) = valid.local_members().next().unwrap();
         assert_eq!(local.endpoints, ["grpc://near:1"]);
         assert_eq!(local.resources.limits, [("memory", "1Gi".to_owned())]);
-        assert_eq!(local.storage.size, "2Gi");
+        assert_eq!((local.storage.size.as_str(), local.storage.class.as_deref()), ("2Gi", Some("fast")));
         assert!(local.suspended);
     }
 }

@@ -370,7 +370,8 @@ async fn no_secrets(stage: &Stage) -> Result<()> {
 
 async fn missing_rights(stage: &Stage) -> Result<()> {
     let all: Vec<_> = rights::used().collect();
-    let (operator, nobody) = (rights::missing(&stage.operator).await?, rights::missing(&stage.nobody).await?);
+    let (operator, nobody) =
+        (rights::missing(&stage.operator, None).await?, rights::missing(&stage.nobody, None).await?);
     ensure!(operator.is_empty(), "the chart does not grant {operator:?}");
     ensure!(nobody == all, "the user without rights lacks only {nobody:?}");
     Ok(())

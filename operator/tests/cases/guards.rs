@@ -2,8 +2,11 @@
 //! running, or run the same members twice.
 
 use anyhow::{Context, Result, ensure};
-use igra_crds::{GroupPolicy, SignerGroup};
-use k8s_openapi::api::{apps::v1::StatefulSet, core::v1::Pod};
+use igra_crds::{GroupPolicy, RECONCILE, SignerGroup};
+use k8s_openapi::api::{
+    apps::v1::StatefulSet,
+    core::v1::{ConfigMap, Pod},
+};
 use kube::api::{DeleteParams, ListParams, PostParams};
 use serde_json::{Value, json};
 
@@ -12,7 +15,7 @@ use super::{Case, Ground, NEXT_IMAGE, Stage, condition_of, sample, until};
 pub fn cases() -> Vec<(&'static str, Case)> {
     vec![
         ("only_listed_images_get_the_keys", |stage| Box::pin(images(stage))),
-        ("a_suspended_group_stops_even_if_it_is_invalid_or_paused", |stage| {
+        ("a_suspended_group_stops_even_if_it_is_invalid_or_not_reconciled", |stage| {
             Box::pin(suspended_in_trouble(stage))
         }),
         ("a_suspended_member_stops_even_without_a_policy", |stage| Box::pin(one_suspended(stage))),
@@ -40,6 +43,13 @@ async fn name_images(ground: &Ground) -> Result<()> {
     ensure!(message.starts_with("spec.image: evil.example/signer:1"), "{message}");
     ensure!(sets(ground).await? == before, "the sets changed: {:?}", sets(ground).await?);
 
+    ground.merge::<GroupPolicy>("treasury", json!({"spec": {"amount": {"max": "3"}}})).await?;
+    until("a stricter policy to arrive although the group is invalid", async || {
+        let data = ground.api::<ConfigMap>().get("treasury-gamma").await?.data.unwrap_or_default();
+        Ok(if data["policy.yaml"].contains("maxSompi: 300000000") { Ok(()) } else { Err(data) })
+    })
+    .await?;
+
     name(NEXT_IMAGE).await?;
     ground.condition("treasury", "Valid", "True", "Valid").await?;
     until("every set to have the image that is allowed", async || {
@@ -53,8 +63,8 @@ async fn name_images(ground: &Ground) -> Result<()> {
 async fn suspended_in_trouble(stage: &Stage) -> Result<()> {
     for (name, trouble, policy_goes) in [
         ("nopolicy", json!({}), true),
-        ("paused", json!({"paused": true}), false),
-        ("noimage", json!({"image": "evil.example/signer:1"}), false),
+        ("disabled", json!({"metadata": {"annotations": {RECONCILE: "disabled"}}}), false),
+        ("noimage", json!({"spec": {"image": "evil.example/signer:1"}}), false),
     ] {
         let ground = stage.namespace(&format!("suspended-{name}")).await?;
         ground.create_samples().await?;
@@ -67,9 +77,9 @@ async fn suspended_in_trouble(stage: &Stage) -> Result<()> {
                     ground.api::<GroupPolicy>().delete("treasury", &DeleteParams::default()).await?;
                     ground.condition("treasury", "Valid", "False", "PolicyNotFound").await?;
                 }
-                let mut spec = trouble.clone();
-                spec["suspend"] = json!(true);
-                ground.merge::<SignerGroup>("treasury", json!({"spec": spec})).await?;
+                let mut patch = trouble.clone();
+                patch["spec"]["suspend"] = json!(true);
+                ground.merge::<SignerGroup>("treasury", patch).await?;
                 ground.condition("treasury", "Ready", "False", "Suspended").await?;
                 let wanted =
                     [("foreign", 1), ("treasury-alpha", 0), ("treasury-beta", 0), ("treasury-gamma", 0)];

@@ -98,7 +98,7 @@ async fn refused_policy(stage: &Stage) -> Result<()> {
             let status =
                 ground.condition("treasury", "ApproversRequired", "Unknown", "PolicyNotInForce").await?;
             let message = condition_of(&status, "ApproversRequired")["message"].as_str().unwrap_or_default();
-            ensure!(message.contains("refuse the policy") && message.ends_with(": alpha"), "{message}");
+            ensure!(message.starts_with("alpha: policy: the new policy is refused"), "{message}");
             signer.says("policy", "pass", "as in the file");
             look_again(&ground, &signer).await?;
             ground

@@ -25,6 +25,12 @@ const INIT: &str = "init treasury --namespace made --network testnet-10 --thresh
 
 async fn made_twice(stage: &Stage) -> Result<()> {
     let (here, elsewhere) = (tempfile::tempdir()?, tempfile::tempdir()?);
+    for (right, wrong) in
+        [("grpc://kaspad", "kaspad"), ("gamma", "api"), ("gamma", "tokens"), ("testnet-10", "mainnet")]
+    {
+        ensure!(run(stage, here.path(), &INIT.replace(right, wrong)).await?.is_err(), "{wrong} was accepted");
+        ensure!(!here.path().join("keys").exists(), "{wrong} was refused only after keys were made");
+    }
     succeeds(stage, here.path(), INIT).await?;
     let secrets: Api<Secret> = Api::namespaced(stage.admin.clone(), "made");
     let first = secrets.get("treasury-alpha").await?;
@@ -39,8 +45,8 @@ async fn made_twice(stage: &Stage) -> Result<()> {
     ensure!(other.is_err_and(|said| said.contains("another group")), "another group was not refused");
 
     // As after an interruption: the group is missing, and so is one of the Secrets.
-    let groups: Api<SignerGroup> = Api::namespaced(stage.admin.clone(), "made");
-    groups.delete("treasury", &DeleteParams::default()).await?;
+    let ground = stage.namespace("made").await?;
+    ground.delete_group("treasury").await?;
     secrets.delete("treasury-alpha", &DeleteParams::default()).await?;
     let without = run(stage, elsewhere.path(), INIT).await?;
     ensure!(without.is_err_and(|said| said.contains("--backup")), "a run without the backups should say so");
@@ -48,7 +54,6 @@ async fn made_twice(stage: &Stage) -> Result<()> {
     succeeds(stage, here.path(), INIT).await?;
     ensure!(secrets.get("treasury-alpha").await?.data == first.data, "the keys are not those of the backup");
 
-    let ground = stage.namespace("made").await?;
     stage.with_operator(async { ground.condition("treasury", "Valid", "True", "Valid").await }).await?;
     let policies: Api<GroupPolicy> = Api::namespaced(stage.admin.clone(), "made");
     let policy = serde_json::to_value(policies.get("treasury").await?.status)?;
@@ -87,7 +92,9 @@ async fn succeeds(stage: &Stage, folder: &Path, arguments: &str) -> Result<Strin
 /// Runs `igra` in a folder that is also its user's home. Returns what it printed, or its error.
 async fn run(stage: &Stage, folder: &Path, arguments: &str) -> Result<Result<String, String>> {
     let mut igra = Command::new(program()?);
-    igra.args(arguments.split_whitespace()).current_dir(folder).env("KUBECONFIG", &stage.kubeconfig);
+    igra.args(arguments.split_whitespace())
+        .current_dir(folder)
+        .env("KUBECONFIG", stage.server.kubeconfig_file("admin"));
     let done = igra.env("IGRA_HOME", folder.join("home")).output().await?;
     let text = |bytes: Vec<u8>| String::from_utf8_lossy(&bytes).into_owned();
     Ok(if done.status.success() { Ok(text(done.stdout)) } else { Err(text(done.stderr)) })

@@ -1,31 +1,23 @@
 //! The test cases and what they share: a namespace for each case, the samples, and an operator with the chart's rights.
 
+mod admission;
+mod crashes;
 mod fleet;
 mod guards;
 mod health;
 mod keys;
 mod refusals;
 mod repair;
+mod settings;
 mod unreadable;
 
-use std::{
-    fmt::Debug,
-    future::Future,
-    path::{Path, PathBuf},
-    pin::Pin,
-    time::Instant,
-};
+use std::{fmt::Debug, future::Future, pin::Pin, time::Instant};
 
 use anyhow::{Context, Result, bail};
 use igra_crds::{GroupPolicy, SignerGroup, definitions};
-use igra_group::{MemberKey, SignatureScheme};
 use igra_operator::SignerImages;
 use k8s_openapi::{
-    api::{
-        core::v1::Namespace,
-        rbac::v1::{ClusterRole, ClusterRoleBinding},
-    },
-    apiextensions_apiserver::pkg::apis::apiextensions::v1::CustomResourceDefinition,
+    api::core::v1::Namespace, apiextensions_apiserver::pkg::apis::apiextensions::v1::CustomResourceDefinition,
 };
 use kube::{
     Api, Client, Resource,
@@ -34,7 +26,10 @@ use kube::{
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::{Value, json};
 
-use crate::server::{PATIENCE, Server, programs};
+use crate::{
+    samples::{self, sample},
+    server::{IMAGE, NEXT_IMAGE, PATIENCE, Server, programs},
+};
 
 pub type Case = for<'a> fn(&'a Stage) -> Pin<Box<dyn Future<Output = Result<()>> + 'a>>;
 
@@ -47,17 +42,14 @@ pub fn all() -> Vec<(&'static str, Case)> {
     cases.extend(health::cases());
     cases.extend(keys::cases());
     cases.extend(unreadable::cases());
+    cases.extend(settings::cases());
+    cases.extend(admission::cases());
+    cases.extend(crashes::cases());
     cases
 }
 
-/// An image that groups may name in spec.image.
-pub const NEXT_IMAGE: &str = "igra.dev/signer:next";
-
 pub struct Stage {
-    /// The kubeconfig of a user with all rights, for programs.
-    pub kubeconfig: PathBuf,
-    /// The folder with kubectl.
-    pub programs: PathBuf,
+    pub server: Server,
     /// Has all rights.
     pub admin: Client,
     /// Has the rights that the chart grants to the operator.
@@ -67,23 +59,19 @@ pub struct Stage {
 }
 
 impl Stage {
-    /// Installs the definitions and the operator's rights in the same way as the chart.
-    pub async fn prepare(server: &Server) -> Result<Self> {
-        let stage = Self {
-            kubeconfig: server.kubeconfig_file(),
-            programs: programs()?,
+    /// Installs the chart.
+    pub async fn prepare(server: Server) -> Result<Self> {
+        server.install("igra-system", &[])?;
+        let mut stage = Self {
             admin: server.client("admin").await?,
             operator: server.client("operator").await?,
             nobody: server.client("nobody").await?,
+            server,
         };
         for definition in definitions() {
-            stage.apply_cluster_wide(&definition).await?;
+            stage.wait_for_definition(&definition.metadata.name.unwrap_or_default()).await?;
         }
-        for definition in definitions() {
-            let name = definition.metadata.name.unwrap_or_default();
-            stage.wait_for_definition(&name).await?;
-        }
-        stage.grant().await?;
+        stage.server.start_controllers(&programs()?)?;
         Ok(stage)
     }
 
@@ -96,23 +84,6 @@ impl Stage {
             Ok(if served { Ok(()) } else { Err(conditions) })
         })
         .await
-    }
-
-    /// Gives the operator's user exactly the rights in the rendered manifest.
-    async fn grant(&self) -> Result<()> {
-        let rendered = read_tree("manifests/install.yaml")?;
-        let role = documents(&rendered)?.into_iter().find(|document| document["kind"] == "ClusterRole");
-        let role: ClusterRole = serde_json::from_value(role.context("the manifest has no ClusterRole")?)?;
-        let name = role.metadata.name.clone().context("the role has no name")?;
-        self.apply_cluster_wide(&role).await?;
-        let binding: ClusterRoleBinding = serde_json::from_value(json!({
-            "apiVersion": "rbac.authorization.k8s.io/v1",
-            "kind": "ClusterRoleBinding",
-            "metadata": {"name": name},
-            "roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": name},
-            "subjects": [{"apiGroup": "rbac.authorization.k8s.io", "kind": "User", "name": "operator"}],
-        }))?;
-        self.apply_cluster_wide(&binding).await
     }
 
     pub async fn apply_cluster_wide<K>(&self, object: &K) -> Result<()>
@@ -142,15 +113,22 @@ impl Stage {
 
     /// Runs an operator while the case runs.
     pub async fn with_operator<T>(&self, case: impl Future<Output = Result<T>>) -> Result<T> {
-        let signer_images =
-            SignerImages { default: "igra.dev/signer:test".to_owned(), others: vec![NEXT_IMAGE.to_owned()] };
-        let options = igra_operator::Options { signer_images, admin: None };
-        tokio::select! {
-            played = case => played,
-            ended = igra_operator::run(self.operator.clone(), options, std::future::pending()) => {
-                bail!("the operator ended: {ended:?}")
-            }
-        }
+        with_operator_of(&self.operator, &[], case).await
+    }
+}
+
+/// Runs an operator with this client for these namespaces while the case runs.
+pub async fn with_operator_of<T>(
+    client: &Client,
+    namespaces: &[&str],
+    case: impl Future<Output = Result<T>>,
+) -> Result<T> {
+    let signer_images = SignerImages { default: IMAGE.to_owned(), others: vec![NEXT_IMAGE.to_owned()] };
+    let namespaces = namespaces.iter().map(ToString::to_string).collect();
+    let options = igra_operator::Options { signer_images, admin: None, namespaces, election: None };
+    tokio::select! {
+        played = case => played,
+        ended = igra_operator::run(client.clone(), options, std::future::pending()) => bail!("the operator ended: {ended:?}"),
     }
 }
 
@@ -186,12 +164,7 @@ impl Ground {
     /// The sample group with keys that no other namespace has, because the operator refuses a second group with the
     /// same wallet.
     pub fn group(&self) -> Result<Value> {
-        let mut group = sample("group.yaml")?;
-        for member in group["spec"]["members"].as_array_mut().context("the sample has members")? {
-            let seed = format!("{} {}", self.namespace, member["name"]);
-            member["publicKey"] = json!(public_key(&seed));
-        }
-        Ok(group)
+        samples::group(&self.namespace)
     }
 
     pub async fn merge<K>(&self, name: &str, patch: Value) -> Result<K>
@@ -216,6 +189,7 @@ impl Ground {
     }
 
     pub async fn delete_group(&self, name: &str) -> Result<()> {
+        self.merge::<SignerGroup>(name, confirmation(name)).await?;
         self.api::<SignerGroup>().delete(name, &DeleteParams::default()).await?;
         Ok(())
     }
@@ -238,13 +212,9 @@ impl Ground {
     }
 }
 
-/// A valid public key whose secret key is unknown.
-fn public_key(seed: &str) -> String {
-    let texts =
-        (0..).map(|number: u32| blake3::hash(format!("{seed} {number}").as_bytes()).to_hex().to_string());
-    // About half of all numbers are the x coordinate of a point on the curve.
-    let mut keys = texts.filter(|text| MemberKey::from_hex(SignatureScheme::Schnorr, text).is_ok());
-    keys.next().expect("the numbers go on")
+/// The patch that allows the deletion of the object with this name.
+pub fn confirmation(name: &str) -> Value {
+    json!({"metadata": {"annotations": {"igra.dev/confirm-delete": name}}})
 }
 
 pub fn condition_of<'a>(status: &'a Value, type_: &str) -> &'a Value {
@@ -262,20 +232,4 @@ pub async fn until<T, E: Debug>(what: &str, ask: impl AsyncFn() -> Result<Result
             Err(_) => tokio::time::sleep(std::time::Duration::from_millis(50)).await,
         }
     }
-}
-
-/// A file in `manifests/samples`, as JSON.
-pub fn sample(name: &str) -> Result<Value> {
-    let mut documents = documents(&read_tree(&format!("manifests/samples/{name}"))?)?;
-    documents.pop().with_context(|| format!("{name} is empty"))
-}
-
-fn documents(text: &str) -> Result<Vec<Value>> {
-    let documents = serde_yaml::Deserializer::from_str(text);
-    documents.map(|document| Ok(serde::Deserialize::deserialize(document)?)).collect()
-}
-
-pub fn read_tree(path: &str) -> Result<String> {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(path);
-    std::fs::read_to_string(&path).with_context(|| format!("could not read {}", path.display()))
 }

@@ -304,7 +304,6 @@ async fn immutables(stage: &Stage) -> Result<()> {
         (("/spec/predecessor", json!({"threshold": 1, "publicKeys": [other]})), "predecessor is immutable"),
         (("/spec/members/0/publicKey", json!(other)), "publicKey is immutable"),
         (("/spec/members/0/name", json!("delta")), "members cannot be added, removed or renamed"),
-        (("/spec/storage/storageClassName", json!("fast")), "storageClassName is immutable"),
     ] {
         let after = changed(before.clone(), std::slice::from_ref(&change))?;
         let after: SignerGroup = serde_json::from_value(after)?;
@@ -316,6 +315,7 @@ async fn immutables(stage: &Stage) -> Result<()> {
     let changes = [
         ("/spec/quorum", json!(2)),
         ("/spec/storage/size", json!("512Mi")),
+        ("/spec/storage/storageClassName", json!("fast")),
         ("/spec/members/0/transportId", json!("ab".repeat(32))),
     ];
     let after = serde_json::from_value(changed(before, &changes)?)?;

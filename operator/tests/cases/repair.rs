@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context, Result, ensure};
-use igra_crds::SignerGroup;
+use igra_crds::{RECONCILE, SignerGroup};
 use igra_operator::build::Kind;
 use k8s_openapi::api::{
     apps::v1::StatefulSet,
@@ -29,7 +29,7 @@ pub fn cases() -> Vec<(&'static str, Case)> {
         ("claims_of_others_are_left_alone_until_handed_over", |stage| Box::pin(foreign_claim(stage))),
         ("a_claim_that_cannot_be_written_does_not_block_a_new_policy", |stage| Box::pin(stuck_claim(stage))),
         ("only_objects_that_the_group_owns_are_deleted", |stage| Box::pin(unowned_objects(stage))),
-        ("suspended_and_paused_groups_stay_so", |stage| Box::pin(suspended_and_paused(stage))),
+        ("suspended_and_disabled_groups_stay_so", |stage| Box::pin(suspended_and_disabled(stage))),
         ("a_member_that_moves_away_leaves_its_claim", |stage| Box::pin(moved_away(stage))),
         ("a_deleted_group_leaves_its_claims", |stage| Box::pin(deleted(stage))),
     ]
@@ -81,7 +81,7 @@ async fn versions(ground: &Ground) -> Result<BTreeMap<String, String>> {
             versions.insert(format!("{} {name}", kind.as_str()), format!("{generation} {when:?}"));
         }
     }
-    ensure!(versions.len() == 18, "{versions:?}");
+    ensure!(versions.len() == 19, "{versions:?}");
     Ok(versions)
 }
 
@@ -203,7 +203,7 @@ async fn foreign_claim(stage: &Stage) -> Result<()> {
     let ground = stage.namespace("claims").await?;
     let claim: PersistentVolumeClaim = serde_json::from_value(json!({
         "metadata": {"name": "treasury-beta"},
-        "spec": {"accessModes": ["ReadWriteOncePod"], "resources": {"requests": {"storage": "1Gi"}}},
+        "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "5Gi"}}},
     }))?;
     ground.api().create(&PostParams::default(), &claim).await?;
     ground.create_samples().await?;
@@ -237,6 +237,7 @@ async fn stuck_claim(stage: &Stage) -> Result<()> {
         .with_operator(async {
             ground.condition("treasury", "Synced", "True", "UpToDate").await?;
             let uid = ground.api::<PersistentVolumeClaim>().get("treasury-alpha").await?.metadata.uid;
+            super::settings::bind(&ground, "treasury-alpha", "1Gi").await?;
             // There is no storage class that lets claims grow, so the API server refuses the new size.
             let storage = json!({"spec": {"storage": {"size": "2Gi"}}});
             ground.merge::<SignerGroup>("treasury", storage).await?;
@@ -296,8 +297,8 @@ async fn unowned_objects(stage: &Stage) -> Result<()> {
         .await
 }
 
-async fn suspended_and_paused(stage: &Stage) -> Result<()> {
-    let ground = stage.namespace("paused").await?;
+async fn suspended_and_disabled(stage: &Stage) -> Result<()> {
+    let ground = stage.namespace("disabled").await?;
     ground.create_policy(&sample("policy.yaml")?).await?;
     let mut group = ground.group()?;
     group["spec"]["suspend"] = json!(true);
@@ -309,13 +310,18 @@ async fn suspended_and_paused(stage: &Stage) -> Result<()> {
                 ground.api::<StatefulSet>().get("treasury-alpha").await?.spec.and_then(|spec| spec.replicas);
             ensure!(replicas == Some(0), "{replicas:?}");
             ground
-                .merge::<SignerGroup>("treasury", json!({"spec": {"paused": true, "suspend": false}}))
+                .merge::<SignerGroup>(
+                    "treasury",
+                    json!({"metadata": {"annotations": {RECONCILE: "disabled"}}, "spec": {"suspend": false}}),
+                )
                 .await?;
-            ground.condition("treasury", "Synced", "Unknown", "Paused").await?;
+            ground.condition("treasury", "Synced", "Unknown", "ReconcileDisabled").await?;
             let replicas =
                 ground.api::<StatefulSet>().get("treasury-alpha").await?.spec.and_then(|spec| spec.replicas);
-            ensure!(replicas == Some(0), "changed while paused: {replicas:?}");
-            ground.merge::<SignerGroup>("treasury", json!({"spec": {"paused": false}})).await?;
+            ensure!(replicas == Some(0), "changed while disabled: {replicas:?}");
+            ground
+                .merge::<SignerGroup>("treasury", json!({"metadata": {"annotations": {RECONCILE: null}}}))
+                .await?;
             ground.condition("treasury", "Synced", "True", "UpToDate").await?;
             let replicas =
                 ground.api::<StatefulSet>().get("treasury-alpha").await?.spec.and_then(|spec| spec.replicas);

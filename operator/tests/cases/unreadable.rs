@@ -10,7 +10,7 @@ use kube::{
 };
 use serde_json::{Value, json};
 
-use super::{Case, Ground, Stage, condition_of, sample, until};
+use super::{Case, Ground, Stage, condition_of, confirmation, sample, until};
 
 pub fn cases() -> Vec<(&'static str, Case)> {
     vec![("a_resource_that_cannot_be_read_hides_no_other", |stage| Box::pin(hides_no_other(stage)))]
@@ -25,6 +25,7 @@ async fn hides_no_other(stage: &Stage) -> Result<()> {
     policy["spec"]["approvers"] = json!([{"name": "anna", "scheme": "rsa", "publicKey": "11".repeat(32)}]);
     create::<GroupPolicy>(&ground, &policy).await?;
     let mut group = ground.group()?;
+    group["metadata"] = confirmation("newer")["metadata"].take();
     group["metadata"]["name"] = json!("newer");
     group["spec"]["network"] = json!("testnet-99");
     create::<SignerGroup>(&ground, &group).await?;

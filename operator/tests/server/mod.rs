@@ -1,5 +1,7 @@
 //! Runs a real etcd, API server and controller-manager on loopback, until the value is dropped.
 
+mod chart;
+
 use std::{
     env, fs,
     path::{Path, PathBuf},
@@ -15,11 +17,14 @@ use kube::{
 };
 use tempfile::TempDir;
 
+pub use chart::{IMAGE, NEXT_IMAGE};
+
 /// How long a test waits for a change.
 pub const PATIENCE: Duration = Duration::from_secs(60);
 
-/// The users that the API server knows. Each one's token is the same as its name.
-const USERS: &str = "admin,admin,1,system:masters\noperator,operator,2\nnobody,nobody,3\n";
+/// The users that the API server knows, each after its token.
+const USERS: &str = "admin,admin,1,system:masters\noperator,system:serviceaccount:igra-system:igra-operator,2\n\
+    tenant,system:serviceaccount:tenant:igra-operator,4\nnobody,nobody,3\n";
 
 pub struct Server {
     url: String,
@@ -63,13 +68,15 @@ pub fn programs() -> Result<PathBuf> {
 }
 
 impl Server {
-    /// Starts all three programs and waits until the API server is ready.
+    /// Starts etcd and the API server, and waits until the API server is ready.
     pub async fn start(programs: &Path) -> Result<Self> {
         let (etcd, peer, api) = (free_port()?.port(), free_port()?.port(), free_port()?.port());
         let folder = tempfile::tempdir()?;
         let mut server = Self { url: format!("https://127.0.0.1:{api}"), folder, programs: Vec::new() };
         server.write("tokens.csv", USERS)?;
-        server.write("admin.yaml", &server.kubeconfig("admin"))?;
+        for user in ["admin", "operator"] {
+            server.write(&format!("{user}.yaml"), &kubeconfig(&server.url, user))?;
+        }
         server.make_key()?;
         server.run(
             programs,
@@ -99,40 +106,35 @@ impl Server {
             ],
         )?;
         server.wait_until_ready().await?;
-        server.run(
+        Ok(server)
+    }
+
+    /// Starts the controllers of Kubernetes, which make pods for StatefulSets.
+    pub fn start_controllers(&mut self, programs: &Path) -> Result<()> {
+        self.run(
             programs,
             "kube-controller-manager",
             &[
-                ("kubeconfig", server.path("admin.yaml")),
-                ("service-account-private-key-file", server.path("account.key")),
+                ("kubeconfig", self.path("admin.yaml")),
+                ("service-account-private-key-file", self.path("account.key")),
                 ("leader-elect", "false".to_owned()),
                 ("secure-port", "0".to_owned()),
+                ("kube-api-qps", "200".to_owned()),
             ],
-        )?;
-        Ok(server)
+        )
     }
 
     /// A client with the rights of one of the users.
     pub async fn client(&self, user: &str) -> Result<Client> {
-        let kubeconfig = Kubeconfig::from_yaml(&self.kubeconfig(user))?;
+        let kubeconfig = Kubeconfig::from_yaml(&kubeconfig(&self.url, user))?;
         let mut config = Config::from_custom_kubeconfig(kubeconfig, &KubeConfigOptions::default()).await?;
         config.default_retry = false;
         Ok(Client::try_from(config)?)
     }
 
-    /// The kubeconfig of a user with all rights.
-    pub fn kubeconfig_file(&self) -> PathBuf {
-        self.folder.path().join("admin.yaml")
-    }
-
-    fn kubeconfig(&self, user: &str) -> String {
-        format!(
-            "apiVersion: v1\nkind: Config\ncurrent-context: it\n\
-             clusters: [{{name: it, cluster: {{server: \"{}\", insecure-skip-tls-verify: true}}}}]\n\
-             users: [{{name: it, user: {{token: {user}}}}}]\n\
-             contexts: [{{name: it, context: {{cluster: it, user: it}}}}]\n",
-            self.url
-        )
+    /// The kubeconfig of `admin` or `operator`.
+    pub fn kubeconfig_file(&self, user: &str) -> PathBuf {
+        self.folder.path().join(format!("{user}.yaml"))
     }
 
     async fn wait_until_ready(&mut self) -> Result<()> {
@@ -200,4 +202,21 @@ impl Server {
 /// A plain GET request, for paths that the typed client does not know.
 pub fn http_get(path: &str) -> axum::http::Request<Vec<u8>> {
     axum::http::Request::get(path).body(Vec::new()).expect("a path makes a request")
+}
+
+pub fn kubeconfig(url: &str, user: &str) -> String {
+    format!(
+        "apiVersion: v1\nkind: Config\ncurrent-context: it\n\
+         clusters: [{{name: it, cluster: {{server: \"{url}\", insecure-skip-tls-verify: true}}}}]\n\
+         users: [{{name: it, user: {{token: {user}}}}}]\n\
+         contexts: [{{name: it, context: {{cluster: it, user: it}}}}]\n"
+    )
+}
+
+/// The command that runs the operator as a process. It is killed when its handle is dropped.
+pub fn operator(kubeconfig: &Path) -> tokio::process::Command {
+    let mut operator = tokio::process::Command::new(env!("CARGO_BIN_EXE_igra-operator"));
+    operator.args(["run", "--signer-image", IMAGE, "--admin", "127.0.0.1:0"]);
+    operator.env("KUBECONFIG", kubeconfig).stdout(Stdio::null()).kill_on_drop(true);
+    operator
 }

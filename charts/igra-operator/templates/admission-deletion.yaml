@@ -1,0 +1,55 @@
+{{- /* Each of these three deletions ends a group, and none of them passes the guard of another in time. */}}
+{{- if .Values.admission.deletionGuards }}
+{{- $keep := .Values.crds.keep }}
+{{- $confirmation := "metadata.?annotations[?'igra.dev/confirm-delete'].orValue('')" }}
+{{- include "igra-operator.admission" (dict "root" . "name" "delete-group" "keep" $keep) }}
+spec:
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [igra.dev], apiVersions: ["*"], resources: [signergroups], operations: [DELETE]}
+  validations:
+  - expression: oldObject.{{ $confirmation }} == oldObject.metadata.name
+    reason: Forbidden
+    messageExpression: >-
+      ('this would stop the signers of the group; its keys and volumes would stay. To confirm, first run: ' +
+      'kubectl annotate signergroup %s -n %s --overwrite igra.dev/confirm-delete=%s')
+      .format([oldObject.metadata.name, request.namespace, oldObject.metadata.name])
+
+{{- $groups := "{selector: {}, parameterNotFoundAction: Allow}" }}
+{{- include "igra-operator.admission" (dict "root" . "name" "delete-namespace" "keep" $keep "paramRef" $groups) }}
+spec:
+  # With Fail, no namespace of the cluster could be deleted while the definition of SignerGroup is missing.
+  failurePolicy: Ignore
+  paramKind: {apiVersion: igra.dev/v1alpha1, kind: SignerGroup}
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [""], apiVersions: [v1], resources: [namespaces], operations: [DELETE]}
+  validations:
+  - expression: params.{{ $confirmation }} == params.metadata.name
+    reason: Forbidden
+    messageExpression: >-
+      ('this would destroy the keys and volumes of SignerGroup %s (balance: %s). Without backups of the keys, ' +
+      'its coins would be lost. To confirm, first run: ' +
+      'kubectl annotate signergroup %s -n %s --overwrite igra.dev/confirm-delete=%s')
+      .format([params.metadata.name, params.?status.?balance.orValue('unknown'),
+      params.metadata.name, oldObject.metadata.name, params.metadata.name])
+
+{{- if $keep }}
+{{- include "igra-operator.admission" (dict "root" . "name" "delete-definition" "keep" $keep) }}
+spec:
+  matchConstraints:
+    resourceRules:
+    - apiGroups: [apiextensions.k8s.io]
+      apiVersions: [v1]
+      resources: [customresourcedefinitions]
+      resourceNames: [signergroups.igra.dev, grouppolicies.igra.dev]
+      operations: [DELETE]
+  validations:
+  - expression: oldObject.{{ $confirmation }} == oldObject.metadata.name
+    reason: Forbidden
+    messageExpression: >-
+      ('this would delete all objects of this kind in all namespaces. To confirm, first run: ' +
+      'kubectl annotate crd %s --overwrite igra.dev/confirm-delete=%s')
+      .format([oldObject.metadata.name, oldObject.metadata.name])
+{{- end }}
+{{- end }}

@@ -1,0 +1,26 @@
+{{- if .Values.networkPolicy.enabled }}
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ include "igra-operator.name" $ }}
+  namespace: {{ $.Release.Namespace }}
+  labels: {{- include "igra-operator.labels" $ | nindent 4 }}
+spec:
+  podSelector:
+    matchLabels: {{- include "igra-operator.selector" . | nindent 6 }}
+  policyTypes: [Ingress, Egress]
+  ingress:
+  - ports: [{port: admin, protocol: TCP}]
+  egress:
+  - ports:
+    - {port: 53, protocol: UDP}
+    - {port: 53, protocol: TCP}
+    {{- range .Values.networkPolicy.apiServerPorts }}
+    - {port: {{ . }}, protocol: TCP}
+    {{- end }}
+  - ports: [{port: 9090, protocol: TCP}]
+    to:
+    - namespaceSelector: {}
+      podSelector:
+        matchLabels: {app.kubernetes.io/name: igra-signer}
+{{- end }}

@@ -1,0 +1,87 @@
+//! The settings of the members' pods.
+
+use std::collections::BTreeMap;
+
+use k8s_openapi::api::core::v1::{Affinity, LocalObjectReference, Toleration, TopologySpreadConstraint};
+use kube::KubeSchema;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::{rules, schema::brief};
+
+/// Settings of a signer's pod. They mean the same as in any other pod.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct PodSettings {
+    /// More labels for the pod.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub labels: BTreeMap<String, String>,
+    /// More annotations for the pod.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub annotations: BTreeMap<String, String>,
+    /// Secrets with which the signer's image is pulled.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "brief::<Vec<LocalObjectReference>>")]
+    pub image_pull_secrets: Option<Vec<LocalObjectReference>>,
+    /// The pod runs only on machines with these labels.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node_selector: Option<BTreeMap<String, String>>,
+    /// See `kubectl explain pod.spec.tolerations`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "brief::<Vec<Toleration>>")]
+    pub tolerations: Option<Vec<Toleration>>,
+    /// See `kubectl explain pod.spec.affinity`. Without `podAntiAffinity`, members prefer different machines.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "brief::<Affinity>")]
+    pub affinity: Option<Affinity>,
+    /// See `kubectl explain pod.spec.topologySpreadConstraints`. By default members prefer different zones.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "brief::<Vec<TopologySpreadConstraint>>")]
+    pub topology_spread_constraints: Option<Vec<TopologySpreadConstraint>>,
+    /// The PriorityClass of the pod.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub priority_class_name: Option<String>,
+}
+
+/// CPU and memory of a signer's container.
+#[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct ResourcesSpec {
+    /// The amounts that are reserved for the container.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub requests: Option<ResourceAmounts>,
+    /// The most that the container may use.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub limits: Option<ResourceAmounts>,
+}
+
+#[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct ResourceAmounts {
+    /// For example `500m`, half of a core.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 20))]
+    #[x_kube(validation = rules::quantity("cpu"))]
+    pub cpu: Option<String>,
+    /// For example `512Mi`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 20))]
+    #[x_kube(validation = rules::quantity("memory"))]
+    pub memory: Option<String>,
+}
+
+impl PodSettings {
+    /// Fills a member's settings up with those of its group. Labels and annotations of both count.
+    pub fn or(self, group: Self) -> Self {
+        Self {
+            labels: group.labels.into_iter().chain(self.labels).collect(),
+            annotations: group.annotations.into_iter().chain(self.annotations).collect(),
+            image_pull_secrets: self.image_pull_secrets.or(group.image_pull_secrets),
+            node_selector: self.node_selector.or(group.node_selector),
+            tolerations: self.tolerations.or(group.tolerations),
+            affinity: self.affinity.or(group.affinity),
+            topology_spread_constraints: self
+                .topology_spread_constraints
+                .or(group.topology_spread_constraints),
+            priority_class_name: self.priority_class_name.or(group.priority_class_name),
+        }
+    }
+}

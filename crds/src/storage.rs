@@ -1,0 +1,61 @@
+//! The settings of the members' volumes.
+
+use kube::KubeSchema;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::rules;
+
+#[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct StorageSpec {
+    /// The size of the volume. It can grow if the storage class allows that. It never shrinks: a claim that is larger
+    /// already keeps its size.
+    #[serde(default = "default_storage_size")]
+    #[schemars(length(max = 20))]
+    #[x_kube(validation = rules::quantity("size"))]
+    pub size: String,
+    /// The storage class of the volume. By default the cluster's default class. A claim that exists keeps its class.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 253))]
+    pub storage_class_name: Option<String>,
+    /// ReadWriteOncePod lets only one pod use the volume, and needs a storage driver that supports it. A claim that
+    /// exists keeps its mode.
+    #[serde(default)]
+    pub access_mode: AccessMode,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum AccessMode {
+    #[default]
+    ReadWriteOncePod,
+    ReadWriteOnce,
+}
+
+/// The fields in which one member's volume differs from the group's.
+#[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct MemberStorage {
+    /// The size of the volume.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 20))]
+    #[x_kube(validation = rules::quantity("size"))]
+    pub size: Option<String>,
+    /// The storage class of a new claim.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 253))]
+    pub storage_class_name: Option<String>,
+    /// The access mode of a new claim.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub access_mode: Option<AccessMode>,
+}
+
+impl Default for StorageSpec {
+    fn default() -> Self {
+        Self { size: default_storage_size(), storage_class_name: None, access_mode: AccessMode::default() }
+    }
+}
+
+fn default_storage_size() -> String {
+    "10Gi".to_owned()
+}

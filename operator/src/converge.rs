@@ -1,0 +1,128 @@
+//! Writes all objects of a group, one by one. If one cannot be written, the others are written anyway: a problem with a
+//! Service or with a volume's size must not keep a new policy from the signers.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use igra_crds::SignerGroup;
+use kube::ResourceExt;
+use serde_json::json;
+
+use crate::{
+    Class, Error,
+    apply::{Applier, change_fields, is_controlled_by},
+    build::{self, Intent, Kind, Observed, POLICY_FILE},
+    fetch::Key,
+    reconcile::Operator,
+    status::Sync,
+    storage::{self, Claim, Volume},
+};
+
+/// The result of writing a group's objects.
+#[derive(Default)]
+pub(crate) struct Outcome {
+    pub errors: Vec<Error>,
+    /// The state of each member's volume, by the member's name.
+    pub volumes: BTreeMap<String, Volume>,
+    /// Whether a StatefulSet has changed, so that pods may be outdated now.
+    pub has_new_templates: bool,
+    /// Members whose StatefulSet could not be written, or must not be.
+    pub held_back: BTreeSet<String>,
+    /// The first field that somebody else has added, if there is one.
+    foreign: Option<String>,
+}
+
+/// Claims come first, because the settings of a member name the UID of its claim.
+pub(crate) async fn apply_all(applier: &Applier<'_>, observed: &Observed) -> Outcome {
+    let mut outcome = Outcome::default();
+    let uids = apply_claims(applier, &mut outcome).await;
+    let wanted = build::objects(applier.group, &uids, observed);
+    for intent in &wanted {
+        // A pod does not need its Service.
+        let member = intent.member().filter(|_| intent.kind != Kind::Service);
+        let has_claim = member.is_none_or(|member| uids.contains_key(member));
+        let is_held_back = member.is_some_and(|member| outcome.held_back.contains(member));
+        // Without its claim, a pod could mount somebody else's volume. Without its settings, it could not start.
+        if !has_claim || intent.kind == Kind::StatefulSet && is_held_back {
+            outcome.held_back.extend(member.map(str::to_owned));
+            continue;
+        }
+        match applier.apply(intent).await {
+            Ok(applied) => {
+                outcome.held_back.extend(member.filter(|_| applied.has_foreign_pod_field).map(str::to_owned));
+                outcome.has_new_templates |= applied.written && intent.kind == Kind::StatefulSet;
+                outcome.note_foreign(intent, applied.foreign);
+            }
+            Err(error) => {
+                outcome.held_back.extend(member.map(str::to_owned));
+                outcome.errors.push(error);
+            }
+        }
+    }
+    outcome.errors.extend(applier.prune(&wanted).await);
+    outcome
+}
+
+/// Writes only the policy into the members' ConfigMaps. So a stricter policy arrives even while the rest of the group is
+/// invalid or cannot be written.
+pub(crate) async fn deliver_policy(operator: &Operator, object: &SignerGroup, policy: &str) -> Vec<Error> {
+    let mut errors = Vec::new();
+    for map in operator.cache.objects(Kind::ConfigMap, &Key::of(object)) {
+        let has_another = map.data["data"][POLICY_FILE].as_str().is_some_and(|text| text != policy);
+        if has_another && is_controlled_by(&map, &object.uid().unwrap_or_default()) {
+            let fields = json!({"data": {POLICY_FILE: policy}});
+            errors.extend(change_fields(operator, Kind::ConfigMap, &map, fields).await.err());
+        }
+    }
+    errors
+}
+
+impl Outcome {
+    /// The reason why the objects are not as they should be, if there is one.
+    pub fn trouble(&self) -> Option<Sync> {
+        if self.errors.is_empty() {
+            return self.foreign.clone().map(Sync::ForeignFields);
+        }
+        let words = self.errors.iter().map(Error::to_string).collect::<Vec<_>>().join("; ");
+        let is_foreign = self.errors.iter().all(|error| error.class() == Class::Foreign);
+        Some(if is_foreign { Sync::ForeignOwner(words) } else { Sync::Failed(words) })
+    }
+
+    fn note_foreign(&mut self, intent: &Intent, at: Option<String>) {
+        let told = at.map(|at| format!("{} {}: {at}", intent.kind.as_str(), intent.name));
+        self.foreign = self.foreign.take().or(told);
+    }
+}
+
+/// Returns the UIDs of the claims by member. A member has none if its claim does not exist or belongs to somebody else.
+async fn apply_claims(applier: &Applier<'_>, outcome: &mut Outcome) -> BTreeMap<String, String> {
+    let mut uids = BTreeMap::new();
+    for (member, local) in applier.group.local_members() {
+        let name = build::claim_name(&applier.group.name, &member.name);
+        let live = match applier.find(Kind::PersistentVolumeClaim, &name).await {
+            Ok(live) => live,
+            Err(error) => {
+                outcome.errors.push(error);
+                continue;
+            }
+        };
+        let claim = live.as_ref().map(Claim::of);
+        let intent = build::claim(applier.group, member, &storage::to_write(&local.storage, claim.as_ref()));
+        let applied = applier.apply_over(&intent, live.as_ref()).await;
+        let refusal = applied.as_ref().err().map(Error::to_string);
+        outcome.volumes.extend(
+            claim.map(|claim| (member.name.clone(), storage::volume(&local.storage, &claim, refusal))),
+        );
+        let uid = match applied {
+            Ok(applied) => {
+                outcome.note_foreign(&intent, applied.foreign);
+                Some(applied.uid)
+            }
+            Err(error) => {
+                outcome.errors.push(error);
+                live.and_then(|live| live.uid())
+            }
+        };
+        uids.extend(uid.map(|uid| (member.name.clone(), uid)));
+    }
+    uids
+}

@@ -1,0 +1,236 @@
+//! Caches groups, policies, and the objects that groups consist of. When an object changes, its group is queued for a
+//! reconcile. A standby fills its caches too, so it can take over at once.
+
+mod packed;
+mod resources;
+mod slim;
+mod watch;
+
+use std::{collections::BTreeMap, fmt, sync::Arc, time::Duration};
+
+use igra_crds::{GroupPolicy, SignerGroup};
+use k8s_openapi::api::core::v1::Pod;
+use kube::{
+    Api, Client, Resource, ResourceExt,
+    api::DynamicObject,
+    core::{DeserializeGuard, NamespaceResourceScope},
+};
+use serde::de::DeserializeOwned;
+use tokio::{
+    task::JoinSet,
+    time::{sleep, timeout},
+};
+
+use self::packed::Packed;
+pub(crate) use self::{resources::Resources, watch::Watch};
+use crate::{
+    build::{GROUP_LABEL, Kind, MANAGED_BY, MANAGED_BY_LABEL, MEMBER_LABEL, START_CONFIG},
+    members::is_seen,
+    metrics::Metrics,
+    signers::Signers,
+    wallets::Wallets,
+};
+
+/// How long a reconcile waits for its own write to arrive in the cache.
+const CATCH_UP: Duration = Duration::from_millis(500);
+
+/// A SignerGroup in the cluster. This version of the operator may be unable to read it.
+pub(crate) type FoundGroup = DeserializeGuard<SignerGroup>;
+/// A GroupPolicy in the cluster. This version of the operator may be unable to read it.
+pub(crate) type FoundPolicy = DeserializeGuard<GroupPolicy>;
+
+/// The namespace and name of an object.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Key {
+    pub namespace: String,
+    pub name: String,
+}
+
+/// The objects that the watches have seen.
+pub(crate) struct Cache {
+    pub groups: Arc<Resources<FoundGroup>>,
+    pub policies: Resources<FoundPolicy>,
+    pub signers: Signers,
+    pub wallets: Wallets,
+    pods: Packed<Pod>,
+    objects: BTreeMap<Kind, Packed<DynamicObject>>,
+}
+
+/// The watches that fill a cache. They end when this value is dropped.
+pub(crate) struct Watches {
+    pub cache: Arc<Cache>,
+    pub all: Vec<Arc<Watch>>,
+    pub tasks: JoinSet<()>,
+    metrics: Arc<Metrics>,
+}
+
+impl Key {
+    pub fn new(namespace: &str, name: &str) -> Self {
+        Self { namespace: namespace.to_owned(), name: name.to_owned() }
+    }
+
+    pub fn of(object: &impl Resource) -> Self {
+        Self { namespace: object.namespace().unwrap_or_default(), name: object.name_any() }
+    }
+
+    /// Another object in the same namespace.
+    pub fn sibling(&self, name: &str) -> Self {
+        Self::new(&self.namespace, name)
+    }
+}
+
+impl fmt::Display for Key {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}/{}", self.namespace, self.name)
+    }
+}
+
+impl Watches {
+    /// Starts the watches of each scope. A scope is a namespace, or `None` for the whole cluster.
+    pub fn start(client: &Client, scopes: &[Option<&str>], metrics: Arc<Metrics>) -> Self {
+        let mut this =
+            Self { cache: Arc::new(Cache::new()), all: Vec::new(), tasks: JoinSet::new(), metrics };
+        let ours = format!("{MANAGED_BY_LABEL}={MANAGED_BY}");
+        for &scope in scopes {
+            this.add("SignerGroup", api(client, scope), "", Cache::keep_group);
+            this.add("GroupPolicy", api(client, scope), "", Cache::keep_policy);
+            this.add("Pod", api(client, scope), GROUP_LABEL, Cache::keep_pod);
+            for kind in Kind::ALL {
+                let api = match scope {
+                    Some(namespace) => kind.api(client, namespace),
+                    None => Api::all_with(client.clone(), &kind.api_resource()),
+                };
+                this.add(kind.as_str(), api, &ours, move |cache, key, object| {
+                    cache.keep_object(kind, key, object)
+                });
+            }
+        }
+        this
+    }
+
+    fn add<K>(
+        &mut self,
+        kind: &'static str,
+        api: Api<K>,
+        labels: &str,
+        keep: impl Fn(&Cache, Key, Option<K>) + Send + 'static,
+    ) where
+        K: Resource + Clone + DeserializeOwned + fmt::Debug + Send + 'static,
+    {
+        let (watch, cache) = (Watch::new(kind), self.cache.clone());
+        self.all.push(watch.clone());
+        self.tasks.spawn(
+            watch.run(api, labels.to_owned(), self.metrics.clone(), move |key, object| {
+                keep(&cache, key, object)
+            }),
+        );
+    }
+}
+
+impl Cache {
+    fn new() -> Self {
+        let groups = Arc::new(Resources::new());
+        Self {
+            signers: Signers::new(groups.clone()),
+            groups,
+            policies: Resources::new(),
+            wallets: Wallets::default(),
+            pods: Packed::new(),
+            objects: Kind::ALL.into_iter().map(|kind| (kind, Packed::new())).collect(),
+        }
+    }
+
+    /// The groups that name this policy.
+    pub fn users_of(&self, policy: &Key) -> Vec<Arc<FoundGroup>> {
+        let uses = |group: &SignerGroup| {
+            group.metadata.namespace.as_ref() == Some(&policy.namespace)
+                && group.spec.policy_ref.name == policy.name
+        };
+        self.groups.store.state_filter(|group: &FoundGroup| group.0.as_ref().is_ok_and(uses))
+    }
+
+    /// The group's pods by member. If a member has two pods, it is the younger one.
+    pub fn pods(&self, group: &Key) -> BTreeMap<String, Pod> {
+        let mut pods = self.pods.all_of(group);
+        pods.sort_by_key(|pod| pod.metadata.creation_timestamp.clone());
+        pods.into_iter().filter_map(|pod| Some((pod.labels().get(MEMBER_LABEL)?.clone(), pod))).collect()
+    }
+
+    /// Whether a signer of the group started from this ConfigMap, or may still do so.
+    pub fn is_start_config(&self, map: &str, group: &Key) -> bool {
+        let started = |pod: &Pod| pod.annotations().get(START_CONFIG).is_some_and(|name| name == map);
+        // Until its controller has seen the newest template, a StatefulSet may make a pod from an older one.
+        let may_start = |set: &DynamicObject| {
+            !is_seen(set) || set.data["spec"]["template"]["metadata"]["annotations"][START_CONFIG] == map
+        };
+        self.pods.all_of(group).iter().any(started)
+            || self.objects(Kind::StatefulSet, group).iter().any(may_start)
+    }
+
+    pub fn object(&self, kind: Kind, key: &Key) -> Option<DynamicObject> {
+        self.objects[&kind].get(key)
+    }
+
+    /// The resource version of an object.
+    pub fn version(&self, kind: Kind, key: &Key) -> Option<String> {
+        self.objects[&kind].version(key)
+    }
+
+    /// All objects of a kind that have the group's label.
+    pub fn objects(&self, kind: Kind, group: &Key) -> Vec<DynamicObject> {
+        self.objects[&kind].all_of(group)
+    }
+
+    /// The keys of these objects, which are quicker to get.
+    pub fn keys(&self, kind: Kind, group: &Key) -> Vec<Key> {
+        self.objects[&kind].keys_of(group)
+    }
+
+    fn keep_group(&self, key: Key, group: Option<FoundGroup>) {
+        // A reconcile that finds the group must find its wallet too.
+        self.wallets.note(&key, group.as_ref());
+        let policy = || Some(key.sibling(&self.groups.get(&key)?.0.as_ref().ok()?.spec.policy_ref.name));
+        let before = policy();
+        if self.groups.set(&key, group) {
+            self.groups.queue(key.clone());
+        }
+        // The status of a policy says whether its groups enforce it.
+        before.into_iter().chain(policy()).for_each(|policy| self.policies.queue(policy));
+    }
+
+    fn keep_policy(&self, key: Key, policy: Option<FoundPolicy>) {
+        if self.policies.set(&key, policy) {
+            self.users_of(&key).iter().for_each(|group| self.groups.queue(Key::of(&**group)));
+            self.policies.queue(key);
+        }
+    }
+
+    fn keep_pod(&self, key: Key, pod: Option<Pod>) {
+        self.signers.note(&key, pod.as_ref());
+        let groups = self.pods.set(&key, pod.map(slim::pod).as_ref());
+        groups.into_iter().for_each(|group| self.groups.queue(group));
+    }
+
+    fn keep_object(&self, kind: Kind, key: Key, object: Option<DynamicObject>) {
+        let groups = self.objects[&kind].set(&key, object.map(slim::object).as_ref());
+        groups.into_iter().for_each(|group| self.groups.queue(group));
+    }
+}
+
+/// Waits a short time until a cache shows our own write. Otherwise the next reconcile would decide by the older object.
+pub(crate) async fn catch_up(has_arrived: impl Fn() -> bool) {
+    let arrival = async {
+        while !has_arrived() {
+            sleep(Duration::from_millis(2)).await;
+        }
+    };
+    // A watch that is late must not stop the work.
+    let _ = timeout(CATCH_UP, arrival).await;
+}
+
+pub(crate) fn api<K: Resource<DynamicType = (), Scope = NamespaceResourceScope>>(
+    client: &Client,
+    scope: Option<&str>,
+) -> Api<K> {
+    scope.map_or_else(|| Api::all(client.clone()), |namespace| Api::namespaced(client.clone(), namespace))
+}

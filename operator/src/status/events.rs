@@ -1,0 +1,47 @@
+//! Decides which Events a new status causes. A warning means that somebody should look at the group, so a group that
+//! starts, restarts with new settings or is suspended causes none.
+
+use igra_crds::{ConditionStatus, ConditionType, Reason, SignerGroupStatus};
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
+use kube::runtime::events::{Event, EventType};
+
+/// The API server refuses a longer note.
+const MAX_NOTE_BYTES: usize = 1024;
+
+/// One Event for each condition that has changed. A new group gets only the one about `Valid`, and warnings.
+pub fn events(old: Option<&SignerGroupStatus>, new: &SignerGroupStatus) -> Vec<Event> {
+    let is_news = |condition: &&Condition| match old {
+        Some(old) => !old.conditions.iter().any(|old| {
+            (&old.type_, &old.status, &old.reason) == (&condition.type_, &condition.status, &condition.reason)
+        }),
+        None => condition.type_ == ConditionType::Valid.as_ref() || is_warning(condition, old, new),
+    };
+    let event = |condition: &Condition| {
+        let mut note = format!("{} is {}: {}", condition.type_, condition.status, condition.message);
+        note.truncate(note.floor_char_boundary(MAX_NOTE_BYTES));
+        Event {
+            type_: if is_warning(condition, old, new) { EventType::Warning } else { EventType::Normal },
+            reason: condition.reason.clone(),
+            note: Some(note),
+            action: condition.type_.clone(),
+            secondary: None,
+        }
+    };
+    // Each restart of a member makes its facts unknown for some seconds.
+    let is_known = |condition: &&Condition| condition.reason != Reason::NotReported.as_ref();
+    new.conditions.iter().filter(is_news).filter(is_known).map(event).collect()
+}
+
+fn is_warning(condition: &Condition, old: Option<&SignerGroupStatus>, new: &SignerGroupStatus) -> bool {
+    let fails = |type_: ConditionType| condition.type_ == type_.as_ref() && condition.status == "False";
+    let says = |reason: Reason| condition.reason == reason.as_ref();
+    let is_lost = |type_| fails(type_) && old.is_some_and(|old| old.has(type_, ConditionStatus::True));
+    let planned = [Reason::RollingOut, Reason::Stopping, Reason::Suspended, Reason::SomeSuspended];
+    let is_planned =
+        new.conditions.iter().any(|other| planned.iter().any(|reason| other.reason == reason.as_ref()));
+    [ConditionType::Valid, ConditionType::Synced, ConditionType::Progressing].into_iter().any(fails)
+        || [Reason::PolicyRefused, Reason::MembersQuarantined, Reason::ResizeRefused].into_iter().any(says)
+        || !is_planned
+            && (is_lost(ConditionType::Available)
+                || is_lost(ConditionType::Ready) && says(Reason::MembersNotReady))
+}

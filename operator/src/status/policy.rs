@@ -1,0 +1,141 @@
+//! Says whether a policy is in force: in the status of each group that names it, and in its own.
+
+use igra_crds::{ConditionStatus, ConditionType, GroupPolicy, GroupPolicyStatus, Reason, SignerGroup};
+use k8s_openapi::jiff::Timestamp;
+use kube::ResourceExt;
+
+use super::{
+    Facts, Sync, Verdict,
+    conditions::{described, names, words},
+    stamped,
+};
+use crate::validate::{self, Problem};
+
+/// Builds the status of a policy. `users` are the groups that name it.
+pub fn policy_status(
+    policy: &GroupPolicy,
+    problems: &[Problem],
+    users: &[&SignerGroup],
+    now: Timestamp,
+) -> GroupPolicyStatus {
+    let accepted = match (problems.first(), validate::pays_nothing(&policy.spec)) {
+        (Some(first), _) => (ConditionStatus::False, first.reason, words(problems)),
+        (None, Some(why)) => {
+            (ConditionStatus::True, Reason::PaysNothing, format!("nothing can be paid: {why}"))
+        }
+        (None, None) => (ConditionStatus::True, Reason::Accepted, "its rules can be enforced".to_owned()),
+    };
+    let generation = policy.metadata.generation;
+    let old = policy.status.as_ref().map(|old| old.conditions.as_slice()).unwrap_or_default();
+    let conditions =
+        [(ConditionType::Accepted, accepted), (ConditionType::Programmed, enforced_by(users, policy))];
+    GroupPolicyStatus {
+        observed_generation: generation,
+        conditions: conditions.map(|(type_, verdict)| stamped(type_, verdict, generation, old, now)).to_vec(),
+    }
+}
+
+/// Whether the signers of a group report the newest policy.
+pub(super) fn programmed(facts: &Facts<'_>) -> Verdict {
+    let Some(policy) = facts.policy.filter(|_| facts.policy_file.is_some()) else {
+        let reason = if facts.policy.is_some() { Reason::InvalidPolicy } else { Reason::PolicyNotFound };
+        return (
+            ConditionStatus::False,
+            reason,
+            format!("members keep their last good policy: {}", words(facts.problems)),
+        );
+    };
+    if let Some(members) = described(facts.lines.iter().filter(|line| line.has_trouble("policy"))) {
+        return (ConditionStatus::False, Reason::PolicyRefused, members);
+    }
+    let revision = revision(policy);
+    if let Some(members) = names(facts.with_older_policy()) {
+        let why = if facts.sync == Sync::UpToDate {
+            "that takes about a minute"
+        } else {
+            "see the condition Synced"
+        };
+        return (
+            ConditionStatus::False,
+            Reason::PolicyArriving,
+            format!("policy {revision} has not reached {members} yet; {why}"),
+        );
+    }
+    match names(facts.lines.iter().filter(|line| line.is_wanted() && line.status.policy_file.is_none())) {
+        Some(silent) => {
+            (ConditionStatus::Unknown, Reason::NotReported, format!("no report from {silent} on port 9090"))
+        }
+        None => (
+            ConditionStatus::True,
+            Reason::PolicyInForce,
+            format!("all running local members enforce policy {revision}"),
+        ),
+    }
+}
+
+/// The last policy that all local members enforced.
+pub(super) fn in_force(facts: &Facts<'_>) -> Option<String> {
+    match programmed(facts).0 {
+        ConditionStatus::True => facts.policy.map(revision),
+        ConditionStatus::False | ConditionStatus::Unknown => facts.old?.policy_in_force.clone(),
+    }
+}
+
+pub(super) fn approvers_required(facts: &Facts<'_>) -> Verdict {
+    let Some(policy) = facts.policy.map(|policy| &policy.spec) else {
+        return (ConditionStatus::Unknown, Reason::PolicyNotFound, "there is no policy yet".to_owned());
+    };
+    if let Some(why) = not_in_force(facts) {
+        return (ConditionStatus::Unknown, Reason::PolicyNotInForce, why);
+    }
+    let trusting = policy.sources.iter().filter(|source| source.api.trust_ingress);
+    let names: Vec<&str> = trusting.map(|source| source.name.as_str()).collect();
+    if policy.sources.is_empty() {
+        let message = "the policy has no source, so nobody can ask for a payment";
+        return (ConditionStatus::True, Reason::PaysNothing, message.to_owned());
+    }
+    if names.is_empty() {
+        let message = "every source asks for its approvers' signatures".to_owned();
+        return (ConditionStatus::True, Reason::EverySourceHasApprovers, message);
+    }
+    let message = format!(
+        "source {}: anyone who may submit to one member's API can pay within the policy, without any approver",
+        names.join(", ")
+    );
+    (ConditionStatus::False, Reason::TrustIngress, message)
+}
+
+/// Why members may enforce another policy than the one that the group names.
+fn not_in_force(facts: &Facts<'_>) -> Option<String> {
+    match programmed(facts) {
+        (ConditionStatus::False, _, why) => Some(why),
+        (ConditionStatus::Unknown, _, why) => (facts.sync != Sync::UpToDate).then_some(why),
+        (ConditionStatus::True, _, _) => None,
+    }
+}
+
+fn enforced_by(users: &[&SignerGroup], policy: &GroupPolicy) -> Verdict {
+    if users.is_empty() {
+        return (ConditionStatus::False, Reason::NotUsed, "no SignerGroup names this policy".to_owned());
+    }
+    let enforces = |group: &SignerGroup| {
+        group.status.as_ref().is_some_and(|status| {
+            status.has(ConditionType::PolicyProgrammed, ConditionStatus::True)
+                && status.policy_in_force == Some(revision(policy))
+        })
+    };
+    match users.iter().filter(|group| !enforces(group)).map(|group| group.name_any()).min() {
+        Some(group) => (
+            ConditionStatus::False,
+            Reason::PolicyNotInForce,
+            format!("the condition PolicyProgrammed of SignerGroup {group} says why"),
+        ),
+        None => {
+            (ConditionStatus::True, Reason::PolicyInForce, "all running local members enforce it".to_owned())
+        }
+    }
+}
+
+fn revision(policy: &GroupPolicy) -> String {
+    format!("{}@{}", policy.name_any(), policy.metadata.generation.unwrap_or_default())
+}
