@@ -30,9 +30,10 @@ pub async fn play(environment: Environment, keep: bool, clean_up: bool) -> Resul
         _ = tokio::signal::ctrl_c(), if clean_up => Err(anyhow!("interrupted")),
     };
     if clean_up {
+        kubectl.remove_group(GROUP, GROUP).await?;
         kubectl.remove_operator(OPERATOR_NAMESPACE).await?;
         kubectl.remove_namespaces(&[GROUP, OPERATOR_NAMESPACE]).await?;
-        println!("removed everything except the two CRDs, which the chart keeps");
+        println!("removed everything except the two CRDs and the deletion guards, which the chart keeps");
     }
     played
 }

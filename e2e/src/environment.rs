@@ -52,6 +52,25 @@ impl Environment {
             .with_context(|| format!("could not create {}", this.run_dir.display()))?;
         Ok(this)
     }
+
+    /// The same settings for the second cluster.
+    pub fn second(&self) -> Result<Self> {
+        Ok(Self {
+            kubeconfig: path("IGRA_SECOND_KUBECONFIG")?,
+            run_dir: self.run_dir.join("second"),
+            ..self.clone()
+        })
+    }
+
+    /// The same settings with the chart and the images of an earlier version.
+    pub fn earlier(&self) -> Result<Self> {
+        Ok(Self {
+            chart: path("IGRA_EARLIER_CHART")?,
+            operator_image: text("IGRA_EARLIER_OPERATOR_IMAGE")?,
+            signer_image: text("IGRA_EARLIER_SIGNER_IMAGE")?,
+            ..self.clone()
+        })
+    }
 }
 
 fn text(name: &str) -> Result<String> {

@@ -6,7 +6,13 @@ use anyhow::{Context, Result, ensure};
 use serde_json::Value;
 use tokio::process::Command;
 
-use crate::{fleet::igra, process, recipient, runbook, stage::Stage, wait::until};
+use crate::{
+    fleet::igra,
+    process::{output, refused},
+    recipient, runbook,
+    stage::Stage,
+    wait::until,
+};
 
 const NAME: &str = "shop";
 
@@ -17,8 +23,8 @@ pub async fn from_nothing_to_payouts(stage: &Stage) -> Result<String> {
     fs::create_dir_all(&folder)?;
     fs::write(folder.join("passphrase"), "correct horse battery staple\n")?;
 
-    let told = succeeds(&mut init(stage, &folder)).await?;
-    let again = succeeds(&mut init(stage, &folder)).await?;
+    let told = output(&mut init(stage, &folder)).await?;
+    let again = output(&mut init(stage, &folder)).await?;
     ensure!(told == again, "the second run said something else: {again}");
     let address = told.lines().find_map(|line| line.strip_prefix("The group's address: "));
     let address = address.context("igra init printed no address")?;
@@ -28,28 +34,20 @@ pub async fn from_nothing_to_payouts(stage: &Stage) -> Result<String> {
     stage.node.mine(150).await?;
 
     let shop = recipient::new_address();
-    refused(pay(stage, &folder, &[&shop, "1.5"]), "destinations.allow").await?;
-    let allow = told.lines().find(|line| line.contains("kubectl patch grouppolicy"));
-    let allow = allow.context("igra init does not say how to allow an address")?.replace("ADDRESS", &shop);
-    runbook::run(stage, &allow, "").await?;
-    until("the first payment, when the new policy has reached the signers", 90, async || {
-        let done = process::run(&mut pay(stage, &folder, &[&shop, "1.5"]), None).await?;
-        Ok(if done.status.success() {
-            Ok(())
-        } else {
-            Err(String::from_utf8_lossy(&done.stderr).into_owned())
-        })
-    })
-    .await?;
-    succeeds(&mut pay(stage, &folder, &[&shop, "1.5"])).await?;
+    refused(&mut pay(stage, &folder, &[&shop, "1.5"]), "destinations.allow").await?;
+    let steps: Vec<&str> = told.lines().filter(|line| line.trim().starts_with("kubectl ")).collect();
+    runbook::run(stage, &steps.join(" &&").replace("ADDRESS", &shop), "").await?;
+    // The policy is in force now, so the first try must work.
+    output(&mut pay(stage, &folder, &[&shop, "1.5"])).await?;
+    output(&mut pay(stage, &folder, &[&shop, "1.5"])).await?;
 
     let lines = (1..=20).map(|number| format!("payout-{number},{shop},0.{},\n", 50 + number));
     let list = format!("id,address,amount,memo\n{}", lines.collect::<String>());
     fs::write(folder.join("bad.csv"), list.replace("payout-7,", "payout-6,").replace("0.59", "-1"))?;
-    refused(pay(stage, &folder, &["--file", "bad.csv", "--yes"]), "2 problems").await?;
+    refused(&mut pay(stage, &folder, &["--file", "bad.csv", "--yes"]), "2 problems").await?;
     fs::write(folder.join("payouts.csv"), list)?;
     for _ in 0..2 {
-        succeeds(&mut pay(stage, &folder, &["--file", "payouts.csv", "--yes"])).await?;
+        output(&mut pay(stage, &folder, &["--file", "payouts.csv", "--yes"])).await?;
     }
     let coins = stage.node.coins(&shop).await?;
     ensure!(coins.len() == 21, "the shop has {} coins: {coins:?}", coins.len());
@@ -59,7 +57,7 @@ pub async fn from_nothing_to_payouts(stage: &Stage) -> Result<String> {
         "{results}"
     );
 
-    let status = succeeds(command(stage, &folder).args(["status", NAME, "--output", "json"])).await?;
+    let status = output(command(stage, &folder).args(["status", NAME, "--output", "json"])).await?;
     let status: Value = serde_json::from_str(&status)?;
     ensure!(status["funds"]["balanceSompi"].as_str().is_some_and(|sompi| sompi.len() >= 10), "{status}");
 
@@ -67,12 +65,21 @@ pub async fn from_nothing_to_payouts(stage: &Stage) -> Result<String> {
     let before = stage.kubectl.json(&secret).await?;
     stage.kubectl.run(&["delete", "secret", "shop-beta", "--namespace", NAME]).await?;
     let restore = ["restore", "keys/shop-beta.yaml", "--passphrase-file", "passphrase"];
-    succeeds(command(stage, &folder).args(restore)).await?;
+    output(command(stage, &folder).args(restore)).await?;
     ensure!(stage.kubectl.json(&secret).await?["data"] == before["data"], "the restored keys are others");
 
-    succeeds(command(stage, &folder).args(["halt", NAME, "--reason", "e2e: enough"])).await?;
-    refused(pay(stage, &folder, &[&shop, "1", "--timeout", "2s"]), "").await?;
-    stage.kubectl.run(&["delete", "namespace", NAME, "--wait=false"]).await?;
+    output(command(stage, &folder).args(["halt", NAME, "--reason", "e2e: enough"])).await?;
+    until("the status to show the halt", 30, async || {
+        let status =
+            stage.kubectl.json(&["get", "signergroup", NAME, "--namespace", NAME]).await?["status"].take();
+        Ok(if (0..3).all(|at| status["members"][at]["halted"] == true) {
+            Ok(())
+        } else {
+            Err(status.to_string())
+        })
+    })
+    .await?;
+    stage.kubectl.remove_group(NAME, NAME).await?;
     Ok("a second run of each command changed nothing; 21 payments, one coin for each".to_owned())
 }
 
@@ -93,16 +100,4 @@ fn command(stage: &Stage, folder: &Path) -> Command {
     let mut igra = igra(&stage.environment, NAME);
     igra.current_dir(folder);
     igra
-}
-
-async fn succeeds(command: &mut Command) -> Result<String> {
-    process::output(command).await
-}
-
-/// The command must fail, and say this.
-async fn refused(mut command: Command, words: &str) -> Result<()> {
-    let done = process::run(&mut command, None).await?;
-    let said = String::from_utf8_lossy(&done.stderr);
-    ensure!(!done.status.success() && said.contains(words), "it should be refused with \"{words}\": {said}");
-    Ok(())
 }

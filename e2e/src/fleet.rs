@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result};
 use igra_group::{Depths, Group, Member, MemberKey, Network, SignatureScheme};
-use serde_json::Value;
+use serde_json::{Value, json};
 use serde_yaml::Value as Yaml;
 use tokio::process::Command;
 
@@ -57,10 +57,16 @@ impl Fleet {
         init.args(["--threshold", "2", "--members", &wish.members.join(","), "--node", wish.node]);
         init.args(["--storage", "1Gi", "--no-passphrase", "--timeout", "0s", "--backup"]).arg(&backups);
         process::output(&mut init).await?;
+        Self::find(environment, wish).await
+    }
+
+    /// A group that `igra init` has made.
+    pub async fn find(environment: &Environment, wish: &Wish<'_>) -> Result<Self> {
+        let kubectl = Kubectl::new(environment);
         let group = ["get", "signergroup", wish.name, "--namespace", wish.namespace];
         let group = kubectl.json(&group).await?;
         Ok(Self {
-            kubectl: kubectl.clone(),
+            kubectl,
             namespace: wish.namespace.to_owned(),
             name: wish.name.to_owned(),
             members: serde_json::from_value(group["spec"]["members"].clone())?,
@@ -120,6 +126,42 @@ impl Fleet {
             Ok(Err(format!("{condition}; members {}", status["members"])))
         })
         .await
+    }
+
+    /// Changes fields of the group's specification.
+    pub async fn change(&self, spec: Value) -> Result<()> {
+        let patch = json!({"spec": spec}).to_string();
+        self.kubectl
+            .run(&[
+                "patch",
+                "signergroup",
+                &self.name,
+                "--namespace",
+                &self.namespace,
+                "--type",
+                "merge",
+                "--patch",
+                &patch,
+            ])
+            .await
+            .map(drop)
+    }
+
+    /// The command that an administrator gives right after a change.
+    pub async fn wait_for_change(&self) -> Result<()> {
+        self.kubectl
+            .run(&[
+                "wait",
+                "signergroup",
+                &self.name,
+                "--namespace",
+                &self.namespace,
+                "--for=condition=Ready",
+                "--timeout",
+                "180s",
+            ])
+            .await
+            .map(drop)
     }
 
     /// A member's pod.

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use crate::{
     api::{Api, Ask},
-    fleet::{Fleet, MEMBERS, Wish},
+    fleet::Fleet,
     forward::Forward,
     runbook,
     scenarios::{PAID, submit},
@@ -48,12 +48,12 @@ pub async fn the_runbook_says_why(stage: &mut Stage) -> Result<String> {
     stage.node.resume().await?;
     group.paid(&wages).await?;
 
-    group.pause(true).await?;
+    group.reconcile("disabled").await?;
     let rules = group.forbid_large_payments().await?;
     let taxes = group.ask(stage, "taxes").await?;
     group.hangs_because(stage, &taxes, "policy_differs").await?;
     group.change_policy(&rules).await?;
-    group.pause(false).await?;
+    group.reconcile("enabled").await?;
     group.paid(&taxes).await?;
 
     group.lose_store().await?;
@@ -67,7 +67,7 @@ pub async fn the_runbook_says_why(stage: &mut Stage) -> Result<String> {
     })
     .await?;
 
-    stage.kubectl.run(&["delete", "namespace", NAME, "--wait=false"]).await?;
+    stage.kubectl.remove_group(NAME, NAME).await?;
     let slowest = group.took.iter().max().copied().unwrap_or_default();
     Ok(format!("{} cases, the slowest answer after {slowest:.1?}", group.took.len()))
 }
@@ -75,16 +75,7 @@ pub async fn the_runbook_says_why(stage: &mut Stage) -> Result<String> {
 impl Hanging {
     /// A 2-of-2 group without coins.
     async fn set(stage: &Stage) -> Result<Self> {
-        let node = stage.node.endpoint();
-        let wish = Wish {
-            namespace: NAME,
-            name: NAME,
-            node: &node,
-            recipient: &stage.recipient,
-            members: &MEMBERS[..2],
-        };
-        let fleet = Fleet::apply(&stage.environment, &stage.kubectl, &wish).await?;
-        fleet.condition("Ready", "True", 120).await?;
+        let fleet = stage.two_of_two(NAME).await?;
         let pod = format!("pod/{}", fleet.pod(ASKED));
         let api = Api::new(Forward::open(&stage.kubectl, NAME, &pod, 8080).await?, fleet.token()?)?;
         let inspect = runbook::inspection(stage)?.replace("treasury", NAME) + " --output json";
@@ -113,10 +104,17 @@ impl Hanging {
         self.api.event_in(event, &PAID, 120).await.map(drop)
     }
 
-    /// While the group is paused the operator leaves a member's files as somebody changed them.
-    async fn pause(&self, paused: bool) -> Result<()> {
-        let patch = json!({"spec": {"paused": paused}}).to_string();
-        self.kubectl(&["patch", "signergroup", NAME, "--type", "merge", "--patch", &patch]).await.map(drop)
+    /// Without reconciles, the operator leaves a member's files as somebody changed them.
+    async fn reconcile(&self, value: &str) -> Result<()> {
+        self.kubectl(&[
+            "annotate",
+            "signergroup",
+            NAME,
+            "--overwrite",
+            &format!("igra.dev/reconcile={value}"),
+        ])
+        .await
+        .map(drop)
     }
 
     /// Gives one member a policy of its own, and returns the one that it had.

@@ -14,11 +14,12 @@ pub struct HostProcess(libc::pid_t);
 pub enum Signal {
     Stop,
     Kill,
+    Terminate,
 }
 
 impl HostProcess {
-    /// The signer of a pod: the process named `igra-signer` in the pod's control group.
-    pub fn signer_of(pod_uid: &str) -> Result<Self> {
+    /// The process with this name in a pod's control group.
+    pub fn of(program: &str, pod_uid: &str) -> Result<Self> {
         // The name of a control group has the pod's uid with dashes, or with underscores if systemd manages the groups.
         let names = [pod_uid.to_owned(), pod_uid.replace('-', "_")];
         for entry in fs::read_dir("/proc").context("could not read the list of processes")? {
@@ -28,12 +29,12 @@ impl HostProcess {
             };
             let read = |file: &str| fs::read_to_string(entry.path().join(file)).unwrap_or_default();
             let group = read("cgroup");
-            if read("comm").trim() == "igra-signer" && names.iter().any(|name| group.contains(name)) {
+            if read("comm").trim() == program && names.iter().any(|name| group.contains(name)) {
                 return Ok(Self(id));
             }
         }
         bail!(
-            "no igra-signer of the pod {pod_uid} runs on this machine; this scenario needs xtask's own cluster"
+            "no {program} of the pod {pod_uid} runs on this machine; this scenario needs xtask's own cluster"
         )
     }
 
@@ -42,6 +43,7 @@ impl HostProcess {
         let number = match signal {
             Signal::Stop => libc::SIGSTOP,
             Signal::Kill => libc::SIGKILL,
+            Signal::Terminate => libc::SIGTERM,
         };
         let done = send(self.0, number);
         if done != 0 {

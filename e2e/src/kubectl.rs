@@ -6,7 +6,7 @@ use anyhow::{Context, Result, bail};
 use serde_json::Value;
 use tokio::process::Command;
 
-use crate::{environment::Environment, process};
+use crate::{environment::Environment, process, wait::until};
 
 /// kubectl and helm with the run's kubeconfig.
 #[derive(Clone)]
@@ -80,10 +80,33 @@ impl Kubectl {
 
     /// Uninstalls the operator if it is installed.
     pub async fn remove_operator(&self, namespace: &str) -> Result<()> {
-        let mut helm = Command::new(&self.environment.helm);
-        helm.env("KUBECONFIG", &self.environment.kubeconfig);
-        helm.args(["uninstall", "igra", "--namespace", namespace, "--ignore-not-found"]);
-        process::output(&mut helm).await.map(drop)
+        process::output(&mut self.helm(&[
+            "uninstall",
+            "igra",
+            "--namespace",
+            namespace,
+            "--ignore-not-found",
+        ]))
+        .await
+        .map(drop)
+    }
+
+    /// Confirms the deletion of a group, and begins to delete its namespace. Both may be missing.
+    pub async fn remove_group(&self, namespace: &str, name: &str) -> Result<()> {
+        let confirmation = format!("igra.dev/confirm-delete={name}");
+        process::run(
+            &mut self.command(&["annotate", "signergroup", name, "--namespace", namespace, &confirmation]),
+            None,
+        )
+        .await?;
+        until("the API server to see the confirmation", 10, async || {
+            Ok(self
+                .run(&["delete", "namespace", namespace, "--ignore-not-found", "--wait=false"])
+                .await
+                .map(drop)
+                .map_err(|error| error.to_string()))
+        })
+        .await
     }
 
     /// Deletes namespaces with everything in them, and waits until they are gone.
@@ -91,13 +114,29 @@ impl Kubectl {
         self.run(&[&["delete", "namespace", "--ignore-not-found"], names].concat()).await.map(drop)
     }
 
+    /// Runs a command that must fail with these words. Returns its message.
+    pub async fn refused(&self, arguments: &[&str], words: &str) -> Result<String> {
+        process::refused(&mut self.command(arguments), words).await
+    }
+
+    /// The cluster's only node.
+    pub async fn node(&self) -> Result<Value> {
+        Ok(self.json(&["get", "nodes"]).await?["items"][0].take())
+    }
+
+    /// A helm command, not yet started.
+    pub fn helm(&self, arguments: &[&str]) -> Command {
+        let mut helm = Command::new(&self.environment.helm);
+        helm.env("KUBECONFIG", &self.environment.kubeconfig).args(arguments);
+        helm
+    }
+
     /// `helm upgrade --install` of the operator's chart with the run's images.
     pub async fn install_operator(&self, namespace: &str) -> Result<()> {
         let environment = &self.environment;
         let (repository, tag) = split_image(&environment.operator_image)?;
-        let mut helm = Command::new(&environment.helm);
-        helm.env("KUBECONFIG", &environment.kubeconfig);
-        helm.args(["upgrade", "--install", "igra"]).arg(&environment.chart);
+        let mut helm = self.helm(&["upgrade", "--install", "igra"]);
+        helm.arg(&environment.chart);
         helm.args(["--namespace", namespace, "--create-namespace", "--wait", "--timeout", "120s"]);
         for value in [
             format!("image.repository={repository}"),

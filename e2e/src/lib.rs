@@ -5,6 +5,7 @@
 
 pub mod api;
 pub mod demo;
+pub mod draining;
 pub mod environment;
 pub mod first_hour;
 pub mod fleet;
@@ -12,6 +13,8 @@ pub mod forward;
 pub mod hanging;
 pub mod host;
 pub mod kubectl;
+pub mod leader;
+pub mod mistakes;
 pub mod node;
 pub mod process;
 pub mod progress;
@@ -20,5 +23,7 @@ pub mod rolling;
 pub mod runbook;
 pub mod scenarios;
 pub mod stage;
+pub mod two_clusters;
+pub mod upgrade;
 pub mod wait;
 pub mod watching;

@@ -1,8 +1,8 @@
-//! The program `igra-e2e`, with the commands `demo` and `test`. `cargo xtask` starts it.
+//! The program `igra-e2e`, with the commands `demo`, `test` and `upgrade`. `cargo xtask` starts it.
 
 use anyhow::Result;
 use clap::Parser;
-use igra_e2e::{demo, environment::Environment, scenarios};
+use igra_e2e::{demo, environment::Environment, scenarios, upgrade};
 
 /// The demo and the end-to-end tests. Start them with `cargo xtask demo` and `cargo xtask test`.
 #[derive(Parser)]
@@ -17,6 +17,8 @@ enum Command {
         #[arg(long, conflicts_with = "keep")]
         clean_up: bool,
     },
+    /// Upgrade from an earlier version while a group pays.
+    Upgrade,
     /// Run the end-to-end scenarios, one after the other.
     Test {
         /// Also run those that take more than a minute.
@@ -37,6 +39,7 @@ async fn main() -> Result<()> {
     let _set_already = rustls::crypto::ring::default_provider().install_default();
     match command {
         Command::Demo { keep, clean_up } => demo::play(environment, keep, clean_up).await,
+        Command::Upgrade => upgrade::play(environment).await,
         Command::Test { all, only } => scenarios::test(environment, all, only.as_deref()).await,
     }
 }

@@ -6,7 +6,7 @@ use std::{
     process::{Output, Stdio},
 };
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result, bail, ensure};
 use tokio::{
     io::AsyncWriteExt,
     process::{Child, Command},
@@ -30,6 +30,18 @@ pub async fn run(command: &mut Command, input: Option<&str>) -> Result<Output> {
         stdin.write_all(text.as_bytes()).await?;
     }
     Ok(child.wait_with_output().await?)
+}
+
+/// Runs a command that must fail with these words. Returns its message.
+pub async fn refused(command: &mut Command, words: &str) -> Result<String> {
+    let done = run(command, None).await?;
+    let said = String::from_utf8_lossy(&done.stderr);
+    ensure!(
+        !done.status.success() && said.contains(words),
+        "{} should fail with \"{words}\": {said}",
+        name(command)
+    );
+    Ok(said.trim().to_owned())
 }
 
 /// The error message of a failed command.

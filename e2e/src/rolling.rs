@@ -14,7 +14,7 @@ use crate::{
     fleet::{MEMBERS, condition_of},
     kubectl::MISSING_IMAGE,
     scenarios::submit,
-    stage::{GROUP, Stage},
+    stage::Stage,
 };
 
 const SUBMITTED: [&str; 4] = ["submitted", "accepted", "settled", "paid"];
@@ -31,55 +31,48 @@ struct Paid {
 }
 
 pub async fn settings_arrive_one_by_one(stage: &Stage) -> Result<String> {
+    let paid = while_paying(stage, "rolling", change_settings(stage)).await?;
+    Ok(format!("a missing image stopped at the first member; {paid}"))
+}
+
+/// Pays once a second during some work, which must always leave a quorum ready. Says how the payments went.
+pub async fn while_paying(
+    stage: &Stage,
+    name: &str,
+    work: impl Future<Output = Result<()>>,
+) -> Result<String> {
     let is_over = Cell::new(false);
     let changes = async {
-        let changed = change_settings(stage).await;
+        let changed = work.await;
         is_over.set(true);
         changed
     };
-    let (paid, changed) = tokio::join!(pay_until(stage, &is_over), changes);
+    let (paid, changed) = tokio::join!(pay_until(stage, name, &is_over), changes);
     changed?;
     let Paid { count, slowest, fewest_ready } = paid?;
     ensure!(fewest_ready >= 2, "only {fewest_ready} members were ready at the same time");
-    Ok(format!(
-        "a missing image stopped at the first member; {count} payments meanwhile, the slowest submitted after {:.1} s",
-        slowest.as_secs_f64()
-    ))
+    Ok(format!("{count} payments meanwhile, the slowest submitted after {:.1} s", slowest.as_secs_f64()))
 }
 
 async fn change_settings(stage: &Stage) -> Result<()> {
     let first = pods(stage).await?;
     let image = |name: Option<&str>| json!({"image": name, "imagePullPolicy": "Never", "rollout": {"deadline": "20s"}});
     let next = stage.environment.next_signer_image.as_str();
-    change(stage, image(Some(next))).await?;
-    wait_for_change(stage).await?;
+    stage.fleet.change(image(Some(next))).await?;
+    stage.fleet.wait_for_change().await?;
     let second = pods(stage).await?;
     ensure!(replaced(&first, &second) == 3, "Ready came before every member had the new image");
     let pod = stage.fleet.pod_json("gamma").await?;
     ensure!(pod["spec"]["containers"][0]["image"] == next, "{}", pod["spec"]);
 
-    change(stage, image(Some(MISSING_IMAGE))).await?;
+    stage.fleet.change(image(Some(MISSING_IMAGE))).await?;
     let status = stage.fleet.condition("Progressing", "False", 90).await?;
     let stalled = condition_of(&status, "Progressing")["message"].as_str().unwrap_or_default();
     ensure!(stalled.contains("ImagePull") || stalled.contains("ErrImage"), "{status}");
     let third = pods(stage).await?;
     ensure!(replaced(&second, &third) == 1, "the missing image reached more than one member");
-    change(stage, image(None)).await?;
-    wait_for_change(stage).await
-}
-
-async fn change(stage: &Stage, spec: Value) -> Result<()> {
-    let patch = json!({"spec": spec}).to_string();
-    let arguments =
-        ["patch", "signergroup", GROUP, "--namespace", GROUP, "--type", "merge", "--patch", &patch];
-    stage.kubectl.run(&arguments).await.map(drop)
-}
-
-/// The command that an administrator gives right after a change.
-async fn wait_for_change(stage: &Stage) -> Result<()> {
-    let ready = "--for=condition=Ready";
-    let arguments = ["wait", "signergroup", GROUP, "--namespace", GROUP, ready, "--timeout", "180s"];
-    stage.kubectl.run(&arguments).await.map(drop)
+    stage.fleet.change(image(None)).await?;
+    stage.fleet.wait_for_change().await
 }
 
 async fn pods(stage: &Stage) -> Result<Vec<Value>> {
@@ -95,11 +88,11 @@ fn replaced(before: &[Value], after: &[Value]) -> usize {
 }
 
 /// Pays about once a second.
-async fn pay_until(stage: &Stage, is_over: &Cell<bool>) -> Result<Paid> {
+async fn pay_until(stage: &Stage, name: &str, is_over: &Cell<bool>) -> Result<Paid> {
     let mut paid = Paid { count: 0, slowest: Duration::ZERO, fewest_ready: usize::MAX };
     while !is_over.get() {
         let begun = Instant::now();
-        let ready = pay(stage, &format!("e2e-rolling-{}", paid.count)).await?;
+        let ready = pay(stage, &format!("e2e-{name}-{}", paid.count)).await?;
         paid.count += 1;
         paid.slowest = paid.slowest.max(begun.elapsed());
         paid.fewest_ready = paid.fewest_ready.min(ready);

@@ -1,4 +1,4 @@
-//! Runs the commands in `docs/operations.md` and `docs/runbook.md` exactly as they are written there.
+//! Runs the commands in `docs/reference/orders.md` and `docs/runbook.md` exactly as they are written there.
 
 use std::{env, ffi::OsString, fs};
 
@@ -96,7 +96,7 @@ pub(crate) fn inspection(stage: &Stage) -> Result<String> {
 
 /// The commands in the section "Orders".
 fn commands(stage: &Stage) -> Result<Vec<String>> {
-    let section = section(stage, "operations.md", "### Orders")?;
+    let section = section(stage, "reference/orders.md", "## Orders")?;
     let lines = section.lines().filter(|line| line.starts_with("kubectl exec "));
     Ok(lines.map(str::to_owned).collect())
 }

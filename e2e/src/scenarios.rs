@@ -1,18 +1,21 @@
 //! The end-to-end scenarios. They run one after the other on the same real cluster, with a real Kaspa node.
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
 
 use crate::{
     api::{Api, Ask, http_client},
+    draining,
     environment::Environment,
     first_hour,
     fleet::{self, Fleet, MEMBERS, Wish, condition_of},
     hanging,
     host::{HostProcess, Signal},
+    leader, mistakes, process,
     progress::Progress,
     rolling, runbook,
-    stage::{GROUP, Stage},
+    stage::{GROUP, OPERATOR_NAMESPACE, Stage},
+    two_clusters,
     wait::until,
     watching,
 };
@@ -20,61 +23,79 @@ use crate::{
 /// The states of an event whose payment is settled or final.
 pub(crate) const PAID: [&str; 2] = ["settled", "paid"];
 
-const HANGING: &str = "the runbook says why a payment hangs";
-const ROLLING: &str = "new settings reach one member after another";
-/// Scenarios that take more than a minute. They run only if all are asked for, or one of them by its name.
-const LONG: [&str; 2] = [HANGING, ROLLING];
-
 /// Runs the scenarios, or those whose name contains `only`. Prints a line for each, and fails if one failed.
 pub async fn test(environment: Environment, all: bool, only: Option<&str>) -> Result<()> {
     let progress = Progress::new();
-    let mut stage = Stage::set(environment, &progress).await?;
-    let mut failed = Vec::new();
-    let names = [
-        "an event is paid and its coin found",
-        "a first hour with igra",
-        "bad requests are refused",
-        "Prometheus finds the signers",
-        "the orders in the docs",
-        "a signer killed before it answers",
-        "a wrong key in a Secret",
-        "an invalid group",
-        "an outage of the Kaspa node",
-        HANGING,
-        ROLLING,
-        "a member restored by the runbook",
-        "a group without a policy is suspended",
-    ];
-    let is_wanted = |name: &&str| only.map_or(all || !LONG.contains(name), |part| name.contains(part));
-    for name in names.into_iter().filter(is_wanted) {
-        let result = progress
-            .step(name, async {
-                let found = match name {
-                    "an event is paid and its coin found" => an_event_is_paid(&stage).await?,
-                    "a first hour with igra" => first_hour::from_nothing_to_payouts(&stage).await?,
-                    "bad requests are refused" => bad_requests_are_refused(&stage).await?,
-                    "Prometheus finds the signers" => watching::signers_are_scraped(&stage).await?,
-                    "the orders in the docs" => runbook::orders_work(&stage).await?,
-                    "a signer killed before it answers" => a_signer_killed_before_it_answers(&stage).await?,
-                    "a wrong key in a Secret" => a_wrong_key_shows_in_the_status(&stage).await?,
-                    "an invalid group" => an_invalid_group_is_refused(&stage).await?,
-                    "an outage of the Kaspa node" => an_outage_restarts_nothing(&mut stage).await?,
-                    HANGING => hanging::the_runbook_says_why(&mut stage).await?,
-                    ROLLING => rolling::settings_arrive_one_by_one(&stage).await?,
-                    "a member restored by the runbook" => runbook::a_member_is_restored(&stage).await?,
-                    "a group without a policy is suspended" => a_group_without_policy_stops(&stage).await?,
-                    other => bail!("no scenario is named {other}"),
-                };
-                Ok(((), found))
-            })
-            .await;
-        if let Err(error) = result {
+    let stage = &mut Stage::set(environment, &progress).await?;
+    let mut run = Run { progress, all, only, count: 0, failed: Vec::new() };
+    run.short("a new installation is healthy", a_new_installation_is_healthy(stage)).await;
+    run.short("an event is paid and its coin found", an_event_is_paid(stage)).await;
+    run.short("a first hour with igra", first_hour::from_nothing_to_payouts(stage)).await;
+    run.short("bad requests are refused", bad_requests_are_refused(stage)).await;
+    run.short("Prometheus finds the signers", watching::signers_are_scraped(stage)).await;
+    run.short("the orders in the docs", runbook::orders_work(stage)).await;
+    run.short("a signer killed before it answers", a_signer_killed_before_it_answers(stage)).await;
+    run.short("a wrong key in a Secret", a_wrong_key_shows_in_the_status(stage)).await;
+    run.short("an invalid group", an_invalid_group_is_refused(stage)).await;
+    run.short("a namespace deleted by mistake", mistakes::deleted_namespace(stage)).await;
+    run.short("a volume that cannot grow", mistakes::volume_too_large(stage)).await;
+    run.short("the operator's token in wrong hands", mistakes::leaked_token(stage)).await;
+    run.short("a standby replaces the leader", leader::a_standby_takes_over(stage)).await;
+    run.short("an outage of the Kaspa node", an_outage_restarts_nothing(stage)).await;
+    run.long("the runbook says why a payment hangs", hanging::the_runbook_says_why(stage)).await;
+    run.long("new settings reach one member after another", rolling::settings_arrive_one_by_one(stage)).await;
+    run.long("a node is drained", draining::both_groups_let_it_end(stage)).await;
+    run.long("members in two clusters pay together", two_clusters::pay_together(stage)).await;
+    run.short("a member restored by the runbook", runbook::a_member_is_restored(stage)).await;
+    run.short("a group without a policy is suspended", a_group_without_policy_stops(stage)).await;
+    ensure!(run.count > 0, "no scenario has such a name");
+    ensure!(run.failed.is_empty(), "failed: {}", run.failed.join("; "));
+    Ok(())
+}
+
+struct Run<'a> {
+    progress: Progress,
+    all: bool,
+    only: Option<&'a str>,
+    count: usize,
+    failed: Vec<&'static str>,
+}
+
+impl Run<'_> {
+    async fn short(&mut self, name: &'static str, scenario: impl Future<Output = Result<String>>) {
+        if self.only.is_some_and(|part| !name.contains(part)) {
+            return;
+        }
+        self.count += 1;
+        if let Err(error) = self.progress.step(name, Box::pin(async { Ok(((), scenario.await?)) })).await {
             println!("          {error:#}");
-            failed.push(name);
+            self.failed.push(name);
         }
     }
-    ensure!(failed.is_empty(), "failed: {}", failed.join("; "));
-    Ok(())
+
+    /// A scenario that takes about a minute or more runs only if all are asked for, or if it is named.
+    async fn long(&mut self, name: &'static str, scenario: impl Future<Output = Result<String>>) {
+        if self.all || self.only.is_some() {
+            self.short(name, scenario).await;
+        }
+    }
+}
+
+async fn a_new_installation_is_healthy(stage: &Stage) -> Result<String> {
+    process::output(&mut stage.kubectl.helm(&["test", "igra", "--namespace", OPERATOR_NAMESPACE])).await?;
+    let status = stage.fleet.condition("PolicyProgrammed", "True", 30).await?;
+    let alpha = &status["members"][0];
+    ensure!(alpha["version"] == env!("CARGO_PKG_VERSION") && alpha["quarantined"] == false, "{alpha}");
+    ensure!(status["policyInForce"] == "treasury@1", "{status}");
+    let warnings = stage
+        .kubectl
+        .json(&["get", "events", "--namespace", GROUP, "--field-selector", "type=Warning"])
+        .await?;
+    let warnings = warnings["items"].as_array().context("no list of Events")?;
+    // The kubelet warns of a pod that starts slowly, which depends on the machine.
+    ensure!(warnings.iter().all(|event| event["involvedObject"]["kind"] != "SignerGroup"), "{warnings:?}");
+    let reasons: Vec<&str> = warnings.iter().filter_map(|event| event["message"].as_str()).collect();
+    Ok(format!("helm test passes; no warning from the operator, and from Kubernetes: {reasons:?}"))
 }
 
 async fn an_event_is_paid(stage: &Stage) -> Result<String> {
@@ -123,7 +144,7 @@ async fn bad_requests_are_refused(stage: &Stage) -> Result<String> {
 async fn a_signer_killed_before_it_answers(stage: &Stage) -> Result<String> {
     let pod = stage.fleet.pod_json("gamma").await?;
     let uid = pod["metadata"]["uid"].as_str().context("a pod without uid")?.to_owned();
-    let victim = HostProcess::signer_of(&uid)?;
+    let victim = HostProcess::of("igra-signer", &uid)?;
     // The signer is stopped first, so that it cannot answer. It is killed when the others have paid.
     victim.signal(Signal::Stop)?;
     let alpha = stage.member_api("alpha").await?;
@@ -179,7 +200,7 @@ async fn a_wrong_key_shows_in_the_status(stage: &Stage) -> Result<String> {
         })
     })
     .await?;
-    stage.kubectl.run(&["delete", "namespace", namespace, "--wait=false"]).await?;
+    stage.kubectl.remove_group(namespace, name).await?;
     Ok(message)
 }
 
@@ -228,14 +249,11 @@ async fn an_outage_restarts_nothing(stage: &mut Stage) -> Result<String> {
     Ok(format!("all live and none ready meanwhile ({reason}); no pod restarted"))
 }
 
-/// Follows `docs/operations.md`.
+/// Follows `docs/reference/changes.md`.
 async fn a_group_without_policy_stops(stage: &Stage) -> Result<String> {
     let in_group =
         async |arguments: &[&str]| stage.kubectl.run(&[arguments, &["--namespace", GROUP]].concat()).await;
-    let suspend = async |suspend: bool| {
-        let patch = json!({"spec": {"suspend": suspend}}).to_string();
-        in_group(&["patch", "signergroup", GROUP, "--type", "merge", "--patch", &patch]).await
-    };
+    let suspend = async |suspend: bool| stage.fleet.change(json!({"suspend": suspend})).await;
     in_group(&["delete", "grouppolicy", GROUP]).await?;
     suspend(true).await?;
     let suspended = r#"--for=jsonpath={.status.conditions[?(@.type=="Ready")].reason}=Suspended"#;

@@ -65,6 +65,16 @@ impl Stage {
         Ok(Self { environment, kubectl, node, fleet, address, recipient, api })
     }
 
+    /// Makes a 2-of-2 group without coins, and waits until it is Ready.
+    pub async fn two_of_two(&self, name: &str) -> Result<Fleet> {
+        let node = self.node.endpoint();
+        let wish =
+            Wish { namespace: name, name, node: &node, recipient: &self.recipient, members: &MEMBERS[..2] };
+        let fleet = Fleet::apply(&self.environment, &self.kubectl, &wish).await?;
+        fleet.condition("Ready", "True", 120).await?;
+        Ok(fleet)
+    }
+
     /// Opens a connection to the admin port of one member.
     pub async fn member_admin(&self, member: &str) -> Result<Forward> {
         Forward::open(&self.kubectl, GROUP, &format!("pod/{}", self.fleet.pod(member)), 9090).await

@@ -14,7 +14,7 @@ use crate::generate;
 use crate::images;
 use crate::places::Places;
 use crate::programs::{command, streamed};
-use crate::scenarios;
+use crate::scenarios::{self, E2e};
 use crate::setup::{self, Scope};
 use crate::workspace;
 
@@ -59,15 +59,6 @@ enum Task {
     Cluster(ClusterTask),
 }
 
-#[derive(Args, Debug)]
-struct E2e {
-    /// Run only the scenarios whose name contains this text.
-    name: Option<String>,
-    /// Also run those that take more than a minute.
-    #[arg(long)]
-    all: bool,
-}
-
 /// The options of the simulator.
 #[derive(Args, Debug)]
 struct Sim {
@@ -94,6 +85,9 @@ struct Bench {
     /// Measure only the whole group, and skip the benchmarks of single parts, which take some minutes.
     #[arg(long)]
     group_only: bool,
+    /// Measure the operator instead, on a real API server. Numbers of groups may follow [default: 1 10 100 1000].
+    #[arg(long, conflicts_with = "group_only")]
+    operator: bool,
     /// Passed to igra-devnet bench.
     #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
     arguments: Vec<String>,
@@ -182,10 +176,7 @@ fn play(places: &Places, e2e: &E2e) -> Result<()> {
         &["igra", "igra-devnet", "igra-e2e", "igra-operator", "igra-signer"],
         "20 minutes",
     )?;
-    let mut arguments = vec!["test"];
-    arguments.extend(e2e.all.then_some("--all"));
-    arguments.extend(e2e.name.iter().flat_map(|name| ["--only", name]));
-    scenarios::run_on_new_cluster(places, &tools, &arguments)
+    scenarios::run_on_new_cluster(places, &tools, e2e)
 }
 
 fn simulate(places: &Places, sim: &Sim) -> Result<()> {
@@ -209,6 +200,12 @@ fn search(places: &Places, prove: &Prove) -> Result<()> {
 
 fn measure(places: &Places, bench: &Bench) -> Result<()> {
     setup::provide_packages(places, Scope::Build)?;
+    if bench.operator {
+        let tools = setup::provide_kubernetes(places, Scope::Build)?;
+        let mut fleet =
+            workspace::cargo(places, &["bench", "--workspace", "--locked", "--bench", "fleet", "--"]);
+        return streamed(fleet.args(&bench.arguments).env("KUBEBUILDER_ASSETS", tools.kubernetes));
+    }
     let mut build = workspace::cargo(places, &["build", "--release", "--workspace", "--locked"]);
     build.args(["--bin", "igra-devnet", "--bin", "igra-signer"]);
     if !bench.group_only {

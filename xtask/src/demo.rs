@@ -115,6 +115,8 @@ impl Demo {
             signer_image: self.signer_image.clone().context("--signer-image is needed")?,
             host_address: self.host_ip.clone().map_or_else(own_address, Ok)?,
             folder: places::made(places.run("current"))?,
+            second_kubeconfig: None,
+            earlier: None,
         };
         say(format!("pods must reach this machine at {} (--host-ip changes that)", stage.host_address));
         scenarios::run(places, &tools, &stage, &self.arguments())
@@ -136,6 +138,8 @@ impl Demo {
             signer_image: images.signer.name,
             host_address: self.host_ip.clone().map_or_else(kind_gateway, Ok)?,
             folder: places::made(places.run("kind"))?,
+            second_kubeconfig: None,
+            earlier: None,
         };
         scenarios::run(places, &tools, &stage, &self.arguments())
     }

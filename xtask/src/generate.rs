@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail};
 
+use crate::chart_readme;
 use crate::places::{self, Places};
 use crate::programs::{command, output};
 use crate::progress::say;
@@ -13,7 +14,7 @@ use crate::workspace;
 
 /// The namespace and the release name in `manifests/install.yaml`.
 const NAMESPACE: &str = "igra-system";
-const RELEASE: [&str; 4] = ["template", "igra", "--namespace", NAMESPACE];
+const RELEASE: [&str; 5] = ["template", "igra", "--skip-tests", "--namespace", NAMESPACE];
 
 /// A generated file: its path and the text that it should have.
 struct Generated {
@@ -25,6 +26,8 @@ struct Generated {
 pub fn run(places: &Places, tools: &Tools, check: bool) -> Result<()> {
     let mut copies = custom_resources(places)?;
     copies.extend(monitoring(places)?);
+    let chart = chart_folder(places);
+    copies.push(Generated { file: chart.join("README.md"), text: chart_readme::text(&chart)? });
     let mut stale = settle(places, &copies, check)?;
     stale.extend(settle(places, &[api_description(places)?], check)?);
     // The chart is rendered after its copies are written.

@@ -5,8 +5,10 @@ use std::path::PathBuf;
 use std::process::Command;
 
 use anyhow::Result;
+use clap::Args;
 
 use crate::cluster::Cluster;
+use crate::earlier::{self, Earlier};
 use crate::images::{self, Images};
 use crate::places::{self, Places};
 use crate::programs::{Interrupted, command, streamed, streamed_noting};
@@ -16,6 +18,21 @@ use crate::workspace;
 
 /// Another name of the signer's image, so that a scenario can change a group's image.
 const NEXT_SIGNER: &str = "igra.dev/signer:next";
+
+/// The name of the scenario in `e2e/src/scenarios.rs` that needs a second cluster.
+const TWO_CLUSTERS: &str = "members in two clusters pay together";
+
+#[derive(Args, Debug, Default)]
+pub struct E2e {
+    /// Run only the scenarios whose name contains this text.
+    pub name: Option<String>,
+    /// Also run those that take more than a minute.
+    #[arg(long)]
+    pub all: bool,
+    /// Instead, install this commit, and upgrade to the present code while a group pays.
+    #[arg(long, value_name = "COMMIT", conflicts_with_all = ["name", "all"])]
+    pub upgrade_from: Option<String>,
+}
 
 /// The cluster on which a scenario runs, with its images.
 #[derive(Clone, Debug)]
@@ -27,6 +44,8 @@ pub struct Stage {
     pub host_address: String,
     /// Files and logs of the run.
     pub folder: PathBuf,
+    pub second_kubeconfig: Option<PathBuf>,
+    pub earlier: Option<Earlier>,
 }
 
 impl Stage {
@@ -41,17 +60,30 @@ impl Stage {
             signer_image: images.signer.name.clone(),
             host_address: cluster.host_address(),
             folder: places::made(cluster.logs().join("scenarios"))?,
+            second_kubeconfig: None,
+            earlier: None,
         })
     }
 }
 
 /// Runs the program on a cluster that is there only for this run.
-pub fn run_on_new_cluster(places: &Places, tools: &Tools, arguments: &[&str]) -> Result<()> {
+pub fn run_on_new_cluster(places: &Places, tools: &Tools, e2e: &E2e) -> Result<()> {
     let images = images::make(places)?;
     let cluster = Cluster::up(places, tools, "test")?;
-    let stage = Stage::on(&cluster, &images)?;
+    let mut stage = Stage::on(&cluster, &images)?;
+    let needs_two = e2e.name.as_ref().map_or(e2e.all, |part| TWO_CLUSTERS.contains(part));
+    let second = needs_two.then(|| Cluster::up(places, tools, "second")).transpose()?;
+    if let Some(second) = &second {
+        cluster.connect(second)?;
+        stage.second_kubeconfig = Some(Stage::on(second, &images)?.kubeconfig);
+    }
+    stage.earlier =
+        e2e.upgrade_from.as_ref().map(|commit| earlier::load(places, commit, &cluster)).transpose()?;
     say("images loaded");
-    run_on(places, tools, &cluster, &stage, arguments)
+    let mut arguments = vec![if stage.earlier.is_some() { "upgrade" } else { "test" }];
+    arguments.extend(e2e.all.then_some("--all"));
+    arguments.extend(e2e.name.iter().flat_map(|name| ["--only", name]));
+    run_on(places, tools, &cluster, &stage, &arguments)
 }
 
 /// Runs the program on our own cluster. The cluster records it, so that both end together.
@@ -91,5 +123,12 @@ fn program(places: &Places, tools: &Tools, stage: &Stage, arguments: &[&str]) ->
         .env("IGRA_PROMETHEUS", setup::prometheus_folder(places).join("prometheus"))
         .env("IGRA_HOST_IP", &stage.host_address)
         .env("IGRA_RUN_DIR", &stage.folder);
+    program.envs(stage.second_kubeconfig.iter().map(|file| ("IGRA_SECOND_KUBECONFIG", file)));
+    if let Some(Earlier { chart, images }) = &stage.earlier {
+        program
+            .env("IGRA_EARLIER_CHART", chart)
+            .env("IGRA_EARLIER_OPERATOR_IMAGE", &images.operator.name)
+            .env("IGRA_EARLIER_SIGNER_IMAGE", &images.signer.name);
+    }
     Ok(program)
 }

@@ -6,10 +6,11 @@ use std::process::Command;
 use anyhow::{Result, bail};
 
 use super::{Bench, duplicates, unused};
+use crate::chart_readme;
 use crate::generate;
 use crate::places;
 use crate::programs::{Interrupted, command, logged, output, succeeds, text_of};
-use crate::scenarios;
+use crate::scenarios::{self, E2e};
 use crate::setup;
 use crate::workspace::{self, WHOLE};
 
@@ -117,6 +118,13 @@ fn chart(bench: &Bench) -> Result<Report> {
     let chart = bench.places.root.join("charts/igra-operator");
     whole_output(bench, "chart-lint", command(&bench.tools.helm, &["lint", "--strict"]).arg(&chart))?;
     whole_output(bench, "chart-template", command(&bench.tools.helm, &["template", "igra"]).arg(&chart))?;
+    for profile in chart_readme::profiles(&chart)? {
+        whole_output(
+            bench,
+            "chart-lint",
+            command(&bench.tools.helm, &["lint", "--strict", "--values"]).arg(profile).arg(&chart),
+        )?;
+    }
     // The schema must refuse a misspelt value.
     let mut misspelt = command(&bench.tools.helm, &["template", "igra", "--set", "noSuchValue=1"]);
     if succeeds(misspelt.arg(&chart)) {
@@ -176,8 +184,7 @@ fn advisories(bench: &Bench, program: &Path) -> Result<String> {
 }
 
 fn end_to_end(bench: &Bench) -> Result<Report> {
-    let arguments: &[&str] = if bench.all { &["test", "--all"] } else { &["test"] };
-    scenarios::run_on_new_cluster(bench.places, bench.tools, arguments)?;
+    scenarios::run_on_new_cluster(bench.places, bench.tools, &E2e { all: bench.all, ..E2e::default() })?;
     Ok(Report::Passed)
 }
 

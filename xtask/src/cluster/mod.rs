@@ -75,6 +75,11 @@ impl Cluster {
         self.plan.at("log")
     }
 
+    /// Lets the nodes of two clusters reach each other.
+    pub fn connect(&self, other: &Cluster) -> Result<()> {
+        network::connect(&self.plan, &other.plan)
+    }
+
     /// Loads an image into the node.
     pub fn import(&self, archive: &Path) -> Result<()> {
         node::import_image(&self.plan, archive)

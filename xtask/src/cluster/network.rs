@@ -24,6 +24,41 @@ pub fn create(plan: &Plan) -> Result<()> {
     forward_inside(plan)
 }
 
+/// Links the nodes of two clusters. Their pods stay hidden behind them, as in real clusters.
+pub fn connect(one: &Plan, other: &Plan) -> Result<()> {
+    ip(&[
+        "-n",
+        &one.namespace(),
+        "link",
+        "add",
+        "eth1",
+        "type",
+        "veth",
+        "peer",
+        "name",
+        "eth1",
+        "netns",
+        &other.namespace(),
+    ])?;
+    for (here, there) in [(one, other), (other, one)] {
+        let namespace = &here.namespace();
+        ip(&[
+            "-n",
+            namespace,
+            "address",
+            "add",
+            &here.node_address(),
+            "peer",
+            &there.node_address(),
+            "dev",
+            "eth1",
+        ])?;
+        ip(&["-n", namespace, "link", "set", "eth1", "up"])?;
+        ip(&["-n", namespace, "route", "add", "blackhole", &there.pod_range()])?;
+    }
+    Ok(())
+}
+
 /// Removes everything that [`create`] made. It is not an error if something is missing.
 pub fn remove(plan: &Plan) {
     let _already_gone = ip(&["link", "delete", &plan.host_device()]);

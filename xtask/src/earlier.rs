@@ -1,0 +1,49 @@
+//! Builds the images and the chart of an earlier commit, so that a scenario can upgrade from them.
+
+use std::path::PathBuf;
+
+use anyhow::Result;
+
+use crate::cluster::Cluster;
+use crate::images::{self, Images};
+use crate::places::{self, Places};
+use crate::programs::{command, output, streamed};
+use crate::workspace;
+
+const PROGRAMS: [&str; 6] = ["build", "--workspace", "--bin", "igra-operator", "--bin", "igra-signer"];
+
+/// An earlier version of Igra.
+#[derive(Clone, Debug)]
+pub struct Earlier {
+    pub chart: PathBuf,
+    pub images: Images,
+}
+
+/// Builds the commit and loads its images into the cluster. It shares the compiled dependencies with the present code.
+pub fn load(places: &Places, commit: &str, cluster: &Cluster) -> Result<Earlier> {
+    let root = places::made(cluster.logs().join("earlier"))?;
+    let archive = root.join("source.tar");
+    output(command("git", &["archive", commit, "--output"]).arg(&archive).current_dir(&places.root))?;
+    // Cargo knows a crate by its name and version, and a change by the time of its files. So the files get the present
+    // time, and the crates get a version that the present code never has.
+    output(
+        command("tar", &["--extract", "--touch", "--exclude=signer/netwatch", "--file"])
+            .arg(&archive)
+            .current_dir(&root),
+    )?;
+    // This crate has a version of its own. With new times, all of iroh would be compiled again.
+    output(command("tar", &["--extract", "signer/netwatch", "--file"]).arg(&archive).current_dir(&root))?;
+    let manifest = root.join("Cargo.toml");
+    places::write(
+        &manifest,
+        places::read(&manifest)?.replacen("\nversion = \"", "\nversion = \"0.0.0-was-", 1),
+    )?;
+    let earlier = Places { root, cache: places.cache.clone(), target: places.target.clone() };
+    let images = streamed(&mut workspace::cargo(&earlier, &PROGRAMS)).and_then(|()| images::make(&earlier));
+    // This puts the present programs back into the folder of the build.
+    streamed(&mut workspace::cargo(places, &PROGRAMS))?;
+    let images = images?;
+    cluster.import(&images.operator.archive)?;
+    cluster.import(&images.signer.archive)?;
+    Ok(Earlier { chart: earlier.root.join("charts/igra-operator"), images })
+}
