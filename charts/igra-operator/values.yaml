@@ -25,7 +25,7 @@ crds:
   keep: true
 
 admission:
-  # Deleting a group, its namespace or the definitions needs the annotation igra.dev/confirm-delete.
+  # Deleting a group, its keys, its namespace or the definitions needs the annotation igra.dev/confirm-delete.
   deletionGuards: true
   # The operator's account may write only its own objects, and only pods that run a listed image with the usual volumes.
   operatorBounds: true

@@ -93,12 +93,14 @@ impl Kubectl {
 
     /// Confirms the deletion of a group, and begins to delete its namespace. Both may be missing.
     pub async fn remove_group(&self, namespace: &str, name: &str) -> Result<()> {
-        let confirmation = format!("igra.dev/confirm-delete={name}");
-        process::run(
-            &mut self.command(&["annotate", "signergroup", name, "--namespace", namespace, &confirmation]),
-            None,
-        )
-        .await?;
+        for (kind, name) in [("signergroup", name), ("namespace", namespace)] {
+            let confirmation = format!("igra.dev/confirm-delete={name}");
+            process::run(
+                &mut self.command(&["annotate", kind, name, "--namespace", namespace, &confirmation]),
+                None,
+            )
+            .await?;
+        }
         until("the API server to see the confirmation", 10, async || {
             Ok(self
                 .run(&["delete", "namespace", namespace, "--ignore-not-found", "--wait=false"])
@@ -107,6 +109,20 @@ impl Kubectl {
                 .map_err(|error| error.to_string()))
         })
         .await
+    }
+
+    /// Confirms the deletion of a member's Secret, and deletes it.
+    pub async fn remove_keys(&self, namespace: &str, secret: &str) -> Result<()> {
+        self.run(&[
+            "annotate",
+            "secret",
+            secret,
+            "--namespace",
+            namespace,
+            &format!("igra.dev/confirm-delete={secret}"),
+        ])
+        .await?;
+        self.run(&["delete", "secret", secret, "--namespace", namespace]).await.map(drop)
     }
 
     /// Deletes namespaces with everything in them, and waits until they are gone.

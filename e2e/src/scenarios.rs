@@ -181,7 +181,7 @@ async fn a_wrong_key_shows_in_the_status(stage: &Stage) -> Result<String> {
     let wish = Wish { namespace, name, node: &node, recipient: &stage.recipient, members: &MEMBERS };
     let fleet = Fleet::apply(&stage.environment, &stage.kubectl, &wish).await?;
     let secret = format!("{name}-beta");
-    stage.kubectl.run(&["delete", "secret", &secret, "--namespace", namespace]).await?;
+    stage.kubectl.remove_keys(namespace, &secret).await?;
     fleet::wrong_keys(&stage.environment, &wish, "beta").await?;
     // The pod may have started with the right key before the Secret was replaced.
     stage

@@ -76,4 +76,22 @@ spec:
       [dyn(object), dyn(oldObject)].all(o, o == null ||
       o.metadata.?labels[?'app.kubernetes.io/managed-by'].orValue('') == 'igra-operator' ||
       o.metadata.?ownerReferences.orValue([]).exists(owner, owner.kind == 'SignerGroup'))
+
+{{- include "igra-operator.admission" (dict "root" . "name" "own-claims") }}
+spec:
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [""], apiVersions: [v1], resources: [persistentvolumeclaims], operations: [CREATE, UPDATE]}
+  matchConditions:
+  - name: by-the-operator
+    expression: request.userInfo.username == '{{ $account }}'
+  validations:
+  - message: the operator may not give a claim an owner, because the claim would be deleted with it
+    expression: >-
+      object.metadata.?ownerReferences.orValue([]) ==
+      (oldObject == null ? [] : oldObject.metadata.?ownerReferences.orValue([]))
+  - message: the operator may not choose the content of a volume
+    expression: >-
+      oldObject == null ? !has(object.spec.dataSource) && !has(object.spec.dataSourceRef) && !has(object.spec.volumeName) :
+      object.spec.?volumeName == oldObject.spec.?volumeName
 {{- end }}

@@ -1,4 +1,7 @@
-{{- /* Each of these three deletions ends a group, and none of them passes the guard of another in time. */}}
+{{- /*
+A guard on the group alone is not enough. Deleting its namespace destroys Secrets and claims even if the group stays, and
+deleting the definition removes all groups without asking any guard.
+*/}}
 {{- if .Values.admission.deletionGuards }}
 {{- $keep := .Values.crds.keep }}
 {{- $confirmation := "metadata.?annotations[?'igra.dev/confirm-delete'].orValue('')" }}
@@ -25,14 +28,52 @@ spec:
     resourceRules:
     - {apiGroups: [""], apiVersions: [v1], resources: [namespaces], operations: [DELETE]}
   validations:
-  - expression: params.{{ $confirmation }} == params.metadata.name
+  - expression: >-
+      params.{{ $confirmation }} == params.metadata.name &&
+      oldObject.{{ $confirmation }} == oldObject.metadata.name
     reason: Forbidden
     messageExpression: >-
       ('this would destroy the keys and volumes of SignerGroup %s (balance: %s). Without backups of the keys, ' +
       'its coins would be lost. To confirm, first run: ' +
-      'kubectl annotate signergroup %s -n %s --overwrite igra.dev/confirm-delete=%s')
-      .format([params.metadata.name, params.?status.?balance.orValue('unknown'),
-      params.metadata.name, oldObject.metadata.name, params.metadata.name])
+      'kubectl annotate signergroup %s -n %s --overwrite igra.dev/confirm-delete=%s && ' +
+      'kubectl annotate namespace %s --overwrite igra.dev/confirm-delete=%s')
+      .format([params.metadata.name, params.?status.?balance.orValue('unknown'), params.metadata.name,
+      oldObject.metadata.name, params.metadata.name, oldObject.metadata.name, oldObject.metadata.name])
+
+{{- $claims := "{selector: {matchLabels: {app.kubernetes.io/managed-by: igra-operator}}, parameterNotFoundAction: Allow}" }}
+{{- include "igra-operator.admission" (dict "root" . "name" "delete-volumes" "keep" $keep "paramRef" $claims) }}
+spec:
+  # This one guards the namespace after its group is deleted.
+  failurePolicy: Ignore
+  paramKind: {apiVersion: v1, kind: PersistentVolumeClaim}
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [""], apiVersions: [v1], resources: [namespaces], operations: [DELETE]}
+  validations:
+  - expression: oldObject.{{ $confirmation }} == oldObject.metadata.name
+    reason: Forbidden
+    messageExpression: >-
+      ('this would destroy the keys and volumes of signers. Without backups of the keys, their coins would be lost. ' +
+      'To confirm, first run: kubectl annotate namespace %s --overwrite igra.dev/confirm-delete=%s')
+      .format([oldObject.metadata.name, oldObject.metadata.name])
+
+{{- include "igra-operator.admission" (dict "root" . "name" "delete-keys" "keep" $keep) }}
+spec:
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [""], apiVersions: [v1], resources: [secrets], operations: [DELETE]}
+  matchConditions:
+  - name: made-by-igra
+    expression: oldObject.metadata.?annotations[?'igra.dev/public-key'].hasValue()
+  validations:
+  - expression: >-
+      oldObject.{{ $confirmation }} == oldObject.metadata.name ||
+      namespaceObject.status.phase == 'Terminating'
+    reason: Forbidden
+    messageExpression: >-
+      ('this Secret has the keys of a member, and only a backup can bring them back. To confirm, first run: ' +
+      'kubectl annotate secret %s -n %s --overwrite igra.dev/confirm-delete=%s')
+      .format([oldObject.metadata.name, request.namespace, oldObject.metadata.name])
 
 {{- if $keep }}
 {{- include "igra-operator.admission" (dict "root" . "name" "delete-definition" "keep" $keep) }}

@@ -7,7 +7,7 @@ use igra_operator::rights;
 use k8s_openapi::{
     api::{
         apps::v1::StatefulSet,
-        core::v1::{ConfigMap, Namespace},
+        core::v1::{ConfigMap, Namespace, PersistentVolumeClaim, Secret},
     },
     apiextensions_apiserver::pkg::apis::apiextensions::v1::CustomResourceDefinition,
 };
@@ -77,6 +77,15 @@ async fn bounds(stage: &Stage) -> Result<()> {
     }
     write(&signer("image", json!(NEXT_IMAGE))).await?;
 
+    // The garbage collector would delete a claim whose owner does not exist.
+    let claims: Api<PersistentVolumeClaim> = Api::namespaced(stage.operator.clone(), "bounds");
+    let owner = json!({"apiVersion": "v1", "kind": "ConfigMap", "name": "gone", "uid": "1"});
+    let owned = Patch::Merge(json!({"metadata": {"ownerReferences": [owner]}}));
+    refused("owner", async || {
+        claims.patch("treasury-alpha", &PatchParams::default().dry_run(), &owned).await
+    })
+    .await?;
+
     ground
         .api::<ConfigMap>()
         .create(&PostParams::default(), &serde_json::from_value(json!({"metadata": {"name": "web"}}))?)
@@ -99,9 +108,27 @@ async fn deletions(stage: &Stage) -> Result<()> {
     refused("kubectl annotate crd", async || definitions.delete("signergroups.igra.dev", &trial).await)
         .await?;
 
-    ground.merge::<SignerGroup>("treasury", confirmation("treasury")).await?;
-    until("the confirmation to count", async || Ok(namespaces.delete("guarded", &trial).await.map(drop)))
-        .await
+    let keys = json!({"metadata": {"name": "treasury-alpha", "annotations": {"igra.dev/public-key": "11"}}});
+    ground.api::<Secret>().create(&PostParams::default(), &serde_json::from_value(keys)?).await?;
+    refused("kubectl annotate secret", async || {
+        ground.api::<Secret>().delete("treasury-alpha", &trial).await
+    })
+    .await?;
+
+    // The keys and volumes outlive their group, and so does their guard.
+    stage.with_operator(ground.condition("treasury", "Synced", "True", "UpToDate")).await?;
+    ground.delete_group("treasury").await?;
+    refused("kubectl annotate namespace guarded", async || namespaces.delete("guarded", &trial).await)
+        .await?;
+    namespaces.patch("guarded", &PatchParams::default(), &Patch::Merge(confirmation("guarded"))).await?;
+    until("the confirmation to count", async || {
+        Ok(namespaces.delete("guarded", &DeleteParams::default()).await)
+    })
+    .await?;
+    until("the keys to go with their namespace", async || {
+        Ok(ground.api::<Secret>().get_opt("treasury-alpha").await?.map_or(Ok(()), Err))
+    })
+    .await
 }
 
 async fn namespaced(stage: &Stage) -> Result<()> {
