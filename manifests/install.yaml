@@ -29,6 +29,7 @@ spec:
   - ports:
     - {port: 53, protocol: UDP}
     - {port: 53, protocol: TCP}
+    - {port: 5353, protocol: UDP}
     - {port: 443, protocol: TCP}
     - {port: 6443, protocol: TCP}
     - {port: 8443, protocol: TCP}
@@ -2258,8 +2259,8 @@ spec:
                 properties:
                   deadline:
                     description: |-
-                      If a member is not ready this long after it restarted with new settings, no other member gets them until they are
-                      corrected. By default `5m`.
+                      If a member is not ready this long after it restarted with new settings, the condition `Progressing` is False. The
+                      next member waits for it in any case. By default `5m`.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -2438,7 +2439,7 @@ spec:
                       format: int64
                       minimum: 0
                       type: integer
-                    policyFile:
+                    policyHash:
                       description: A hash of the policy file that its signer enforces.
                       type: string
                     quarantined:
@@ -2533,7 +2534,10 @@ metadata:
     helm.sh/chart: igra-operator-0.1.0
 rules:
 - apiGroups: [igra.dev]
-  resources: [signergroups, grouppolicies]
+  resources: [signergroups]
+  verbs: [get, list, watch]
+- apiGroups: [igra.dev]
+  resources: [grouppolicies]
   verbs: [list, watch]
 - apiGroups: [igra.dev]
   resources: [signergroups/status, grouppolicies/status]
@@ -2803,6 +2807,34 @@ spec:
       o.metadata.?labels[?'app.kubernetes.io/managed-by'].orValue('') == 'igra-operator' ||
       o.metadata.?ownerReferences.orValue([]).exists(owner, owner.kind == 'SignerGroup'))
 ---
+# Source: igra-operator/templates/admission-bounds.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: own-claims.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: igra-operator-0.1.0
+spec:
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [""], apiVersions: [v1], resources: [persistentvolumeclaims], operations: [CREATE, UPDATE]}
+  matchConditions:
+  - name: by-the-operator
+    expression: request.userInfo.username == 'system:serviceaccount:igra-system:igra-operator'
+  validations:
+  - message: the operator may not give a claim an owner, because the claim would be deleted with it
+    expression: >-
+      object.metadata.?ownerReferences.orValue([]) ==
+      (oldObject == null ? [] : oldObject.metadata.?ownerReferences.orValue([]))
+  - message: the operator may not choose the content of a volume
+    expression: >-
+      oldObject == null ? !has(object.spec.dataSource) && !has(object.spec.dataSourceRef) && !has(object.spec.volumeName) :
+      object.spec.?volumeName == oldObject.spec.?volumeName
+---
 # Source: igra-operator/templates/admission-deletion.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -2847,14 +2879,73 @@ spec:
     resourceRules:
     - {apiGroups: [""], apiVersions: [v1], resources: [namespaces], operations: [DELETE]}
   validations:
-  - expression: params.metadata.?annotations[?'igra.dev/confirm-delete'].orValue('') == params.metadata.name
+  - expression: >-
+      params.metadata.?annotations[?'igra.dev/confirm-delete'].orValue('') == params.metadata.name &&
+      oldObject.metadata.?annotations[?'igra.dev/confirm-delete'].orValue('') == oldObject.metadata.name
     reason: Forbidden
     messageExpression: >-
       ('this would destroy the keys and volumes of SignerGroup %s (balance: %s). Without backups of the keys, ' +
       'its coins would be lost. To confirm, first run: ' +
-      'kubectl annotate signergroup %s -n %s --overwrite igra.dev/confirm-delete=%s')
-      .format([params.metadata.name, params.?status.?balance.orValue('unknown'),
-      params.metadata.name, oldObject.metadata.name, params.metadata.name])
+      'kubectl annotate signergroup %s -n %s --overwrite igra.dev/confirm-delete=%s && ' +
+      'kubectl annotate namespace %s --overwrite igra.dev/confirm-delete=%s')
+      .format([params.metadata.name, params.?status.?balance.orValue('unknown'), params.metadata.name,
+      oldObject.metadata.name, params.metadata.name, oldObject.metadata.name, oldObject.metadata.name])
+---
+# Source: igra-operator/templates/admission-deletion.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: delete-volumes.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: igra-operator-0.1.0
+  annotations: {helm.sh/resource-policy: keep}
+spec:
+  # This one guards the namespace after its group is deleted.
+  failurePolicy: Ignore
+  paramKind: {apiVersion: v1, kind: PersistentVolumeClaim}
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [""], apiVersions: [v1], resources: [namespaces], operations: [DELETE]}
+  validations:
+  - expression: oldObject.metadata.?annotations[?'igra.dev/confirm-delete'].orValue('') == oldObject.metadata.name
+    reason: Forbidden
+    messageExpression: >-
+      ('this would destroy the keys and volumes of signers. Without backups of the keys, their coins would be lost. ' +
+      'To confirm, first run: kubectl annotate namespace %s --overwrite igra.dev/confirm-delete=%s')
+      .format([oldObject.metadata.name, oldObject.metadata.name])
+---
+# Source: igra-operator/templates/admission-deletion.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: delete-keys.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: igra-operator-0.1.0
+  annotations: {helm.sh/resource-policy: keep}
+spec:
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [""], apiVersions: [v1], resources: [secrets], operations: [DELETE]}
+  matchConditions:
+  - name: made-by-igra
+    expression: oldObject.metadata.?annotations[?'igra.dev/public-key'].hasValue()
+  validations:
+  - expression: >-
+      oldObject.metadata.?annotations[?'igra.dev/confirm-delete'].orValue('') == oldObject.metadata.name ||
+      namespaceObject.status.phase == 'Terminating'
+    reason: Forbidden
+    messageExpression: >-
+      ('this Secret has the keys of a member, and only a backup can bring them back. To confirm, first run: ' +
+      'kubectl annotate secret %s -n %s --overwrite igra.dev/confirm-delete=%s')
+      .format([oldObject.metadata.name, request.namespace, oldObject.metadata.name])
 ---
 # Source: igra-operator/templates/admission-deletion.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -2914,6 +3005,21 @@ spec:
   policyName: own-objects.igra-operator.igra-system
   validationActions: [Deny]
 ---
+# Source: igra-operator/templates/admission-bounds.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: own-claims.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: igra-operator-0.1.0
+spec:
+  policyName: own-claims.igra-operator.igra-system
+  validationActions: [Deny]
+---
 # Source: igra-operator/templates/admission-deletion.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -2946,6 +3052,39 @@ spec:
   policyName: delete-namespace.igra-operator.igra-system
   validationActions: [Deny]
   paramRef: {selector: {}, parameterNotFoundAction: Allow}
+---
+# Source: igra-operator/templates/admission-deletion.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: delete-volumes.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: igra-operator-0.1.0
+  annotations: {helm.sh/resource-policy: keep}
+spec:
+  policyName: delete-volumes.igra-operator.igra-system
+  validationActions: [Deny]
+  paramRef: {selector: {matchLabels: {app.kubernetes.io/managed-by: igra-operator}}, parameterNotFoundAction: Allow}
+---
+# Source: igra-operator/templates/admission-deletion.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: delete-keys.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: igra-operator-0.1.0
+  annotations: {helm.sh/resource-policy: keep}
+spec:
+  policyName: delete-keys.igra-operator.igra-system
+  validationActions: [Deny]
 ---
 # Source: igra-operator/templates/admission-deletion.yaml
 apiVersion: admissionregistration.k8s.io/v1

@@ -1776,8 +1776,8 @@ spec:
                 properties:
                   deadline:
                     description: |-
-                      If a member is not ready this long after it restarted with new settings, no other member gets them until they are
-                      corrected. By default `5m`.
+                      If a member is not ready this long after it restarted with new settings, the condition `Progressing` is False. The
+                      next member waits for it in any case. By default `5m`.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -1956,7 +1956,7 @@ spec:
                       format: int64
                       minimum: 0
                       type: integer
-                    policyFile:
+                    policyHash:
                       description: A hash of the policy file that its signer enforces.
                       type: string
                     quarantined:

@@ -149,8 +149,8 @@ pub struct SignerGroupSpec {
 /// How new settings reach the members.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RolloutSpec {
-    /// If a member is not ready this long after it restarted with new settings, no other member gets them until they are
-    /// corrected. By default `5m`.
+    /// If a member is not ready this long after it restarted with new settings, the condition `Progressing` is False. The
+    /// next member waits for it in any case. By default `5m`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 20))]
     #[x_kube(validation = rules::duration("deadline"))]

@@ -42,3 +42,5 @@ pub const GROUP_NAME_MAX: usize = 36;
 pub const MEMBER_NAME_MAX: usize = 15;
 /// Names that a member cannot have, because `<group>-<name>` is another object of the group.
 pub const RESERVED_MEMBER_NAMES: [&str; 4] = ["api", "gossip", "node", "policy"];
+/// The key of the Secret that `api.tokensSecretRef` names.
+pub const TOKENS_FILE: &str = "tokens.yaml";

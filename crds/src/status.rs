@@ -68,7 +68,7 @@ pub struct MemberStatus {
     /// Whether the member's pod is ready.
     #[serde(default)]
     pub ready: bool,
-    /// Whether the member runs with the group's present settings. Missing while it has no pod.
+    /// Whether the member runs with the group's present settings. Missing while it is suspended.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub settings: Option<SettingsState>,
     /// The member's public key for gossip.
@@ -79,7 +79,7 @@ pub struct MemberStatus {
     pub version: Option<String>,
     /// A hash of the policy file that its signer enforces.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub policy_file: Option<String>,
+    pub policy_hash: Option<String>,
     /// Whether its signer is in quarantine.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub quarantined: Option<bool>,
@@ -203,6 +203,8 @@ pub enum Reason {
     Resizing,
     ResizeRefused,
     ClaimDiffers,
+    ClaimDeleted,
+    TokensRefused,
     SizeReached,
     Accepted,
     PaysNothing,

@@ -4,14 +4,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use igra_crds::SignerGroup;
+use k8s_openapi::api::core::v1::Pod;
 use kube::ResourceExt;
 use serde_json::json;
 
 use crate::{
     Class, Error,
     apply::{Applier, change_fields, is_controlled_by},
-    build::{self, Intent, Kind, Observed, POLICY_FILE},
+    build::{self, Intent, Kind, Observed, POLICY_FILE, TEMPLATE},
     fetch::Key,
+    members::template_hash,
     reconcile::Operator,
     status::Sync,
     storage::{self, Claim, Volume},
@@ -27,23 +29,39 @@ pub(crate) struct Outcome {
     pub has_new_templates: bool,
     /// Members whose StatefulSet could not be written, or must not be.
     pub held_back: BTreeSet<String>,
+    /// Members whose StatefulSet keeps its old template until it is their turn.
+    pub waiting: BTreeSet<String>,
+    /// Claims with a volume that somebody has deleted. They exist only as long as their pods.
+    deleted_claims: Vec<String>,
     /// The first field that somebody else has added, if there is one.
     foreign: Option<String>,
 }
 
-/// Claims come first, because the settings of a member name the UID of its claim.
-pub(crate) async fn apply_all(applier: &Applier<'_>, observed: &Observed) -> Outcome {
+/// Claims come first, because the settings of a member name the UID of its claim. `turn` is the member that gets new
+/// settings now.
+pub(crate) async fn apply_all(
+    applier: &Applier<'_>,
+    observed: &Observed,
+    pods: &BTreeMap<String, Pod>,
+    turn: Option<&str>,
+) -> Outcome {
     let mut outcome = Outcome::default();
     let uids = apply_claims(applier, &mut outcome).await;
     let wanted = build::objects(applier.group, &uids, observed);
     for intent in &wanted {
-        // A pod does not need its Service.
+        // A pod does not need its Service, so a failed Service does not hold back the StatefulSet.
         let member = intent.member().filter(|_| intent.kind != Kind::Service);
         let has_claim = member.is_none_or(|member| uids.contains_key(member));
         let is_held_back = member.is_some_and(|member| outcome.held_back.contains(member));
         // Without its claim, a pod could mount somebody else's volume. Without its settings, it could not start.
         if !has_claim || intent.kind == Kind::StatefulSet && is_held_back {
             outcome.held_back.extend(member.map(str::to_owned));
+            continue;
+        }
+        if let Some(member) = member.filter(|member| turn != Some(member))
+            && must_wait(applier, intent, pods.get(member))
+        {
+            outcome.waiting.insert(member.to_owned());
             continue;
         }
         match applier.apply(intent).await {
@@ -79,6 +97,9 @@ pub(crate) async fn deliver_policy(operator: &Operator, object: &SignerGroup, po
 impl Outcome {
     /// The reason why the objects are not as they should be, if there is one.
     pub fn trouble(&self) -> Option<Sync> {
+        if !self.deleted_claims.is_empty() {
+            return Some(Sync::ClaimDeleted(self.deleted_claims.join(", ")));
+        }
         if self.errors.is_empty() {
             return self.foreign.clone().map(Sync::ForeignFields);
         }
@@ -93,7 +114,22 @@ impl Outcome {
     }
 }
 
-/// Returns the UIDs of the claims by member. A member has none if its claim does not exist or belongs to somebody else.
+/// Whether this is a new template for a member that runs. If all members got it at once, a pod that is lost would come
+/// back with settings that may not work.
+fn must_wait(applier: &Applier<'_>, intent: &Intent, pod: Option<&Pod>) -> bool {
+    let Some(wanted) = template_hash(&intent.object) else { return false };
+    let Some(live) = applier.cache.object(intent.kind, &Key::new(&applier.group.namespace, &intent.name))
+    else {
+        return false;
+    };
+    let runs = live.data["spec"]["replicas"] == 1 && intent.object["spec"]["replicas"] == 1;
+    let pod_has_it = pod.and_then(|pod| pod.annotations().get(TEMPLATE)).is_some_and(|own| own == wanted);
+    runs && !pod_has_it
+        && template_hash(&live.data) != Some(wanted)
+        && is_controlled_by(&live, &applier.group.owner.uid)
+}
+
+/// Returns the UIDs of the claims by member. A member has none if its claim is missing, deleted, or somebody else's.
 async fn apply_claims(applier: &Applier<'_>, outcome: &mut Outcome) -> BTreeMap<String, String> {
     let mut uids = BTreeMap::new();
     for (member, local) in applier.group.local_members() {
@@ -106,6 +142,11 @@ async fn apply_claims(applier: &Applier<'_>, outcome: &mut Outcome) -> BTreeMap<
             }
         };
         let claim = live.as_ref().map(Claim::of);
+        let is_deleted = live.as_ref().is_some_and(|live| live.metadata.deletion_timestamp.is_some());
+        if is_deleted && claim.as_ref().is_some_and(|claim| claim.capacity.is_some()) {
+            outcome.deleted_claims.push(name);
+            continue;
+        }
         let intent = build::claim(applier.group, member, &storage::to_write(&local.storage, claim.as_ref()));
         let applied = applier.apply_over(&intent, live.as_ref()).await;
         let refusal = applied.as_ref().err().map(Error::to_string);

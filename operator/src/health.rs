@@ -6,6 +6,9 @@ use anyhow::Context as _;
 use axum::body::{Body, to_bytes};
 use hyper::{Request, client::conn::http1, header::HOST};
 use hyper_util::rt::TokioIo;
+use igra_config::health::{
+    ABLE, BALANCE, GOSSIP, KASPA_NODE, LAG, POLICY, POLICY_HASH, REACHED, TOKENS_REFUSED,
+};
 use igra_group::Sompi;
 use serde::Deserialize;
 use serde_json::Value;
@@ -23,7 +26,7 @@ const FIGURES_EVERY: Duration = Duration::from_secs(50);
 pub struct Health {
     pub version: Option<String>,
     /// The hash of the policy file that it enforces.
-    pub policy_file: Option<String>,
+    pub policy_hash: Option<String>,
     /// The members that can approve payments, as it sees them.
     pub able: Option<Vec<String>>,
     pub balance: Option<Sompi>,
@@ -64,18 +67,19 @@ impl Health {
         let short = |text: &String| text.len() <= MAX_FACT_BYTES;
         let troubles: Vec<Check> =
             checks.iter().map(|one| &one.check).filter(|check| check.status != "pass").cloned().collect();
-        let knows_coins = troubles.iter().all(|check| check.name != "kaspa-node");
-        let node = details("kaspa-node");
+        let knows_coins = troubles.iter().all(|check| check.name != KASPA_NODE);
+        let node = details(KASPA_NODE);
         Ok(Self {
             version: version.filter(short),
-            policy_file: details("policy")["file"].as_str().map(str::to_owned).filter(short),
-            able: Vec::deserialize(&details("gossip")["able"]).ok(),
-            balance: node["balanceSompi"]
+            policy_hash: details(POLICY)[POLICY_HASH].as_str().map(str::to_owned).filter(short),
+            // Older signers report only whom they reach.
+            able: [ABLE, REACHED].iter().find_map(|list| Vec::deserialize(&details(GOSSIP)[list]).ok()),
+            balance: node[BALANCE]
                 .as_str()
                 .filter(|_| knows_coins)
                 .and_then(|text| text.parse().ok())
                 .map(Sompi),
-            node_lag_minutes: node["lagSeconds"].as_u64().and_then(|seconds| (seconds / 60).try_into().ok()),
+            node_lag_minutes: node[LAG].as_u64().and_then(|seconds| (seconds / 60).try_into().ok()),
             troubles,
         })
     }
@@ -85,6 +89,16 @@ impl Health {
         self.troubles.iter().any(|found| found.name == check)
     }
 
+    /// Whether the signer still accepts tokens that its file may not have any more.
+    pub fn refuses_tokens(&self) -> bool {
+        self.troubles.iter().any(|check| check.message.starts_with(TOKENS_REFUSED))
+    }
+
+    /// Whether the signer reaches too few other members to be ready.
+    pub fn lacks_peers(&self) -> bool {
+        self.troubles.iter().any(|check| check.name == GOSSIP && check.status == "fail")
+    }
+
     /// The messages of the checks that fail or warn, as the signer wrote them.
     pub fn words(&self) -> Option<String> {
         (!self.troubles.is_empty()).then(|| in_words(&self.troubles))
@@ -92,8 +106,8 @@ impl Health {
 
     /// Whether a new answer is worth a write of the status, which has shown this one for `age`.
     pub fn is_outdated_by(&self, new: &Self, age: Duration) -> bool {
-        let Self { version, policy_file, able, balance, node_lag_minutes, troubles } = self;
-        (version, policy_file, able) != (&new.version, &new.policy_file, &new.able)
+        let Self { version, policy_hash, able, balance, node_lag_minutes, troubles } = self;
+        (version, policy_hash, able) != (&new.version, &new.policy_hash, &new.able)
             || age >= FIGURES_EVERY && (*balance, *node_lag_minutes) != (new.balance, new.node_lag_minutes)
             || age >= stands_for(troubles, &new.troubles)
     }

@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use igra_config::health::{ALARM, QUARANTINE};
 use igra_crds::{LocalMember, MemberSpec, MemberStatus};
 use k8s_openapi::{
     api::core::v1::{ContainerState, ContainerStatus, Pod, PodCondition},
@@ -12,6 +13,7 @@ use kube::{Resource, ResourceExt, api::DynamicObject};
 use serde_json::Value;
 
 use crate::{
+    FIELD_MANAGER,
     build::{SIGNER_CONTAINER, TEMPLATE},
     health::Health,
     rollout::PodFacts,
@@ -35,6 +37,10 @@ pub struct Seen<'a> {
     pub health: Option<Health>,
     /// The last Event about its claim, if its pod waits and the claim has no volume.
     pub claim_event: Option<String>,
+    /// Whether there are newer settings than its StatefulSet has.
+    pub waits_for_turn: bool,
+    /// By the operator's clock.
+    pub ready_since: Option<Timestamp>,
 }
 
 /// Whether a member is suspended, and whether its pod has stopped.
@@ -54,8 +60,7 @@ pub struct Line {
     pub look_again: Option<Duration>,
     /// `None` if its signer does not run, or does not answer.
     pub health: Option<Health>,
-    /// `None` if it has no pod, or one that is being deleted.
-    pub pod: Option<PodFacts>,
+    pub pod: PodFacts,
 }
 
 /// Describes one local member.
@@ -67,7 +72,7 @@ pub fn line(
     seen: Seen<'_>,
     now: Timestamp,
 ) -> Line {
-    let Seen { pod, set, service, health, claim_event } = seen;
+    let Seen { pod, set, service, health, claim_event, waits_for_turn, ready_since } = seen;
     let set = set.as_ref();
     let may_start = set.is_some_and(|set| !suspend::is_stopped(set));
     let suspension = match (suspended, pod, may_start) {
@@ -106,27 +111,29 @@ pub fn line(
         settings: None,
         transport_id: Some(member.transport_id.clone()),
         version: health.as_ref().and_then(|health| health.version.clone()),
-        policy_file: health.as_ref().and_then(|health| health.policy_file.clone()),
-        quarantined: has_trouble("quarantine"),
-        halted: has_trouble("alarm"),
+        policy_hash: health.as_ref().and_then(|health| health.policy_hash.clone()),
+        quarantined: has_trouble(QUARANTINE),
+        halted: has_trouble(ALARM),
         node_lag_minutes: health.as_ref().and_then(|health| health.node_lag_minutes),
         gossip_address: service.as_ref().and_then(outside_address),
         message: message.map(|text| text.chars().take(MESSAGE_MAX).collect()),
+    };
+    let pod = pod.filter(|pod| pod.metadata.deletion_timestamp.is_none());
+    let runs = pod.is_some_and(is_running);
+    let facts = PodFacts {
+        outdated: waits_for_turn || pod.zip(set).is_some_and(|(pod, set)| is_outdated(pod, set)),
+        created_at: pod.and_then(|pod| Some(pod.creation_timestamp()?.0)).or_else(|| applied_at(set?)),
+        ready_since,
+        runs,
+        lacks_peers: health.as_ref().is_some_and(Health::lacks_peers),
+        // A signer that runs and is not ready has a reason, which the operator may not have read yet.
+        maybe_quarantined: status.quarantined == Some(true) || trouble.is_none() && runs,
     };
     let soon = pending.then_some(Duration::from_secs(PATIENCE_SECONDS.unsigned_abs() / 2));
     Line {
         suspension,
         look_again: soon.or(claim_event.map(|_| CLAIM_EVENTS_EVERY)),
-        pod: pod.filter(|pod| pod.metadata.deletion_timestamp.is_none()).map(|pod| PodFacts {
-            outdated: set.is_some_and(|set| is_outdated(pod, set)),
-            made: pod.metadata.creation_timestamp.as_ref().map(|made| made.0),
-            ready_since: condition(pod, "Ready")
-                .filter(|ready| ready.status == "True")
-                .and_then(|ready| ready.last_transition_time.as_ref())
-                .map(|since| since.0),
-            // A signer that runs and is not ready has a reason, which the operator may not have read yet.
-            maybe_quarantined: status.quarantined == Some(true) || trouble.is_none() && is_running(pod),
-        }),
+        pod: facts,
         status,
         health,
     }
@@ -194,7 +201,7 @@ fn stopping(pod: Option<&Pod>) -> String {
     format!("stopping: {left}")
 }
 
-fn is_ready(pod: &Pod) -> bool {
+pub(crate) fn is_ready(pod: &Pod) -> bool {
     pod.metadata.deletion_timestamp.is_none()
         && condition(pod, "Ready").is_some_and(|ready| ready.status == "True")
 }
@@ -212,9 +219,19 @@ pub(crate) fn signer(pod: &Pod) -> Option<&ContainerStatus> {
 /// Whether the StatefulSet has newer settings than those from which it made the pod. An admission webhook may have
 /// changed the pod, so nothing else is compared.
 fn is_outdated(pod: &Pod, set: &DynamicObject) -> bool {
-    let annotations = set.data.pointer("/spec/template/metadata/annotations");
-    let wanted = annotations.and_then(|all| all[TEMPLATE].as_str());
-    wanted.is_some_and(|wanted| pod.annotations().get(TEMPLATE).is_none_or(|own| own != wanted))
+    template_hash(&set.data)
+        .is_some_and(|wanted| pod.annotations().get(TEMPLATE).is_none_or(|own| own != wanted))
+}
+
+/// The hash in the template of a StatefulSet.
+pub(crate) fn template_hash(set: &Value) -> Option<&str> {
+    set["spec"]["template"]["metadata"]["annotations"][TEMPLATE].as_str()
+}
+
+/// When the operator last changed the StatefulSet.
+fn applied_at(set: &DynamicObject) -> Option<Timestamp> {
+    let ours = set.managed_fields().iter().filter(|entry| entry.manager.as_deref() == Some(FIELD_MANAGER));
+    ours.filter_map(|entry| Some(entry.time.as_ref()?.0)).max()
 }
 
 /// Whether the controller of StatefulSets has seen the newest template.
@@ -454,9 +471,8 @@ mod tests {
 
     #[test]
     fn a_running_signer_counts_as_quarantined_until_its_health_is_known() {
-        let facts = |state, trouble| {
-            line_of(Some(pod(container(state, json!({})))), false, true, trouble).pod.unwrap()
-        };
+        let facts =
+            |state, trouble| line_of(Some(pod(container(state, json!({})))), false, true, trouble).pod;
         assert!(facts(json!({"running": {}}), None).maybe_quarantined);
         assert!(facts(json!({"running": {}}), Some("quarantined")).maybe_quarantined);
         assert!(!facts(json!({"waiting": {"reason": "CrashLoopBackOff"}}), None).maybe_quarantined);

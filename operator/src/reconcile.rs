@@ -3,17 +3,20 @@
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 use igra_config::PolicyFile;
+use igra_config::health::POLICY;
 use igra_crds::{MemberSpec, RECONCILE, Reason, SignerGroup};
 use k8s_openapi::{api::core::v1::Pod, jiff::Timestamp};
 use kube::{
-    Client, ResourceExt,
+    Api, Client, ResourceExt,
+    api::{ApiResource, DynamicObject},
+    core::error_boundary::InvalidObject,
     runtime::{controller::Action, events::Recorder},
 };
 
 use crate::{
     Error, SignerImages,
-    apply::Applier,
-    build::{self, Kind, NODE_PORTS, Observed},
+    apply::{Applier, request},
+    build::{self, KASPA_PORTS, Kind, Observed},
     converge::{self, Outcome},
     fetch::{Cache, FoundGroup, FoundPolicy, Key},
     members::{self, Line},
@@ -47,14 +50,11 @@ pub(crate) async fn reconcile_group(
     let (cache, key) = (&operator.cache, Key::of(&*found));
     let object = match &found.0 {
         Ok(object) => object,
-        Err(why) => {
-            let status = status::unreadable_group(why);
-            operator.write_status(&cache.groups, &found, &status).await?;
-            return Ok(Action::await_change());
-        }
+        Err(why) => return reconcile_unreadable(&found, why, &operator).await,
     };
     // This comes before everything that can fail or take long: an administrator may be stopping a theft.
-    let stopped = suspend::stop(object, &operator).await;
+    let stopped =
+        suspend::stop(&found, &operator, |member| suspend::is_suspended(&object.spec, member)).await;
     if object.metadata.deletion_timestamp.is_some() {
         return stopped.map(|()| Action::await_change());
     }
@@ -64,17 +64,20 @@ pub(crate) async fn reconcile_group(
     let found_policy = cache.policies.get(&key.sibling(&object.spec.policy_ref.name));
     let policy = found_policy.as_ref().and_then(|found| found.0.as_ref().ok());
     let valid = operator.judge(object, found_policy.as_deref());
-    let policy_file = validate::policy_file(&object.spec, policy).map(|file| file.to_yaml());
+    let policy_text = validate::policy_file(&object.spec, policy).map(|file| file.to_yaml());
 
     // Build and apply.
     let is_disabled = object.annotations().get(RECONCILE).is_some_and(|value| value == "disabled");
     let managed = valid.as_ref().ok().filter(|_| !is_disabled);
+    let turn = status::updating(object.status.as_ref());
     let observed = operator.observe(object, &pods);
     let (mut outcome, sync) = match managed {
-        Some(group) => (converge::apply_all(&operator.applier(group), &observed).await, Sync::UpToDate),
+        Some(group) => {
+            (converge::apply_all(&operator.applier(group), &observed, &pods, turn).await, Sync::UpToDate)
+        }
         None => (Outcome::default(), if is_disabled { Sync::Disabled } else { Sync::Nothing }),
     };
-    if let Some(text) = &policy_file
+    if let Some(text) = &policy_text
         && !is_disabled
         && (managed.is_none() || !outcome.held_back.is_empty())
     {
@@ -87,13 +90,13 @@ pub(crate) async fn reconcile_group(
         return Ok(Action::requeue(LOOK_AGAIN));
     }
     let now = Timestamp::now();
-    let lines = operator.member_lines(object, &pods, &outcome.volumes, now).await;
+    let lines = operator.member_lines(object, &pods, &outcome, now).await;
     let step = managed.and_then(|group| operator.next_step(object, group, &outcome, &observed, &lines, now));
     let is_stray = |member: &&str| lines.iter().all(|line| line.status.name != *member);
     let facts = Facts {
         spec: &object.spec,
         policy,
-        policy_file: policy_file.map(|text| PolicyFile::hash(text.as_bytes())),
+        policy_hash: policy_text.map(|text| PolicyFile::hash(text.as_bytes())),
         generation: object.metadata.generation,
         group: validate::group_of(&object.spec),
         problems: valid.as_ref().err().map(Vec::as_slice).unwrap_or_default(),
@@ -111,13 +114,17 @@ pub(crate) async fn reconcile_group(
     }
 
     if let (Some(group), Some(Step::Replace(member))) = (managed, &facts.rollout) {
+        // The status has given this member the turn, so the next reconcile writes its template.
+        if outcome.waiting.contains(member) {
+            return Ok(Action::requeue(Duration::ZERO));
+        }
         operator.applier(group).evict(member, &pods).await?;
     }
     facts
         .with_older_policy()
         .filter_map(|line| pods.get(&line.status.name))
         .for_each(|pod| cache.signers.ask_now(pod));
-    // The error that may be over first decides when to try again, unless the group waits for something else too.
+    // The error with the shortest delay decides when to try again, unless the group waits for something else too.
     match (next_look(&facts), outcome.errors.into_iter().min_by_key(|error| error.class().wait(1))) {
         (Some(wait), error) => {
             error.inspect(|error| operator.note_failure(&key, error, wait));
@@ -147,11 +154,31 @@ pub(crate) async fn reconcile_policy(
     Ok(if is_done { Action::await_change() } else { Action::requeue(LOOK_AGAIN) })
 }
 
+/// The members of a group that cannot be read stay as they are, but `suspend` still stops them.
+async fn reconcile_unreadable(
+    found: &FoundGroup,
+    why: &InvalidObject,
+    operator: &Operator,
+) -> Result<Action, Error> {
+    let key = Key::of(found);
+    let api: Api<DynamicObject> = Api::namespaced_with(
+        operator.client.clone(),
+        &key.namespace,
+        &ApiResource::erase::<SignerGroup>(&()),
+    );
+    let raw = request(format!("could not read SignerGroup {key}"), api.get(&key.name)).await?.data;
+    suspend::stop(found, operator, |member| suspend::is_suspended_in_json(&raw["spec"], member)).await?;
+    operator
+        .write_status(&operator.cache.groups, found, &status::unreadable_group(why, &raw["status"]))
+        .await?;
+    Ok(Action::await_change())
+}
+
 fn next_look(facts: &Facts<'_>) -> Option<Duration> {
     // When another group is deleted, this one gets no event.
     let waits = facts.problems.iter().any(|problem| problem.reason == Reason::WalletTaken)
         || matches!(facts.rollout, Some(Step::Replace(_) | Step::Await(_)))
-        || facts.with_older_policy().any(|line| !line.has_trouble("policy"));
+        || facts.with_older_policy().any(|line| !line.has_trouble(POLICY));
     let foreign = matches!(facts.sync, Sync::ForeignFields(_)).then_some(FOREIGN_AGAIN);
     facts
         .lines
@@ -211,15 +238,21 @@ impl Operator {
     }
 
     fn observe(&self, object: &SignerGroup, pods: &BTreeMap<String, Pod>) -> Observed {
-        let ports = pods.values().filter_map(|pod| pod.annotations().get(NODE_PORTS));
-        let views: Vec<Vec<String>> =
-            pods.values().filter_map(|pod| self.cache.signers.health(pod)?.able).collect();
+        let ports = pods.values().filter_map(|pod| pod.annotations().get(KASPA_PORTS));
+        // A member that is not ready may be the one that is cut off, so it counts only if none is ready.
+        let is_any_ready = pods.values().any(members::is_ready);
+        let asked = pods.values().filter(|pod| members::is_ready(pod) || !is_any_ready);
+        let reports: Vec<Vec<String>> =
+            asked.filter_map(|pod| self.cache.signers.health(pod)?.able).collect();
         let is_able = |member: &&MemberSpec| {
-            member.remote.is_some() && views.iter().all(|able| able.contains(&member.name))
+            member.remote.is_some() && reports.iter().all(|able| able.contains(&member.name))
         };
         Observed {
-            node_ports: ports.flat_map(|list| list.split(',')).filter_map(|port| port.parse().ok()).collect(),
-            remote_able: (!views.is_empty()).then(|| object.spec.members.iter().filter(is_able).count()),
+            kaspa_ports: ports
+                .flat_map(|list| list.split(','))
+                .filter_map(|port| port.parse().ok())
+                .collect(),
+            remote_able: (!reports.is_empty()).then(|| object.spec.members.iter().filter(is_able).count()),
         }
     }
 

@@ -19,6 +19,7 @@ use crate::{
     Class, Error, FIELD_MANAGER,
     apply::request,
     build::{self, Kind},
+    converge::Outcome,
     fetch::{FoundGroup, Key, Resources, catch_up},
     members::{self, Line, Seen},
     reconcile::Operator,
@@ -32,7 +33,7 @@ impl Operator {
         &self,
         object: &SignerGroup,
         pods: &BTreeMap<String, Pod>,
-        volumes: &BTreeMap<String, Volume>,
+        outcome: &Outcome,
         now: Timestamp,
     ) -> Vec<Line> {
         let (spec, group) = (&object.spec, Key::of(object));
@@ -43,13 +44,15 @@ impl Operator {
             // A member's StatefulSet, Service and claim have the same name.
             let key = group.sibling(&build::set_name(&group.name, &member.name));
             let pod = pods.get(&member.name);
-            let lacks_volume = volumes.get(&member.name) == Some(&Volume::Pending)
+            let lacks_volume = outcome.volumes.get(&member.name) == Some(&Volume::Pending)
                 && pod.is_some_and(|pod| members::is_slow_to_start(pod, now));
             let seen = Seen {
                 pod,
                 set: self.cache.object(Kind::StatefulSet, &key),
                 service: self.cache.object(Kind::Service, &key),
                 health: pod.and_then(|pod| self.cache.signers.health(pod)),
+                waits_for_turn: outcome.waiting.contains(&member.name),
+                ready_since: pod.and_then(|pod| self.cache.signers.ready_since(pod)),
                 claim_event: if lacks_volume {
                     Some(self.claim_event(&key).await.unwrap_or_default())
                 } else {

@@ -16,7 +16,7 @@ const AT_ONCE: usize = 8;
 
 /// The API group, the resource (with a subresource after a slash) and the verbs.
 const USED: [(&str, &str, &[&str]); 15] = [
-    ("igra.dev", "signergroups", READ),
+    ("igra.dev", "signergroups", &["get", "list", "watch"]),
     ("igra.dev", "grouppolicies", READ),
     ("igra.dev", "signergroups/status", &["patch"]),
     ("igra.dev", "grouppolicies/status", &["patch"]),

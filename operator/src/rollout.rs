@@ -1,14 +1,12 @@
-//! Decides how new settings reach the pods of a group: one member after another, and never so many at once that the
-//! group cannot pay. A change that does not work stops at the first member. These are pure functions.
-
-use std::cmp::Reverse;
+//! Decides how new settings reach the pods of a group: one member after another, while enough of them stay ready
+//! (`ValidGroup::needed_here`). A change that does not work stops at the first member. These are pure functions.
 
 use k8s_openapi::jiff::Timestamp;
 
 use crate::members::Line;
 
 /// A new pod has to stay ready for this many seconds before the next one is replaced.
-const SETTLED_SECONDS: i64 = 10;
+const MIN_READY_SECONDS: i64 = 10;
 /// If a new pod is not ready after this many seconds, the change does not work. A group can have another deadline.
 pub const DEADLINE_SECONDS: i64 = 300;
 
@@ -18,17 +16,22 @@ pub struct Terms<'a> {
     /// How many local members must stay ready.
     pub needed_here: usize,
     pub deadline_seconds: i64,
-    /// The member that the step before was about.
+    /// The member that has the turn. The group's status remembers it from the step before.
     pub updating: Option<&'a str>,
 }
 
-/// What a rollout has to know about a member's pod.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// The facts about a member's pod. If it has none, they describe the pod that its StatefulSet will make.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct PodFacts {
-    /// Whether it runs with older settings than its StatefulSet has now.
+    /// Whether it has other settings than the group has now.
     pub outdated: bool,
-    pub made: Option<Timestamp>,
+    /// Without a pod, this is when the StatefulSet got its template.
+    pub created_at: Option<Timestamp>,
     pub ready_since: Option<Timestamp>,
+    /// Whether its signer's container runs.
+    pub runs: bool,
+    /// Whether its signer reaches too few other members to be ready.
+    pub lacks_peers: bool,
     /// Whether its signer is in quarantine, as far as is known. A restart would begin the quarantine again.
     pub maybe_quarantined: bool,
 }
@@ -54,32 +57,35 @@ pub enum Step {
 /// The next step for a group, by the lines of its local members.
 pub fn next(lines: &[Line], terms: Terms<'_>, now: Timestamp) -> Step {
     let Terms { needed_here, deadline_seconds, updating } = terms;
-    let wanted = lines.iter().filter(|line| line.is_wanted());
-    let (outdated, current): (Vec<&Line>, Vec<&Line>) =
-        wanted.clone().partition(|line| line.pod.is_some_and(|pod| pod.outdated));
     let name = |line: &Line| line.status.name.clone();
+    let has_turn = |line: &Line| updating == Some(&line.status.name);
     let wait_for = |line: &Line| {
-        let is_late = !line.status.ready && made(line).is_some_and(|made| age(made, now) >= deadline_seconds);
+        let is_late =
+            !line.status.ready && line.pod.created_at.is_some_and(|at| age(at, now) >= deadline_seconds);
         if is_late { Step::Stalled(name(line)) } else { Step::Await(name(line)) }
     };
+    let mut wanted: Vec<&Line> = lines.iter().filter(|line| line.is_wanted()).collect();
+    wanted.sort_by_key(|line| !has_turn(line));
+    let (outdated, current): (Vec<&Line>, Vec<&Line>) = wanted.iter().partition(|line| line.pod.outdated);
     let Some(first) = outdated.first() else {
         // The change is over when the last member is ready with it.
-        let last = current.into_iter().find(|line| !line.status.ready && updating == Some(&line.status.name));
-        return last.map_or(Step::Done, wait_for);
+        return current
+            .into_iter()
+            .find(|line| has_turn(line) && !line.status.ready)
+            .map_or(Step::Done, wait_for);
     };
-    let unsettled: Vec<&Line> = current.into_iter().filter(|line| !is_settled(line, now)).collect();
-    // A pod that does not work is replaced at once, unless a younger pod is still trying the new settings. Older pods may
-    // be not ready only because they miss the broken one.
-    let is_broken = |line: &&Line| !line.status.ready && line.pod.is_some_and(|pod| !pod.maybe_quarantined);
-    if let Some(broken) = outdated.iter().copied().filter(is_broken).min_by_key(|line| Reverse(made(line)))
-        && unsettled.iter().all(|line| made(line).is_some() && made(line) < made(broken))
-    {
-        return Step::Replace(name(broken));
+    let unproven: Vec<&Line> = current.into_iter().filter(|line| !is_proven(line, now)).collect();
+    let mut broken = outdated.iter().filter(|line| !line.status.ready && !line.pod.maybe_quarantined);
+    // A correction reaches the member that has the turn at once. Another broken member gets the settings early only if the
+    // members that have them cannot get ready without it.
+    let is_missed = |line: &Line| unproven.iter().all(|other| other.pod.lacks_peers && !line.pod.runs);
+    if let Some(line) = broken.find(|line| has_turn(line) || is_missed(line)) {
+        return Step::Replace(name(line));
     }
-    if let Some(line) = unsettled.first() {
+    if let Some(line) = unproven.first() {
         return wait_for(line);
     }
-    let can_spare = wanted.filter(|line| line.status.ready).count() > needed_here;
+    let can_spare = wanted.iter().filter(|line| line.status.ready).count() > needed_here;
     match outdated.iter().find(|line| line.status.ready) {
         Some(line) if can_spare => Step::Replace(name(line)),
         Some(_) => Step::NoneToSpare,
@@ -87,13 +93,8 @@ pub fn next(lines: &[Line], terms: Terms<'_>, now: Timestamp) -> Step {
     }
 }
 
-fn made(line: &Line) -> Option<Timestamp> {
-    line.pod?.made
-}
-
-fn is_settled(line: &Line, now: Timestamp) -> bool {
-    let since = line.pod.and_then(|pod| pod.ready_since).filter(|_| line.status.ready);
-    since.is_some_and(|since| age(since, now) >= SETTLED_SECONDS)
+fn is_proven(line: &Line, now: Timestamp) -> bool {
+    line.status.ready && line.pod.ready_since.is_some_and(|since| age(since, now) >= MIN_READY_SECONDS)
 }
 
 fn age(since: Timestamp, now: Timestamp) -> i64 {
@@ -111,7 +112,7 @@ mod tests {
     /// A pod that has been ready for some seconds.
     fn ready(outdated: bool, seconds: i64) -> PodFacts {
         let since = Some(ago(seconds));
-        PodFacts { outdated, made: since, ready_since: since, maybe_quarantined: false }
+        PodFacts { outdated, created_at: since, ready_since: since, runs: true, ..PodFacts::default() }
     }
 
     /// A pod that was made some seconds ago and is not ready.
@@ -140,7 +141,7 @@ mod tests {
                 suspension: Suspension::NotAsked,
                 look_again: None,
                 health: None,
-                pod: *pod,
+                pod: pod.unwrap_or_default(),
             })
             .collect();
         next(&lines, Terms { needed_here, updating, deadline_seconds: DEADLINE_SECONDS }, ago(0))
@@ -175,7 +176,10 @@ mod tests {
     fn a_change_can_be_taken_back_although_the_others_are_not_ready_without_the_broken_member() {
         let alpha = || "alpha".to_owned();
         assert_eq!(step(1, &[Some(unready(false, 60)), Some(unready(true, 900))]), Step::Await(alpha()));
-        assert_eq!(step(1, &[Some(unready(true, 60)), Some(unready(false, 900))]), Step::Replace(alpha()));
+        assert_eq!(
+            step_after(Some("alpha"), 1, &[Some(unready(true, 60)), Some(unready(false, 900))]),
+            Step::Replace(alpha())
+        );
     }
 
     #[test]
@@ -183,6 +187,17 @@ mod tests {
         let pods = [Some(unready(false, 300))];
         assert_eq!(step_after(Some("alpha"), 0, &pods), Step::Stalled("alpha".to_owned()));
         assert_eq!(step(0, &pods), Step::Done, "a member may fail without any change");
+    }
+
+    #[test]
+    fn a_member_that_does_not_run_gets_untried_settings_only_if_the_first_one_misses_it() {
+        let (tries, down) = (unready(false, 60), Some(PodFacts { runs: false, ..unready(true, 1) }));
+        assert_eq!(
+            step_after(Some("alpha"), 2, &[Some(tries), down, Some(ready(true, 900))]),
+            Step::Await("alpha".to_owned())
+        );
+        let alone = Some(PodFacts { lacks_peers: true, ..tries });
+        assert_eq!(step_after(Some("alpha"), 2, &[alone, down, down]), Step::Replace("beta".to_owned()));
     }
 
     #[test]

@@ -9,7 +9,7 @@ use std::{
 };
 
 use anyhow::Context as _;
-use k8s_openapi::api::core::v1::Pod;
+use k8s_openapi::{api::core::v1::Pod, jiff::Timestamp};
 use kube::ResourceExt;
 use tokio::{
     sync::{Notify, Semaphore},
@@ -22,7 +22,7 @@ use crate::{
     fetch::{FoundGroup, Key, Resources},
     health::Health,
     locked,
-    members::{is_running, signer},
+    members::{is_ready, is_running, signer},
 };
 
 /// How often a signer is asked while all its checks pass.
@@ -46,6 +46,7 @@ struct SignerPod {
     group: Key,
     member: String,
     wallet: Option<String>,
+    ready_since: Option<Timestamp>,
     /// `None` if its container does not run.
     running: Option<Running>,
 }
@@ -91,7 +92,8 @@ impl Signers {
     /// Notes a pod that has changed or is gone.
     pub fn note(&self, key: &Key, pod: Option<&Pod>) {
         let mut pods = locked(&self.pods);
-        let before = pods.remove(key).and_then(|known| known.running);
+        let (before, ready_since) =
+            pods.remove(key).map(|known| (known.running, known.ready_since)).unwrap_or_default();
         let Some(pod) = pod else { return };
         let label = |name| pod.labels().get(name).cloned().unwrap_or_default();
         let group = key.sibling(&label(GROUP_LABEL));
@@ -100,8 +102,17 @@ impl Signers {
             same.inspect(|running| running.shared.ask_now.notify_one())
                 .unwrap_or_else(|| self.follow(process, group.clone()))
         });
+        let ready_since = is_ready(pod).then(|| ready_since.unwrap_or_else(Timestamp::now));
         let wallet = pod.annotations().get(WALLET).cloned();
-        pods.insert(key.clone(), SignerPod { group, member: label(MEMBER_LABEL), wallet, running });
+        pods.insert(
+            key.clone(),
+            SignerPod { group, member: label(MEMBER_LABEL), wallet, ready_since, running },
+        );
+    }
+
+    /// Since when this operator has seen the pod ready. The time in the pod is from another machine's clock.
+    pub fn ready_since(&self, pod: &Pod) -> Option<Timestamp> {
+        locked(&self.pods).get(&Key::of(pod))?.ready_since
     }
 
     /// The last answer of the pod's signer.

@@ -2,7 +2,7 @@
 //! missing, the specification is invalid, or reconciling is disabled.
 
 use futures::future::join_all;
-use igra_crds::{SignerGroup, SignerGroupSpec};
+use igra_crds::SignerGroupSpec;
 use kube::{ResourceExt, api::DynamicObject};
 use serde_json::{Value, json};
 
@@ -10,21 +10,21 @@ use crate::{
     Error,
     apply::{change_fields, is_controlled_by},
     build::{Kind, MEMBER_LABEL},
-    fetch::Key,
+    fetch::{FoundGroup, Key},
     reconcile::Operator,
 };
 
 /// Scales the StatefulSet of each suspended member to 0. If one fails, the others are scaled anyway.
-pub(crate) async fn stop(object: &SignerGroup, operator: &Operator) -> Result<(), Error> {
-    let spec = &object.spec;
-    if !spec.suspend && !spec.members.iter().any(|member| is_suspended(spec, &member.name)) {
-        return Ok(());
-    }
+pub(crate) async fn stop(
+    object: &FoundGroup,
+    operator: &Operator,
+    is_suspended: impl Fn(&str) -> bool,
+) -> Result<(), Error> {
     let uid = object.uid().unwrap_or_default();
     let sets = operator.cache.objects(Kind::StatefulSet, &Key::of(object));
     let runs = |set: &&DynamicObject| {
         let member = set.labels().get(MEMBER_LABEL).map(String::as_str).unwrap_or_default();
-        is_suspended(spec, member) && is_controlled_by(set, &uid) && number(set, "/spec/replicas") != Some(0)
+        is_suspended(member) && is_controlled_by(set, &uid) && number(set, "/spec/replicas") != Some(0)
     };
     let scaled = join_all(sets.iter().filter(runs).map(|set| scale_to_0(set, operator))).await;
     scaled.into_iter().collect()
@@ -43,6 +43,12 @@ pub(crate) fn is_suspended(spec: &SignerGroupSpec, member: &str) -> bool {
         found.and_then(|member| member.local.as_ref()).is_some_and(|local| local.suspend)
     };
     spec.suspend || alone(member)
+}
+
+/// The same for a specification that this version of the operator cannot read as a whole.
+pub(crate) fn is_suspended_in_json(spec: &Value, member: &str) -> bool {
+    let mut members = spec["members"].as_array().into_iter().flatten();
+    spec["suspend"] == true || members.any(|one| one["name"] == member && one["local"]["suspend"] == true)
 }
 
 fn number(set: &DynamicObject, path: &str) -> Option<i64> {

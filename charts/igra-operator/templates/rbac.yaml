@@ -12,7 +12,10 @@ metadata:
   labels: {{- include "igra-operator.labels" $ | nindent 4 }}
 rules:
 - apiGroups: [igra.dev]
-  resources: [signergroups, grouppolicies]
+  resources: [signergroups]
+  verbs: [get, list, watch]
+- apiGroups: [igra.dev]
+  resources: [grouppolicies]
   verbs: [list, watch]
 - apiGroups: [igra.dev]
   resources: [signergroups/status, grouppolicies/status]

@@ -1,6 +1,7 @@
 //! Builds the ConfigMaps with a member's settings and its policy.
 
 use igra_config::{Auth, Config, GroupConfig, MemberConfig, PredecessorConfig};
+pub(super) use igra_crds::TOKENS_FILE;
 use k8s_openapi::api::core::v1::ConfigMap;
 
 use super::{names, owned};
@@ -18,7 +19,6 @@ pub const POLICY_FILE: &str = "policy.yaml";
 pub(super) const LOG_FILE: &str = "log.yaml";
 /// The key of the live ConfigMap with the id of the member's volume.
 pub(super) const VOLUME_ID: &str = "volumeId";
-pub(super) const TOKENS_FILE: &str = "tokens.yaml";
 /// The keys of a member's Secret. Each one is mounted as a file of the same name.
 pub(super) const KEY_FILES: [&str; 2] = ["signing.key", "transport.key"];
 

@@ -31,8 +31,8 @@ use crate::{
 };
 pub use config::POLICY_FILE;
 pub use names::{
-    ADMIN_PORT, ADOPT, API_PORT_NAME, GROUP_LABEL, MANAGED_BY, MANAGED_BY_LABEL, MEMBER_LABEL, NAME_LABEL,
-    NODE_PORTS, SIGNER_CONTAINER, START_CONFIG, TEMPLATE, WALLET, claim_name, group_labels, live_config_name,
+    ADMIN_PORT, ADOPT, API_PORT_NAME, GROUP_LABEL, KASPA_PORTS, MANAGED_BY, MANAGED_BY_LABEL, MEMBER_LABEL,
+    NAME_LABEL, SIGNER_CONTAINER, START_CONFIG, TEMPLATE, WALLET, claim_name, group_labels, live_config_name,
     member_labels, pod_dns_name, set_name,
 };
 
@@ -62,7 +62,7 @@ pub struct Intent {
 #[derive(Clone, Debug, Default)]
 pub struct Observed {
     /// The ports of the Kaspa nodes that the pods use. During a change, they may differ from those of the group.
-    pub node_ports: BTreeSet<u16>,
+    pub kaspa_ports: BTreeSet<u16>,
     /// How many members in other clusters can approve payments. `None` if no local signer has reported that.
     pub remote_able: Option<usize>,
 }
@@ -409,7 +409,7 @@ mod tests {
 
     #[test]
     fn a_mistyped_port_does_not_cut_running_members_off_from_their_node() {
-        let intents = observing(&Observed { node_ports: [16510].into(), ..Observed::default() }, |group| {
+        let intents = observing(&Observed { kaspa_ports: [16510].into(), ..Observed::default() }, |group| {
             group["spec"]["kaspaNode"]["endpoints"] = json!(["grpc://kaspad:15610"]);
         });
         let egress = one(&intents, Kind::NetworkPolicy, "treasury")["spec"]["egress"].to_string();

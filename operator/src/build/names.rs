@@ -18,7 +18,7 @@ pub const START_CONFIG: &str = "igra.dev/start-config";
 /// Annotation of pods: the wallet that they sign for, in hex. It is too long for a label.
 pub const WALLET: &str = "igra.dev/wallet";
 /// Annotation of pods: the ports of their Kaspa nodes, with commas between them.
-pub const NODE_PORTS: &str = "igra.dev/kaspa-ports";
+pub const KASPA_PORTS: &str = "igra.dev/kaspa-ports";
 /// Annotation of a claim that somebody else made. It hands the claim to the group with this name.
 pub const ADOPT: &str = "igra.dev/adopt";
 pub const SIGNER_CONTAINER: &str = "signer";

@@ -55,8 +55,8 @@ fn let_in(protocol: &str, name: &str, from: Option<Vec<NetworkPolicyPeer>>) -> N
 
 fn outside_ports(group: &ValidGroup, observed: &Observed) -> Vec<NetworkPolicyPort> {
     let numbered = |protocol, number: u16| port(protocol, Some(IntOrString::Int(number.into())));
-    let nodes = group.local_members().flat_map(|(_, local)| local.node_ports());
-    let mut tcp: BTreeSet<u16> = nodes.chain(observed.node_ports.iter().copied()).chain(DNS_PORTS).collect();
+    let nodes = group.local_members().flat_map(|(_, local)| local.kaspa_ports());
+    let mut tcp: BTreeSet<u16> = nodes.chain(observed.kaspa_ports.iter().copied()).chain(DNS_PORTS).collect();
     let mut udp = DNS_PORTS.map(|number| numbered("UDP", number)).to_vec();
     if group.remote_count() > 0 {
         tcp.insert(group.api_port);

@@ -74,6 +74,9 @@ pub(super) fn stateful_set(
 }
 
 /// The template has a hash of itself. Pods keep it as an annotation, which shows later whether they are outdated.
+///
+/// If you change what is hashed, the next upgrade of the operator restarts all members of all groups. The annotations
+/// that are added after the hash reach only new pods.
 fn template(group: &ValidGroup, member: &ValidMember, local: &Local, start_config: &str) -> PodTemplateSpec {
     let mut template = PodTemplateSpec {
         metadata: Some(ObjectMeta {
@@ -93,9 +96,9 @@ fn template(group: &ValidGroup, member: &ValidMember, local: &Local, start_confi
     };
     let text = serde_json::to_string(&template).expect("a pod template is JSON");
     let hash = differ::hash_text(&(text + group.restart_revision.as_deref().unwrap_or_default()));
-    let ports: Vec<String> = local.node_ports().map(|port| port.to_string()).collect();
+    let ports: Vec<String> = local.kaspa_ports().map(|port| port.to_string()).collect();
     template.metadata.get_or_insert_default().annotations.get_or_insert_default().extend([
-        (names::NODE_PORTS.to_owned(), ports.join(",")),
+        (names::KASPA_PORTS.to_owned(), ports.join(",")),
         (names::TEMPLATE.to_owned(), hash),
         (names::START_CONFIG.to_owned(), start_config.to_owned()),
         (names::WALLET.to_owned(), wallet_of(&group.group).to_string()),

@@ -1,9 +1,11 @@
 //! Decides the conditions of a group. Those about its policy are in `policy.rs`.
 
+use igra_config::health::PREDECESSOR;
 use igra_crds::{ConditionStatus, ConditionType, RECONCILE, Reason};
 
 use super::{Facts, Sync, Verdict, policy};
 use crate::{
+    health::Health,
     members::{Line, Suspension},
     rollout::Step,
     storage::Volume,
@@ -53,8 +55,18 @@ fn synced(sync: &Sync) -> Verdict {
             "the group is invalid, so the operator only stops suspended members and delivers a valid policy"
                 .to_owned(),
         ),
-        Sync::ForeignFields(what) => (ConditionStatus::False, Reason::ForeignFields, what.clone()),
+        Sync::ForeignFields(what) => {
+            (ConditionStatus::False, Reason::ForeignFields, format!("{what}; remove that with kubectl edit"))
+        }
         Sync::ForeignOwner(what) => (ConditionStatus::False, Reason::ForeignOwner, what.clone()),
+        Sync::ClaimDeleted(claims) => (
+            ConditionStatus::False,
+            Reason::ClaimDeleted,
+            format!(
+                "somebody has deleted the claims {claims}. Each store is lost when its pod ends, so the operator restarts \
+                 nobody: back the stores up now (runbook, \"A claim was deleted by mistake\")"
+            ),
+        ),
         Sync::Failed(what) => (ConditionStatus::False, Reason::ApplyFailed, what.clone()),
     }
 }
@@ -74,7 +86,7 @@ fn available(facts: &Facts<'_>) -> Verdict {
         counted += &format!("; {elsewhere} of {remote} members in other clusters can approve");
     }
     let waiting =
-        facts.lines.iter().filter(|line| line.status.ready && line.has_trouble("predecessor")).count();
+        facts.lines.iter().filter(|line| line.status.ready && line.has_trouble(PREDECESSOR)).count();
     // While local members wait for a predecessor, those elsewhere probably do too.
     let able = if waiting == 0 { ready + elsewhere } else { ready - waiting };
     if able >= quorum {
@@ -108,6 +120,10 @@ fn ready(facts: &Facts<'_>) -> Verdict {
             "running members still use the last good policy and configuration; set suspend to stop them";
         return (ConditionStatus::False, first.reason, format!("{}; {last_good}", words(facts.problems)));
     }
+    if let (Sync::Failed(_), refused @ (_, Reason::ResizeRefused, _)) = (&facts.sync, storage_resizing(facts))
+    {
+        return refused;
+    }
     if facts.sync != Sync::UpToDate {
         return not(synced(&facts.sync));
     }
@@ -119,6 +135,10 @@ fn ready(facts: &Facts<'_>) -> Verdict {
     }
     if facts.rollout != Some(Step::Done) {
         return not(progressing(facts));
+    }
+    let refusing = facts.lines.iter().filter(|line| line.health.as_ref().is_some_and(Health::refuses_tokens));
+    if let Some(members) = described(refusing) {
+        return (ConditionStatus::False, Reason::TokensRefused, members);
     }
     match (policy::programmed(facts), available(facts)) {
         (bad @ (ConditionStatus::False, _, _), _) | (_, bad @ (_, Reason::BelowQuorum, _)) => bad,

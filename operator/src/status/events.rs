@@ -40,7 +40,9 @@ fn is_warning(condition: &Condition, old: Option<&SignerGroupStatus>, new: &Sign
     let is_planned =
         new.conditions.iter().any(|other| planned.iter().any(|reason| other.reason == reason.as_ref()));
     [ConditionType::Valid, ConditionType::Synced, ConditionType::Progressing].into_iter().any(fails)
-        || [Reason::PolicyRefused, Reason::MembersQuarantined, Reason::ResizeRefused].into_iter().any(says)
+        || [Reason::PolicyRefused, Reason::TokensRefused, Reason::MembersQuarantined, Reason::ResizeRefused]
+            .into_iter()
+            .any(says)
         || !is_planned
             && (is_lost(ConditionType::Available)
                 || is_lost(ConditionType::Ready) && says(Reason::MembersNotReady))

@@ -18,6 +18,7 @@ use k8s_openapi::{
     jiff::Timestamp,
 };
 use kube::core::error_boundary::InvalidObject;
+use serde_json::Value;
 
 pub use self::{events::events, policy::policy_status};
 use crate::{members::Line, rollout::Step, storage::Volume, validate::Problem};
@@ -31,7 +32,7 @@ pub struct Facts<'a> {
     /// `None` if the policy does not exist.
     pub policy: Option<&'a GroupPolicy>,
     /// The hash of the policy file that the signers should have. `None` if the policy is missing or invalid.
-    pub policy_file: Option<String>,
+    pub policy_hash: Option<String>,
     pub generation: Option<i64>,
     /// The wallet and its terms, if the specification describes valid ones.
     pub group: Option<Group>,
@@ -63,6 +64,8 @@ pub enum Sync {
     /// Somebody else has added fields to one of our objects, and an apply does not remove them.
     ForeignFields(String),
     ForeignOwner(String),
+    /// These claims are deleted as soon as their pods end.
+    ClaimDeleted(String),
     Failed(String),
 }
 
@@ -115,9 +118,9 @@ impl Facts<'_> {
     pub fn with_older_policy(&self) -> impl Iterator<Item = &Line> {
         let differs = |line: &&Line| {
             line.status
-                .policy_file
+                .policy_hash
                 .as_ref()
-                .zip(self.policy_file.as_ref())
+                .zip(self.policy_hash.as_ref())
                 .is_some_and(|(own, newest)| own != newest)
         };
         self.lines.iter().filter(differs)
@@ -128,27 +131,29 @@ impl Facts<'_> {
     }
 }
 
+/// `Updating` is not only for display: the next reconcile reads from it which member has the turn.
 fn settings(line: &Line, rollout: Option<&Step>, old: Option<&SignerGroupStatus>) -> Option<SettingsState> {
     let changing = match rollout {
         Some(Step::Replace(member) | Step::Await(member) | Step::Stalled(member)) => Some(member.as_str()),
         Some(Step::Written) | None => updating(old),
         Some(Step::Done | Step::NoneToSpare) => None,
     };
-    match line.pod {
-        _ if changing == Some(&line.status.name) => Some(SettingsState::Updating),
-        Some(pod) if pod.outdated => Some(SettingsState::Outdated),
-        Some(_) => Some(SettingsState::Updated),
-        None => None,
-    }
+    line.is_wanted().then_some(match line.pod.outdated {
+        _ if changing == Some(&line.status.name) => SettingsState::Updating,
+        true => SettingsState::Outdated,
+        false => SettingsState::Updated,
+    })
 }
 
 /// The status of a group that this version of the operator cannot read.
-pub fn unreadable_group(why: &InvalidObject) -> SignerGroupStatus {
+pub fn unreadable_group(why: &InvalidObject, old: &Value) -> SignerGroupStatus {
     let conditions =
         [ConditionType::Valid, ConditionType::Ready].map(|type_| unreadable(type_, why)).to_vec();
     SignerGroupStatus {
         observed_generation: why.metadata.generation,
         conditions,
+        group_id: old["groupId"].as_str().map(str::to_owned),
+        address: old["address"].as_str().map(str::to_owned),
         ..SignerGroupStatus::default()
     }
 }

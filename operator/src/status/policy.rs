@@ -1,5 +1,6 @@
 //! Says whether a policy is in force: in the status of each group that names it, and in its own.
 
+use igra_config::health::POLICY;
 use igra_crds::{ConditionStatus, ConditionType, GroupPolicy, GroupPolicyStatus, Reason, SignerGroup};
 use k8s_openapi::jiff::Timestamp;
 use kube::ResourceExt;
@@ -37,7 +38,7 @@ pub fn policy_status(
 
 /// Whether the signers of a group report the newest policy.
 pub(super) fn programmed(facts: &Facts<'_>) -> Verdict {
-    let Some(policy) = facts.policy.filter(|_| facts.policy_file.is_some()) else {
+    let Some(policy) = facts.policy.filter(|_| facts.policy_hash.is_some()) else {
         let reason = if facts.policy.is_some() { Reason::InvalidPolicy } else { Reason::PolicyNotFound };
         return (
             ConditionStatus::False,
@@ -45,7 +46,7 @@ pub(super) fn programmed(facts: &Facts<'_>) -> Verdict {
             format!("members keep their last good policy: {}", words(facts.problems)),
         );
     };
-    if let Some(members) = described(facts.lines.iter().filter(|line| line.has_trouble("policy"))) {
+    if let Some(members) = described(facts.lines.iter().filter(|line| line.has_trouble(POLICY))) {
         return (ConditionStatus::False, Reason::PolicyRefused, members);
     }
     let revision = revision(policy);
@@ -61,7 +62,7 @@ pub(super) fn programmed(facts: &Facts<'_>) -> Verdict {
             format!("policy {revision} has not reached {members} yet; {why}"),
         );
     }
-    match names(facts.lines.iter().filter(|line| line.is_wanted() && line.status.policy_file.is_none())) {
+    match names(facts.lines.iter().filter(|line| line.is_wanted() && line.status.policy_hash.is_none())) {
         Some(silent) => {
             (ConditionStatus::Unknown, Reason::NotReported, format!("no report from {silent} on port 9090"))
         }

@@ -3,7 +3,8 @@
 use std::sync::LazyLock;
 
 use super::*;
-use crate::{members::Suspension, rollout::PodFacts, samples, validate};
+use crate::{health::Health, members::Suspension, rollout::PodFacts, samples, validate};
+use igra_config::health::TOKENS_REFUSED;
 use igra_crds::SignerGroup;
 use kube::runtime::events::EventType;
 use serde_json::json;
@@ -14,7 +15,13 @@ const LATER: &str = "2026-01-01T00:05:00.5Z";
 fn line(name: &str, ready: bool) -> Line {
     let message = (!ready).then(|| "no pod yet".to_owned());
     let status = MemberStatus { name: name.to_owned(), ready, message, ..MemberStatus::default() };
-    Line { status, suspension: Suspension::NotAsked, look_again: None, health: None, pod: None }
+    Line {
+        status,
+        suspension: Suspension::NotAsked,
+        look_again: None,
+        health: None,
+        pod: PodFacts::default(),
+    }
 }
 
 fn said(
@@ -37,7 +44,7 @@ fn facts<'a>(object: &'a SignerGroup, lines: &'a [Line]) -> Facts<'a> {
     Facts {
         spec: &object.spec,
         policy: Some(&POLICY),
-        policy_file: Some("new".to_owned()),
+        policy_hash: Some("new".to_owned()),
         generation: Some(7),
         group: validate::group_of(&object.spec),
         problems: &[],
@@ -74,16 +81,22 @@ fn a_group_is_available_if_a_quorum_is_ready() {
 
 #[test]
 fn a_members_line_says_how_far_new_settings_have_come() {
-    let pod = |outdated| PodFacts { outdated, made: None, ready_since: None, maybe_quarantined: false };
-    let of = |outdated, step| {
-        settings(&Line { pod: Some(pod(outdated)), ..line("alpha", true) }, Some(&step), None)
-    };
+    let pod = |outdated| PodFacts { outdated, ..PodFacts::default() };
+    let of =
+        |outdated, step| settings(&Line { pod: pod(outdated), ..line("alpha", true) }, Some(&step), None);
     let updating = Step::Await("alpha".to_owned());
     assert_eq!(of(true, Step::Await("beta".to_owned())), Some(SettingsState::Outdated));
     assert_eq!(of(true, Step::Replace("alpha".to_owned())), Some(SettingsState::Updating));
     assert_eq!(of(false, updating), Some(SettingsState::Updating));
     assert_eq!(of(false, Step::Done), Some(SettingsState::Updated));
-    assert_eq!(settings(&line("alpha", false), Some(&Step::Done), None), None);
+    assert_eq!(
+        settings(
+            &Line { suspension: Suspension::Suspended, ..line("alpha", false) },
+            Some(&Step::Done),
+            None
+        ),
+        None
+    );
 }
 
 #[test]
@@ -223,8 +236,8 @@ fn a_policy_is_in_force_when_the_last_member_reports_it() {
         (Some("new"), "True", "True", Some("treasury@3")),
     ] {
         let (mut group, mut lines) = (samples::group(|_| {}), [line("alpha", true), line("beta", true)]);
-        lines[0].status.policy_file = Some("new".to_owned());
-        lines[1].status.policy_file = beta.map(str::to_owned);
+        lines[0].status.policy_hash = Some("new".to_owned());
+        lines[1].status.policy_hash = beta.map(str::to_owned);
 
         let status = status(&facts(&group, &lines));
 
@@ -246,4 +259,13 @@ fn a_group_that_starts_causes_no_warning_and_one_that_loses_members_does() {
         assert_eq!(warnings.count(), expected, "{ready:?}");
         old = Some(new);
     }
+}
+
+#[test]
+fn a_group_that_still_accepts_withdrawn_tokens_is_not_ready() {
+    let lines = [
+        line("alpha", true),
+        Line { health: Some(Health::warning("tokens", TOKENS_REFUSED)), ..line("beta", true) },
+    ];
+    assert_eq!(of(&status(&facts(&samples::group(|_| {}), &lines)), "Ready").1, "TokensRefused");
 }

@@ -269,6 +269,17 @@ async fn new_settings_arrive_one_by_one(ground: &Ground) -> Result<()> {
     ensure!(message.starts_with("member alpha does not get ready with the new settings"), "{message}");
     ensure!(uids(ground).await? == second, "a change that does not work went on to the next member");
 
+    // A pod that is lost meanwhile comes back with the settings that work.
+    ground.api::<Pod>().delete("treasury-gamma-0", &Default::default()).await?;
+    let second = replaced(ground, &second, 2).await?;
+    say(ground, "gamma", true, running(), json!({})).await?;
+    let annotations =
+        ground.api::<Pod>().get("treasury-gamma-0").await?.metadata.annotations.unwrap_or_default();
+    ensure!(
+        annotations["igra.dev/start-config"] == maps_before[2],
+        "the mistake has reached a second member"
+    );
+
     // A correction replaces the pod that does not work at once.
     ground.merge::<SignerGroup>("treasury", node("other")).await?;
     let mut before = replaced(ground, &second, 0).await?;

@@ -18,6 +18,7 @@ pub fn cases() -> Vec<(&'static str, Case)> {
         ("pods_get_the_settings_of_their_group_and_their_own", |stage| Box::pin(pods(stage))),
         ("the_status_shows_a_volume_that_grows", |stage| Box::pin(growth(stage))),
         ("a_claim_without_a_volume_says_why_and_can_be_corrected", |stage| Box::pin(pending(stage))),
+        ("no_member_is_restarted_while_a_claim_is_being_deleted", |stage| Box::pin(deleted_claim(stage))),
         ("an_exposed_member_shows_its_address", |stage| Box::pin(exposed(stage))),
     ]
 }
@@ -92,6 +93,27 @@ async fn pending(stage: &Stage) -> Result<()> {
                 Ok(if claim["spec"]["storageClassName"] == "fast" { Ok(()) } else { Err(claim) })
             })
             .await
+        })
+        .await
+}
+
+async fn deleted_claim(stage: &Stage) -> Result<()> {
+    let ground = group_with(stage, "deleted-claim", |_| {}).await?;
+    stage
+        .with_operator(async {
+            ground.condition("treasury", "Synced", "True", "UpToDate").await?;
+            bind(&ground, "treasury-alpha", "1Gi").await?;
+            // On a machine, the pod would hold the claim.
+            ground
+                .merge::<PersistentVolumeClaim>(
+                    "treasury-alpha",
+                    json!({"metadata": {"finalizers": ["igra.dev/test"]}}),
+                )
+                .await?;
+            ground.api::<PersistentVolumeClaim>().delete("treasury-alpha", &DeleteParams::default()).await?;
+            ground.condition("treasury", "Ready", "False", "ClaimDeleted").await?;
+            change(&ground, json!({"restartRevision": "now"})).await?;
+            ground.condition("treasury", "Progressing", "Unknown", "ClaimDeleted").await.map(drop)
         })
         .await
 }

@@ -2,6 +2,7 @@
 
 use anyhow::{Result, ensure};
 use igra_crds::{GroupPolicy, SignerGroup, definitions};
+use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::apiextensions_apiserver::pkg::apis::apiextensions::v1::CustomResourceDefinition;
 use kube::{
     Api, Resource,
@@ -20,6 +21,7 @@ async fn hides_no_other(stage: &Stage) -> Result<()> {
     let ground = stage.namespace("unreadable").await?;
     allow(stage, "signergroups", "network", "testnet-99").await?;
     allow(stage, "grouppolicies", "approvers/items/properties/scheme", "rsa").await?;
+    allow(stage, "signergroups", "imagePullPolicy", "Sometimes").await?;
     let mut policy = sample("policy.yaml")?;
     policy["metadata"]["name"] = json!("newer");
     policy["spec"]["approvers"] = json!([{"name": "anna", "scheme": "rsa", "publicKey": "11".repeat(32)}]);
@@ -53,7 +55,16 @@ async fn look(ground: &Ground) -> Result<()> {
     let versions =
         (refused::<SignerGroup>(ground, "Valid").await?, refused::<GroupPolicy>(ground, "Accepted").await?);
     ensure!(versions == (group, policy), "written again");
-    Ok(())
+
+    let stop = Patch::Merge(json!({"spec": {"imagePullPolicy": "Sometimes", "suspend": true}}));
+    any::<SignerGroup>(ground).patch("treasury", &PatchParams::default(), &stop).await?;
+    until("a group that cannot be read to stop", async || {
+        let replicas =
+            ground.api::<StatefulSet>().get("treasury-alpha").await?.spec.and_then(|spec| spec.replicas);
+        Ok(if replicas == Some(0) { Ok(()) } else { Err(replicas) })
+    })
+    .await?;
+    ground.merge::<SignerGroup>("treasury", json!({"spec": {"imagePullPolicy": null}})).await.map(drop)
 }
 
 /// Waits until the status says that the object cannot be read. Returns the object's version.

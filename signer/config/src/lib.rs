@@ -42,6 +42,7 @@ mod cidr;
 mod config;
 pub mod defaults;
 mod error;
+pub mod health;
 mod host_port;
 mod load;
 mod policy;

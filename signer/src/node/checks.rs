@@ -6,6 +6,9 @@ use std::{
 };
 
 use futures::join;
+use igra_config::health::{
+    ABLE, ALARM, BALANCE, GOSSIP, KASPA_NODE, LAG, POLICY, POLICY_HASH, PREDECESSOR, QUARANTINE, REACHED,
+};
 use igra_group::Group;
 use tokio::{
     sync::Mutex,
@@ -66,14 +69,16 @@ impl Checks {
         let facts = self.standing.facts();
         vec![
             storage,
-            node.with("balanceSompi", facts.balance_sompi.to_string()),
-            gossip.with("able", facts.able),
+            node.with(BALANCE, facts.balance_sompi.to_string()),
+            gossip.with(ABLE, facts.able),
             // These only read what is known, so none of them waits.
-            Check::timed("alarm", async { self.alarm() }).await,
-            Check::timed("quarantine", async { self.quarantine() }).await,
+            Check::timed(ALARM, async { self.alarm() }).await,
+            Check::timed(QUARANTINE, async { self.quarantine() }).await,
             Check::timed("successor", async { self.successor() }).await,
-            Check::timed("predecessor", async { self.predecessor() }).await,
-            Check::timed("policy", async { as_in_file(&self.policy) }).await.with("file", facts.policy_file),
+            Check::timed(PREDECESSOR, async { self.predecessor() }).await,
+            Check::timed(POLICY, async { as_in_file(&self.policy) })
+                .await
+                .with(POLICY_HASH, facts.policy_hash),
             Check::timed("tokens", async { as_in_file(&self.tokens) }).await,
             Check::timed("memory", async { memory::check() }).await,
             Check::timed("audit", async { self.audit() }).await,
@@ -137,11 +142,11 @@ impl Checks {
             true => CheckStatus::Pass,
             false => CheckStatus::Fail,
         };
-        let check = Check::timed("kaspa-node", async { (status, health.message()) }).await;
+        let check = Check::timed(KASPA_NODE, async { (status, health.message()) }).await;
         let mut check = check.with("endpoint", health.endpoint).with("virtualDaa", health.virtual_daa);
         if let Some(made) = health.last_block.filter(|_| shows_time(self.group.network())) {
             let now = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();
-            check = check.with("lagSeconds", now.saturating_sub(made.0));
+            check = check.with(LAG, now.saturating_sub(made.0));
         }
         if let Some(error) = health.error {
             check = check.with("error", error.code()).with("method", error.method());
@@ -162,8 +167,8 @@ impl Checks {
         let message = format!("{up} of {others} peers can be reached, {needed} are needed");
         let reached = peers.iter().filter_map(|peer| self.group.member(*peer));
         let reached: Vec<String> = reached.map(|member| member.name.clone()).collect();
-        let check = Check::timed("gossip", async { (status, message) }).await;
-        check.with("reached", reached).with("needed", needed)
+        let check = Check::timed(GOSSIP, async { (status, message) }).await;
+        check.with(REACHED, reached).with("needed", needed)
     }
 }
 

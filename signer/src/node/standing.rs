@@ -21,20 +21,20 @@ struct Known {
 #[derive(Clone, Default)]
 pub(super) struct Facts {
     /// The hash of the policy file that is in force.
-    pub(super) policy_file: String,
+    pub(super) policy_hash: String,
     pub(super) balance_sompi: u64,
     /// The members that can approve payments.
     pub(super) able: Vec<String>,
 }
 
 impl Standing {
-    pub(super) fn set(&self, view: &GroupView, policy_file: &str) {
+    pub(super) fn set(&self, view: &GroupView, policy_hash: &str) {
         let halt = view.halt.as_ref().map(|halt| format!("halted ({}): {}", halt.cause.as_str(), halt.text));
         let predecessor = view.predecessor.as_ref().filter(|from| from.begun.is_none()).map(awaits);
         let quarantine = view.quarantine.as_ref().map(told);
         let successor = view.successor.as_ref().filter(|successor| !successor.confirmed).map(unconfirmed);
         let able = view.able_names().map(str::to_owned).collect();
-        let facts = Facts { policy_file: policy_file.to_owned(), balance_sompi: view.balance.0, able };
+        let facts = Facts { policy_hash: policy_hash.to_owned(), balance_sompi: view.balance.0, able };
         *self.known() = Known { halt, quarantine, successor, predecessor, facts };
     }
 
@@ -80,6 +80,7 @@ fn waits_for(missing: &Missing) -> String {
         Missing::Hello => "hello from enough others".to_owned(),
         Missing::Node => "its node to show the group's coins and the chain".to_owned(),
         Missing::Tag => "a tag of its own".to_owned(),
+        Missing::Coins { of: 0, .. } => "a coin to sweep: send a few KAS to the group's address".to_owned(),
         Missing::Coins { unswept, of } => format!("the sweeps of {unswept} of {of} coins to be final"),
         Missing::History => "what was paid while no node remembers it".to_owned(),
         Missing::Tombstone { event } => format!("event {event} to be final"),

@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use igra_config::{ConfigError, TokensFile};
+use igra_config::{ConfigError, TokensFile, health::TOKENS_REFUSED};
 use tokio::sync::watch;
 
 use super::{
@@ -63,9 +63,7 @@ impl TokensWatch {
             Err(error) => {
                 // If the check fails, clients are sent to other members. This member still signs with the others.
                 let (status, result) = match *self.newest.borrow() {
-                    Some(_) => {
-                        (CheckStatus::Warn, "the new tokens are refused, and the last good ones are in force")
-                    }
+                    Some(_) => (CheckStatus::Warn, TOKENS_REFUSED),
                     None => (CheckStatus::Fail, "the API is closed, because its tokens cannot be read"),
                 };
                 let error = in_one_line(&error);
