@@ -46,8 +46,9 @@ pub async fn from_nothing_to_payouts(stage: &Stage) -> Result<String> {
     fs::write(folder.join("bad.csv"), list.replace("payout-7,", "payout-6,").replace("0.59", "-1"))?;
     refused(&mut pay(stage, &folder, &["--file", "bad.csv", "--yes"]), "2 problems").await?;
     fs::write(folder.join("payouts.csv"), list)?;
-    for _ in 0..2 {
-        output(&mut pay(stage, &folder, &["--file", "payouts.csv", "--yes"])).await?;
+    for expected in ["20 settled now, 0 paid earlier", "0 settled now, 20 paid earlier"] {
+        let said = output(&mut pay(stage, &folder, &["--file", "payouts.csv", "--yes"])).await?;
+        ensure!(said.starts_with(expected), "{said}");
     }
     let coins = stage.node.coins(&shop).await?;
     ensure!(coins.len() == 21, "the shop has {} coins: {coins:?}", coins.len());
@@ -63,7 +64,7 @@ pub async fn from_nothing_to_payouts(stage: &Stage) -> Result<String> {
 
     let secret = ["get", "secret", "shop-beta", "--namespace", NAME];
     let before = stage.kubectl.json(&secret).await?;
-    stage.kubectl.run(&["delete", "secret", "shop-beta", "--namespace", NAME]).await?;
+    stage.kubectl.remove_keys(NAME, "shop-beta").await?;
     let restore = ["restore", "keys/shop-beta.yaml", "--passphrase-file", "passphrase"];
     output(command(stage, &folder).args(restore)).await?;
     ensure!(stage.kubectl.json(&secret).await?["data"] == before["data"], "the restored keys are others");

@@ -45,15 +45,14 @@ impl Target {
         let namespace = self.namespace.clone().unwrap_or(default);
         let cluster = Cluster { client: client.clone(), namespace };
         cluster.check_definitions().await?;
-        let is_wanted = |group: &SignerGroup| name.is_none_or(|name| group.name_any() == name);
-        let list = ListParams::default();
+        let list = name.map_or_else(ListParams::default, |name| {
+            ListParams::default().fields(&format!("metadata.name={name}"))
+        });
         let mut found = cluster.groups().list(&list).await?.items;
-        found.retain(is_wanted);
         if found.is_empty() && self.namespace.is_none() {
             // Not everybody may look into all namespaces.
-            let all = Api::<SignerGroup>::all(client).list(&list).await;
-            found = all.map(|all| all.items).unwrap_or_default();
-            found.retain(is_wanted);
+            found =
+                Api::<SignerGroup>::all(client).list(&list).await.map(|all| all.items).unwrap_or_default();
         }
         let place = |group: &SignerGroup| {
             format!("{} in namespace {}", group.name_any(), group.namespace().unwrap_or_default())

@@ -6,7 +6,12 @@ use anyhow::{Result, bail};
 use igra_core::SessionState;
 use serde::{Deserialize, Serialize};
 
-use crate::{progress::Progress, signer::Signer};
+use crate::{
+    progress::Progress,
+    signer::{Signer, first_answer},
+};
+
+pub const SAME_ID: &str = "A payment that is not void may still be paid. Repeat it only with the same id.";
 
 const EVERY: Duration = Duration::from_millis(500);
 
@@ -33,6 +38,12 @@ pub struct Explanation {
     pub text: String,
 }
 
+#[derive(Deserialize)]
+struct Page {
+    events: Vec<Event>,
+    next: Option<String>,
+}
+
 impl Event {
     /// Why the payment is where it is.
     pub fn why(&self) -> &str {
@@ -45,12 +56,8 @@ pub fn is_done(state: SessionState) -> bool {
     matches!(state, SessionState::Settled | SessionState::Paid)
 }
 
-/// Whether a payment in this state will never be paid.
-pub fn has_failed(state: SessionState) -> bool {
-    matches!(state, SessionState::Denied | SessionState::Expired | SessionState::Void)
-}
-
-/// Waits until a payment is settled. Fails if it never will be, or if that takes too long.
+/// Waits until a payment is settled. Fails if it is void, or if that takes too long. Only `void` ends a payment for good: one
+/// member may deny it while the others pay.
 pub async fn until_settled(
     signers: &mut [Signer],
     key: &str,
@@ -58,33 +65,33 @@ pub async fn until_settled(
     progress: &Progress,
 ) -> Result<Event> {
     let began = Instant::now();
-    let mut last = None;
     loop {
-        // Members restart, so another one is asked if this one does not answer.
-        let mut found = None;
-        for signer in &mut *signers {
-            match signer.get::<Event>(&format!("/v1/events/{key}")).await {
-                Ok(event) => {
-                    found = Some(event);
-                    break;
-                }
-                Err(error) => last = Some(format!("{error:#}")),
-            }
-        }
-        if let Some(event) = found {
-            if is_done(event.state) {
-                return Ok(event);
-            }
-            if has_failed(event.state) {
-                bail!("it will not be paid: {}", event.why());
-            }
-            last = Some(event.why().to_owned());
-        }
-        let last = last.clone().unwrap_or_default();
+        let why = match first_answer::<Event>(signers, &format!("/v1/events/{key}")).await {
+            Ok(event) if is_done(event.state) => return Ok(event),
+            Ok(event) if event.state == SessionState::Void => bail!("it will never be paid: {}", event.why()),
+            Ok(event) => event.why().to_owned(),
+            Err(error) => format!("{error:#}"),
+        };
         if began.elapsed() > timeout {
-            bail!("it is not settled yet, and goes on by itself. Run the same command again to look. {last}");
+            bail!("it is not settled yet: {why}\n{SAME_ID}");
         }
-        progress.doing(last);
+        progress.doing(why);
         tokio::time::sleep(EVERY).await;
     }
+}
+
+/// Calls `each` with the open events, page by page. Returns whether these were all.
+pub async fn open_events(
+    signers: &mut [Signer],
+    max_pages: usize,
+    mut each: impl FnMut(Event),
+) -> Result<bool> {
+    let mut after = String::new();
+    for _ in 0..max_pages {
+        let page: Page = first_answer(signers, &format!("/v1/events?open=true&limit=500{after}")).await?;
+        page.events.into_iter().for_each(&mut each);
+        let Some(next) = page.next else { return Ok(true) };
+        after = format!("&after={next}");
+    }
+    Ok(false)
 }

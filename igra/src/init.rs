@@ -1,13 +1,13 @@
 //! `igra init`: makes a group, from an empty namespace to signers that are ready.
 
-use std::{fs, path::PathBuf, time::Duration};
+use std::{path::PathBuf, time::Duration};
 
 use anyhow::{Context, Result, ensure};
 use clap::Args;
 use igra_config::{HostPort, Role, TokenEntry, TokenHash};
-use igra_crds::{GroupPolicy, SignerGroup};
+use igra_crds::{GroupPolicy, SignerGroup, TOKENS_FILE};
 use igra_group::{Depths, Group, Member, MemberKey, Network, SignatureScheme};
-use igra_keys::ApproverKey;
+use igra_keys::{ApproverKey, Entry, PublicWallet};
 use k8s_openapi::api::core::v1::Secret;
 use kube::{Api, Resource, ResourceExt, api::PostParams};
 use serde::{Serialize, de::DeserializeOwned};
@@ -17,7 +17,8 @@ use crate::{
     Output,
     access::Access,
     cluster::{Cluster, Target},
-    keys::{self, Entry, KeyPlaces, Provided, secret_name},
+    keys::{self, KeyPlaces, secret_name},
+    members::{self, Joined, KeysAre},
     passphrase::Passphrase,
     progress::Progress,
     ready,
@@ -32,6 +33,10 @@ backups to a safe place offline. Your own token and approver key go to ~/.config
 
 A second run continues after an interruption, and changes nothing that is there. A group of several clusters needs the
 entries of all members, which `igra join` prints.";
+
+/// The limits of a new policy.
+const FIRST_MAX_KAS: &str = "100";
+const FIRST_DAY_KAS: &str = "1000";
 
 #[derive(Args, Debug)]
 pub struct Init {
@@ -66,9 +71,9 @@ pub struct Init {
     /// The storage class of the volumes [default: the cluster's]
     #[arg(long, value_name = "CLASS")]
     storage_class: Option<String>,
-    /// Use the access mode ReadWriteOnce, for storage drivers without ReadWriteOncePod
-    #[arg(long)]
-    shared_storage: bool,
+    /// The access mode of the volumes; some storage drivers know only ReadWriteOnce
+    #[arg(long, value_name = "MODE", default_value = "ReadWriteOncePod", value_parser = ["ReadWriteOncePod", "ReadWriteOnce"])]
+    access_mode: String,
     /// Give each local member a Service for members in other clusters. A NodePort gets the port of its entry's address
     #[arg(long, value_name = "TYPE", value_parser = ["LoadBalancer", "NodePort"])]
     expose: Option<String>,
@@ -81,41 +86,83 @@ pub struct Init {
     output: Output,
 }
 
-/// A member of the new group.
-struct Joined {
-    entry: Entry,
-    /// Whether this cluster has its keys.
-    is_local: bool,
-}
-
 impl Init {
     pub async fn run(self) -> Result<()> {
         self.check()?;
         let progress = Progress::new();
         let cluster = self.target.connect(&self.name).await?;
+        let places = KeyPlaces {
+            cluster: &cluster,
+            group: &self.name,
+            network: self.network,
+            folder: &self.backup,
+            passphrase: &self.passphrase,
+        };
+        let joined = match self.entry.is_empty() {
+            true => None,
+            false => Some(members::from_files(&self.entry, &places).await?),
+        };
         if let Some(group) = cluster.groups().get_opt(&self.name).await? {
             self.compare(&group)?;
             progress.done(format!("the group {} is there already, and was not changed", self.name));
-            return self.finish(&cluster, &progress, None).await;
+            self.warn_of_other_settings(&group, &progress)?;
+            let wallet = joined.map(|members| self.wallet(&members)).transpose()?;
+            return self.finish(&cluster, &progress, wallet.as_ref()).await;
         }
         if cluster.make_namespace().await? {
             progress.done(format!("namespace {}", cluster.namespace));
         }
-        self.rehearse(&cluster).await?;
-        let members = self.members(&cluster, &progress).await?;
+        let members = match joined {
+            Some(members) => members,
+            None => {
+                self.rehearse(&cluster).await?;
+                members::named(&self.members, self.threshold, &places, &progress).await?
+            }
+        };
         let wallet = self.wallet(&members)?;
-        let access = Access::to(&self.name, wallet.id())?;
-        access.make(self.network)?;
-        if create(&cluster.api(), &self.tokens(&access)?).await? {
-            progress.done(format!("tokens for the API; yours are in {}", access.folder.display()));
-        }
-        let approver = access.approver()?.context("the approver's key was made a moment ago")?;
-        if create(&cluster.policies(), &self.policy(&approver)?).await? {
-            progress.done("policy, which pays nobody yet");
-        }
+        let public = PublicWallet {
+            address: wallet.wallet().address().to_string(),
+            threshold: self.threshold,
+            members: members.iter().map(|member| member.entry.clone()).collect(),
+        };
+        members::complete_backups(&members, &public, &places, &progress)?;
+        self.give_access(&cluster, &Access::to(&self.name, wallet.id())?, &progress).await?;
         create(&cluster.groups(), &self.group(&members)?).await?;
         progress.done(format!("group {}", self.name));
+        for missing in members.iter().filter(|member| member.keys == KeysAre::Missing) {
+            progress.warn(format!(
+                "{} has no keys here, so it is suspended: `igra status` shows the others",
+                missing.entry.name
+            ));
+        }
         self.finish(&cluster, &progress, Some(&wallet)).await
+    }
+
+    /// Makes the tokens and the policy. Both outlive a group, so those of an earlier one may be there.
+    async fn give_access(&self, cluster: &Cluster, access: &Access, progress: &Progress) -> Result<()> {
+        access.make(self.network)?;
+        let (name, namespace) = (self.tokens_name(), &cluster.namespace);
+        if !create(&cluster.api(), &self.tokens(access)?).await? {
+            let file = cluster
+                .api::<Secret>()
+                .get(&name)
+                .await?
+                .data
+                .and_then(|mut files| files.remove(TOKENS_FILE))
+                .unwrap_or_default();
+            let own = TokenHash::of(access.halt_token()?.as_bytes()).to_string();
+            ensure!(
+                String::from_utf8_lossy(&file.0).contains(&own),
+                "the Secret {name} has other tokens than yours. If it is left from an earlier group: kubectl delete secret {name} -n {namespace}"
+            );
+        }
+        progress.done(format!("tokens for the API; yours are in {}", access.folder.display()));
+        let approver = access.approver()?.context("the approver's key was made a moment ago")?;
+        match create(&cluster.policies(), &self.policy(&approver)?).await? {
+true => progress.done(format!("policy: it pays nobody yet, at most {FIRST_MAX_KAS} KAS at once and {FIRST_DAY_KAS} KAS a day")),
+false => progress.warn(format!("the group uses a policy that was there already. Read it before you send coins: kubectl get grouppolicy {} -n {namespace} -o yaml", self.name)),
+}
+        Ok(())
     }
 
     /// Finds mistakes before anything is made.
@@ -134,9 +181,6 @@ impl Init {
 
     /// Asks the API server whether it would take such a group, before keys are made for it.
     async fn rehearse(&self, cluster: &Cluster) -> Result<()> {
-        if self.members.is_empty() {
-            return Ok(());
-        }
         let stand_in = |(at, name): (usize, &String)| {
             let key = format!("{at:064x}");
             let entry = Entry {
@@ -146,7 +190,7 @@ impl Init {
                 transport_id: key,
                 addresses: Vec::new(),
             };
-            Joined { entry, is_local: true }
+            Joined { entry, keys: KeysAre::Here }
         };
         let group = self.group(&self.members.iter().enumerate().map(stand_in).collect::<Vec<_>>())?;
         let trial = PostParams { dry_run: true, ..PostParams::default() };
@@ -172,52 +216,16 @@ impl Init {
         Ok(())
     }
 
-    async fn members(&self, cluster: &Cluster, progress: &Progress) -> Result<Vec<Joined>> {
-        let places = KeyPlaces {
-            cluster,
-            group: &self.name,
-            network: self.network,
-            folder: &self.backup,
-            passphrase: &self.passphrase,
-        };
-        // With a wrong folder, some members would get new keys beside the old ones of others.
-        for name in &self.members {
-            places.check(name).await?;
+    /// A second run changes nothing, so somebody who corrects an argument has to learn how to apply it.
+    fn warn_of_other_settings(&self, group: &SignerGroup, progress: &Progress) -> Result<()> {
+        let (asked, found) =
+            (serde_json::to_value(self.group(&[])?.spec)?, serde_json::to_value(&group.spec)?);
+        for field in
+            ["kaspaNode", "storage", "gossip"].into_iter().filter(|field| asked[field] != found[field])
+        {
+            progress.warn(format!("its {field} differs from these arguments. To apply them: kubectl patch signergroup {} -n {} --type merge --patch '{}'", self.name, group.namespace().unwrap_or_default(), json!({"spec": {field: asked[field]}})));
         }
-        let mut members = Vec::new();
-        for name in &self.members {
-            let (entry, provided) = places.provide(name).await?;
-            let backup = places.backup(name);
-            progress.done(match provided {
-                Provided::Made => format!("keys of {name}, with a backup in {}", backup.display()),
-                Provided::Restored => format!("keys of {name} from the backup {}", backup.display()),
-                Provided::Present => format!("keys of {name} are there already"),
-            });
-            members.push(Joined { entry, is_local: true });
-        }
-        for file in &self.entry {
-            let text =
-                fs::read_to_string(file).with_context(|| format!("could not read {}", file.display()))?;
-            let entry: Entry = serde_yaml::from_str(&text)
-                .with_context(|| format!("{} is not a member's entry", file.display()))?;
-            ensure!(
-                entry.network == self.network,
-                "{}: the keys of {} are for {}",
-                file.display(),
-                entry.name,
-                entry.network
-            );
-            let found = keys::find(cluster, &secret_name(&self.name, &entry.name)).await?;
-            let is_local = found.is_some_and(|secret| secret.public_key.as_ref() == Some(&entry.public_key));
-            ensure!(
-                is_local || !entry.addresses.is_empty(),
-                "this cluster does not have the keys of {}, and its entry has no addresses: its owner has to run \
-                 `igra join` again with --address",
-                entry.name
-            );
-            members.push(Joined { entry, is_local });
-        }
-        Ok(members)
+        Ok(())
     }
 
     /// The wallet, computed on this machine, to compare it with what the cluster says.
@@ -253,7 +261,7 @@ impl Init {
         let file = serde_yaml::to_string(&json!({"tokens": tokens}))?;
         object(json!({
             "metadata": {"name": self.tokens_name()},
-            "stringData": {"tokens.yaml": file},
+            "stringData": {TOKENS_FILE: file},
         }))
     }
 
@@ -267,8 +275,8 @@ impl Init {
         object(json!({
             "metadata": {"name": self.name},
             "spec": {
-                "amount": {"max": "100"},
-                "volumes": [{"name": "day", "window": {"utcDay": true}, "limit": "1000", "scope": "group"}],
+                "amount": {"max": FIRST_MAX_KAS},
+                "volumes": [{"name": "day", "window": {"utcDay": true}, "limit": FIRST_DAY_KAS, "scope": "group"}],
                 "destinations": {"allow": []},
                 "approvers": [{"name": name, "scheme": "schnorr", "publicKey": approver.public_key()}],
                 "sources": [{"name": "desk", "api": {"approvers": [name], "approvals": 1}}],
@@ -277,19 +285,19 @@ impl Init {
     }
 
     fn group(&self, members: &[Joined]) -> Result<SignerGroup> {
-        let member = |Joined { entry, is_local }: &Joined| {
+        let member = |Joined { entry, keys }: &Joined| {
             let mut member = json!({
                 "name": entry.name,
                 "publicKey": entry.public_key,
                 "transportId": entry.transport_id,
             });
-            match is_local {
-                true => {
-                    member["local"] = json!({"keySecretRef": {"name": secret_name(&self.name, &entry.name)}})
-                }
-                false => member["remote"] = json!({"addresses": entry.addresses}),
+            if *keys == KeysAre::InAnotherCluster {
+                member["remote"] = json!({"addresses": entry.addresses});
+                return member;
             }
-            if *is_local && self.expose.as_deref() == Some("NodePort") {
+            let secret = secret_name(&self.name, &entry.name);
+            member["local"] = json!({"keySecretRef": {"name": secret}, "suspend": *keys == KeysAre::Missing});
+            if self.expose.as_deref() == Some("NodePort") {
                 let address = entry.addresses.first().and_then(|text| text.parse::<HostPort>().ok());
                 member["local"]["expose"] = json!({"nodePort": address.map(|address| address.port())});
             }
@@ -301,7 +309,7 @@ impl Init {
             "members": members.iter().map(member).collect::<Vec<_>>(),
             "policyRef": {"name": self.name},
             "kaspaNode": {"endpoints": self.node},
-            "storage": {"size": self.storage},
+            "storage": {"size": self.storage, "accessMode": self.access_mode},
             "api": {"tokensSecretRef": {"name": self.tokens_name()}},
         });
         if let Some(class) = &self.storage_class {
@@ -309,9 +317,6 @@ impl Init {
         }
         if let Some(type_) = &self.expose {
             spec["gossip"] = json!({"expose": {"type": type_}});
-        }
-        if self.shared_storage {
-            spec["storage"]["accessMode"] = "ReadWriteOnce".into();
         }
         if self.network == Network::Simnet {
             // A node on simnet makes blocks only when it is asked to.
@@ -338,10 +343,12 @@ impl Init {
     /// next.
     async fn finish(&self, cluster: &Cluster, progress: &Progress, wallet: Option<&Group>) -> Result<()> {
         let timeout: Duration = self.timeout.into();
-        let group = match timeout.is_zero() {
-            true => cluster.groups().get(&self.name).await?,
-            false => ready::wait(cluster, &self.name, timeout, progress).await?,
-        };
+        let mut group = cluster.groups().get(&self.name).await?;
+        let is_suspended = group.spec.suspend
+            || group.spec.members.iter().flat_map(|member| &member.local).any(|local| local.suspend);
+        if !timeout.is_zero() && !is_suspended {
+            group = ready::wait(cluster, &self.name, timeout, progress).await?;
+        }
         let status = group.status.unwrap_or_default();
         let (address, id) = (status.address.unwrap_or_default(), status.group_id.unwrap_or_default());
         if let Some(expected) = wallet.map(|group| group.wallet().address().to_string())
@@ -367,7 +374,7 @@ The group's address: {address}
 Next:
 1. Move the backups in {backup} to safe places offline. If the cluster is lost, {threshold} of them save the coins.
 2. Send a small amount to the address.
-3. Say who may be paid. The policy allows nobody yet, at most 100 KAS at once and 1000 KAS a day:
+3. Say who may be paid:
    kubectl patch grouppolicy {name} -n {namespace} --type merge --patch '{{\"spec\": {{\"destinations\": {{\"allow\": [\"ADDRESS\"]}}}}}}'
    kubectl wait grouppolicy {name} -n {namespace} --for=condition=Programmed --timeout 3m
 4. Pay:

@@ -6,10 +6,12 @@ use anyhow::Result;
 use clap::Args;
 use igra_config::HostPort;
 use igra_group::Network;
+use igra_keys::Entry;
 
 use crate::{
     cluster::Target,
-    keys::{Entry, KeyPlaces, Provided, member_name},
+    keys::{KeyPlaces, member_name},
+    members,
     passphrase::Passphrase,
     progress::Progress,
 };
@@ -55,15 +57,7 @@ impl Join {
             folder: &self.backup,
             passphrase: &self.passphrase,
         };
-        let (entry, provided) = places.provide(name).await?;
-        let backup = places.backup(name);
-        progress.done(match provided {
-            Provided::Made => {
-                format!("keys of {name}, with a backup in {}: keep it offline", backup.display())
-            }
-            Provided::Restored => format!("keys of {name} from the backup {}", backup.display()),
-            Provided::Present => format!("keys of {name} are there already"),
-        });
+        let entry = members::provide(name, &places, &progress).await?;
         let addresses = self.address.iter().map(ToString::to_string).collect();
         print!("{}", serde_yaml::to_string(&Entry { addresses, ..entry })?);
         Ok(())

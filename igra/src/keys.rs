@@ -10,29 +10,15 @@ use anyhow::{Context, Result, bail, ensure};
 use igra_config::KeysConfig;
 use igra_crds::{MEMBER_NAME_MAX, RESERVED_MEMBER_NAMES};
 use igra_group::Network;
-use igra_keys::{Backup, MemberSecrets};
+use igra_keys::{Backup, Entry, MemberSecrets};
 use k8s_openapi::api::core::v1::Secret;
 use kube::api::{ObjectMeta, PostParams};
-use serde::{Deserialize, Serialize};
 
 use crate::{cluster::Cluster, passphrase::Passphrase};
 
 /// Annotations of a member's Secret. They let this program compare keys without reading them.
 const PUBLIC_KEY: &str = "igra.dev/public-key";
 const TRANSPORT_ID: &str = "igra.dev/transport-id";
-
-/// The public part of a member, for the group's specification in every cluster.
-#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct Entry {
-    pub name: String,
-    pub network: Network,
-    pub public_key: String,
-    pub transport_id: String,
-    /// Where members in other clusters reach its gossip port, as `host:port`.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub addresses: Vec<String>,
-}
 
 /// Where the keys of a group's members are.
 pub struct KeyPlaces<'a> {
@@ -99,10 +85,8 @@ impl KeyPlaces<'_> {
         if !file.exists() {
             ensure!(
                 found.is_none(),
-                "the Secret {name} is in the cluster, but {} is not there. If its backup is in another folder, name that \
-                 with --backup. If there is no backup and nobody needs the keys: kubectl delete secret {name} -n {}",
-                file.display(),
-                self.cluster.namespace
+                "the Secret {name} is in the cluster, but its backup {} is not there: name its folder with --backup",
+                file.display()
             );
             return Ok(State::Nothing);
         }
@@ -121,6 +105,12 @@ impl KeyPlaces<'_> {
                 bail!("the Secret {name} has other keys than the backup {}", file.display())
             }
             Some(_) => Ok(State::Complete(backup)),
+            None if backup.wallet.is_some() => bail!(
+                "{0} belongs to a group that was made before, and a member must never run twice. For a new group, name another \
+                 folder with --backup. If the member runs nowhere any more: igra restore {0} -n {1}",
+                file.display(),
+                self.cluster.namespace
+            ),
             None => Ok(State::OnlyBackup(backup)),
         }
     }

@@ -12,6 +12,8 @@ mod halt;
 mod init;
 mod join;
 mod keys;
+mod list;
+mod members;
 mod passphrase;
 mod pay;
 mod payouts;

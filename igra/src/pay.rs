@@ -12,12 +12,12 @@ use crate::{
     Output,
     access::Access,
     cluster::Target,
-    follow::{self, Event},
+    follow::{self, Event, SAME_ID},
     payouts,
     progress::Progress,
     request::{Source, Wallet},
     rules,
-    signer::Signer,
+    signer::{Refused, Signer},
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -68,7 +68,7 @@ pub struct From {
     /// The group that pays [default: the only one]
     #[arg(long, value_name = "NAME")]
     group: Option<String>,
-    /// The source of the policy under which you ask [default: the only one that fits]
+    /// The source of the policy under which you ask [default: the only one]
     #[arg(long, value_name = "NAME")]
     source: Option<String>,
     #[command(flatten)]
@@ -121,7 +121,8 @@ impl Pay {
         }
         let progress = Progress::new();
         let sent = send(&mut desk.signers, &signed).await?;
-        match follow::is_done(sent.state) {
+        let paid_earlier = follow::is_done(sent.state);
+        match paid_earlier {
             true => progress.warn(format!("{id} was paid earlier, so nothing is paid now")),
             false => progress.done(format!("{amount} asked for, as {id}")),
         }
@@ -129,7 +130,7 @@ impl Pay {
             true => sent,
             false => follow::until_settled(&mut desk.signers, &key, timeout, &progress).await?,
         };
-        self.show(&event, &id)
+        self.show(&event, &id, paid_earlier)
     }
 
     fn request(&self, desk: &Desk) -> Result<Request> {
@@ -148,13 +149,13 @@ impl Pay {
         })
     }
 
-    fn show(&self, event: &Event, id: &str) -> Result<()> {
+    fn show(&self, event: &Event, id: &str, paid_earlier: bool) -> Result<()> {
         let transaction = event.transaction.as_deref().unwrap_or("none yet");
         let state = serde_json::to_value(event.state)?;
         match self.output {
             Output::Json => println!(
                 "{}",
-                json!({"id": id, "event": event.event, "state": state, "transaction": event.transaction})
+                json!({"id": id, "event": event.event, "state": state, "transaction": event.transaction, "paidEarlier": paid_earlier})
             ),
             Output::Text => {
                 println!("{}, transaction {transaction}", state.as_str().unwrap_or_default());
@@ -175,18 +176,14 @@ pub async fn send(signers: &mut [Signer], request: &RequestJson) -> Result<Event
     for signer in signers {
         match signer.post::<Event>("/v1/events", request).await {
             Ok(event) => return Ok(event),
-            // All members have the same rules, so another one would say the same.
-            Err(error) if is_final(&error) => return Err(error),
+            // Another member may have taken it already, or may have another policy.
+            Err(error) if error.downcast_ref().is_some_and(Refused::is_about_request) => {
+                anyhow::bail!("{} refuses it: {error}\n{SAME_ID}", signer.member)
+            }
             Err(error) => last = Some(error),
         }
     }
-    Err(last.context("the group has no members here")?)
-}
-
-fn is_final(error: &anyhow::Error) -> bool {
-    error
-        .downcast_ref::<crate::signer::Refused>()
-        .is_some_and(|refused| (400..500).contains(&refused.status) && refused.status != 429)
+    anyhow::bail!("{:#}\n{SAME_ID}", last.context("the group has no members here")?)
 }
 
 /// Somebody else has to sign too, so the request goes into a file.

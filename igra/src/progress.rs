@@ -20,13 +20,13 @@ impl Progress {
         Self { line, last: RefCell::default() }
     }
 
-    /// Says what is done now.
+    /// Says what is done now. Without a terminal, a text in which only numbers have changed is not printed again.
     pub fn doing(&self, text: impl Into<String>) {
         let text = text.into();
         if std::io::stderr().is_terminal() {
             self.line.enable_steady_tick(Duration::from_millis(120));
             self.line.set_message(text);
-        } else if *self.last.borrow() != text {
+        } else if self.last.borrow().replace(char::is_numeric, "") != text.replace(char::is_numeric, "") {
             eprintln!("  {text}");
             self.last.replace(text);
         }

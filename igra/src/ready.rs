@@ -43,7 +43,10 @@ pub async fn wait(
         if began.elapsed() > timeout {
             bail!("{name} is not ready yet: {present}. Run the same command again to wait longer");
         }
-        progress.doing(present);
+        // The operator needs a moment for its first look.
+        if is_current || began.elapsed() > 3 * EVERY {
+            progress.doing(present);
+        }
         tokio::time::sleep(EVERY).await;
     }
 }

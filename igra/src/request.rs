@@ -39,7 +39,7 @@ impl Wallet {
 }
 
 impl Source {
-    /// Finds the source by its name, or the only one for which this person may sign.
+    /// Finds the source by its name, or takes the only one. This person must be allowed to sign for it.
     pub fn choose(policy: &GroupPolicy, wanted: Option<&str>, key: Option<ApproverKey>) -> Result<Self> {
         let public_key = key.as_ref().map(ApproverKey::public_key);
         let is_mine = |approver: &&igra_crds::ApproverSpec| Some(&approver.public_key) == public_key.as_ref();
@@ -48,8 +48,12 @@ impl Source {
             source.api.trust_ingress || me.as_ref().is_some_and(|me| source.api.approvers.contains(me))
         };
         let is_wanted = |source: &&SourceSpec| wanted.is_none_or(|name| source.name == name);
-        let mut found = policy.spec.sources.iter().filter(is_wanted).filter(fits);
-        let (Some(source), others) = (found.next(), found.next()) else {
+        // The same id under another source is another payment, so the source must not depend on who asks.
+        ensure!(
+            wanted.is_some() || policy.spec.sources.len() <= 1,
+            "the policy has several sources, and an id is paid once under each: choose one with --source"
+        );
+        let Some(source) = policy.spec.sources.iter().filter(is_wanted).find(fits) else {
             let name = policy.name_any();
             match (wanted, public_key) {
                 (Some(wanted), _) if !policy.spec.sources.iter().any(|source| source.name == wanted) => {
@@ -64,7 +68,6 @@ impl Source {
                 }
             }
         };
-        ensure!(others.is_none(), "several sources of the policy fit, so choose one with --source");
         Ok(Self {
             name: source.name.clone(),
             needed: if source.api.trust_ingress { 0 } else { usize::from(source.api.approvals) },

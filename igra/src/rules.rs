@@ -1,12 +1,12 @@
 //! Compares payments with the rules of a policy before they are sent, so that a mistake is found at once and in all
 //! lines of a list. The signers check everything again.
 
-use igra_crds::GroupPolicySpec;
+use igra_crds::{DestinationsSpec, GroupPolicySpec};
 use igra_group::Sompi;
 
 /// Why the policy does not allow a payment, with what to change.
 pub fn refusal(policy: &GroupPolicySpec, recipient: &str, amount: Sompi) -> Option<String> {
-    let allowed = policy.destinations.iter().flat_map(|destinations| &destinations.allow);
+    let allowed = policy.destinations.iter().flat_map(|DestinationsSpec { allow }| allow);
     if !allowed.into_iter().any(|address| address == recipient) {
         return Some(format!("the policy does not allow payments to {recipient} (destinations.allow)"));
     }

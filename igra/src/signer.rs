@@ -14,7 +14,6 @@ use igra_crds::SignerGroup;
 use k8s_openapi::api::core::v1::Pod;
 use kube::{Api, ResourceExt, api::Portforwarder};
 use serde::{Deserialize, de::DeserializeOwned};
-use serde_json::Value;
 use tokio::{task::JoinHandle, time::timeout};
 use zeroize::Zeroizing;
 
@@ -22,6 +21,8 @@ use crate::cluster::Cluster;
 
 /// For one call, until its whole answer is there.
 const PATIENCE: Duration = Duration::from_secs(15);
+/// How often one call waits a second for the signer's rate limit.
+const MAX_PAUSES: usize = 3;
 const MAX_ANSWER_BYTES: usize = 8 * 1024 * 1024;
 
 /// The signer of one member.
@@ -56,8 +57,6 @@ pub struct Refused {
     pub status: u16,
     pub code: String,
     pub message: String,
-    #[serde(default)]
-    pub details: Value,
 }
 
 impl fmt::Display for Refused {
@@ -69,11 +68,23 @@ impl fmt::Display for Refused {
 impl std::error::Error for Refused {}
 
 impl Refused {
-    /// How long to wait before the same call can succeed, if that is all that it needs.
-    pub fn retry_after(&self) -> Option<Duration> {
-        let seconds = self.details["retryAfterSeconds"].as_u64()?;
-        (self.status == 429 || self.status == 503).then(|| Duration::from_secs(seconds.clamp(1, 30)))
+    /// Whether the refusal is about the request itself, so that sending it again now is of no use.
+    pub fn is_about_request(&self) -> bool {
+        matches!(self.status, 400 | 409 | 413 | 422)
     }
+}
+
+/// Asks one member after the other until one answers. That one is asked first next time.
+pub async fn first_answer<T: DeserializeOwned>(signers: &mut [Signer], path: &str) -> Result<T> {
+    let mut last = None;
+    for _ in 0..signers.len() {
+        match signers[0].get(path).await {
+            Ok(answer) => return Ok(answer),
+            Err(error) => last = Some(error),
+        }
+        signers.rotate_left(1);
+    }
+    Err(last.context("the group has no members here")?)
 }
 
 impl Signer {
@@ -121,10 +132,16 @@ impl Signer {
         body: Option<String>,
     ) -> Result<T> {
         let had_connection = self.connection.is_some();
-        let answer = match self.try_once(&method, path, body.clone()).await {
-            Err(_) if had_connection => self.try_once(&method, path, body).await,
+        let mut answer = match self.try_once(&method, path, body.clone()).await {
+            Err(_) if had_connection => self.try_once(&method, path, body.clone()).await,
             answer => answer,
         };
+        for _ in 0..MAX_PAUSES {
+            if matches!(answer, Ok((StatusCode::TOO_MANY_REQUESTS, _))) {
+                tokio::time::sleep(Duration::from_secs(1)).await;
+                answer = self.try_once(&method, path, body.clone()).await;
+            }
+        }
         let (status, text) =
             answer.with_context(|| format!("could not reach the signer of {}", self.member))?;
         if !status.is_success() {

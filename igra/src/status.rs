@@ -1,6 +1,6 @@
 //! `igra status`: shows a group as a person wants to see it.
 
-use anyhow::{Context, Result};
+use anyhow::Result;
 use clap::Args;
 use igra_core::SessionState;
 use igra_crds::{MemberStatus, SettingsState, SignerGroup, SignerGroupStatus};
@@ -12,10 +12,10 @@ use crate::{
     Output,
     access::Access,
     cluster::{Cluster, Target},
-    follow::Event,
+    follow::{Event, open_events},
     ready::condition,
     request::Wallet,
-    signer::Signer,
+    signer::{Signer, first_answer},
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -27,6 +27,8 @@ Money and payments are shown if you have a token for the group: `igra init` make
 
 /// Payments that are shown with their reason.
 const MAX_SHOWN: usize = 10;
+/// A payment stays open for an hour, so a busy group has many pages of them.
+const MAX_PAGES: usize = 100;
 
 #[derive(Args, Debug)]
 pub struct Status {
@@ -45,6 +47,7 @@ struct Seen {
     balance_sompi: String,
     spendable_sompi: String,
     members: Vec<Peer>,
+    halt: Option<Value>,
 }
 
 #[derive(Debug, Deserialize, Serialize)]
@@ -52,12 +55,6 @@ struct Peer {
     name: String,
     up: bool,
     version: Option<String>,
-}
-
-#[derive(Deserialize)]
-struct Page {
-    events: Vec<Event>,
-    next: Option<String>,
 }
 
 /// Money and waiting payments.
@@ -74,10 +71,16 @@ impl Status {
         let (cluster, group) = self.target.group(self.group.as_deref()).await?;
         let inside = look_inside(&cluster, &group).await;
         let status = group.status.clone().unwrap_or_default();
+        if has_unseen_change(&cluster, &group).await {
+            eprintln!(
+                "! The operator has not seen the last change, so this status is old. Does it run, and watch this namespace?"
+            );
+        }
         match self.output {
             Output::Json => println!("{}", as_json(&cluster, &group, &inside)),
             Output::Text => {
-                print_group(&cluster, &group, &status);
+                let is_halted = inside.as_ref().is_ok_and(|inside| inside.seen.halt.is_some());
+                print_group(&cluster, &group, &status, is_halted);
                 if let Ok(inside) = &inside {
                     print_money(inside);
                 }
@@ -92,33 +95,38 @@ impl Status {
     }
 }
 
+async fn has_unseen_change(cluster: &Cluster, group: &SignerGroup) -> bool {
+    let policy = cluster.policies().get(&group.spec.policy_ref.name).await;
+    group.status.as_ref().and_then(|status| status.observed_generation) != group.metadata.generation
+        || policy.is_ok_and(|policy| {
+            policy.status.and_then(|status| status.observed_generation) != policy.metadata.generation
+        })
+}
+
 async fn look_inside(cluster: &Cluster, group: &SignerGroup) -> Result<Inside> {
     let name = group.metadata.name.clone().unwrap_or_default();
     let token = Access::to(&name, Wallet::of(group)?.group)?.token()?;
-    let mut last = None;
     // A halted member is not ready, and still knows the money and the payments.
     let mut members: Vec<&MemberStatus> = group.status.iter().flat_map(|status| &status.members).collect();
     members.sort_by_key(|member| !member.ready);
-    for member in members {
-        match ask(&mut Signer::of(cluster, group, &member.name, &token)).await {
-            Ok(inside) => return Ok(inside),
-            Err(error) => last = Some(error),
-        }
-    }
-    Err(last.context("the group has no members here")?)
-}
-
-async fn ask(signer: &mut Signer) -> Result<Inside> {
-    let seen = signer.get("/v1/group").await?;
-    let page: Page = signer.get("/v1/events?open=true&limit=500").await?;
+    let signers = &mut members
+        .iter()
+        .map(|member| Signer::of(cluster, group, &member.name, &token))
+        .collect::<Vec<_>>();
+    let seen = first_answer(signers, "/v1/group").await?;
+    let mut keys = Vec::new();
+    let saw_all = open_events(signers, MAX_PAGES, |event| {
+        keys.extend((event.state < SessionState::Submitted).then_some(event.event))
+    })
+    .await?;
     let mut waiting = Vec::new();
-    for event in page.events.iter().filter(|event| event.state < SessionState::Submitted).take(MAX_SHOWN) {
-        waiting.push(signer.get(&format!("/v1/events/{}", event.event)).await?);
+    for key in keys.iter().take(MAX_SHOWN) {
+        waiting.push(first_answer(signers, &format!("/v1/events/{key}")).await?);
     }
-    Ok(Inside { seen, waiting, more: page.next.is_some() })
+    Ok(Inside { seen, waiting, more: !saw_all || keys.len() > MAX_SHOWN })
 }
 
-fn print_group(cluster: &Cluster, group: &SignerGroup, status: &SignerGroupStatus) {
+fn print_group(cluster: &Cluster, group: &SignerGroup, status: &SignerGroupStatus, is_halted: bool) {
     let name = group.metadata.name.as_deref().unwrap_or_default();
     let threshold = status.threshold.as_deref().unwrap_or("?");
     let network = serde_json::to_value(group.spec.network).unwrap_or_default();
@@ -128,6 +136,8 @@ fn print_group(cluster: &Cluster, group: &SignerGroup, status: &SignerGroupStatu
         cluster.namespace
     );
     match condition(status, "Ready") {
+        // The status learns of a halt some seconds later.
+        Some(ready) if ready.status == "True" && is_halted => println!("state    a member is halted"),
         Some(ready) if ready.status == "True" => println!("state    ready"),
         Some(ready) => println!("state    not ready: {}", ready.message),
         None => println!("state    the operator has not looked at it yet"),
@@ -186,7 +196,7 @@ fn elsewhere(peer: Option<&Peer>) -> String {
 }
 
 fn print_payments(Inside { waiting, more, .. }: &Inside) {
-    if waiting.is_empty() {
+    if waiting.is_empty() && !more {
         println!("\nNo payment waits.");
         return;
     }
@@ -198,8 +208,8 @@ fn print_payments(Inside { waiting, more, .. }: &Inside) {
         let memo = memo.map(|memo| format!(" ({memo})")).unwrap_or_default();
         println!("- {amount} to {}{memo}\n  {}", event.recipient.as_deref().unwrap_or("?"), event.why());
     }
-    if *more || waiting.len() == MAX_SHOWN {
-        println!("There may be more.");
+    if *more {
+        println!("There may be more than these: the group's web page counts all.");
     }
 }
 
@@ -210,7 +220,8 @@ fn as_json(cluster: &Cluster, group: &SignerGroup, inside: &Result<Inside>) -> V
         "status": group.status,
     });
     match inside {
-        Ok(Inside { seen, waiting, .. }) => {
+        Ok(Inside { seen, waiting, more }) => {
+            all["more"] = json!(more);
             all["funds"] =
                 json!({"balanceSompi": seen.balance_sompi, "spendableSompi": seen.spendable_sompi});
             all["peers"] = json!(seen.members);

@@ -11,7 +11,7 @@ use k8s_openapi::api::core::v1::Secret;
 use kube::{Api, api::DeleteParams};
 use tokio::process::Command;
 
-use super::{Case, Stage, condition_of};
+use super::{Case, Stage, condition_of, confirmation};
 
 pub fn cases() -> Vec<(&'static str, Case)> {
     vec![
@@ -44,14 +44,31 @@ async fn made_twice(stage: &Stage) -> Result<()> {
     let other = run(stage, here.path(), &INIT.replace("alpha,beta", "alpha,delta")).await?;
     ensure!(other.is_err_and(|said| said.contains("another group")), "another group was not refused");
 
-    // As after an interruption: the group is missing, and so is one of the Secrets.
+    // The group is missing, and so is one of the Secrets.
     let ground = stage.namespace("made").await?;
+    let members = ground.api::<SignerGroup>().get("treasury").await?.spec.members;
     ground.delete_group("treasury").await?;
+    ground.merge::<Secret>("treasury-alpha", confirmation("treasury-alpha")).await?;
     secrets.delete("treasury-alpha", &DeleteParams::default()).await?;
     let without = run(stage, elsewhere.path(), INIT).await?;
     ensure!(without.is_err_and(|said| said.contains("--backup")), "a run without the backups should say so");
     ensure!(secrets.get_opt("treasury-alpha").await?.is_none(), "new keys were made beside the old ones");
+    let copy = run(stage, here.path(), INIT).await?;
+    ensure!(
+        copy.is_err_and(|said| said.contains("igra restore")),
+        "a member that may run elsewhere was copied"
+    );
+    // Two of three backups are enough to make the same wallet again.
+    ground.merge::<Secret>("treasury-gamma", confirmation("treasury-gamma")).await?;
+    secrets.delete("treasury-gamma", &DeleteParams::default()).await?;
+    std::fs::remove_file(here.path().join("keys/treasury-gamma.yaml"))?;
+    succeeds(stage, here.path(), "restore keys/treasury-alpha.yaml --namespace made").await?;
     succeeds(stage, here.path(), INIT).await?;
+    let again = ground.api::<SignerGroup>().get("treasury").await?.spec.members;
+    ensure!(
+        again.iter().zip(&members).all(|(new, old)| new.public_key == old.public_key),
+        "this is another wallet"
+    );
     ensure!(secrets.get("treasury-alpha").await?.data == first.data, "the keys are not those of the backup");
 
     stage.with_operator(async { ground.condition("treasury", "Valid", "True", "Valid").await }).await?;
@@ -73,6 +90,17 @@ async fn joined(stage: &Stage) -> Result<()> {
     }
     let init = "init shared --network testnet-10 --threshold 2 --entry alpha.yaml --entry beta.yaml --entry gamma.yaml \
                 --node grpc://kaspad:16210 --timeout 0s --namespace";
+    // Somebody has replaced this owner's entry by one with another key.
+    succeeds(
+        stage,
+        folder.path(),
+        "join shared -n cheated --member alpha --network testnet-10 --no-passphrase",
+    )
+    .await?;
+    for (namespace, words) in [("cheated", "other keys"), ("elsewhere", "none of these members")] {
+        let said = run(stage, folder.path(), &format!("{init} {namespace}")).await?;
+        ensure!(said.as_ref().is_err_and(|said| said.contains(words)), "{said:?}");
+    }
     let mut wallets = Vec::new();
     for (namespace, local) in [("here", 2), ("there", 1)] {
         succeeds(stage, folder.path(), &format!("{init} {namespace}")).await?;

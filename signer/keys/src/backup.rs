@@ -25,7 +25,32 @@ pub struct Backup {
     pub network: Network,
     pub public_key: String,
     pub transport_id: String,
+    /// Set when the group is made. Its coins can be spent only with the public keys of all members.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub wallet: Option<PublicWallet>,
     keys: Kept,
+}
+
+/// Everything public that is needed to make a group again.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(deny_unknown_fields)]
+pub struct PublicWallet {
+    pub address: String,
+    pub threshold: u8,
+    pub members: Vec<Entry>,
+}
+
+/// The public part of a member, for the group's specification in every cluster.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct Entry {
+    pub name: String,
+    pub network: Network,
+    pub public_key: String,
+    pub transport_id: String,
+    /// Where members in other clusters reach its gossip port, as `host:port`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub addresses: Vec<String>,
 }
 
 /// The two key files, one after the other.
@@ -106,6 +131,7 @@ impl Backup {
             network,
             public_key: secrets.public_key()?.to_string(),
             transport_id: secrets.transport_id().to_string(),
+            wallet: None,
             keys,
         })
     }
@@ -155,6 +181,16 @@ impl Backup {
             let _ = fs::remove_file(file);
             failed(error)
         })
+    }
+
+    /// Adds the wallet to the file from which this backup was read. The file is whole at every moment.
+    pub fn add_wallet(mut self, wallet: PublicWallet, file: &Path) -> Result<(), BackupError> {
+        self.wallet = Some(wallet);
+        let next = file.with_extension(format!("{:08x}", OsRng.next_u32()));
+        self.write_new(&next)?;
+        fs::rename(&next, file)
+            .and_then(|()| sync_folder_of(file))
+            .map_err(|source| BackupError::Write { file: file.to_owned(), source })
     }
 
     fn text(&self) -> Zeroizing<String> {

@@ -16,7 +16,7 @@ mod token;
 mod transport;
 
 pub use approver::ApproverKey;
-pub use backup::{Backup, BackupError};
+pub use backup::{Backup, BackupError, Entry, PublicWallet};
 pub use error::{KeyError, WrongMember};
 pub use member::MemberSecrets;
 pub use protect::forbid_core_dumps;
