@@ -125,6 +125,7 @@ impl Init {
             threshold: self.threshold,
             members: members.iter().map(|member| member.entry.clone()).collect(),
         };
+        self.dry_run(&cluster, &members).await?;
         members::complete_backups(&members, &public, &places, &progress)?;
         self.give_access(&cluster, &Access::to(&self.name, wallet.id())?, &progress).await?;
         create(&cluster.groups(), &self.group(&members)?).await?;
@@ -192,9 +193,14 @@ false => progress.warn(format!("the group uses a policy that was there already. 
             };
             Joined { entry, keys: KeysAre::Here }
         };
-        let group = self.group(&self.members.iter().enumerate().map(stand_in).collect::<Vec<_>>())?;
+        self.dry_run(cluster, &self.members.iter().enumerate().map(stand_in).collect::<Vec<_>>())
+            .await
+            .context("no keys were made")
+    }
+
+    async fn dry_run(&self, cluster: &Cluster, members: &[Joined]) -> Result<()> {
         let trial = PostParams { dry_run: true, ..PostParams::default() };
-        cluster.groups().create(&trial, &group).await.map(drop).context("no keys were made")
+        Ok(cluster.groups().create(&trial, &self.group(members)?).await.map(drop)?)
     }
 
     /// Fails if the group that is there is another one than the one that was asked for.
@@ -372,7 +378,7 @@ false => progress.warn(format!("the group uses a policy that was there already. 
 The group's address: {address}
 
 Next:
-1. Move the backups in {backup} to safe places offline. If the cluster is lost, {threshold} of them save the coins.
+1. Move the backups in {backup} to safe places offline. If the cluster is lost, those of {quorum} members save the coins.
 2. Send a small amount to the address.
 3. Say who may be paid:
    kubectl patch grouppolicy {name} -n {namespace} --type merge --patch '{{\"spec\": {{\"destinations\": {{\"allow\": [\"ADDRESS\"]}}}}}}'
@@ -380,7 +386,7 @@ Next:
 4. Pay:
    igra pay ADDRESS 1.5 --group {name}",
             backup = self.backup.display(),
-            threshold = self.threshold,
+            quorum = usize::from(self.threshold).max(group.spec.members.len() / 2 + 1),
             name = self.name,
         );
         Ok(())

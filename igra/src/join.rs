@@ -20,7 +20,8 @@ pub const EXAMPLES: &str = "Examples:
   igra join treasury --member alpha --network mainnet --address alpha.example.org:31120 > alpha.yaml
 
 Send the printed entry to the others, and get theirs. Then everybody runs `igra init` with the entries of all members.
-The entry has no secrets, but make sure that nobody changes it on its way: compare the group's address in the end.";
+The entry has no secrets, but make sure that nobody changes it on its way: compare the group's address in the end.
+Move the backup offline after `igra init`, which adds all entries to it.";
 
 #[derive(Args, Debug)]
 pub struct Join {

@@ -11,7 +11,7 @@ use igra_events::{Request, event_key};
 use igra_group::Sompi;
 use serde::{Deserialize, Serialize};
 
-use crate::{pay::Desk, rules};
+use crate::{follow::is_done, pay::Desk, rules};
 
 /// Problems that are printed one by one.
 const MAX_SHOWN: usize = 20;
@@ -32,7 +32,7 @@ struct Row {
 pub struct Payment {
     pub request: Request,
     pub key: String,
-    /// `GROUP/SOURCE`.
+    /// The id of the group, and the source.
     payer: String,
     /// `None` until a member has taken it.
     pub state: Option<SessionState>,
@@ -44,7 +44,7 @@ pub struct Payment {
 }
 
 /// One line of the file with the results.
-#[derive(Serialize)]
+#[derive(Deserialize, Serialize)]
 struct Fate<'a> {
     id: &'a str,
     address: &'a str,
@@ -85,7 +85,7 @@ pub fn read(file: &Path, desk: &Desk) -> Result<Vec<Payment>> {
                 payments.push(Payment {
                     request,
                     key,
-                    payer: format!("{}/{}", desk.group, desk.source.name),
+                    payer: format!("{}/{}", desk.wallet.group, desk.source.name),
                     paid_earlier: false,
                     state: None,
                     transaction: None,
@@ -102,7 +102,8 @@ pub fn read(file: &Path, desk: &Desk) -> Result<Vec<Payment>> {
         bail!("nothing was paid, because the list has {count} problems:\n{}{more}", problems.join("\n"));
     }
     ensure!(!payments.is_empty(), "{} has no payments", file.display());
-    refuse_other_payer(&payments, &results_file(file))?;
+    let results = results_file(file);
+    resume(&mut payments, &results).with_context(|| format!("could not go on from {}", results.display()))?;
     Ok(payments)
 }
 
@@ -152,19 +153,77 @@ pub fn write(payments: &[Payment], file: &Path) -> Result<()> {
     written().with_context(|| format!("could not write {}", file.display()))
 }
 
-/// The same ids are new payments for another group or source, so a list that was begun has to go on as it began.
-fn refuse_other_payer(payments: &[Payment], results: &Path) -> Result<()> {
-    let Ok(mut reader) = csv::Reader::from_path(results) else { return Ok(()) };
-    let payers: BTreeMap<&String, &String> =
-        payments.iter().map(|payment| (&payment.request.id, &payment.payer)).collect();
-    for row in reader.deserialize::<BTreeMap<String, String>>().flatten() {
-        if let Some((now, before)) = row.get("id").and_then(|id| payers.get(id)).zip(row.get("payer")) {
-            ensure!(
-                *now == before,
-                "{} says that this list went to {before}, so {now} would pay it again",
-                results.display()
-            );
+/// Reads the results of an earlier run. A list has to go on with the same group and source, because its ids are new to any
+/// other. Settled lines are not sent again, so the record of them stays even if the group has lost its own.
+fn resume(payments: &mut [Payment], results: &Path) -> Result<()> {
+    if !results.exists() {
+        return Ok(());
+    }
+    let mut by_id: BTreeMap<String, &mut Payment> =
+        payments.iter_mut().map(|payment| (payment.request.id.clone(), payment)).collect();
+    let mut reader = csv::Reader::from_path(results)?;
+    let head = reader.headers()?.clone();
+    for record in reader.records() {
+        let record = record?;
+        let fate: Fate<'_> = record.deserialize(Some(&head))?;
+        let Some(payment) = by_id.get_mut(fate.id) else { continue };
+        ensure!(
+            payment.payer == fate.payer,
+            "this list went to {}, so {} would pay it again",
+            fate.payer,
+            payment.payer
+        );
+        let is_same =
+            fate.address == payment.request.recipient && fate.amount == payment.request.amount.to_kas();
+        if is_same && fate.state.is_some_and(is_done) {
+            (payment.state, payment.transaction) = (fate.state, fate.transaction.map(str::to_owned));
+            payment.paid_earlier = true;
         }
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_list_goes_on_only_with_its_first_payer_and_keeps_what_was_settled() {
+        let folder = tempfile::tempdir().unwrap();
+        let results = folder.path().join("may.results.csv");
+        write(&[Payment { state: Some(SessionState::Settled), ..payment("first/desk", 5) }], &results)
+            .unwrap();
+        let resumed = |payment| {
+            let mut list = [payment];
+            resume(&mut list, &results).map(|()| list[0].paid_earlier).ok()
+        };
+
+        assert_eq!(resumed(payment("first/desk", 5)), Some(true));
+        assert_eq!(
+            resumed(payment("first/desk", 6)),
+            Some(false),
+            "the signers have to refuse another amount"
+        );
+        assert_eq!(resumed(payment("second/desk", 5)), None);
+    }
+
+    fn payment(payer: &str, sompi: u64) -> Payment {
+        let request = Request {
+            source: "desk".into(),
+            id: "may".into(),
+            recipient: "anna".into(),
+            amount: Sompi(sompi),
+            deadline: None,
+            memo: String::new(),
+        };
+        Payment {
+            request,
+            key: String::new(),
+            payer: payer.into(),
+            state: None,
+            transaction: None,
+            paid_earlier: false,
+            refused: None,
+        }
+    }
 }

@@ -113,7 +113,7 @@ pub fn complete_backups(
         match &backup.wallet {
             Some(known) => ensure!(
                 known.address == wallet.address,
-                "{} belongs to the wallet {}",
+                "{} belongs to the wallet {}: another wallet needs new keys",
                 file.display(),
                 known.address
             ),

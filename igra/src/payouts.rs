@@ -96,7 +96,8 @@ async fn confirm(payments: &[Payment], desk: &mut Desk, yes: bool) -> Result<()>
 /// gets payments until it fails to answer one.
 async fn send_all(desk: &mut Desk, payments: &mut [Payment]) -> Result<()> {
     let (count, bar) = (payments.len(), Bar::new("sent", payments.len()));
-    let unsent = RefCell::new(payments.iter_mut().collect::<VecDeque<_>>());
+    let unsent =
+        RefCell::new(payments.iter_mut().filter(|payment| !payment.paid_earlier).collect::<VecDeque<_>>());
     let (take, left) = (|| unsent.borrow_mut().pop_front(), || unsent.borrow().len());
     let send = async |signer: &mut Signer| {
         while let Some(payment) = take() {
