@@ -29,6 +29,8 @@ pub struct Health {
     pub policy_hash: Option<String>,
     /// The members that can approve payments, as it sees them.
     pub able: Option<Vec<String>>,
+    /// Whether it can use its Kaspa node.
+    pub has_node: Option<bool>,
     pub balance: Option<Sompi>,
     pub node_lag_minutes: Option<u32>,
     /// The checks that fail or warn.
@@ -70,6 +72,7 @@ impl Health {
         let knows_coins = troubles.iter().all(|check| check.name != KASPA_NODE);
         let node = details(KASPA_NODE);
         Ok(Self {
+            has_node: (!node.is_null()).then_some(knows_coins),
             version: version.filter(short),
             policy_hash: details(POLICY)[POLICY_HASH].as_str().map(str::to_owned).filter(short),
             // Older signers report only whom they reach.
@@ -106,7 +109,7 @@ impl Health {
 
     /// Whether a new answer is worth a write of the status, which has shown this one for `age`.
     pub fn is_outdated_by(&self, new: &Self, age: Duration) -> bool {
-        let Self { version, policy_hash, able, balance, node_lag_minutes, troubles } = self;
+        let Self { version, policy_hash, able, has_node: _, balance, node_lag_minutes, troubles } = self;
         (version, policy_hash, able) != (&new.version, &new.policy_hash, &new.able)
             || age >= FIGURES_EVERY && (*balance, *node_lag_minutes) != (new.balance, new.node_lag_minutes)
             || age >= stands_for(troubles, &new.troubles)

@@ -125,6 +125,7 @@ pub fn line(
         created_at: pod.and_then(|pod| Some(pod.creation_timestamp()?.0)).or_else(|| applied_at(set?)),
         ready_since,
         runs,
+        has_node: health.as_ref().and_then(|health| health.has_node),
         lacks_peers: health.as_ref().is_some_and(Health::lacks_peers),
         // A signer that runs and is not ready has a reason, which the operator may not have read yet.
         maybe_quarantined: status.quarantined == Some(true) || trouble.is_none() && runs,

@@ -32,6 +32,8 @@ pub struct PodFacts {
     pub runs: bool,
     /// Whether its signer reaches too few other members to be ready.
     pub lacks_peers: bool,
+    /// Whether its signer can use its Kaspa node, if it has reported that.
+    pub has_node: Option<bool>,
     /// Whether its signer is in quarantine, as far as is known. A restart would begin the quarantine again.
     pub maybe_quarantined: bool,
 }
@@ -75,12 +77,17 @@ pub fn next(lines: &[Line], terms: Terms<'_>, now: Timestamp) -> Step {
             .map_or(Step::Done, wait_for);
     };
     let unproven: Vec<&Line> = current.into_iter().filter(|line| !is_proven(line, now)).collect();
-    let mut broken = outdated.iter().filter(|line| !line.status.ready && !line.pod.maybe_quarantined);
-    // A correction reaches the member that has the turn at once. Another broken member gets the settings early only if the
-    // members that have them cannot get ready without it.
-    let is_missed = |line: &Line| unproven.iter().all(|other| other.pod.lacks_peers && !line.pod.runs);
-    if let Some(line) = broken.find(|line| has_turn(line) || is_missed(line)) {
+    let is_all_down = wanted.iter().all(|line| !line.status.ready);
+    // A correction reaches the member that has the turn at once. Another broken member has to wait until the settings are
+    // proven, unless nothing works without it.
+    let may_go = |line: &Line| {
+        has_turn(line) || unproven.iter().all(|other| is_all_down && would_help(line.pod, other.pod))
+    };
+    if let Some(line) = outdated.iter().find(|line| is_broken(line) && may_go(line)) {
         return Step::Replace(name(line));
+    }
+    if has_turn(first) && !first.status.ready && !unproven.is_empty() {
+        return Step::Await(name(first));
     }
     if let Some(line) = unproven.first() {
         return wait_for(line);
@@ -91,6 +98,16 @@ pub fn next(lines: &[Line], terms: Terms<'_>, now: Timestamp) -> Step {
         Some(_) => Step::NoneToSpare,
         None => Step::Await(name(first)),
     }
+}
+
+/// A quarantine ends by itself, but only with a Kaspa node.
+fn is_broken(line: &Line) -> bool {
+    !line.status.ready && (!line.pod.maybe_quarantined || line.pod.has_node == Some(false))
+}
+
+/// Whether a pod with the present settings gets further than a broken pod with the old ones.
+fn would_help(broken: PodFacts, current: PodFacts) -> bool {
+    !broken.runs && current.lacks_peers || (broken.has_node, current.has_node) == (Some(false), Some(true))
 }
 
 fn is_proven(line: &Line, now: Timestamp) -> bool {
@@ -197,7 +214,31 @@ mod tests {
             Step::Await("alpha".to_owned())
         );
         let alone = Some(PodFacts { lacks_peers: true, ..tries });
+        assert_eq!(
+            step_after(Some("alpha"), 2, &[alone, down, Some(ready(true, 900))]),
+            Step::Await("alpha".to_owned())
+        );
         assert_eq!(step_after(Some("alpha"), 2, &[alone, down, down]), Step::Replace("beta".to_owned()));
+    }
+
+    #[test]
+    fn a_corrected_node_reaches_all_members_although_they_are_in_quarantine() {
+        let pod = |outdated, has_node| {
+            Some(PodFacts { maybe_quarantined: true, has_node: Some(has_node), ..unready(outdated, 60) })
+        };
+        assert_eq!(step(1, &[pod(true, false), pod(true, false)]), Step::Replace("alpha".to_owned()));
+        let after_alpha = |has_node| step_after(Some("alpha"), 1, &[pod(false, has_node), pod(true, false)]);
+        assert_eq!(after_alpha(true), Step::Replace("beta".to_owned()));
+        assert_eq!(after_alpha(false), Step::Await("alpha".to_owned()));
+    }
+
+    #[test]
+    fn a_member_keeps_its_turn_until_its_health_is_known() {
+        let unknown = Some(PodFacts { maybe_quarantined: true, ..unready(true, 5) });
+        assert_eq!(
+            step_after(Some("alpha"), 1, &[unknown, Some(unready(false, 900))]),
+            Step::Await("alpha".to_owned())
+        );
     }
 
     #[test]

@@ -227,7 +227,7 @@ fn words_of(step: &Step) -> String {
         }
         Step::Stalled(member) => format!(
             "member {member} does not get ready with the new settings, so no other member gets them until it does, or until \
-             they are corrected"
+             they are corrected (suspending the group for a moment gives them to all at once)"
         ),
     }
 }
