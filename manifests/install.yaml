@@ -2567,7 +2567,7 @@ rules:
   verbs: [create]
 - apiGroups: [events.k8s.io]
   resources: [events]
-  verbs: [create, patch]
+  verbs: [create]
 # To say why a claim gets no volume.
 - apiGroups: [""]
   resources: [events]

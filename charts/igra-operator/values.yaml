@@ -44,7 +44,7 @@ logLevel: info
 resources:
   # For each replica.
   requests: {cpu: 20m, memory: 32Mi}
-  # This is enough for 1 000 groups.
+  # 1 000 groups need about 60 MiB, and more for their pods.
   limits: {memory: 128Mi}
 # The operator runs only on machines with these labels.
 nodeSelector: {}

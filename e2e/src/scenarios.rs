@@ -92,6 +92,8 @@ async fn a_new_installation_is_healthy(stage: &Stage) -> Result<String> {
         .json(&["get", "events", "--namespace", GROUP, "--field-selector", "type=Warning"])
         .await?;
     let warnings = warnings["items"].as_array().context("no list of Events")?;
+    let events = stage.kubectl.run(&["get", "events", "--namespace", GROUP]).await?;
+    ensure!(events.contains("AllMembersReady"), "the operator's Events are missing: {events}");
     // The kubelet warns of a pod that starts slowly, which depends on the machine.
     ensure!(warnings.iter().all(|event| event["involvedObject"]["kind"] != "SignerGroup"), "{warnings:?}");
     let reasons: Vec<&str> = warnings.iter().filter_map(|event| event["message"].as_str()).collect();

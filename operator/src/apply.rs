@@ -46,6 +46,17 @@ pub(crate) struct Applier<'a> {
 impl Applier<'_> {
     /// Makes the object equal to the intent. If it is equal already, no request is sent.
     pub async fn apply(&self, intent: &Intent) -> Result<Applied, Error> {
+        if self.cache.version(intent.kind, &self.key().sibling(&intent.name)).is_none() {
+            // No object has this version, so the request can create one but never takes one over. That saves asking first.
+            let mut only_new = intent.object.clone();
+            only_new["metadata"]["resourceVersion"] = "1".into();
+            match self.write(intent, &only_new).await {
+                Err(error) if error.class() != Class::Transient => {
+                    tracing::debug!(%error, "the object may exist")
+                }
+                created => return created,
+            }
+        }
         self.apply_over(intent, self.find(intent.kind, &intent.name).await?.as_ref()).await
     }
 
@@ -69,7 +80,7 @@ impl Applier<'_> {
 
     /// Like [`Self::apply`], for a caller that has the answer of [`Self::find`] already.
     pub async fn apply_over(&self, intent: &Intent, live: Option<&DynamicObject>) -> Result<Applied, Error> {
-        let Some(live) = live else { return self.write(intent).await };
+        let Some(live) = live else { return self.write(intent, &intent.object).await };
         let live_json = as_json(intent.kind, live);
         let added = differ::foreign_pod_field(&intent.object, &live_json);
         let unchanged = Applied {
@@ -81,7 +92,7 @@ impl Applier<'_> {
         if differ::is_applied(&intent.object, &live_json) {
             return Ok(unchanged);
         }
-        match self.write(intent).await {
+        match self.write(intent, &intent.object).await {
             // The admission policy refuses the field that somebody added. Naming that field helps more than the refusal.
             Err(error) if unchanged.has_foreign_pod_field && error.class() == Class::Invalid => Ok(unchanged),
             written => written,
@@ -109,9 +120,9 @@ impl Applier<'_> {
         errors
     }
 
-    async fn write(&self, intent: &Intent) -> Result<Applied, Error> {
+    async fn write(&self, intent: &Intent, body: &Value) -> Result<Applied, Error> {
         let parameters = PatchParams::apply(FIELD_MANAGER).force();
-        let patch = Patch::Apply(&intent.object);
+        let patch = Patch::Apply(body);
         let what = format!("could not apply {} {}", intent.kind.as_str(), intent.name);
         let key = self.key().sibling(&intent.name);
         let before = self.cache.version(intent.kind, &key);
@@ -266,7 +277,7 @@ fn uid_of(object: &DynamicObject) -> String {
     object.metadata.uid.clone().unwrap_or_default()
 }
 
-fn as_json(kind: Kind, object: &DynamicObject) -> Value {
+pub(crate) fn as_json(kind: Kind, object: &DynamicObject) -> Value {
     let mut value = serde_json::to_value(object).expect("a Kubernetes object is JSON");
     // The items of a list have neither of these fields.
     let resource = kind.api_resource();

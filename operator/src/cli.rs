@@ -90,9 +90,8 @@ impl Cli {
                 log_level,
             } => {
                 start_log(log_format, &log_level)?;
-                // Two threads are enough, because the operator mostly waits for the API server.
-                let runtime =
-                    tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build()?;
+                // One thread is enough, because the operator mostly waits for the API server.
+                let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
                 let signer_images = SignerImages { default: signer_image, others: allow_signer_image };
                 runtime.block_on(run_until_signal(Options {
                     signer_images,

@@ -10,8 +10,9 @@ use serde_json::json;
 
 use crate::{
     Class, Error,
-    apply::{Applier, change_fields, is_controlled_by},
+    apply::{Applier, as_json, change_fields, is_controlled_by},
     build::{self, Intent, Kind, Observed, POLICY_FILE, TEMPLATE},
+    differ::foreign_pod_field,
     fetch::Key,
     members::template_hash,
     reconcile::Operator,
@@ -127,6 +128,7 @@ fn must_wait(applier: &Applier<'_>, intent: &Intent, pod: Option<&Pod>) -> bool 
     runs && !pod_has_it
         && template_hash(&live.data) != Some(wanted)
         && is_controlled_by(&live, &applier.group.owner.uid)
+        && foreign_pod_field(&intent.object, &as_json(intent.kind, &live)).is_none()
 }
 
 /// Returns the UIDs of the claims by member. A member has none if its claim is missing, deleted, or somebody else's.

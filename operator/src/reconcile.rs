@@ -10,7 +10,7 @@ use kube::{
     Api, Client, ResourceExt,
     api::{ApiResource, DynamicObject},
     core::error_boundary::InvalidObject,
-    runtime::{controller::Action, events::Recorder},
+    runtime::controller::Action,
 };
 
 use crate::{
@@ -36,7 +36,6 @@ const FOREIGN_AGAIN: Duration = Duration::from_secs(300);
 pub(crate) struct Operator {
     pub client: Client,
     pub cache: Arc<Cache>,
-    pub recorder: Recorder,
     pub metrics: Arc<Metrics>,
     pub images: SignerImages,
 }

@@ -11,6 +11,7 @@ use kube::{
     Api, Resource, ResourceExt,
     api::{ListParams, Patch, PatchParams},
     core::NamespaceResourceScope,
+    runtime::events::Recorder,
 };
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::json;
@@ -77,12 +78,14 @@ impl Operator {
         if !self.write_status(&self.cache.groups, group, new).await? {
             return Ok(false);
         }
+        // A recorder that lives longer would keep each Event in memory for minutes, and count a later one with the same reason
+        // as a repetition although it may be about another member.
+        let recorder = Recorder::new(self.client.clone(), FIELD_MANAGER.into());
         let reference = group.object_ref(&());
         for event in status::events(old, new) {
             // The status has the same information, so a lost Event is not an error.
             if let Err(error) =
-                request("could not publish an Event".to_owned(), self.recorder.publish(&event, &reference))
-                    .await
+                request("could not publish an Event".to_owned(), recorder.publish(&event, &reference)).await
             {
                 tracing::debug!(%error);
             }

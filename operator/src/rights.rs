@@ -31,7 +31,7 @@ const USED: [(&str, &str, &[&str]); 15] = [
     ("", "pods", READ),
     ("", "pods/eviction", &["create"]),
     ("", "events", &["list"]),
-    ("events.k8s.io", "events", &["create", "patch"]),
+    ("events.k8s.io", "events", &["create"]),
 ];
 
 /// One right.

@@ -16,14 +16,13 @@ use kube::{
     runtime::{
         Controller,
         controller::{self, Action},
-        events::Recorder,
         reflector::ObjectRef,
     },
 };
 use serde::de::DeserializeOwned;
 
 use crate::{
-    Error, FIELD_MANAGER, SignerImages,
+    Error, SignerImages,
     admin::Admin,
     election::{Candidate, Election},
     fetch::{Key, Resources, Watches},
@@ -59,8 +58,7 @@ pub async fn run(client: Client, options: Options, stop: impl Future<Output = ()
         let Some(address) = address else { return pending().await };
         admin.serve(address).await.with_context(|| format!("could not serve on {address}"))
     };
-    let recorder = Recorder::new(client.clone(), FIELD_MANAGER.into());
-    let operator = Arc::new(Operator { client: client.clone(), cache, recorder, metrics, images });
+    let operator = Arc::new(Operator { client: client.clone(), cache, metrics, images });
     let mut candidate = election.map(|election| Candidate::new(client.clone(), election));
     let work = async {
         log_missing_rights(&client, &scopes).await;

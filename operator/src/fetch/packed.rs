@@ -14,7 +14,7 @@ use serde::{Serialize, de::DeserializeOwned};
 use super::Key;
 use crate::{build::GROUP_LABEL, locked};
 
-const COMPRESSION_LEVEL: u8 = 3;
+const COMPRESSION_LEVEL: u8 = 6;
 
 /// All objects of one kind.
 pub(super) struct Packed<K> {

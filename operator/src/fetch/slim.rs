@@ -21,6 +21,8 @@ pub(super) fn pod(mut pod: Pod) -> Pod {
 /// Drops most of the managed fields. They still show that our apply is among them, and which fields of a StatefulSet's
 /// pods somebody else wrote.
 pub(super) fn object(mut object: DynamicObject) -> DynamicObject {
+    // Each kind has a cache of its own.
+    object.types = None;
     object.metadata.managed_fields.get_or_insert_default().retain_mut(|entry| {
         let is_ours =
             entry.manager.as_deref() == Some(FIELD_MANAGER) && entry.operation.as_deref() == Some("Apply");
