@@ -26,7 +26,8 @@ use crate::{
 
 pub const EXAMPLES: &str = "Examples:
   igra init treasury --network testnet-10 --threshold 2 --members alpha,beta,gamma --node grpc://kaspad:16210
-  igra init treasury --network mainnet --threshold 2 --entry alpha.yaml --entry beta.yaml --entry gamma.yaml --node grpc://kaspad:16110 --expose LoadBalancer
+  igra init treasury --network mainnet --threshold 2 --entry alpha.yaml --entry beta.yaml --entry gamma.yaml \\
+    --node grpc://kaspad:16110 --expose LoadBalancer
 
 The keys are made on this machine. They go to encrypted backups in the folder `keys`, and then into the cluster. Move the
 backups to a safe place offline. Your own token and approver key go to ~/.config/igra.
@@ -154,14 +155,16 @@ impl Init {
             let own = TokenHash::of(access.halt_token()?.as_bytes()).to_string();
             ensure!(
                 String::from_utf8_lossy(&file.0).contains(&own),
-                "the Secret {name} has other tokens than yours. If it is left from an earlier group: kubectl delete secret {name} -n {namespace}"
+                "the Secret {name} has other tokens than yours. If it is left from an earlier group: \
+                 kubectl delete secret {name} -n {namespace}"
             );
         }
         progress.done(format!("tokens for the API; yours are in {}", access.folder.display()));
         let approver = access.approver()?.context("the approver's key was made a moment ago")?;
         match create(&cluster.policies(), &self.policy(&approver)?).await? {
 true => progress.done(format!("policy: it pays nobody yet, at most {FIRST_MAX_KAS} KAS at once and {FIRST_DAY_KAS} KAS a day")),
-false => progress.warn(format!("the group uses a policy that was there already. Read it before you send coins: kubectl get grouppolicy {} -n {namespace} -o yaml", self.name)),
+false => progress.warn(format!("the group uses a policy that was there already. Read it before you send coins: \
+                 kubectl get grouppolicy {} -n {namespace} -o yaml", self.name)),
 }
         Ok(())
     }
@@ -229,7 +232,13 @@ false => progress.warn(format!("the group uses a policy that was there already. 
         for field in
             ["kaspaNode", "storage", "gossip"].into_iter().filter(|field| asked[field] != found[field])
         {
-            progress.warn(format!("its {field} differs from these arguments. To apply them: kubectl patch signergroup {} -n {} --type merge --patch '{}'", self.name, group.namespace().unwrap_or_default(), json!({"spec": {field: asked[field]}})));
+            progress.warn(format!(
+                "its {field} differs from these arguments. To apply them: \
+                 kubectl patch signergroup {} -n {} --type merge --patch '{}'",
+                self.name,
+                group.namespace().unwrap_or_default(),
+                json!({"spec": {field: asked[field]}})
+            ));
         }
         Ok(())
     }
