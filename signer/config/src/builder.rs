@@ -32,6 +32,10 @@ pub struct GroupConfig {
     pub predecessor: Option<PredecessorConfig>,
     /// All members, in any order.
     pub members: Vec<MemberConfig>,
+    /// The members' names in the order of the redeem script. If it is empty, they are sorted by their keys.
+    pub script_order: Vec<String>,
+    /// The address that the group must have.
+    pub expected_address: Option<String>,
 }
 
 /// Builds a [`GroupConfig`]; see [`GroupConfig::builder`].
@@ -62,6 +66,8 @@ impl GroupConfig {
             dust_sompi: Group::DEFAULT_DUST,
             predecessor: None,
             members: Vec::new(),
+            script_order: Vec::new(),
+            expected_address: None,
         })
     }
 
@@ -75,7 +81,9 @@ impl GroupConfig {
         let members = members.collect::<Result<_, GroupError>>()?;
         let (network, scheme) = (self.network, self.signature_scheme);
         let group =
-            Group::new(network, scheme, self.threshold, self.quorum, members, self.depths, self.dust_sompi)?;
+            Group::new(network, scheme, self.threshold, self.quorum, members, self.depths, self.dust_sompi)?
+                .in_order(&self.script_order)?
+                .expecting(self.expected_address.as_deref())?;
         match &self.predecessor {
             Some(predecessor) => group.after(predecessor.checked(network)?),
             None => Ok(group),
@@ -94,8 +102,18 @@ impl GroupConfig {
         key_dir: impl Into<PathBuf>,
         kaspa_node: impl Into<String>,
     ) -> Config {
-        let Self { network, signature_scheme, threshold, quorum, depths, dust_sompi, predecessor, members } =
-            self.clone();
+        let Self {
+            network,
+            signature_scheme,
+            threshold,
+            quorum,
+            depths,
+            dust_sompi,
+            predecessor,
+            members,
+            script_order,
+            expected_address,
+        } = self.clone();
         let key_dir = key_dir.into();
         Config {
             network,
@@ -106,12 +124,15 @@ impl GroupConfig {
             dust_sompi,
             predecessor,
             members,
+            script_order,
+            expected_address,
             member: member.into(),
             data_dir: data_dir.into(),
             volume_id: None,
             keys: KeysConfig {
                 signing_key_file: key_dir.join(KeysConfig::SIGNING_KEY),
                 transport_key_file: key_dir.join(KeysConfig::TRANSPORT_KEY),
+                password_file: None,
             },
             kaspa_node: KaspaNodeConfig { endpoints: vec![kaspa_node.into()] },
             gossip: GossipConfig::default(),
@@ -129,6 +150,7 @@ impl GroupConfig {
             log: LogConfig::default(),
             log_settings_file: None,
             audit: AuditConfig::default(),
+            events: None,
         }
     }
 }
@@ -141,9 +163,15 @@ impl PredecessorConfig {
 
     /// Checks the entry, and returns the predecessor on this network.
     pub fn checked(&self, network: Network) -> Result<Predecessor, GroupError> {
-        let keys = self.public_keys.iter().map(|key| MemberKey::from_hex(self.signature_scheme, key));
-        let keys = keys.collect::<Result<_, _>>().map_err(WalletError::Key)?;
-        let wallet = Wallet::new(network, self.signature_scheme, self.threshold, keys)?;
+        let keys = |texts: &[String]| {
+            let keys = texts.iter().map(|key| MemberKey::from_hex(self.signature_scheme, key));
+            keys.collect::<Result<_, _>>().map_err(WalletError::Key)
+        };
+        let mut wallet =
+            Wallet::new(network, self.signature_scheme, self.threshold, keys(&self.public_keys)?)?;
+        if !self.script_order.is_empty() {
+            wallet = wallet.in_order(keys(&self.script_order)?)?;
+        }
         Ok(Predecessor { wallet, dust: self.dust_sompi })
     }
 }
@@ -151,10 +179,13 @@ impl PredecessorConfig {
 impl From<&Predecessor> for PredecessorConfig {
     fn from(predecessor: &Predecessor) -> Self {
         let wallet = &predecessor.wallet;
+        let public_keys: Vec<String> = wallet.keys().iter().map(ToString::to_string).collect();
+        let script_order = if wallet.keys().is_sorted() { Vec::new() } else { public_keys.clone() };
         Self {
             signature_scheme: wallet.scheme(),
             threshold: wallet.threshold().needed(),
-            public_keys: wallet.keys().iter().map(ToString::to_string).collect(),
+            public_keys,
+            script_order,
             dust_sompi: predecessor.dust,
         }
     }

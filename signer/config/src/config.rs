@@ -37,6 +37,12 @@ pub struct Config {
     pub predecessor: Option<PredecessorConfig>,
     /// All members of the group, this one included.
     pub members: Vec<MemberConfig>,
+    /// The members' names in the order of the redeem script, for a wallet that another program made.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub script_order: Vec<String>,
+    /// The signer does not start if the group has another address than this one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expected_address: Option<String>,
     /// The name of the member that this signer is.
     pub member: String,
     /// The folder in which the signer keeps its promises. If it is replaced by a new or an older one, the signer goes
@@ -73,6 +79,17 @@ pub struct Config {
     /// version can read the file.
     #[serde(default, skip_serializing_if = "AuditConfig::is_default")]
     pub audit: AuditConfig,
+    /// Ways on which events come, besides the API.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub events: Option<EventsConfig>,
+}
+
+/// Ways on which events come, besides the API.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct EventsConfig {
+    /// The signer takes events from the JSON files in this folder. Each signer needs its own.
+    pub folder: PathBuf,
 }
 
 /// One member as the configuration names it.
@@ -101,6 +118,9 @@ pub struct PredecessorConfig {
     pub threshold: u8,
     /// The public keys of all its members, in any order, in lower-case hex as in `members`.
     pub public_keys: Vec<String>,
+    /// The same keys in the order of its redeem script, if that group has a `scriptOrder`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub script_order: Vec<String>,
     /// Its dust limit, as its own configuration says.
     #[serde(default = "defaults::dust_sompi")]
     pub dust_sompi: Sompi,
@@ -114,6 +134,9 @@ pub struct KeysConfig {
     pub signing_key_file: PathBuf,
     /// The secret that signs messages to the other members.
     pub transport_key_file: PathBuf,
+    /// The file with the password, if the signing key is encrypted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub password_file: Option<PathBuf>,
 }
 
 /// The Kaspa node that this signer asks, and to which it submits transactions.
@@ -253,6 +276,8 @@ impl Config {
             dust_sompi: self.dust_sompi,
             predecessor: self.predecessor.clone(),
             members: self.members.clone(),
+            script_order: self.script_order.clone(),
+            expected_address: self.expected_address.clone(),
         }
     }
 

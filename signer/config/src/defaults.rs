@@ -71,7 +71,3 @@ pub(crate) fn max_waiting() -> u32 {
 pub(crate) fn is_max_waiting(events: &u32) -> bool {
     *events == MAX_WAITING
 }
-
-pub(crate) fn deadline_seconds() -> u64 {
-    DEADLINE_SECONDS
-}

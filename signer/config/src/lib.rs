@@ -43,6 +43,7 @@ mod config;
 pub mod defaults;
 mod error;
 pub mod health;
+mod hex_bytes;
 mod host_port;
 mod load;
 mod policy;
@@ -51,13 +52,17 @@ mod tokens;
 pub use builder::{GroupConfig, GroupConfigBuilder};
 pub use cidr::{Cidr, CidrError};
 pub use config::{
-    AdminConfig, ApiConfig, AuditConfig, Auth, Config, GossipConfig, KaspaNodeConfig, KeysConfig, LogConfig,
-    LogFormat, MemberConfig, PredecessorConfig, TimingConfig,
+    AdminConfig, ApiConfig, AuditConfig, Auth, Config, EventsConfig, GossipConfig, KaspaNodeConfig,
+    KeysConfig, LogConfig, LogFormat, MemberConfig, PredecessorConfig, TimingConfig,
 };
 pub use error::{ConfigError, Problem};
+pub use hex_bytes::{HexBytes, HexError};
 pub use host_port::{HostPort, HostPortError};
 pub use policy::{
-    AmountRule, ApiSource, Approver, ApproverScheme, BatchRule, ConsolidateRule, DestinationRule, FeeRule,
-    InternalFees, PolicyFile, Scope, SourceRule, VolumeRule, Window,
+    AmountRule, Approver, ApproverScheme, BatchRule, ConsolidateRule, DestinationRule, FeeRule, InternalFees,
+    PolicyFile, Scope, VolumeRule, Window,
+    hyperlane::{Decoder, ExitRule, HyperlaneSource},
+    layerzero::{LayerZeroSource, VerifierRule},
+    source::{ApiSource, MAX_VALIDATORS, SourceKind, SourceRule},
 };
 pub use tokens::{Role, TokenEntry, TokenHash, TokenHashError, TokensFile};

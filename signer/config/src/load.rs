@@ -17,7 +17,7 @@ use crate::{Auth, Config, ConfigError, HostPort, Problem, error::join};
 const PREFIX: &str = "IGRA_";
 
 /// The keys on the first level of `config.yaml`. Other variables that begin with `IGRA_` belong to other programs.
-const TOP_KEYS: [&str; 21] = [
+const TOP_KEYS: [&str; 24] = [
     "network",
     "signatureScheme",
     "threshold",
@@ -26,6 +26,9 @@ const TOP_KEYS: [&str; 21] = [
     "dustSompi",
     "predecessor",
     "members",
+    "scriptOrder",
+    "expectedAddress",
+    "events",
     "member",
     "dataDir",
     "volumeId",
@@ -114,8 +117,13 @@ fn resolve_paths(config: &mut Config, file: &Path) {
         &mut config.keys.signing_key_file,
         &mut config.keys.transport_key_file,
     ];
-    let optional =
-        [config.api.tokens_file.as_mut(), config.audit.dir.as_mut(), config.log_settings_file.as_mut()];
+    let optional = [
+        config.api.tokens_file.as_mut(),
+        config.audit.dir.as_mut(),
+        config.log_settings_file.as_mut(),
+        config.keys.password_file.as_mut(),
+        config.events.as_mut().map(|events| &mut events.folder),
+    ];
     for path in paths.into_iter().chain(optional.into_iter().flatten()) {
         *path = folder.join(&*path);
     }
@@ -183,6 +191,8 @@ fn key_of(error: &GroupError) -> &'static str {
         },
         GroupError::Wallet(WalletError::Key(_) | WalletError::SameKey(_)) => "members",
         GroupError::SameName(_) | GroupError::SameTransport(_, _) => "members",
+        GroupError::Wallet(WalletError::Order) => "scriptOrder",
+        GroupError::OtherAddress(_) => "expectedAddress",
         GroupError::Depths | GroupError::MainnetFinal => "depths",
         GroupError::OwnPredecessor | GroupError::ForeignPredecessor => "predecessor",
     }
@@ -386,6 +396,7 @@ api: {{auth: none}}
             "e493dbf1c10d80f3581e4904930b1404cc6c13900ee0758474fa94abe8c4cd13",
         ];
         let predecessor = PredecessorConfig {
+            script_order: Vec::new(),
             signature_scheme: Default::default(),
             threshold: 2,
             public_keys: keys.map(str::to_owned).to_vec(),

@@ -1,15 +1,19 @@
 //! Defines `policy.yaml`: what the group may pay, and who may ask for payments. Amounts are integers in sompi. Times
 //! are integers in seconds, or in milliseconds if the key ends with `Ms`.
 
+pub(crate) mod hyperlane;
+pub(crate) mod layerzero;
+pub(crate) mod source;
+
 use std::path::Path;
 
 use ed25519_dalek::VerifyingKey;
-use igra_group::{Group, MemberKey, SignatureScheme, Sompi};
+use igra_group::{Group, MemberKey, Network, SignatureScheme, Sompi};
 use kaspa_addresses::Address;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-use crate::{ConfigError, Problem, defaults, load};
+use crate::{ConfigError, Problem, SourceKind, SourceRule, load};
 
 /// The fewest coins that a consolidation spends.
 const LEAST_CONSOLIDATED: u32 = 8;
@@ -17,12 +21,8 @@ const LEAST_CONSOLIDATED: u32 = 8;
 /// The shortest wait before a fee is raised.
 const LEAST_REPLACE_AFTER_MS: u64 = 1_000;
 
-/// The longest deadline of a source. Without a limit, events that can never be paid would pile up. `at_most_30_days` in
-/// `crds/src/rules.rs` has the same limit.
-const MAX_DEADLINE_SECONDS: u64 = 30 * 86_400;
-
 /// The rules of a group as one signer enforces them. An absent rule does not limit anything, with one exception: the
-/// group pays only the listed destinations, on request of the listed sources.
+/// group pays only the destinations that are allowed, on request of the listed sources.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct PolicyFile {
@@ -108,45 +108,21 @@ pub enum Scope {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct DestinationRule {
-    /// The addresses that the group may pay. If the list is empty or absent, no payment is allowed.
+    /// The addresses that the group may pay. Without them and without `anyone`, no payment is allowed.
     pub allow: Vec<String>,
-}
-
-/// A source of events.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct SourceRule {
-    /// The name of the source, as each request gives it.
-    pub name: String,
-    /// How long after an event was first seen it may still get its first approval.
-    #[serde(default = "defaults::deadline_seconds")]
-    pub deadline_seconds: u64,
-    /// How many of its events may wait for a transaction at one time. The key is left out if it has the default, so
-    /// that signers of an older version can read the file.
-    #[serde(default = "defaults::max_waiting", skip_serializing_if = "defaults::is_max_waiting")]
-    pub max_waiting: u32,
-    /// The signatures that its requests need.
-    pub api: ApiSource,
-}
-
-/// A source of signed requests.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", deny_unknown_fields, default)]
-pub struct ApiSource {
-    /// The names of the approvers for this source, from [`PolicyFile::approvers`].
-    pub approvers: Vec<String>,
-    /// How many of them must sign.
-    pub approvals: u8,
-    /// Whether a member's authenticated API replaces the approvals. This is for development, and cannot be used
-    /// together with approvals.
-    pub trust_ingress: bool,
+    /// Whether the group may pay every address. This replaces `allow`.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub anyone: bool,
+    /// The addresses that the group never pays, whatever `allow` and `anyone` say.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub deny: Vec<String>,
 }
 
 /// A person or program whose signature counts.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Approver {
-    /// The name of this key in [`ApiSource::approvers`].
+    /// The name of this key in [`crate::ApiSource::approvers`].
     pub name: String,
     /// How this approver signs.
     pub scheme: ApproverScheme,
@@ -211,25 +187,10 @@ pub struct BatchRule {
     pub wait_ms: Option<u64>,
 }
 
-impl SourceRule {
-    /// A source with the default limits.
-    pub fn new(name: impl Into<String>, api: ApiSource) -> Self {
-        let (deadline_seconds, max_waiting) = (defaults::DEADLINE_SECONDS, defaults::MAX_WAITING);
-        Self { name: name.into(), deadline_seconds, max_waiting, api }
-    }
-}
-
-impl ApiSource {
-    /// All of these approvers must sign each request.
-    pub fn signed_by(approvers: impl IntoIterator<Item = impl Into<String>>) -> Self {
-        let approvers: Vec<String> = approvers.into_iter().map(Into::into).collect();
-        let approvals = u8::try_from(approvers.len()).unwrap_or(u8::MAX);
-        Self { approvers, approvals, trust_ingress: false }
-    }
-
-    /// For development: a member's API replaces all approvals.
-    pub fn open() -> Self {
-        Self { trust_ingress: true, ..Self::default() }
+impl DestinationRule {
+    /// Allows these addresses and no others.
+    pub fn only(allow: Vec<String>) -> Self {
+        Self { allow, ..Self::default() }
     }
 }
 
@@ -295,6 +256,12 @@ impl PolicyFile {
         {
             return fail("amount.minSompi", "larger than maxSompi");
         }
+        if self.destinations.anyone && !self.destinations.allow.is_empty() {
+            return fail(
+                "destinations.anyone",
+                "with anyone: true the list `allow` would limit nothing: set only one of them",
+            );
+        }
         self.batch.check()?;
         if self.consolidate.as_ref().is_some_and(|rule| rule.coins < LEAST_CONSOLIDATED) {
             return fail("consolidate.coins", "at least 8: fewer are not worth the fee");
@@ -310,7 +277,7 @@ impl PolicyFile {
         no_doubles("sources", self.sources.iter().map(|source| &source.name))?;
         self.approvers.iter().enumerate().try_for_each(|(at, approver)| approver.check(at))?;
         no_doubles("approvers.publicKey", self.approvers.iter().map(|approver| &approver.public_key))?;
-        self.sources.iter().enumerate().try_for_each(|(at, source)| self.check_source(at, source))
+        source::check_all(self)
     }
 
     /// Checks what depends on the group that enforces the policy. Problems are reported as by [`Self::check`].
@@ -319,33 +286,14 @@ impl PolicyFile {
         if successor == Some(group.wallet().address()) {
             return fail("successor", "it is this group's own address");
         }
-        Ok(())
-    }
-
-    fn check_source(&self, at: usize, source: &SourceRule) -> Result<(), Problem> {
-        let api = &source.api;
-        let key = |rest: &str| format!("sources.{at}.{rest}");
-        if source.deadline_seconds == 0 {
-            return fail(key("deadlineSeconds"), "at least 1 second is needed");
-        }
-        if source.deadline_seconds > MAX_DEADLINE_SECONDS {
-            return fail(key("deadlineSeconds"), "at most 2592000, which is 30 days");
-        }
-        if source.max_waiting == 0 {
-            return fail(key("maxWaiting"), "at least 1, or nothing could be paid");
-        }
-        if let Some(unknown) = api.approvers.iter().find(|name| self.approver(name).is_none()) {
-            return fail(key("api.approvers"), format!("\"{unknown}\" is not among the approvers"));
-        }
-        no_doubles(&key("api.approvers"), api.approvers.iter())?;
-        if usize::from(api.approvals) > api.approvers.len() {
-            return fail(key("api.approvals"), "more than there are approvers");
-        }
-        if api.approvals == 0 && !api.trust_ingress {
-            return fail(key("api.approvals"), "at least 1 is needed, or trustIngress: true for development");
-        }
-        if api.approvals > 0 && api.trust_ingress {
-            return fail(key("api.trustIngress"), "stands for approvals: with it, none would be asked for");
+        let for_testnet = |source: &SourceRule| matches!(&source.kind, SourceKind::Hyperlane(bridge) if bridge.has_testnet_prefix());
+        if group.network() == Network::Mainnet
+            && let Some(at) = self.sources.iter().position(for_testnet)
+        {
+            return fail(
+                format!("sources.{at}.hyperlane.exit.idPrefix"),
+                "97b4 is for testnet; mainnet has 97b1",
+            );
         }
         Ok(())
     }
@@ -371,10 +319,13 @@ impl Approver {
     }
 }
 
-fn no_doubles<'a>(key: &str, names: impl Iterator<Item = &'a String>) -> Result<(), Problem> {
+fn no_doubles<T: Clone + Ord + std::fmt::Display>(
+    key: &str,
+    names: impl Iterator<Item = T>,
+) -> Result<(), Problem> {
     let mut seen = std::collections::BTreeSet::new();
     for name in names {
-        if !seen.insert(name) {
+        if !seen.insert(name.clone()) {
             return fail(key, format!("\"{name}\" is there twice"));
         }
     }

@@ -117,6 +117,11 @@ pub enum GroupError {
     /// Coins cannot move from one network to another.
     #[error("the predecessor is on another network")]
     ForeignPredecessor,
+    /// The group is not the wallet that its owners mean.
+    #[error(
+        "this group has the address {0}, not the expected one: check network, threshold, public keys and scriptOrder"
+    )]
+    OtherAddress(String),
 }
 
 impl Depths {
@@ -164,6 +169,36 @@ impl Group {
             return Err(GroupError::MainnetFinal);
         }
         Ok(Self { wallet, members, quorum, depths, dust, predecessor: None })
+    }
+
+    /// Puts the members into this script order, for a wallet that another program made. An empty list changes nothing.
+    pub fn in_order(self, names: &[String]) -> Result<Self, GroupError> {
+        if names.is_empty() {
+            return Ok(self);
+        }
+        let named = |name: &String| self.members.iter().find(|member| member.name == *name).cloned();
+        let members: Vec<Member> =
+            names.iter().map(named).collect::<Option<_>>().ok_or(WalletError::Order)?;
+        let wallet = self.wallet.in_order(members.iter().map(|member| member.key.clone()).collect())?;
+        Ok(Self { wallet, members, ..self })
+    }
+
+    /// The list that [`Self::in_order`] needs to make this group. It is empty for the default order.
+    pub fn script_order(&self) -> Vec<String> {
+        if self.wallet.keys().is_sorted() {
+            return Vec::new();
+        }
+        self.members.iter().map(|member| member.name.clone()).collect()
+    }
+
+    /// Fails if an address is expected and the group has another one.
+    pub fn expecting(self, address: Option<&str>) -> Result<Self, GroupError> {
+        let own = self.wallet.address().to_string();
+        if address.is_none_or(|address| address == own) {
+            Ok(self)
+        } else {
+            Err(GroupError::OtherAddress(own))
+        }
     }
 
     /// Adds the group from which this group's coins come.

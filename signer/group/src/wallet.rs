@@ -7,7 +7,7 @@ use crate::{GroupId, KeyError, MemberKey, Network, SignatureScheme, Threshold, T
 
 const GROUP_ID_TAG: &str = "igra.dev 2026 group id v1";
 
-/// An m-of-n multisig wallet. Its keys are in ascending order of their bytes, which is the order of the redeem script.
+/// An m-of-n multisig wallet. Its keys are in the order of the redeem script.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Wallet {
     network: Network,
@@ -28,10 +28,13 @@ pub enum WalletError {
     /// Two keys have the same secret, so its owner would count twice.
     #[error("two members have the same key, {0}")]
     SameKey(MemberKey),
+    /// A given order leaves a member out, names one twice, or names a stranger.
+    #[error("scriptOrder must name each member exactly once")]
+    Order,
 }
 
 impl Wallet {
-    /// A wallet of these keys, in any order.
+    /// A wallet of these keys, in any order. The script has them in ascending order of their bytes.
     pub fn new(
         network: Network,
         scheme: SignatureScheme,
@@ -47,6 +50,12 @@ impl Wallet {
             }
         }
         Ok(Self { network, scheme, threshold, keys })
+    }
+
+    /// The wallet whose script has the same keys in this order. Another order gives another address.
+    pub fn in_order(self, keys: Vec<MemberKey>) -> Result<Self, WalletError> {
+        let is_complete = keys.len() == self.keys.len() && self.keys.iter().all(|key| keys.contains(key));
+        if is_complete { Ok(Self { keys, ..self }) } else { Err(WalletError::Order) }
     }
 
     /// The network of its address.

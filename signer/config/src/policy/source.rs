@@ -1,0 +1,275 @@
+//! Defines the sources of a policy. Each one says which proof an event needs.
+
+use serde::{Deserialize, Serialize};
+
+use super::{fail, no_doubles};
+use crate::{HexBytes, HyperlaneSource, LayerZeroSource, PolicyFile, Problem, defaults};
+
+// `crds/src/bridges.rs` has the next two limits too.
+/// The most validators of a Hyperlane source, and the most signers of all verifiers of a LayerZero source.
+pub const MAX_VALIDATORS: usize = 50;
+/// With more decimals, a large amount would not fit 128 bits.
+const MAX_DECIMALS: u8 = 24;
+/// The longest deadline of a source. Without a limit, events that can never be paid would pile up. `at_most_30_days` in
+/// `crds/src/rules.rs` has the same limit.
+const MAX_DEADLINE_SECONDS: u64 = 30 * 86_400;
+
+/// A source of events.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(try_from = "SourceForm", into = "SourceForm")]
+pub struct SourceRule {
+    /// The name of the source, as each request gives it.
+    pub name: String,
+    /// How long after an event was first seen it may still get its first approval.
+    pub deadline_seconds: u64,
+    /// How many of its events may wait for a transaction at one time.
+    pub max_waiting: u32,
+    /// The proof that its events need.
+    pub kind: SourceKind,
+}
+
+/// The kind of a source with its settings. In the file it is the key `api`, `hyperlane` or `layerzero`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum SourceKind {
+    /// Requests that approvers sign.
+    Api(ApiSource),
+    /// Messages that Hyperlane validators sign.
+    Hyperlane(HyperlaneSource),
+    /// Packets that LayerZero verifiers sign.
+    LayerZero(LayerZeroSource),
+}
+
+/// A source of signed requests.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields, default)]
+pub struct ApiSource {
+    /// The names of the approvers for this source, from [`PolicyFile::approvers`].
+    pub approvers: Vec<String>,
+    /// How many of them must sign.
+    pub approvals: u8,
+    /// Whether a member's authenticated API replaces the approvals. This is for development, and cannot be used
+    /// together with approvals.
+    pub trust_ingress: bool,
+    /// Whether a request with its approvals needs no token. PaymentRequests need this, because the operator has no token.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub without_token: bool,
+}
+
+impl SourceRule {
+    /// A source of requests with the default limits.
+    pub fn new(name: impl Into<String>, api: ApiSource) -> Self {
+        let (deadline_seconds, max_waiting) = (defaults::DEADLINE_SECONDS, defaults::MAX_WAITING);
+        Self { name: name.into(), deadline_seconds, max_waiting, kind: SourceKind::Api(api) }
+    }
+
+    /// The settings of a source of requests. A bridge has none.
+    pub fn api(&self) -> Option<&ApiSource> {
+        match &self.kind {
+            SourceKind::Api(api) => Some(api),
+            SourceKind::Hyperlane(_) | SourceKind::LayerZero(_) => None,
+        }
+    }
+
+    /// Whether it pays without anybody's signature.
+    pub fn trusts_ingress(&self) -> bool {
+        self.api().is_some_and(|api| api.trust_ingress)
+    }
+
+    fn check(&self, policy: &PolicyFile) -> Result<(), Problem> {
+        if self.deadline_seconds == 0 {
+            return fail("deadlineSeconds", "at least 1 second is needed");
+        }
+        if self.deadline_seconds > MAX_DEADLINE_SECONDS {
+            return fail("deadlineSeconds", "at most 2592000, which is 30 days");
+        }
+        if self.max_waiting == 0 {
+            return fail("maxWaiting", "at least 1, or nothing could be paid");
+        }
+        match &self.kind {
+            SourceKind::Api(api) => below("api", api.check(policy)),
+            SourceKind::Hyperlane(bridge) => below("hyperlane", bridge.check(self.deadline_seconds)),
+            SourceKind::LayerZero(bridge) => below("layerzero", bridge.check()),
+        }
+    }
+
+    /// A message names no source, so it is found by its route.
+    fn route(&self) -> Option<String> {
+        let (bridge, from, sender, to) = match &self.kind {
+            SourceKind::Api(_) => return None,
+            SourceKind::Hyperlane(it) => ("hyperlane", it.origin, it.sender, it.destination),
+            SourceKind::LayerZero(it) => ("layerzero", it.origin, it.sender, it.destination),
+        };
+        Some(format!("{bridge} from {sender} on {from} to {to}"))
+    }
+}
+
+impl SourceKind {
+    /// A bridge's user cannot ask again, so a message may wait for as long as possible.
+    pub fn default_deadline_seconds(&self) -> u64 {
+        match self {
+            Self::Api(_) => defaults::DEADLINE_SECONDS,
+            Self::Hyperlane(_) | Self::LayerZero(_) => MAX_DEADLINE_SECONDS,
+        }
+    }
+
+    /// The one kind that is set.
+    pub fn one_of(
+        api: Option<ApiSource>,
+        hyperlane: Option<HyperlaneSource>,
+        layerzero: Option<LayerZeroSource>,
+    ) -> Result<Self, &'static str> {
+        match (api, hyperlane, layerzero) {
+            (Some(api), None, None) => Ok(Self::Api(api)),
+            (None, Some(bridge), None) => Ok(Self::Hyperlane(bridge)),
+            (None, None, Some(bridge)) => Ok(Self::LayerZero(bridge)),
+            (_, _, _) => Err("a source needs exactly one of api, hyperlane and layerzero"),
+        }
+    }
+}
+
+impl ApiSource {
+    /// All of these approvers must sign each request.
+    pub fn signed_by(approvers: impl IntoIterator<Item = impl Into<String>>) -> Self {
+        let approvers: Vec<String> = approvers.into_iter().map(Into::into).collect();
+        let approvals = u8::try_from(approvers.len()).unwrap_or(u8::MAX);
+        Self { approvers, approvals, ..Self::default() }
+    }
+
+    /// For development: a member's API replaces all approvals.
+    pub fn open() -> Self {
+        Self { trust_ingress: true, ..Self::default() }
+    }
+
+    fn check(&self, policy: &PolicyFile) -> Result<(), Problem> {
+        if let Some(unknown) = self.approvers.iter().find(|name| policy.approver(name).is_none()) {
+            return fail("approvers", format!("\"{unknown}\" is not among the approvers"));
+        }
+        no_doubles("approvers", self.approvers.iter())?;
+        if usize::from(self.approvals) > self.approvers.len() {
+            return fail("approvals", "more than there are approvers");
+        }
+        if self.approvals == 0 && !self.trust_ingress {
+            return fail("approvals", "at least 1 is needed, or trustIngress: true for development");
+        }
+        if self.approvals > 0 && self.trust_ingress {
+            return fail("trustIngress", "stands for approvals: with it, none would be asked for");
+        }
+        if self.without_token && self.trust_ingress {
+            return fail("withoutToken", "needs approvers: together with trustIngress, everyone could pay");
+        }
+        Ok(())
+    }
+}
+
+pub(super) fn check_all(policy: &PolicyFile) -> Result<(), Problem> {
+    for (at, source) in policy.sources.iter().enumerate() {
+        below(&format!("sources.{at}"), source.check(policy))?;
+    }
+    no_doubles("sources", policy.sources.iter().filter_map(SourceRule::route))
+}
+
+/// Puts the key of a problem below another key.
+fn below(parent: &str, checked: Result<(), Problem>) -> Result<(), Problem> {
+    checked.map_err(|problem| Problem { key: format!("{parent}.{}", problem.key), ..problem })
+}
+
+pub(super) fn check_signers(key: &str, signers: &[HexBytes<20>]) -> Result<(), Problem> {
+    if !(1..=MAX_VALIDATORS).contains(&signers.len()) {
+        return fail(key, format!("from 1 to {MAX_VALIDATORS} addresses are needed"));
+    }
+    no_doubles(key, signers.iter())
+}
+
+pub(super) fn check_threshold(key: &str, threshold: u8, of: usize) -> Result<(), Problem> {
+    if (1..=of).contains(&usize::from(threshold)) {
+        Ok(())
+    } else {
+        fail(key, format!("must be from 1 to {of}"))
+    }
+}
+
+pub(super) fn check_decimals(decimals: u8) -> Result<(), Problem> {
+    if decimals <= MAX_DECIMALS { Ok(()) } else { fail("decimals", format!("at most {MAX_DECIMALS}")) }
+}
+
+/// A source as the file has it. Keys with their default are left out if signers of an older version do not know them.
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+struct SourceForm {
+    name: String,
+    deadline_seconds: Option<u64>,
+    #[serde(default = "defaults::max_waiting", skip_serializing_if = "defaults::is_max_waiting")]
+    max_waiting: u32,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    api: Option<ApiSource>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    hyperlane: Option<HyperlaneSource>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    layerzero: Option<LayerZeroSource>,
+}
+
+impl TryFrom<SourceForm> for SourceRule {
+    type Error = &'static str;
+
+    fn try_from(form: SourceForm) -> Result<Self, Self::Error> {
+        let SourceForm { name, deadline_seconds, max_waiting, api, hyperlane, layerzero } = form;
+        let kind = SourceKind::one_of(api, hyperlane, layerzero)?;
+        Ok(Self {
+            name,
+            deadline_seconds: deadline_seconds.unwrap_or(kind.default_deadline_seconds()),
+            max_waiting,
+            kind,
+        })
+    }
+}
+
+impl From<SourceRule> for SourceForm {
+    fn from(SourceRule { name, deadline_seconds, max_waiting, kind }: SourceRule) -> Self {
+        let (api, hyperlane, layerzero) = match kind {
+            SourceKind::Api(api) => (Some(api), None, None),
+            SourceKind::Hyperlane(bridge) => (None, Some(bridge), None),
+            SourceKind::LayerZero(bridge) => (None, None, Some(bridge)),
+        };
+        Self { name, deadline_seconds: Some(deadline_seconds), max_waiting, api, hyperlane, layerzero }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const EXAMPLE: &str = include_str!("../../../../docs/examples/policy.yaml");
+
+    #[test]
+    fn a_bridge_has_thirty_days_and_is_written_as_it_is_read() {
+        let policy = parse(EXAMPLE).unwrap();
+        assert!(policy.sources.iter().all(|source| source.deadline_seconds == 30 * 86_400));
+        assert_eq!(parse(&policy.to_yaml()), Ok(policy));
+    }
+
+    #[test]
+    fn each_mistake_in_a_bridge_is_named() {
+        let keys: Vec<&str> = EXAMPLE
+            .split('"')
+            .filter(|text| text.starts_with("0x") && text.contains(char::is_uppercase))
+            .collect();
+        for (good, bad, words) in [
+            ("    threshold: 2\n", "", "missing field `threshold`"),
+            ("    firstNonce: 0\n", "", "missing field `firstNonce`"),
+            ("threshold: 2", "threshold: 0", "sources.0.hyperlane.threshold"),
+            ("    decimals: 18\n", "", "sources.0.hyperlane.decimals"),
+            ("origin: 8453", "origin: 1", "is there twice"),
+            ("optionalThreshold: 1", "optionalThreshold: 0", "layerzero.optionalThreshold"),
+            (keys[0], &keys[1].to_lowercase(), "hyperlane.validators"),
+            (keys[keys.len() - 1], keys[keys.len() - 2], "layerzero.verifiers"),
+        ] {
+            let error = parse(&EXAMPLE.replacen(good, bad, 1)).unwrap_err();
+            assert!(error.contains(words), "{error}");
+        }
+    }
+
+    fn parse(text: &str) -> Result<PolicyFile, String> {
+        PolicyFile::parse("policy.yaml".as_ref(), text.as_bytes()).map_err(|error| error.to_string())
+    }
+}
