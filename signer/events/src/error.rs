@@ -1,5 +1,6 @@
 //! Why a request or its evidence is refused before any policy looks at it.
 
+use igra_config::HexBytes;
 use igra_core::EvidenceFault;
 
 /// An error in a request, and the field that has it.
@@ -19,7 +20,7 @@ pub enum VerifyCode {
     MalformedJson,
     /// JSON, but not a request: a field is unknown, missing, repeated or of another type.
     MalformedRequest,
-    /// The bytes from a peer are not the encoding of a signed request.
+    /// The bytes from a peer are not evidence of any source.
     MalformedEvidence,
     EvidenceTooLarge,
     WrongNetwork,
@@ -36,10 +37,22 @@ pub enum VerifyCode {
     DuplicateApprover,
     InvalidSignature,
     TooFewApprovals,
+    /// The message of a bridge, or its proof, does not have the bridge's format.
+    MalformedMessage,
+    /// No source takes messages from this sender to this destination.
+    UnknownRoute,
+    /// The message is older than the source's first one.
+    NonceTooLow,
+    /// One key of a bridge signed twice.
+    DuplicateSigner,
+    TooFewSignatures,
+    AttestationExpired,
+    /// The message is proven, but its body names no payment.
+    UndecodableBody,
 }
 
 impl VerifyCode {
-    pub const ALL: [Self; 16] = [
+    pub const ALL: [Self; 23] = [
         Self::MalformedJson,
         Self::MalformedRequest,
         Self::MalformedEvidence,
@@ -56,6 +69,13 @@ impl VerifyCode {
         Self::DuplicateApprover,
         Self::InvalidSignature,
         Self::TooFewApprovals,
+        Self::MalformedMessage,
+        Self::UnknownRoute,
+        Self::NonceTooLow,
+        Self::DuplicateSigner,
+        Self::TooFewSignatures,
+        Self::AttestationExpired,
+        Self::UndecodableBody,
     ];
 
     /// The name in answers, logs and metrics.
@@ -77,15 +97,27 @@ impl VerifyCode {
             Self::DuplicateApprover => "duplicate_approver",
             Self::InvalidSignature => "invalid_signature",
             Self::TooFewApprovals => "too_few_approvals",
+            Self::MalformedMessage => "malformed_message",
+            Self::UnknownRoute => "unknown_route",
+            Self::NonceTooLow => "nonce_too_low",
+            Self::DuplicateSigner => "duplicate_signer",
+            Self::TooFewSignatures => "too_few_signatures",
+            Self::AttestationExpired => "attestation_expired",
+            Self::UndecodableBody => "undecodable_body",
         }
     }
 
     /// Whether the evidence is refused under any policy, or under the present one.
     pub fn fault(self) -> EvidenceFault {
         match self {
-            Self::UnknownSource | Self::UnknownApprover | Self::InvalidSignature | Self::TooFewApprovals => {
-                EvidenceFault::RefusedByPolicy
-            }
+            Self::UnknownSource
+            | Self::UnknownApprover
+            | Self::InvalidSignature
+            | Self::TooFewApprovals
+            | Self::UnknownRoute
+            | Self::NonceTooLow
+            | Self::TooFewSignatures
+            | Self::UndecodableBody => EvidenceFault::RefusedByPolicy,
             Self::MalformedJson
             | Self::MalformedRequest
             | Self::MalformedEvidence
@@ -97,6 +129,9 @@ impl VerifyCode {
             | Self::AmountZero
             | Self::AmountInvalid
             | Self::InvalidRecipient
+            | Self::MalformedMessage
+            | Self::DuplicateSigner
+            | Self::AttestationExpired
             | Self::DuplicateApprover => EvidenceFault::Malformed,
         }
     }
@@ -105,6 +140,23 @@ impl VerifyCode {
 impl VerifyError {
     pub(super) fn new(code: VerifyCode, message: impl Into<String>) -> Self {
         Self { code, field: None, message: message.into() }
+    }
+
+    pub(super) fn unknown_route(
+        (origin, sender): (u32, HexBytes<32>),
+        (destination, recipient): (u32, HexBytes<32>),
+    ) -> Self {
+        let message = format!(
+            "the policy has no source for messages from {sender} on {origin} to {recipient} on {destination}"
+        );
+        Self::new(VerifyCode::UnknownRoute, message)
+    }
+
+    pub(super) fn nonce_too_low(nonce: u64, first: u64) -> Self {
+        Self::new(
+            VerifyCode::NonceTooLow,
+            format!("the message has the nonce {nonce}, but firstNonce is {first}"),
+        )
     }
 
     pub(super) fn at(code: VerifyCode, field: impl Into<String>, message: impl Into<String>) -> Self {

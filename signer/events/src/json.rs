@@ -2,7 +2,7 @@
 
 use igra_group::{GroupId, Network, Sompi};
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::{Value, error::Category};
 
 use crate::{Approval, Request, SignedRequest, VerifyCode, VerifyError, limits};
@@ -39,23 +39,28 @@ pub struct ApprovalJson {
     pub signature: String,
 }
 
+/// Reads a JSON object of a client. Errors name the field.
+pub fn parse_object<T: DeserializeOwned>(body: &[u8]) -> Result<T, VerifyError> {
+    if body.len() > limits::EVIDENCE_BYTES {
+        return Err(super::request::too_large(body.len()));
+    }
+    // serde would also read a list of the fields' values.
+    if body.trim_ascii_start().starts_with(b"[") {
+        return Err(VerifyError::new(VerifyCode::MalformedRequest, "a request is an object, not a list"));
+    }
+    let mut reader = serde_json::Deserializer::from_slice(body);
+    let request = serde_path_to_error::deserialize(&mut reader).map_err(|error| {
+        let path = error.path().to_string();
+        refusal(&path, &error.into_inner())
+    })?;
+    reader.end().map_err(|error| refusal(".", &error))?;
+    Ok(request)
+}
+
 impl RequestJson {
     /// Reads a body. Unknown and repeated fields are refused. Errors name the field.
     pub fn parse(body: &[u8]) -> Result<Self, VerifyError> {
-        if body.len() > limits::EVIDENCE_BYTES {
-            return Err(super::request::too_large(body.len()));
-        }
-        // serde would also read a list of the fields' values.
-        if body.trim_ascii_start().starts_with(b"[") {
-            return Err(VerifyError::new(VerifyCode::MalformedRequest, "a request is an object, not a list"));
-        }
-        let mut reader = serde_json::Deserializer::from_slice(body);
-        let request = serde_path_to_error::deserialize(&mut reader).map_err(|error| {
-            let path = error.path().to_string();
-            refusal(&path, &error.into_inner())
-        })?;
-        reader.end().map_err(|error| refusal(".", &error))?;
-        Ok(request)
+        parse_object(body)
     }
 
     /// The network and group that the text names, both needed to sign it.

@@ -1,16 +1,31 @@
-//! Event sources: each turns outside bytes into a verified event, and nothing else can make one.
+//! Event sources: each turns outside bytes into a [`ProvenEvent`], and nothing else can make one.
 //!
 //! Recipient, amount and deadline of an event come from its proof. Gossip carries the evidence, and each member
-//! verifies it by itself. Each source has a file. So far there is one source, the signed request.
+//! verifies it by itself. The sources are signed requests, [`hyperlane`] and [`layerzero`]. Clients send a [`Submission`]:
+//! alone, in a file, or by [`rpc`]. `docs/reference/sources.md` says what each source trusts.
 
 mod approvals;
+mod bytes;
 mod error;
+mod evm;
+pub mod hyperlane;
 mod json;
+pub mod layerzero;
+pub mod list;
+mod proven;
 mod request;
+pub mod rpc;
+mod submission;
+#[cfg(test)]
+mod test_kit;
+pub mod transfer;
 mod verifier;
 
 pub use approvals::Approval;
+pub use bytes::Bytes;
 pub use error::{VerifyCode, VerifyError};
-pub use json::{ApprovalJson, RequestJson};
+pub use json::{ApprovalJson, RequestJson, parse_object};
+pub use proven::ProvenEvent;
 pub use request::{Request, SignedRequest, event_key, limits};
+pub use submission::{FileError, Submission, split_file};
 pub use verifier::{Verifier, VerifierError};

@@ -17,6 +17,8 @@ pub mod limits {
     pub const MEMO_BYTES: usize = 1024;
     /// Approvals that one request may carry.
     pub const APPROVALS: usize = 64;
+    /// Requests in one file, and calls in one batch.
+    pub const MAX_SUBMISSIONS: usize = 64;
 }
 
 const REQUEST_TAG: &str = "igra.dev 2026 request v1";
@@ -75,31 +77,27 @@ impl Request {
         if self.amount == Sompi::ZERO {
             return Err(VerifyError::at(VerifyCode::AmountZero, "amountSompi", "the amount is 0"));
         }
-        self.recipient_script(network)
-    }
-
-    fn recipient_script(&self, network: Network) -> Result<Script, VerifyError> {
-        use igra_tx::AddressError;
-        if self.recipient.len() > limits::RECIPIENT_BYTES {
-            return Err(VerifyError::at(
-                VerifyCode::InvalidRecipient,
-                "recipient",
-                "too long for an address",
-            ));
-        }
-        Script::of_address(network, &self.recipient).map_err(|error| {
-            let code = match error {
-                AddressError::NotAnAddress { .. } => VerifyCode::InvalidRecipient,
-                AddressError::OtherNetwork { .. } => VerifyCode::WrongNetwork,
-            };
-            VerifyError::at(code, "recipient", error.to_string())
-        })
+        script_of(network, &self.recipient)
     }
 }
 
 /// The key of the event that a request of this source and id asks for.
 pub fn event_key(network: Network, source: &str, id: &str) -> EventKey {
     EventKey::derive(network, SOURCE_KIND, source, id.as_bytes())
+}
+
+pub(crate) fn script_of(network: Network, address: &str) -> Result<Script, VerifyError> {
+    use igra_tx::AddressError;
+    if address.len() > limits::RECIPIENT_BYTES {
+        return Err(VerifyError::at(VerifyCode::InvalidRecipient, "recipient", "too long for an address"));
+    }
+    Script::of_address(network, address).map_err(|error| {
+        let code = match error {
+            AddressError::NotAnAddress { .. } => VerifyCode::InvalidRecipient,
+            AddressError::OtherNetwork { .. } => VerifyCode::WrongNetwork,
+        };
+        VerifyError::at(code, "recipient", error.to_string())
+    })
 }
 
 fn check_source(source: &str) -> Result<(), VerifyError> {
@@ -161,7 +159,7 @@ pub(super) fn too_large(bytes: usize) -> VerifyError {
     VerifyError::new(VerifyCode::EvidenceTooLarge, message)
 }
 
-fn encoded(value: &impl BorshSerialize) -> Vec<u8> {
+pub(crate) fn encoded(value: &impl BorshSerialize) -> Vec<u8> {
     borsh::to_vec(value).expect("a vector takes all bytes")
 }
 

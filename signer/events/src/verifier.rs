@@ -1,135 +1,146 @@
-//! Checks requests and their evidence against the group and the approvers that the policy names.
+//! Hands evidence to the source that can verify it under the policy, and makes the proven event.
 
 use std::collections::BTreeMap;
 
-use igra_config::{PolicyFile, SourceRule};
+use igra_config::{HyperlaneSource, LayerZeroSource, PolicyFile, SourceKind};
 use igra_core::{Evidence, SourceName, UnixSeconds, VerifiedEvent};
 use igra_group::{Group, GroupId, Network};
-use igra_tx::{Payment, Script};
+use igra_tx::Payment;
 
 use crate::{
-    RequestJson, SignedRequest, VerifyCode, VerifyError, approvals::KnownKey, limits, request::too_large,
+    ProvenEvent, RequestJson, Submission, VerifyCode, VerifyError,
+    approvals::RequestSource,
+    hyperlane::{self, Message},
+    layerzero::{self, Packet},
 };
 
-/// Verifies requests under one policy. A changed policy needs a new verifier.
+/// Verifies events under one policy. A changed policy needs a new verifier.
 #[derive(Clone, Debug)]
 pub struct Verifier {
     network: Network,
     group: GroupId,
-    sources: BTreeMap<String, Source>,
+    requests: BTreeMap<String, RequestSource>,
+    hyperlane: Vec<(String, HyperlaneSource)>,
+    layerzero: Vec<(String, LayerZeroSource)>,
 }
 
 /// A policy whose approvers cannot be used.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the public key of approver {0} is not a key of its scheme")]
-pub struct VerifierError(String);
+pub struct VerifierError(pub(crate) String);
 
-#[derive(Clone, Debug)]
-struct Source {
-    approvers: BTreeMap<String, KnownKey>,
-    needed: usize,
-    trust_ingress: bool,
+/// The facts that a source has found in evidence.
+struct Facts {
+    source: String,
+    payment: Payment,
+    deadline: Option<UnixSeconds>,
+    memo: String,
 }
 
 impl Verifier {
     /// For a group and a checked policy.
     pub fn new(group: &Group, policy: &PolicyFile) -> Result<Self, VerifierError> {
-        let sources = policy.sources.iter().map(|rule| Ok((rule.name.clone(), Source::new(rule, policy)?)));
-        Ok(Self { network: group.network(), group: group.id(), sources: sources.collect::<Result<_, _>>()? })
-    }
-
-    /// Verifies evidence from a peer.
-    pub fn verify(&self, evidence: &Evidence) -> Result<VerifiedEvent, VerifyError> {
-        let signed = SignedRequest::decode(&evidence.bytes)?;
-        if signed.request.source != evidence.source.0 {
-            let message = "the evidence came under another source than it names";
-            return Err(VerifyError::new(VerifyCode::MalformedEvidence, message));
+        let (mut requests, mut hyperlane, mut layerzero) = (BTreeMap::new(), Vec::new(), Vec::new());
+        for source in policy.sources.clone() {
+            match source.kind {
+                SourceKind::Api(api) => drop(requests.insert(source.name, RequestSource::new(&api, policy)?)),
+                SourceKind::Hyperlane(bridge) => hyperlane.push((source.name, bridge)),
+                SourceKind::LayerZero(bridge) => layerzero.push((source.name, bridge)),
+            }
         }
-        let recipient = self.check(&signed)?;
-        Ok(self.event(signed, recipient, evidence.bytes.clone()))
+        Ok(Self { network: group.network(), group: group.id(), requests, hyperlane, layerzero })
     }
 
-    /// Verifies a client's JSON, and makes the evidence that peers will get.
-    pub fn verify_json(&self, body: &[u8]) -> Result<VerifiedEvent, VerifyError> {
-        let signed = RequestJson::parse(body)?.into_signed(self.network, self.group)?;
-        let recipient = self.check(&signed)?;
-        let evidence = signed.encode();
-        if evidence.len() > limits::EVIDENCE_BYTES {
-            return Err(too_large(evidence.len()));
+    /// Verifies evidence from a peer, or from the store.
+    pub fn verify(&self, evidence: &Evidence) -> Result<ProvenEvent, VerifyError> {
+        let event = self.prove(evidence.bytes.clone())?;
+        if event.source != evidence.source {
+            let message = "the evidence came under the name of another source";
+            return Err(VerifyError::new(VerifyCode::UnknownSource, message));
         }
-        Ok(self.event(signed, recipient, evidence))
+        Ok(event)
     }
 
-    fn check(&self, signed: &SignedRequest) -> Result<Script, VerifyError> {
+    /// Verifies what a client sends now, and makes the evidence that peers will get.
+    pub fn verify_submission(
+        &self,
+        submission: Submission,
+        now: UnixSeconds,
+    ) -> Result<ProvenEvent, VerifyError> {
+        if let Submission::LayerZero(delivery) = &submission {
+            delivery.refuse_expired(now)?;
+        }
+        self.prove(submission.into_evidence(self.network, self.group)?)
+    }
+
+    /// The same for the JSON of a request, which needs no clock.
+    pub fn verify_json(&self, body: &[u8]) -> Result<ProvenEvent, VerifyError> {
+        self.prove(RequestJson::parse(body)?.into_signed(self.network, self.group)?.encode())
+    }
+
+    /// Whether the policy lets requests of this source come without a token.
+    pub fn needs_no_token(&self, source: &str) -> bool {
+        self.requests.get(source).is_some_and(|source| source.without_token)
+    }
+
+    /// The source that would verify this message.
+    pub fn source_of(&self, message: &Message<'_>) -> Result<&HyperlaneSource, VerifyError> {
+        message.source(&self.hyperlane).map(|(_, source)| source)
+    }
+
+    /// Clients' events go through their evidence too, so that all members verify the same bytes in the same way.
+    fn prove(&self, bytes: Vec<u8>) -> Result<ProvenEvent, VerifyError> {
+        let Facts { source, payment, deadline, memo } = match Submission::from_evidence(&bytes)? {
+            Submission::Request(request) => self.request(request)?,
+            Submission::Hyperlane(delivery) => self.message(&delivery)?,
+            Submission::LayerZero(delivery) => self.packet(&delivery)?,
+        };
+        let source = SourceName(source);
+        let evidence = Evidence { source: source.clone(), bytes };
+        Ok(ProvenEvent(VerifiedEvent { payment, source, deadline, memo, evidence }))
+    }
+
+    fn request(&self, json: RequestJson) -> Result<Facts, VerifyError> {
+        let signed = json.into_signed(self.network, self.group)?;
         let recipient = signed.request.check(self.network)?;
-        let Some(source) = self.sources.get(&signed.request.source) else {
-            let message = format!("the policy has no source {:?}", signed.request.source);
+        let Some(source) = self.requests.get(&signed.request.source) else {
+            let message = format!("the policy has no source {:?} for requests", signed.request.source);
             return Err(VerifyError::at(VerifyCode::UnknownSource, "source", message));
         };
-        source.check_approvals(signed, &signed.request.hash(self.network, self.group))?;
-        Ok(recipient)
-    }
-
-    fn event(&self, signed: SignedRequest, recipient: Script, evidence: Vec<u8>) -> VerifiedEvent {
+        source.check_approvals(&signed, &signed.request.hash(self.network, self.group))?;
         let request = signed.request;
-        let payment = Payment {
-            event: request.event_key(self.network),
-            payload: request.payload_hash(&recipient),
-            recipient,
-            amount: request.amount,
-        };
-        let source = SourceName(request.source);
-        let evidence = Evidence { source: source.clone(), bytes: evidence };
-        VerifiedEvent {
+        let (event, payload) = (request.event_key(self.network), request.payload_hash(&recipient));
+        let payment = Payment { event, payload, recipient, amount: request.amount };
+        Ok(Facts {
+            source: request.source,
             payment,
-            source,
             deadline: request.deadline.map(UnixSeconds),
             memo: request.memo,
-            evidence,
-        }
-    }
-}
-
-impl Source {
-    fn new(rule: &SourceRule, policy: &PolicyFile) -> Result<Self, VerifierError> {
-        let key = |name: &String| {
-            let key =
-                policy.approver(name).and_then(KnownKey::of).ok_or_else(|| VerifierError(name.clone()))?;
-            Ok((name.clone(), key))
-        };
-        Ok(Self {
-            approvers: rule.api.approvers.iter().map(key).collect::<Result<_, _>>()?,
-            needed: usize::from(rule.api.approvals),
-            trust_ingress: rule.api.trust_ingress,
         })
     }
 
-    /// Every approval must be valid, and there must be enough. The encoding ensures that no approver is there twice.
-    fn check_approvals(&self, signed: &SignedRequest, hash: &[u8; 32]) -> Result<(), VerifyError> {
-        for approval in &signed.approvals {
-            let Some(key) = self.approvers.get(&approval.approver) else {
-                let message = format!("{:?} is not an approver of this source", approval.approver);
-                return Err(VerifyError::at(VerifyCode::UnknownApprover, "approvals", message));
-            };
-            if !key.verifies(hash, &approval.signature) {
-                let message = format!("the signature of {:?} is not for this request", approval.approver);
-                return Err(VerifyError::at(VerifyCode::InvalidSignature, "approvals", message));
-            }
-        }
-        if signed.approvals.len() < self.needed && !self.trust_ingress {
-            let message =
-                format!("{} of the {} approvals that this source needs", signed.approvals.len(), self.needed);
-            return Err(VerifyError::at(VerifyCode::TooFewApprovals, "approvals", message));
-        }
-        Ok(())
+    fn message(&self, delivery: &hyperlane::Delivery) -> Result<Facts, VerifyError> {
+        let message = Message::parse(&delivery.message.0)?;
+        let (name, source) = message.source(&self.hyperlane)?;
+        let payment = message.verify(&delivery.metadata.0, source, self.network)?;
+        let memo = format!("Hyperlane message {} from {}", message.nonce, message.origin);
+        Ok(Facts { source: name.clone(), payment, deadline: None, memo })
+    }
+
+    fn packet(&self, delivery: &layerzero::Delivery) -> Result<Facts, VerifyError> {
+        let packet = Packet::parse(&delivery.packet.0)?;
+        let (name, source) = packet.source(&self.layerzero)?;
+        let payment = packet.verify(&delivery.attestations, source, self.network)?;
+        let memo = format!("LayerZero packet {} from {}, guid {}", packet.nonce, packet.origin, packet.guid);
+        Ok(Facts { source: name.clone(), payment, deadline: None, memo })
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Approval, request::tests::request};
-    use igra_config::{ApiSource, Approver, ApproverScheme};
+    use crate::{Approval, SignedRequest, request::tests::request};
+    use igra_config::{ApiSource, Approver, ApproverScheme, SourceRule};
     use igra_keys::{
         ApproverKey,
         test_keys::{ed25519_key, group, schnorr_key},
@@ -146,14 +157,9 @@ mod tests {
             approver("cy", ApproverScheme::Schnorr, schnorr_key(13).public_key().to_string()),
         ];
         let names = approvers.iter().map(|approver| approver.name.clone()).collect();
-        let source = |name: &str, api| SourceRule {
-            name: name.to_owned(),
-            deadline_seconds: 60,
-            max_waiting: 10_000,
-            api,
-        };
-        let desk = source("desk", ApiSource { approvers: names, approvals: 2, trust_ingress: false });
-        let dev = source("dev", ApiSource { trust_ingress: true, ..ApiSource::default() });
+        let desk =
+            SourceRule::new("desk", ApiSource { approvers: names, approvals: 2, ..ApiSource::default() });
+        let dev = SourceRule::new("dev", ApiSource { trust_ingress: true, ..ApiSource::default() });
         let policy = PolicyFile { approvers, sources: vec![desk, dev], ..PolicyFile::default() };
         policy.check().unwrap();
         Verifier::new(&group(), &policy).unwrap()
@@ -172,7 +178,7 @@ mod tests {
         Approval { approver: name.to_owned(), signature }
     }
 
-    fn verify(approvals: Vec<Approval>) -> Result<VerifiedEvent, VerifyCode> {
+    fn verify(approvals: Vec<Approval>) -> Result<ProvenEvent, VerifyCode> {
         let bytes = SignedRequest { request: request(), approvals }.encode();
         let evidence = Evidence { source: SourceName("desk".to_owned()), bytes };
         verifier().verify(&evidence).map_err(|error| error.code)
@@ -231,9 +237,9 @@ mod tests {
 
     #[test]
     fn evidence_under_another_source_is_refused() {
-        let signed = SignedRequest { request: request(), approvals: vec![] };
+        let signed = SignedRequest { request: request(), approvals: ["anna", "bo"].map(approval).to_vec() };
         let evidence = Evidence { source: SourceName("dev".to_owned()), bytes: signed.encode() };
-        assert_eq!(verifier().verify(&evidence).unwrap_err().code, VerifyCode::MalformedEvidence);
+        assert_eq!(verifier().verify(&evidence).unwrap_err().code, VerifyCode::UnknownSource);
     }
 
     #[test]
@@ -254,8 +260,7 @@ mod tests {
             scheme: ApproverScheme::Schnorr,
             public_key: "ff".repeat(32),
         };
-        let api = ApiSource { approvers: vec!["anna".to_owned()], approvals: 1, trust_ingress: false };
-        let desk = SourceRule { name: "desk".to_owned(), deadline_seconds: 60, max_waiting: 10_000, api };
+        let desk = SourceRule::new("desk", ApiSource::signed_by(["anna"]));
         let policy = PolicyFile { approvers: vec![anna], sources: vec![desk], ..PolicyFile::default() };
         assert_eq!(Verifier::new(&group(), &policy).unwrap_err(), VerifierError("anna".to_owned()));
     }

@@ -1,0 +1,125 @@
+//! Verifies Hyperlane messages of version 3 by the signatures of their validators.
+
+mod checkpoint;
+#[cfg(test)]
+mod tests;
+
+use borsh::{BorshDeserialize, BorshSerialize};
+use igra_config::{Decoder, HexBytes, HyperlaneSource};
+use igra_group::Network;
+use igra_tx::{EventKey, Payment};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use self::checkpoint::Metadata;
+use crate::{
+    Bytes, VerifyCode, VerifyError,
+    bytes::Reader,
+    evm,
+    transfer::{self, Transfer},
+};
+
+const VERSION: u8 = 3;
+
+/// A message with its proof: the two arguments of `Mailbox.process`.
+#[derive(
+    Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema,
+)]
+#[serde(deny_unknown_fields)]
+pub struct Delivery {
+    pub message: Bytes,
+    /// The metadata of a multisig ISM, of the message-id kind or of the merkle-root kind.
+    pub metadata: Bytes,
+}
+
+/// The fields of a message.
+#[derive(Clone, Debug)]
+pub struct Message<'a> {
+    pub id: HexBytes<32>,
+    pub nonce: u32,
+    pub origin: u32,
+    pub sender: HexBytes<32>,
+    pub destination: u32,
+    pub recipient: HexBytes<32>,
+    pub body: &'a [u8],
+}
+
+/// The key of a message's event is its id. Exit transactions name ids, and so tell every member which events they pay.
+pub fn event_key(id: HexBytes<32>) -> EventKey {
+    EventKey::from_bytes(id.0)
+}
+
+impl<'a> Message<'a> {
+    /// Reads the fields. That proves nothing.
+    pub fn parse(bytes: &'a [u8]) -> Result<Self, VerifyError> {
+        let fields = || {
+            let mut reader = Reader { rest: bytes.strip_prefix(&[VERSION])? };
+            Some(Self {
+                id: HexBytes(evm::keccak(&[bytes])),
+                nonce: reader.u32()?,
+                origin: reader.u32()?,
+                sender: HexBytes(reader.array()?),
+                destination: reader.u32()?,
+                recipient: HexBytes(reader.array()?),
+                body: reader.rest,
+            })
+        };
+        fields().ok_or_else(|| {
+            VerifyError::at(VerifyCode::MalformedMessage, "message", "not a Hyperlane message of version 3")
+        })
+    }
+
+    /// Finds the source with this message's route.
+    pub(crate) fn source<'s>(
+        &self,
+        sources: &'s [(String, HyperlaneSource)],
+    ) -> Result<&'s (String, HyperlaneSource), VerifyError> {
+        let Self { origin, sender, destination, recipient, .. } = *self;
+        let found = sources.iter().find(|(_, source)| {
+            (source.origin, source.sender, source.destination) == (origin, sender, destination)
+                && source.recipient.is_none_or(|only| only == recipient)
+        });
+        found.ok_or_else(|| VerifyError::unknown_route((origin, sender), (destination, recipient)))
+    }
+
+    /// Checks the proof, and returns the payment that the message asks for.
+    pub(crate) fn verify(
+        &self,
+        metadata: &[u8],
+        source: &HyperlaneSource,
+        network: Network,
+    ) -> Result<Payment, VerifyError> {
+        if self.nonce < source.first_nonce {
+            return Err(VerifyError::nonce_too_low(self.nonce.into(), source.first_nonce.into()));
+        }
+        let Metadata { tree_hook, checkpoint, signatures } = Metadata::parse(metadata, self.id.0)?;
+        if tree_hook != source.tree_hook {
+            let message =
+                format!("the proof is for the tree hook {tree_hook}, but treeHook is {}", source.tree_hook);
+            return Err(VerifyError::at(VerifyCode::UnknownRoute, "metadata", message));
+        }
+        let signed = evm::count_signers(
+            &checkpoint.hash(source.origin, source.tree_hook),
+            signatures,
+            &source.validators,
+        )?;
+        if signed < usize::from(source.threshold) {
+            let message = format!(
+                "{signed} of the source's validators signed this message, but its threshold is {}",
+                source.threshold
+            );
+            return Err(VerifyError::at(VerifyCode::TooFewSignatures, "metadata", message));
+        }
+        Ok(self.transfer(source, network)?.payment(event_key(self.id)))
+    }
+
+    fn transfer(&self, source: &HyperlaneSource, network: Network) -> Result<Transfer, VerifyError> {
+        match source.decoder {
+            Decoder::Warp => {
+                transfer::warp(self.body, source.decimals.expect("a checked warp source has decimals"))
+            }
+            Decoder::IgraV1 => transfer::igra_v1(self.body, &self.recipient.0, network),
+            Decoder::IgraExit => transfer::igra_exit(self.body, network),
+        }
+    }
+}
