@@ -109,7 +109,7 @@ pub fn policy() -> Policy {
         batch: BatchRules::default(),
         replace_after: Millis(60_000),
         internal: InternalRules::default(),
-        requests: Default::default(),
+        ..Policy::default()
     }
 }
 

@@ -34,7 +34,7 @@ fn one_size(keyed: &Keyed, name: &str, inputs: usize) {
     bench(&format!("draft, {name}"), || igra_tx::draft(group, &view, &draft));
     let encoded = || borsh::to_vec(&proposal).expect("a vector takes all bytes");
     bench(&format!("encode and decode, {name}"), || Proposal::decode(&encoded()));
-    let terms = Terms { payments: &payments, successor: None, limits: &LIMITS };
+    let terms = Terms { payments: &payments, exit: None, successor: None, limits: &LIMITS };
     bench(&format!("check, {name}"), || igra_tx::check(group, &view, &proposal, &terms));
     bench(&format!("sighashes, {name}"), || igra_tx::sighashes(group, &proposal));
     bench(&format!("sign, {name}"), || keyed.sign(&proposal, 0));

@@ -54,22 +54,26 @@ impl<R: Rules> Coordinator<R> {
 
     /// When a fresh event has waited long enough for company.
     pub(crate) fn batch_ready_at(&self, event: &EventKey) -> Millis {
-        let since = self.sessions.get(event).map_or(Millis(0), |session| session.since);
-        Millis(since.0.saturating_add(self.policy.batch.wait.0))
+        let Some(session) = self.sessions.get(event) else { return self.policy.batch.wait };
+        let wait =
+            self.policy.exits.get(&session.event.source).map_or(self.policy.batch.wait, |exit| exit.wait);
+        Millis(session.since.0.saturating_add(wait.0))
     }
 
     /// Groups the fresh events that are proposed now into batches, the oldest first. An event that members refused by
-    /// name gets a batch of its own.
+    /// name gets a batch of its own, and exits are kept apart from other events.
     pub(crate) fn batches(&mut self, fresh: Vec<EventKey>) -> Vec<Vec<EventKey>> {
         self.under_way = self.under_way.filter(|_| self.waits_behind_until().is_some());
         let most = usize::from(self.policy.batch.most).max(1);
         let (alone, mut together): (Vec<EventKey>, Vec<EventKey>) =
             fresh.into_iter().partition(|event| self.was_refused(event));
         // `batch_candidates` has chosen the oldest ones by the same time.
-        together.sort_by_key(|event| (self.batch_ready_at(event), *event));
-        let mut batches: Vec<Vec<EventKey>> = together.chunks(most).map(<[EventKey]>::to_vec).collect();
-        // Only the last batch can have room left. It is proposed once its oldest event has waited long enough and no
-        // payment is under way.
+        together.sort_by_key(|event| (self.exit_prefix(event), self.batch_ready_at(event), *event));
+        let kinds = together.chunk_by(|a, b| self.exit_prefix(a) == self.exit_prefix(b));
+        let mut batches: Vec<Vec<EventKey>> =
+            kinds.flat_map(|kind| kind.chunks(most)).map(<[EventKey]>::to_vec).collect();
+        batches.sort_by_key(|batch| self.batch_ready_at(&batch[0]));
+        // A batch with room left is proposed once its oldest event has waited long enough and no payment is under way.
         let waits = |batch: &Vec<EventKey>| {
             batch.len() < most
                 && (self.under_way.is_some() || self.batch_ready_at(&batch[0]) > self.now.monotonic)
@@ -123,7 +127,7 @@ impl<R: Rules> Coordinator<R> {
             let drafted = self.draft_payments(&tried, avoid, &[]);
             let fits = drafted.as_ref().is_ok_and(|proposal| proposal.fee() < Some(self.policy.fee.max));
             if fits || tried.len() <= 1 {
-                return (tried, drafted);
+                return (tried, drafted.map(|draft| self.mined(draft)));
             }
             tried.truncate(tried.len() / 2);
         }
@@ -144,7 +148,8 @@ impl<R: Rules> Coordinator<R> {
                 }
                 bound.push(body);
                 for other in self.engaged_on_coins_of(body) {
-                    if events.len() < most && self.may_join(&other) && events.insert(other) {
+                    let fits = self.exit_prefix(&other) == self.exit_prefix(&event);
+                    if events.len() < most && fits && self.may_join(&other) && events.insert(other) {
                         next.push(other);
                     }
                 }

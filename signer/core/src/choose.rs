@@ -125,7 +125,7 @@ impl<R: Rules> Coordinator<R> {
                 let joint = || {
                     let events: Vec<EventKey> = contending.iter().copied().collect();
                     let avoid = self.coins_of_others(contending);
-                    self.draft_payments(&events, &avoid, all)
+                    self.draft_payments(&events, &avoid, all).map(|draft| self.mined(draft))
                 };
                 let joined = (contending.len() > 1).then(joint).and_then(Result::ok);
                 // An event that cannot be paid now must not hold back the others.
@@ -207,7 +207,8 @@ impl<R: Rules> Coordinator<R> {
     ) -> Result<Proposal, DraftError> {
         let sessions = events.iter().filter_map(|event| self.sessions.get(event));
         let payments: Vec<Payment> = sessions.map(|session| session.event.payment.clone()).collect();
-        self.draft(Purpose::Pay(&payments), avoid, must_share)
+        let purpose = if self.exit_prefix_of_all(events).is_some() { Purpose::Exit } else { Purpose::Pay };
+        self.draft(purpose(&payments), avoid, must_share)
     }
 
     /// A void with a higher fee rate than the signed transactions for the event, because a node keeps the one that pays

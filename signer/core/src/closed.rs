@@ -130,7 +130,7 @@ impl<R: Rules> Coordinator<R> {
 
     /// Whether a payment or void of the event may still become final: a member promised something for it that is not
     /// dead, or an accepted transaction names it.
-    fn may_still_end(&self, event: &EventKey) -> bool {
+    pub(crate) fn may_still_end(&self, event: &EventKey) -> bool {
         let session = self.sessions.get(event);
         let listed = session.map(|session| &session.proposals).into_iter().flatten().copied();
         let promised = |id: ProposalId| {
@@ -179,6 +179,23 @@ impl<R: Rules> Coordinator<R> {
         }
     }
 
+    /// Cancels an event, also one that this signer does not have. A denied event is not kept, but its evidence stays valid,
+    /// and a later policy may allow it.
+    pub(crate) fn on_forbid(&mut self, event: EventKey, by: String, step: &mut Step) -> Result<(), Ignored> {
+        let cancelled = self.on_cancel(event, by.clone(), step);
+        if cancelled != Err(Ignored::UnknownEvent) {
+            return cancelled;
+        }
+        let note = self.closed_now(
+            UNKNOWN_PAYLOAD,
+            self.now.utc,
+            Some(Cancelled { by: by.clone(), utc: self.now.utc }),
+        );
+        self.write(Row { promise: true, ..Row::closed(&event, &note) }, step);
+        step.note(Note::Cancelled { event, by });
+        Ok(())
+    }
+
     /// Cancels a closed event. If it is opened again, it is cancelled.
     pub(crate) fn cancel_closed(
         &mut self,
@@ -198,7 +215,14 @@ impl<R: Rules> Coordinator<R> {
     }
 }
 
+/// Stands in the note of an event that was forbidden before it came.
+const UNKNOWN_PAYLOAD: PayloadHash = PayloadHash::from_bytes([0; 32]);
+
 impl Closed {
+    pub(crate) fn known_payload(&self) -> Option<PayloadHash> {
+        Some(self.payload).filter(|payload| *payload != UNKNOWN_PAYLOAD)
+    }
+
     pub(crate) fn state(&self) -> SessionState {
         match self.denial.code {
             DenialCode::DeadlinePassed => SessionState::Expired,
@@ -208,6 +232,7 @@ impl Closed {
             | DenialCode::AmountBelowMin
             | DenialCode::AmountAboveMax
             | DenialCode::DestinationNotAllowed
+            | DenialCode::DestinationDenied
             | DenialCode::VolumeExceeded
             | DenialCode::Cancelled
             | DenialCode::Unproven

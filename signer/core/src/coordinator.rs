@@ -312,6 +312,7 @@ impl<R: Rules> Coordinator<R> {
             Input::Halt { reason } => self.on_halt(reason, step),
             Input::ClearHalt { reason, read } => self.on_clear_halt(reason, read.as_deref(), step),
             Input::Cancel { event, by } => self.on_cancel(event, by, step),
+            Input::Forbid { event, by } => self.on_forbid(event, by, step),
             Input::Drawn(random) => self.on_drawn(random, step),
             Input::ReleaseQuarantine { reason } => self.on_release(reason, step),
             Input::ClosedElsewhere { closed, reason } => self.on_closed_elsewhere(closed, reason, step),

@@ -172,7 +172,9 @@ impl Case<'_> {
             )
         } else {
             let depths = self.group.depths;
-            let (name, wanted) = match self.event.state == SessionState::Settled {
+            let (name, wanted) = match self.event.state == SessionState::Settled
+                || self.event.kind == Some(ProposalKind::Void)
+            {
                 true => ("final", depths.final_),
                 false => ("settled", depths.settled),
             };
@@ -275,7 +277,7 @@ impl Case<'_> {
                 Reason::ApproversMissing,
                 format!(
                     "The request lacks signatures that the policy now asks for ({actual}): put the former approvers back into \
-                     the policy, or cancel the request and ask again under a new id with the signatures of the new ones."
+                     the policy, or send it again with the same id and the signatures of the new ones."
                 ),
             ),
             DenialCode::Disputed => (
@@ -292,10 +294,11 @@ impl Case<'_> {
                      on by itself when earlier payments have left the volume's window, or when the policy allows more."
                 ),
             ),
-            DenialCode::DestinationNotAllowed => (
+            DenialCode::DestinationNotAllowed | DenialCode::DestinationDenied => (
                 Reason::Denied,
                 format!(
-                    "{me}'s policy does not list {} under `{rule}`: {}.",
+                    "{me}'s policy {} {} under `{rule}`: {}.",
+                    if *code == DenialCode::DestinationDenied { "lists" } else { "does not list" },
                     self.event.recipient.as_deref().unwrap_or(actual),
                     self.other_rule()
                 ),

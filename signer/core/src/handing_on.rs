@@ -109,7 +109,12 @@ impl<R: Rules> Coordinator<R> {
         self.intervene(kind, format!("a page of {} events with hash {hash}", page.len()), reason, step);
     }
 
-    fn closed_now(&self, payload: PayloadHash, seen: UnixSeconds, cancelled: Option<Cancelled>) -> Closed {
+    pub(crate) fn closed_now(
+        &self,
+        payload: PayloadHash,
+        seen: UnixSeconds,
+        cancelled: Option<Cancelled>,
+    ) -> Closed {
         let objection = Objection { cancelled, ..Objection::default() };
         // This denial is only for people. If the request comes again, the policy judges it by when it was first seen.
         let closed =

@@ -52,13 +52,18 @@ pub struct Now {
 #[serde(transparent)]
 pub struct SourceName(pub String);
 
-/// The proof of an event. The core does not look into it. The source's verifier on each member reads it.
+/// The proof of an event. The core looks only at its beginning. The source's verifier on each member reads it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, BorshDeserialize)]
 pub struct Evidence {
     /// The source whose verifier can read the bytes.
     pub source: SourceName,
     /// The proof itself. For a signed request it is the request as the client sent it.
     pub bytes: Vec<u8>,
+}
+
+impl Evidence {
+    /// The beginning of a bridge's evidence. Nobody can ask for such an event again under a new id.
+    pub const OF_BRIDGE: &[u8] = b"bridge";
 }
 
 /// The reason why evidence proves no event.
@@ -70,7 +75,8 @@ pub enum EvidenceFault {
     RefusedByPolicy,
 }
 
-/// An event that a verifier of this signer has proven.
+/// The data of an event that this signer has verified. A running signer gets it only inside an `igra_events::ProvenEvent`
+/// (decision 29).
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct VerifiedEvent {
     /// The recipient, the amount and the event key.
@@ -238,6 +244,13 @@ pub enum Input {
         event: EventKey,
         /// The administrator's reason, which is never deleted.
         reason: String,
+    },
+    /// The same as [`Input::Cancel`], also for an event that has not come yet.
+    Forbid {
+        /// Any event.
+        event: EventKey,
+        /// The administrator's name and reason.
+        by: String,
     },
 }
 

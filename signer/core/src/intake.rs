@@ -90,8 +90,10 @@ impl<R: Rules> Coordinator<R> {
         if let Some(denial) = self.doubt(&event.payment.event) {
             return Intake::Denied(denial);
         }
-        if let Some(note) = note.filter(|note| note.payload != event.payment.payload) {
-            return Intake::Replayed { first: note.payload };
+        if let Some(first) =
+            note.and_then(Closed::known_payload).filter(|first| *first != event.payment.payload)
+        {
+            return Intake::Replayed { first };
         }
         // The verifier may refuse an earlier proof now and still accept this one.
         let objection = note.map(|note| Objection { unproven: None, ..note.objection.clone() });
@@ -126,7 +128,7 @@ impl<R: Rules> Coordinator<R> {
         });
         match intake {
             Intake::New => {}
-            Intake::Same(_) => return Err(Ignored::KnownEvent),
+            Intake::Same(_) => return self.renew_proof(event, from, step),
             Intake::Final(_) => return Err(Ignored::FinalEvent),
             Intake::Replayed { .. } => {
                 step.note(Note::Replayed { event: key, from });
@@ -247,7 +249,7 @@ impl<R: Rules> Coordinator<R> {
             self.set_unproven(&key, None, step);
         }
         if let Some(asked) = self.proofs.take_answer(&hash) {
-            self.proof_is_judged(&asked, step);
+            return self.on_proven_again(asked, event, step);
         }
         if is_known {
             return Err(Ignored::KnownEvent);
@@ -300,7 +302,9 @@ impl<R: Rules> Coordinator<R> {
             };
         }
         if let Some((_, record)) = self.chain.link(event) {
-            let settled = !record.unseen && self.chain.depth(record) >= self.group.depths().settled;
+            // Clients take `settled` for paid, so a void stays `accepted` until it is final.
+            let pays = record.link.as_ref().is_some_and(|link| link.kind == ProposalKind::Pay);
+            let settled = pays && !record.unseen && self.chain.depth(record) >= self.group.depths().settled;
             return if settled { SessionState::Settled } else { SessionState::Accepted };
         }
         self.state_before_chain(event)

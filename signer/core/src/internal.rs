@@ -244,7 +244,7 @@ impl<R: Rules> Coordinator<R> {
         }
     }
 
-    /// Drafts a proposal without the coins that proposals for events hold. Those proposals carry the tags too. After a
+    /// Drafts a proposal without the coins that proposals for events hold. All but exits carry the tags too. After a
     /// whole round of views without success, only signed transactions keep their coins. `all_in` says whether a set has
     /// all coins that the purpose is about.
     fn draft_from(&self, all_in: impl Fn(&BTreeSet<Outpoint>) -> bool, purpose: &Purpose<'_>) -> Wanted {

@@ -69,6 +69,7 @@ mod contradictions;
 mod coordinator;
 mod dead;
 mod equivocation;
+mod exits;
 mod explain;
 mod follow;
 mod forecast;
@@ -153,8 +154,8 @@ pub use messages::{EndedEvent, MessageKind};
 pub use open::{OpenEvents, OpenState};
 pub use overview::{Excerpt, Overview};
 pub use policy::{
-    ApproverKey, BatchRules, Consolidate, Denial, DenialCode, FeeWindow, InternalRules, Policy, PolicyDigest,
-    RequestRules, SourceRules, Verdict, Volume, VolumeScope, VolumeWindow,
+    ApproverKey, BatchRules, Consolidate, Denial, DenialCode, ExitRules, FeeWindow, InternalRules, Policy,
+    PolicyDigest, RequestRules, SourceRules, SourceSettings, Verdict, Volume, VolumeScope, VolumeWindow,
 };
 pub use predecessor::{Awaited, PredecessorView};
 #[doc(hidden)]

@@ -1,6 +1,7 @@
 //! Decides whether the policy lets the group pay an event. The verdict is a pure function of event, policy, volumes and
 //! time.
 
+mod denial;
 mod requests;
 
 use std::{
@@ -10,8 +11,7 @@ use std::{
 
 use borsh::{BorshDeserialize, BorshSerialize};
 use igra_group::{Sompi, digest_type, tagged_hash};
-use igra_tx::{ALL_MONEY, EventKey, FeeLimits, SMALLEST_PAYMENT, Script};
-use schemars::JsonSchema;
+use igra_tx::{ALL_MONEY, EventKey, FeeLimits, SMALLEST_PAYMENT, Script, exit::IdPrefix};
 use serde::Serialize;
 
 use crate::{
@@ -19,10 +19,14 @@ use crate::{
     volume::{VolumeEntry, Volumes},
 };
 
-pub(crate) use requests::NO_REQUEST_RULES;
-pub use requests::{ApproverKey, RequestRules};
+pub use denial::{Denial, DenialCode};
+pub use requests::{ApproverKey, RequestRules, SourceSettings};
 
 const POLICY_DIGEST_TAG: &str = "igra.dev 2026 policy digest v1";
+/// The stored form of `requests` if it is empty. Policies up to version 7 of the records end before it.
+pub(crate) const EMPTY_SINCE_8: [u8; 4] = [0; 4];
+/// The same for the fields from `anyone` on, and policies up to version 8.
+pub(crate) const EMPTY_SINCE_9: [u8; 13] = [0; 13];
 
 digest_type!(
     /// The hash of a policy. Members with equal digests enforce the same rules.
@@ -41,7 +45,7 @@ pub struct Policy {
     pub amount_max: Option<Sompi>,
     /// Limits on the sum of payments within a time. A payment must fit into all of them.
     pub volumes: Vec<Volume>,
-    /// The recipients that the group may pay. If there are none, nothing can be paid.
+    /// The recipients that the group may pay.
     pub allow: BTreeSet<Script>,
     /// The sources whose events may be paid. Events from any other source are denied.
     pub sources: BTreeMap<SourceName, SourceRules>,
@@ -55,6 +59,14 @@ pub struct Policy {
     pub internal: InternalRules,
     /// Who may ask for payments, for each source. It is empty in policies that an earlier version recorded.
     pub requests: BTreeMap<SourceName, RequestRules>,
+    /// Whether the group may pay every recipient, and not only those in `allow`.
+    pub anyone: bool,
+    /// The recipients that the group never pays.
+    pub deny: BTreeSet<Script>,
+    /// The sources whose events are paid by exit transactions.
+    pub exits: BTreeMap<SourceName, ExitRules>,
+    /// More settings of sources. The verifier enforces them.
+    pub settings: BTreeMap<SourceName, SourceSettings>,
 }
 
 impl Default for Policy {
@@ -71,6 +83,10 @@ impl Default for Policy {
             replace_after: Millis(60_000),
             internal: InternalRules::default(),
             requests: BTreeMap::new(),
+            anyone: false,
+            deny: BTreeSet::new(),
+            exits: BTreeMap::new(),
+            settings: BTreeMap::new(),
         }
     }
 }
@@ -125,6 +141,15 @@ impl Default for BatchRules {
     fn default() -> Self {
         Self { most: 64, wait: Millis(0) }
     }
+}
+
+/// How the exits of one source are paid.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub struct ExitRules {
+    /// The first bytes of each transaction id.
+    pub prefix: IdPrefix,
+    /// Replaces the wait of [`BatchRules`].
+    pub wait: Millis,
 }
 
 /// Rules for the events of one source.
@@ -200,66 +225,16 @@ impl Verdict {
     }
 }
 
-/// The rule that forbids a payment, with the actual and the allowed value.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, BorshSerialize, BorshDeserialize, JsonSchema)]
-pub struct Denial {
-    /// The reason, for programs.
-    pub code: DenialCode,
-    /// The rule's place in the policy, for example `amount.max`.
-    pub rule: String,
-    /// The value that the event asks for.
-    pub actual: String,
-    /// The value that the rule allows.
-    pub allowed: String,
-}
-
-/// The stable codes of denials. `docs/reference/api.md` lists them.
-#[derive(
-    Clone,
-    Copy,
-    Debug,
-    PartialEq,
-    Eq,
-    PartialOrd,
-    Ord,
-    Serialize,
-    BorshSerialize,
-    BorshDeserialize,
-    JsonSchema,
-)]
-#[serde(rename_all = "snake_case")]
-pub enum DenialCode {
-    /// The policy has no source of that name.
-    SourceUnknown,
-    /// The amount is zero.
-    AmountZero,
-    /// No transaction can pay the amount. It is too small for the network, or larger than the total supply.
-    AmountUnpayable,
-    /// The amount is less than the policy's smallest payment.
-    AmountBelowMin,
-    /// The amount is more than the policy's largest payment.
-    AmountAboveMax,
-    /// The recipient is not in the policy's list.
-    DestinationNotAllowed,
-    /// The payment does not fit into the rule's limit, together with what was paid and promised in its window.
-    VolumeExceeded,
-    /// The deadline passed before this member approved a payment of the event.
-    DeadlinePassed,
-    /// An administrator asked that the event is never paid.
-    Cancelled,
-    /// The verifier does not accept the event's evidence any more.
-    Unproven,
-    /// Some members say that the event ended in a gap of this member's history, but they are too few to be believed.
-    Disputed,
-}
-
 impl Policy {
     /// See [`PolicyDigest`].
     pub fn digest(&self) -> PolicyDigest {
         let mut bytes = borsh::to_vec(self).expect("a vector takes all bytes");
-        if self.requests.is_empty() {
-            // Old audit entries keep the digests that their policies had.
-            bytes.truncate(bytes.len() - NO_REQUEST_RULES.len());
+        // A policy that uses no newer field keeps its digest, for old audit entries and for members of an older version.
+        if !self.anyone && self.deny.is_empty() && self.exits.is_empty() && self.settings.is_empty() {
+            bytes.truncate(bytes.len() - EMPTY_SINCE_9.len());
+            if self.requests.is_empty() {
+                bytes.truncate(bytes.len() - EMPTY_SINCE_8.len());
+            }
         }
         PolicyDigest::from_bytes(tagged_hash(POLICY_DIGEST_TAG, &bytes))
     }
@@ -322,8 +297,16 @@ impl Policy {
 
     fn destination(&self, event: &VerifiedEvent) -> Option<Denial> {
         let recipient = &event.payment.recipient;
-        let allowed = self.allow.contains(recipient);
         let shown = || hex::encode(&recipient.bytes);
+        if self.deny.contains(recipient) {
+            return Some(Denial::new(
+                DenialCode::DestinationDenied,
+                "destinations.deny",
+                shown(),
+                "no address of that list",
+            ));
+        }
+        let allowed = self.anyone || self.allow.contains(recipient);
         let list = || format!("{} listed", self.allow.len());
         (!allowed)
             .then(|| Denial::new(DenialCode::DestinationNotAllowed, "destinations.allow", shown(), list()))
@@ -386,46 +369,6 @@ impl Volume {
         match &self.scope {
             VolumeScope::Group | VolumeScope::Destination => true,
             VolumeScope::Source(name) => *name == event.source,
-        }
-    }
-}
-
-impl Denial {
-    pub(crate) fn new(code: DenialCode, rule: &str, actual: impl ToString, allowed: impl ToString) -> Self {
-        Self { code, rule: rule.to_owned(), actual: actual.to_string(), allowed: allowed.to_string() }
-    }
-}
-
-impl DenialCode {
-    /// Every code.
-    pub const ALL: [Self; 11] = [
-        Self::SourceUnknown,
-        Self::AmountZero,
-        Self::AmountUnpayable,
-        Self::AmountBelowMin,
-        Self::AmountAboveMax,
-        Self::DestinationNotAllowed,
-        Self::VolumeExceeded,
-        Self::DeadlinePassed,
-        Self::Cancelled,
-        Self::Unproven,
-        Self::Disputed,
-    ];
-
-    /// The stable name in answers, metrics and the reference.
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Self::SourceUnknown => "source_unknown",
-            Self::AmountZero => "amount_zero",
-            Self::AmountUnpayable => "amount_unpayable",
-            Self::AmountBelowMin => "amount_below_min",
-            Self::AmountAboveMax => "amount_above_max",
-            Self::DestinationNotAllowed => "destination_not_allowed",
-            Self::VolumeExceeded => "volume_exceeded",
-            Self::DeadlinePassed => "deadline_passed",
-            Self::Cancelled => "cancelled",
-            Self::Unproven => "unproven",
-            Self::Disputed => "disputed",
         }
     }
 }

@@ -6,9 +6,13 @@
 
 use std::collections::BTreeMap;
 
+use igra_group::MemberIndex;
 use igra_tx::{EventKey, Proposal, ProposalId, ProposalKind};
 
-use crate::{Coordinator, Effect, Evidence, Millis, Step, intake::hash, rules::Rules};
+use crate::{
+    Coordinator, Effect, Evidence, Ignored, Millis, Note, Row, Step, To, VerifiedEvent, intake::hash,
+    records::EventRecord, rules::Rules,
+};
 
 // Events that the verifier is asked about at one time.
 const MAX_ASKED: usize = 32;
@@ -107,6 +111,59 @@ impl<R: Rules> Coordinator<R> {
             session.proof_round = 0;
         }
         self.ask_for_proof(event, step);
+    }
+
+    /// Takes the verifier's good answer about a waiting event. A corrected policy may read another payment from the same
+    /// evidence, for example with other decimals. That one replaces the first, unless somebody has approved the first.
+    pub(crate) fn on_proven_again(
+        &mut self,
+        asked: EventKey,
+        event: VerifiedEvent,
+        step: &mut Step,
+    ) -> Result<(), Ignored> {
+        let differs = self.sessions.get(&asked).is_some_and(|session| session.event != event);
+        if differs {
+            self.set_unproven(&asked, Some("other_payment".to_owned()), step);
+        }
+        self.proof_is_judged(&asked, step);
+        if !differs || self.may_still_end(&asked) {
+            return Err(Ignored::KnownEvent);
+        }
+        self.renew_proof(event, Some(self.me), step)
+    }
+
+    /// Takes new evidence of a waiting payment whose old evidence is refused. A bridge's message cannot get a new id, so this
+    /// is the only way to pay it after its validators were replaced.
+    pub(crate) fn renew_proof(
+        &mut self,
+        event: VerifiedEvent,
+        from: Option<MemberIndex>,
+        step: &mut Step,
+    ) -> Result<(), Ignored> {
+        let (key, source, amount) = (event.payment.event, event.source.clone(), event.payment.amount);
+        let is_refused = self
+            .sessions
+            .get(&key)
+            .is_some_and(|known| known.objection.unproven.is_some() && known.event != event);
+        if !is_refused || !self.waiting.contains(&key) || self.awaits_proof(&key) {
+            return Err(Ignored::KnownEvent);
+        }
+        // Waiting events are counted by source, and the source may have another name now.
+        self.waits_no_more(key);
+        let session = self.sessions.get_mut(&key).expect("a refused event has a session");
+        session.event = event.clone();
+        step.writes.push(Row::event(&key, &EventRecord { event, seen: session.seen }, from.is_none()));
+        step.note(Note::EventTaken { event: key, source, amount, from });
+        self.waits(key);
+        self.set_unproven(&key, None, step);
+        if from.is_none() {
+            self.prove_after_change(key, step);
+            self.announce(To::All, &key, step);
+        }
+        if !self.awaits_proof(&key) {
+            self.proof_is_judged(&key, step);
+        }
+        Ok(())
     }
 
     /// When to go on asking if no answer comes.

@@ -96,7 +96,9 @@ impl<R: Rules> Coordinator<R> {
 
     /// The fresh events that have waited longest, of those that have no proposal in this view yet.
     fn batch_candidates(&mut self) -> Vec<EventKey> {
-        let oldest: Vec<EventKey> = self.unproposed.in_order().take(SLICE).collect();
+        // Exits that wait for a full batch must not hide a full batch of other events.
+        let most = SLICE * (1 + self.policy.exits.len());
+        let oldest: Vec<EventKey> = self.unproposed.in_order().take(most).collect();
         let (open, proposed): (Vec<EventKey>, Vec<EventKey>) = oldest.into_iter().partition(|event| {
             self.waiting.contains(event)
                 && self.proposed_now(event).is_none()
@@ -121,7 +123,11 @@ impl<R: Rules> Coordinator<R> {
         let (fresh, bound): (Vec<EventKey>, Vec<EventKey>) =
             open.into_iter().partition(|event| self.is_fresh(event));
         for event in bound {
-            let chosen = self.choose(&event);
+            // The exit that was mined for an earlier event may pay this one too.
+            if self.exit_prefix(&event).is_some() && self.proposed_now(&event).is_some() {
+                continue;
+            }
+            let chosen = self.choose(&event).map(|draft| self.mined(draft));
             self.propose_or_say_why(&[event], chosen, step);
         }
         let batches = self.batches(fresh);
@@ -129,9 +135,14 @@ impl<R: Rules> Coordinator<R> {
             return;
         }
         self.lacks_coins_until = None;
+        let to_sweep = self.coins_left_to_sweep(&batches);
         for mut batch in batches {
+            let yields = !to_sweep.is_empty() && self.exit_prefix_of_all(&batch).is_some();
             while !batch.is_empty() {
-                let avoid = self.coins_of_others(&BTreeSet::new());
+                let mut avoid = self.coins_of_others(&BTreeSet::new());
+                if yields {
+                    avoid.extend(&to_sweep);
+                }
                 let (tried, drafted) = self.draft_batch(&batch, &avoid);
                 match &drafted {
                     Ok(proposal) => self.wait_behind(proposal.id()),
@@ -141,7 +152,11 @@ impl<R: Rules> Coordinator<R> {
                     }
                     Err(_) => {}
                 }
+                let waits_for_sweep = yields && drafted.is_err();
                 self.propose_or_say_why(&tried, drafted, step);
+                if waits_for_sweep {
+                    break;
+                }
                 batch.retain(|event| !tried.contains(event));
             }
         }

@@ -45,7 +45,7 @@ use crate::{
 };
 
 /// The version in which records are written. Records of earlier versions can be read.
-pub(crate) const VERSION: u8 = 8;
+pub(crate) const VERSION: u8 = 9;
 
 /// The kind of a row. Each kind has its own column family.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -34,7 +34,7 @@ pub enum SessionState {
     Submitted,
     /// The transaction is in the chain, but could still be undone.
     Accepted,
-    /// The transaction lies deep enough to be reported to the client.
+    /// The transaction pays the event, and lies deep enough to be reported to the client.
     Settled,
     /// A final transaction pays the event.
     Paid,

@@ -134,10 +134,10 @@ pub(crate) fn policy() -> Policy {
         )]
         .into(),
         internal: Default::default(),
-        requests: Default::default(),
         fee: FeeLimits { max_sompi_per_gram: 10_000, max: Sompi(1_000_000_000) },
         batch: crate::BatchRules::default(),
         replace_after: Millis(10_000),
+        ..Policy::default()
     }
 }
 

@@ -9,6 +9,7 @@ mod closing;
 mod contradictions;
 mod crashes;
 mod dividing;
+mod exits;
 mod explaining;
 mod following;
 mod forecasts;

@@ -69,7 +69,11 @@ impl<R: Rules> Coordinator<R> {
                 },
             }
         }
-        refused.map_or(Ok(()), Err)
+        refused.map_or(Ok(()), Err)?;
+        if events.iter().any(|event| self.exit_prefix(event) != self.exit_prefix_of_all(events)) {
+            return Err(Refusal::new(RefusalCode::Policy, "exits share no transaction with other events"));
+        }
+        Ok(())
     }
 
     /// Checks whether an event may be paid together with others, and returns its entry for the volumes.
@@ -145,9 +149,18 @@ impl<R: Rules> Coordinator<R> {
             ProposalKind::Consolidate | ProposalKind::Sweep | ProposalKind::Migrate => {}
         }
         let payments = self.payments_of(proposal);
-        let terms = Terms { payments: &payments, successor: self.successor(), limits: &self.policy.fee };
+        let terms = self.terms(proposal, &payments);
         check_again(&self.group, proposal, &terms)
             .map_err(|error| Refusal::new(RefusalCode::Check, error.code()))
+    }
+
+    fn terms<'a>(&'a self, proposal: &Proposal, payments: &'a [Payment]) -> Terms<'a> {
+        Terms {
+            payments,
+            exit: self.exit_prefix_of_all(&proposal.events),
+            successor: self.successor(),
+            limits: &self.policy.fee,
+        }
     }
 
     /// The payments that were verified here for the events of a proposal.
@@ -160,7 +173,7 @@ impl<R: Rules> Coordinator<R> {
     /// too.
     pub(crate) fn judge_transaction(&self, proposal: &Proposal) -> Result<(), Refusal> {
         let payments = self.payments_of(proposal);
-        let terms = Terms { payments: &payments, successor: self.successor(), limits: &self.policy.fee };
+        let terms = self.terms(proposal, &payments);
         check(&self.group, &self.chain.view, proposal, &terms).map_err(|error| Refusal {
             outpoints: error.outpoints(),
             ..Refusal::new(RefusalCode::Check, error.code())

@@ -3,7 +3,7 @@
 use std::{collections::BTreeSet, ops::Bound};
 
 use igra_group::{ConfigDigest, Depths, GroupId, MemberIndex, Sompi};
-use igra_tx::{EventKey, Outpoint, ProposalId, ProposalKind, Script, Tag, TransactionId};
+use igra_tx::{EventKey, Outpoint, PayloadHash, ProposalId, ProposalKind, Script, Tag, TransactionId};
 use serde::Serialize;
 
 use crate::{
@@ -33,6 +33,8 @@ pub struct SessionView {
     pub recipient: Option<String>,
     /// The client's note.
     pub memo: Option<String>,
+    /// The hash of all that it asks for. None if only the chain showed the event.
+    pub payload: Option<PayloadHash>,
     /// When this signer first saw it.
     pub first_seen: Option<UnixSeconds>,
     /// Until when it may get its first approval.
@@ -288,6 +290,7 @@ impl<R: Rules> Coordinator<R> {
             amount: None,
             recipient: None,
             memo: None,
+            payload: None,
             first_seen: None,
             deadline: None,
             denial: None,
@@ -314,6 +317,7 @@ impl<R: Rules> Coordinator<R> {
         SessionView {
             amount: payment.map(|payment| payment.amount),
             recipient: payment.map(|payment| self.shown(&payment.recipient)),
+            payload: payment.map(|payment| payment.payload),
             kind: Some(tombstone.kind),
             transaction: Some(tombstone.transaction),
             accepted_daa: Some(tombstone.daa_score),
@@ -325,7 +329,12 @@ impl<R: Rules> Coordinator<R> {
     }
 
     fn noted(&self, event: &EventKey, note: &Closed) -> SessionView {
-        SessionView { first_seen: Some(note.seen), denial: Some(note.denial.clone()), ..self.blank(event) }
+        SessionView {
+            payload: note.known_payload(),
+            first_seen: Some(note.seen),
+            denial: Some(note.denial.clone()),
+            ..self.blank(event)
+        }
     }
 
     pub(crate) fn live(&self, event: &EventKey, session: &Session) -> SessionView {
@@ -337,6 +346,7 @@ impl<R: Rules> Coordinator<R> {
             amount: Some(told.payment.amount),
             recipient: Some(self.shown(&told.payment.recipient)),
             memo: Some(told.memo.clone()),
+            payload: Some(told.payment.payload),
             first_seen: Some(session.seen),
             deadline: self.policy.deadline(told, session.seen),
             denial: self.denial_of(event),

@@ -9,7 +9,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Coordinator, Denial, DenialCode, Ignored, Note, Row, Step, UnixSeconds, Verdict, rules::Rules,
+    Coordinator, Denial, DenialCode, Evidence, Ignored, Note, Row, Step, UnixSeconds, Verdict, rules::Rules,
     tracked::TrackedProposal,
 };
 
@@ -99,12 +99,20 @@ impl<R: Rules> Coordinator<R> {
         match self.void_reason(event) {
             Some(VoidReason::Cancelled) => true,
             Some(VoidReason::DeadlinePassed) => !self.is_certified(event, ProposalKind::Pay, |_| true),
+            // A wrong edit of the policy can be undone, but a void cannot, and a bridge's user has no second message.
+            Some(VoidReason::Unproven) if self.is_of_bridge(event) => false,
             // Members that see this do not raise the fee of the payment, so a payment that pays too little does not
             // count.
             Some(VoidReason::Unproven) => !self.is_certified(event, ProposalKind::Pay, pays_enough),
             Some(VoidReason::Contradicted) => !self.is_certified(event, ProposalKind::Pay, |_| true),
             Some(VoidReason::Denied) | None => false,
         }
+    }
+
+    fn is_of_bridge(&self, event: &EventKey) -> bool {
+        self.sessions
+            .get(event)
+            .is_some_and(|session| session.event.evidence.bytes.starts_with(Evidence::OF_BRIDGE))
     }
 
     /// Whether enough members approved a live proposal of this kind, so that it will be signed, as far as is known

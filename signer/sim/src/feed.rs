@@ -44,10 +44,10 @@ pub fn policy() -> Policy {
         )]
         .into(),
         internal: Default::default(),
-        requests: Default::default(),
         fee: FeeLimits { max_sompi_per_gram: 2_000, max: Sompi(500_000_000) },
         batch: BatchRules::default(),
         replace_after: Millis(3_000),
+        ..Policy::default()
     }
 }
 

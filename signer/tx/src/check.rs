@@ -9,7 +9,9 @@ use igra_group::Group;
 
 use crate::{
     ChainView, Coin, EventKey, FeeLimits, LEAST_CONSOLIDATED, MAX_CHANGE, MAX_INPUTS, MAX_PAYMENTS, Masses,
-    Output, Payment, Proposal, ProposalKind, Script, payload,
+    Output, Payment, Proposal, ProposalKind, Script,
+    exit::{self, IdPrefix},
+    payload,
 };
 
 pub use error::CheckError;
@@ -19,6 +21,8 @@ pub use error::CheckError;
 pub struct Terms<'a> {
     /// For a proposal that pays: the payments that this signer verified for its events, in any order.
     pub payments: &'a [Payment],
+    /// The prefix of the transaction id, if these payments are exits.
+    pub exit: Option<IdPrefix>,
     /// The script of the group that the policy names as successor.
     pub successor: Option<&'a Script>,
     /// The policy's limits on the fee.
@@ -58,7 +62,10 @@ fn check_form<'a>(
     }
     check_event_list(proposal)?;
     let payments = check_events(proposal, terms.payments)?;
-    check_payload(group, proposal)?;
+    match terms.exit.filter(|_| proposal.kind == ProposalKind::Pay) {
+        Some(prefix) => exit::check(proposal, prefix)?,
+        None => check_payload(group, proposal)?,
+    }
     Ok(payments)
 }
 

@@ -3,7 +3,7 @@
 
 use igra_group::{Group, Sompi};
 
-use crate::{ChainView, FeeLimits, MAX_CHANGE, Proposal, ProposalKind, Script, fee::settle};
+use crate::{ChainView, FeeLimits, MAX_CHANGE, Proposal, ProposalKind, Script, exit, fee::settle};
 
 // A coin is large if it can pay this many times as much as the transaction. Smaller parts would soon be worth nothing.
 const TIMES_LARGER: u64 = 4;
@@ -12,8 +12,8 @@ const TIMES_LARGER: u64 = 4;
 /// `coins` large ones. It does not get more of them, even if it divides all its large coins at the same time. Each part
 /// is large too.
 ///
-/// The proposal stays as it is if its change is too small, or if a limit does not allow more outputs. Voids and
-/// migrations always have one output.
+/// The proposal stays as it is if its change is too small, or if a limit does not allow more outputs. Voids, migrations
+/// and exits are never divided.
 pub fn divide_change(
     group: &Group,
     view: &ChainView,
@@ -30,6 +30,7 @@ pub fn divide_change(
 
 fn parts(group: &Group, view: &ChainView, proposal: &Proposal, limits: &FeeLimits, coins: usize) -> usize {
     match proposal.kind {
+        ProposalKind::Pay if exit::read(&proposal.payload).is_some() => return 1,
         ProposalKind::Pay | ProposalKind::Consolidate | ProposalKind::Sweep => {}
         ProposalKind::Void | ProposalKind::Migrate => return 1,
     }

@@ -12,7 +12,7 @@ use igra_group::{Group, Sompi};
 
 use crate::{
     ChainView, Coin, EventKey, FeeLimits, FeeRate, LEAST_CONSOLIDATED, MAX_INPUTS, MAX_PAYMENTS,
-    MINIMUM_SOMPI_PER_GRAM, Masses, Outpoint, Output, Payment, Proposal, ProposalKind, Script, Tag,
+    MINIMUM_SOMPI_PER_GRAM, Masses, Outpoint, Output, Payment, Proposal, ProposalKind, Script, Tag, exit,
     fee::{refuse_over_limits, settle},
     payload,
 };
@@ -24,6 +24,8 @@ pub use error::{DraftError, TOO_MANY_COINS};
 pub enum Purpose<'a> {
     /// 1 to 64 payments of distinct events.
     Pay(&'a [Payment]),
+    /// The same in an exit transaction. The draft still needs [`exit::mine`].
+    Exit(&'a [Payment]),
     /// 1 to 64 events that are never to be paid.
     Void(&'a [EventKey]),
     /// Combine the smallest coins into one, as many as fit.
@@ -202,7 +204,7 @@ struct Order<'a> {
     events: Vec<EventKey>,
     /// The script that gets the rest after the payments.
     rest: Script,
-    tags: &'a BTreeSet<Tag>,
+    payload: Vec<u8>,
 }
 
 impl<'a> Order<'a> {
@@ -210,9 +212,9 @@ impl<'a> Order<'a> {
         let home = Script::of_wallet(group.wallet());
         let none = Vec::new;
         let (kind, payments, events, rest) = match draft.purpose {
-            Purpose::Pay(payments) => {
+            Purpose::Pay(payments) | Purpose::Exit(payments) => {
                 let payments = in_order(payments)?;
-                let events = payments.iter().map(|payment| payment.event).collect();
+                let events: Vec<EventKey> = payments.iter().map(|payment| payment.event).collect();
                 (ProposalKind::Pay, payments, events, home)
             }
             Purpose::Void(events) => (ProposalKind::Void, none(), events_in_order(events)?, home),
@@ -221,13 +223,15 @@ impl<'a> Order<'a> {
             Purpose::Migrate(successor) => (ProposalKind::Migrate, none(), Vec::new(), successor.clone()),
         };
         let Draft { limits, tags, .. } = *draft;
-        Ok(Self { group, view, rate: view.fee_rate, limits, kind, payments, events, rest, tags })
+        let is_exit = matches!(draft.purpose, Purpose::Exit(_));
+        let payload = if is_exit { exit::encode(&events, 0) } else { payload::encode(kind, &events, tags) };
+        Ok(Self { group, view, rate: view.fee_rate, limits, kind, payments, events, rest, payload })
     }
 
     fn draft(&self, draft: &Draft<'_>) -> Result<Proposal, DraftError> {
         let free = || free_coins(self.group, self.view, draft.avoid);
         match draft.purpose {
-            Purpose::Pay(_) | Purpose::Void(_) => self.cover(draft),
+            Purpose::Pay(_) | Purpose::Exit(_) | Purpose::Void(_) => self.cover(draft),
             Purpose::Consolidate => {
                 let smallest = |coin: &Coin| (coin.amount, coin.outpoint);
                 self.gather(&first_by(free().collect(), smallest), LEAST_CONSOLIDATED)
@@ -352,7 +356,7 @@ impl<'a> Order<'a> {
             kind: self.kind,
             inputs: inputs.values().map(|coin| (*coin).clone()).collect(),
             outputs: paid.chain(change).collect(),
-            payload: payload::encode(self.kind, &self.events, self.tags),
+            payload: self.payload.clone(),
             events: self.events.clone(),
         }
     }

@@ -3,7 +3,7 @@
 //!
 //! Every function here is pure. It uses no clock, no file and no randomness, and no order that differs between
 //! machines. Two signers that see the same coins draft the same proposal, byte for byte. Kaspa's own types stay inside
-//! [`kaspa`], `pskt`, `mass`, `sign` and `signers`.
+//! [`kaspa`], [`exit`], `pskt`, `mass`, `sign` and `signers`.
 //!
 //! # Quick start
 //!
@@ -46,7 +46,8 @@
 //! // The proposer drafts. Each signer checks the proposal against what it knows itself.
 //! let (payments, limits) = ([payment], FeeLimits::default());
 //! let proposal = draft(&group, &view, &Draft::new(Purpose::Pay(&payments), &limits)).unwrap();
-//! check(&group, &view, &proposal, &Terms { payments: &payments, successor: None, limits: &limits }).unwrap();
+//! let terms = Terms { payments: &payments, exit: None, successor: None, limits: &limits };
+//! check(&group, &view, &proposal, &terms).unwrap();
 //! let partial = sign(&group, &proposal, MemberIndex(0), |hash| {
 //!     Signature(SECP256K1.sign_schnorr(&Message::from_digest(hash.0), &keys(1)).serialize())
 //! });
@@ -62,6 +63,7 @@ mod coin;
 mod combine;
 mod divide;
 mod draft;
+pub mod exit;
 mod fee;
 mod ids;
 pub mod kaspa;

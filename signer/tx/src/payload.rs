@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 
 use borsh::{BorshDeserialize, BorshSerialize, io};
 
-use crate::{EventKey, MAX_PAYMENTS, ProposalKind, Tag};
+use crate::{EventKey, MAX_PAYMENTS, ProposalKind, Tag, exit};
 
 /// The first bytes of every payload of ours.
 pub const MAGIC: [u8; 4] = *b"IGRA";
@@ -27,7 +27,7 @@ const HEAD_BYTES: usize = MAGIC.len() + 3;
 pub struct Link {
     /// The purpose of the transaction.
     pub kind: ProposalKind,
-    /// The events in ascending order.
+    /// The events, in the order of the outputs that pay them.
     pub events: Vec<EventKey>,
     /// The tags of members in quarantine.
     pub tags: BTreeSet<Tag>,
@@ -62,9 +62,12 @@ pub fn encode(kind: ProposalKind, events: &[EventKey], tags: &BTreeSet<Tag>) -> 
     payload
 }
 
-/// Reads a payload. `None` if it does not have exactly our format. Anyone can write payloads, so a link counts only in
-/// a transaction that spends a coin of the group.
+/// Reads a payload. `None` if it has neither this format nor that of an [`exit`]. Anyone can write payloads, so a link
+/// counts only in a transaction that spends a coin of the group.
 pub fn read(payload: &[u8]) -> Option<Link> {
+    if let Some((events, _)) = exit::read(payload) {
+        return Some(Link { kind: ProposalKind::Pay, events, tags: BTreeSet::new() });
+    }
     let [version, kind, count, rest @ ..] = payload.strip_prefix(&MAGIC)? else {
         return None;
     };

@@ -41,6 +41,12 @@ impl Script {
     /// Bytes of the longest script that a node relays in an output.
     pub const MAX_BYTES: usize = 35;
 
+    /// The script that pays a Schnorr key.
+    pub fn of_key(key: secp256k1::XOnlyPublicKey) -> Self {
+        use kaspa_txscript::opcodes::codes::{OpCheckSig, OpData32};
+        Self { version: 0, bytes: [&[OpData32][..], &key.serialize(), &[OpCheckSig]].concat() }
+    }
+
     /// The script that an address stands for. The address must be on the given network, and in its canonical form.
     pub fn of_address(network: Network, text: &str) -> Result<Self, AddressError> {
         let not_an_address = || AddressError::NotAnAddress { network, text: shortened(text) };

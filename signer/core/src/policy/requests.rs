@@ -5,10 +5,6 @@ use std::collections::BTreeMap;
 
 use borsh::{BorshDeserialize, BorshSerialize};
 
-/// An empty map of [`RequestRules`] in its stored form. Policies that were recorded up to version 7 lack it at their
-/// end.
-pub(crate) const NO_REQUEST_RULES: [u8; 4] = [0; 4];
-
 /// The signatures that the requests of one source need.
 #[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct RequestRules {
@@ -28,3 +24,8 @@ pub enum ApproverKey {
     /// RFC 8032.
     Ed25519(String),
 }
+
+/// The settings of a source that [`RequestRules`] do not cover, as a JSON object in the form of the policy file: for
+/// example the validators of a bridge.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub struct SourceSettings(pub String);

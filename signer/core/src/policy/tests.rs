@@ -77,6 +77,23 @@ fn a_destination_that_is_not_on_the_list_is_denied() {
 }
 
 #[test]
+fn anyone_may_be_paid_if_the_policy_says_so() {
+    let policy = Policy { allow: [].into(), anyone: true, deny: [recipient(9)].into(), ..policy() };
+    assert_eq!(code(verdict(&policy, &event(1, 1_000), &Volumes::default())), None);
+}
+
+#[test]
+fn the_deny_list_beats_the_allow_list_and_anyone() {
+    for anyone in [false, true] {
+        let policy = Policy { anyone, deny: [recipient(1)].into(), ..policy() };
+        assert_eq!(
+            code(verdict(&policy, &event(1, 1_000), &Volumes::default())),
+            Some(DenialCode::DestinationDenied)
+        );
+    }
+}
+
+#[test]
 fn the_deadline_counts_until_the_first_approval_only() {
     let late = VerifiedEvent { deadline: Some(UnixSeconds(NOW.0 - 1)), ..event(1, 1_000) };
     let of = |approved| policy().verdict(&late, NOW, approved, &Volumes::default(), &[], NOW);

@@ -18,7 +18,7 @@ use crate::{
     closed::Closed,
     gaps::{Gap, Gaps, Known},
     halt::HaltOrders,
-    policy::NO_REQUEST_RULES,
+    policy::{EMPTY_SINCE_8, EMPTY_SINCE_9},
     predecessor::{Succession, Word},
     quarantine::{FirstStart, Past, Quarantine},
     statements::Statement,
@@ -144,14 +144,15 @@ impl Recorded for Succession {
     }
 }
 
-/// Up to version 7, a policy did not say who may ask for payments. An entry ends with its policy.
+/// Policies of earlier versions have fewer fields. An entry ends with its policy.
 impl Recorded for AuditEntry<'static> {
     fn read_version(version: u8, bytes: &[u8]) -> Option<Self> {
         let entry = borsh::from_slice(bytes).ok();
-        if version > 7 || entry.is_some() {
+        if version > 8 || entry.is_some() {
             return entry;
         }
-        let completed = borsh::from_slice(&[bytes, &NO_REQUEST_RULES].concat()).ok();
+        let requests: &[u8] = if version < 8 { &EMPTY_SINCE_8 } else { &[] };
+        let completed = borsh::from_slice(&[bytes, requests, &EMPTY_SINCE_9].concat()).ok();
         completed.filter(|entry: &Self| matches!(entry.fact, AuditFact::Policy { .. }))
     }
 }

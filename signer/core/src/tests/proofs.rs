@@ -131,3 +131,48 @@ fn after_a_reorganisation_a_payment_is_proven_again_before_another_one_is_signed
     let step = signer.reorganise(1, 101);
     assert!(asks_about(&step, &event), "{step:?}");
 }
+
+/// The same payment with other signatures.
+fn signed_anew(event: &VerifiedEvent) -> VerifiedEvent {
+    let evidence = crate::Evidence { bytes: vec![7; 9], ..event.evidence.clone() };
+    VerifiedEvent { evidence, ..event.clone() }
+}
+
+#[test]
+fn an_event_whose_validators_were_replaced_is_paid_with_the_signatures_of_the_new_ones() {
+    for arrives in [Input::Event, |event| Input::Verified { from: MemberIndex(2), event }] {
+        let (mut signer, event) = came_back();
+        signer.take(no_longer_proven(&event));
+
+        let step = signer.take(arrives(signed_anew(&event)));
+
+        assert!(asks_for_signature(&step), "{step:?}");
+        assert!(asks_about(&signer.restart_unproven(StoreWarnings::default()), &signed_anew(&event)));
+    }
+}
+
+#[test]
+fn good_evidence_is_not_replaced() {
+    let (mut signer, event) = approver(Q2);
+    assert_eq!(signer.take(Input::Event(signed_anew(&event))).ignored(), Some(Ignored::KnownEvent));
+}
+
+#[test]
+fn a_corrected_policy_changes_the_amount_of_an_event_unless_it_was_approved() {
+    let (mut bound, event, _) = approved(Q2);
+    bound.take(Input::Policy(policy()));
+    let (mut free, _) = came_back();
+    let corrected = event_of(1, 5_000_000);
+
+    for signer in [&mut free, &mut bound] {
+        let step = signer.take(proven(signer, &corrected));
+        assert!(!asks_for_signature(&step), "{step:?}");
+    }
+
+    let [free, bound] = [free, bound].map(|signer| signer.coordinator.session(&key(&event)).unwrap());
+    assert_eq!((free.amount, free.denial), (Some(corrected.payment.amount), None));
+    assert_eq!(
+        (bound.amount, bound.denial.unwrap().code),
+        (Some(event.payment.amount), DenialCode::Unproven)
+    );
+}

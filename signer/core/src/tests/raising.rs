@@ -13,7 +13,7 @@ fn submitted() -> (Signer, VerifiedEvent, Proposal) {
     (signer, event, proposal)
 }
 
-fn fee_rate(signer: &mut Signer, rate: u64) {
+pub(super) fn fee_rate(signer: &mut Signer, rate: u64) {
     let coins = [10, 20, 30].map(|kas| coin(&signer.group, kas as u8, kas)).to_vec();
     signer.take(Input::Wallet(WalletUpdate {
         virtual_daa: 100,
@@ -24,7 +24,7 @@ fn fee_rate(signer: &mut Signer, rate: u64) {
     }));
 }
 
-fn raised(step: &crate::Step, low: &Proposal) -> Option<Proposal> {
+pub(super) fn raised(step: &crate::Step, low: &Proposal) -> Option<Proposal> {
     step.proposals().into_iter().find(|high| high.fee() > low.fee() && high.inputs == low.inputs)
 }
 

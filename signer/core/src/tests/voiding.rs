@@ -161,3 +161,41 @@ fn a_deadline_counts_again_once_all_approved_proposals_are_dead() {
         matches!(verdict(&signer), Verdict::Deny { denial } if denial.code == DenialCode::DeadlinePassed)
     );
 }
+
+#[test]
+fn a_void_is_never_called_settled_because_clients_take_that_for_paid() {
+    let (mut signer, event) = approver(Q2);
+    let (void, depth) = (void_of(&signer, &event, 10), signer.group.depths().settled);
+
+    signer.accept(1, 101, 101 + depth, &[&void]);
+
+    assert_eq!(state(&signer, &event), SessionState::Accepted);
+}
+
+#[test]
+fn a_bridges_message_that_loses_its_proof_is_not_voided_for_that() {
+    for (bytes, voids) in [(&b"request"[..], 1), (crate::Evidence::OF_BRIDGE, 0)] {
+        let (mut signer, mut event) = (Signer::new(1, Q2), event(1));
+        event.evidence.bytes = bytes.to_vec();
+        signer.take(Input::Event(event.clone()));
+        signer.hear(0, &propose(0, &proposal_from(&signer, &event, 10)));
+        signer.take(Input::Policy(policy()));
+
+        signer.take(no_longer_proven(&event));
+
+        assert_eq!(signer.after(1_000).proposals().len(), voids);
+    }
+}
+
+#[test]
+fn an_event_that_was_forbidden_before_it_came_is_never_paid() {
+    let (mut signer, event) = (Signer::new(0, Q2), event(1));
+    signer.take(Input::Forbid { event: key(&event), by: "anna: paid by hand".to_owned() });
+    signer.restart();
+    signer.wallet(vec![coin(&signer.group, 1, 100)]);
+
+    let intake = signer.coordinator.intake(&event, signer.now);
+
+    assert!(matches!(intake, Intake::Denied(denial) if denial.code == DenialCode::Cancelled));
+    assert_eq!(signer.take_and_sign(Input::Verified { from: MemberIndex(1), event }).proposals(), []);
+}

@@ -25,6 +25,9 @@ pub enum CheckError {
     /// The payload does not fit the kind and the events of the proposal.
     #[error("the payload does not fit the kind and the events of the proposal")]
     Payload,
+    /// The L2 would not see this exit.
+    #[error("the transaction id does not begin with the prefix of exits")]
+    IdPrefix,
     /// The fee would cost more than a consolidation of so few coins saves.
     #[error("{0} coins are too few to be worth a consolidation, which takes at least {LEAST_CONSOLIDATED}")]
     TooFewCoins(usize),
@@ -149,6 +152,7 @@ impl CheckError {
             Self::EventOrder => "event-order",
             Self::Events => "events",
             Self::Payload => "payload",
+            Self::IdPrefix => "id-prefix",
             Self::TooFewCoins(_) => "too-few-coins",
             Self::InputCount(_) => "input-count",
             Self::DuplicateInput(_) => "duplicate-input",
@@ -190,6 +194,7 @@ impl CheckError {
             | Self::EventOrder
             | Self::Events
             | Self::Payload
+            | Self::IdPrefix
             | Self::TooFewCoins(_)
             | Self::InputCount(_)
             | Self::OutputCount { .. }

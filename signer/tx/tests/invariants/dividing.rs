@@ -114,7 +114,7 @@ fn a_sweep_comes_home_in_parts_and_voids_and_migrations_do_not() {
     let outputs = purposes.map(|purpose| {
         let drafted = igra_tx::draft(&keyed.group, &view, &Draft::new(purpose, &LIMITS)).unwrap();
         let proposal = divide_change(&keyed.group, &view, drafted, &LIMITS, ENOUGH);
-        let terms = Terms { payments: &[], successor: Some(&successor), limits: &LIMITS };
+        let terms = Terms { payments: &[], exit: None, successor: Some(&successor), limits: &LIMITS };
         assert_eq!(igra_tx::check(&keyed.group, &view, &proposal, &terms), Ok(()));
         proposal.outputs.len()
     });

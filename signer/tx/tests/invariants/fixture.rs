@@ -152,5 +152,5 @@ pub fn check(
     payments: &[Payment],
     limits: &FeeLimits,
 ) -> Result<(), CheckError> {
-    igra_tx::check(group, view, proposal, &Terms { payments, successor: None, limits })
+    igra_tx::check(group, view, proposal, &Terms { payments, exit: None, successor: None, limits })
 }

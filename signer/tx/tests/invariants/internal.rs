@@ -27,7 +27,7 @@ fn drafted(keyed: &Keyed, view: &ChainView, purpose: Purpose<'_>) -> Result<Prop
 
 fn checked(keyed: &Keyed, view: &ChainView, proposal: &Proposal) -> Result<(), CheckError> {
     let successor = recipient(9);
-    let terms = Terms { payments: &[], successor: Some(&successor), limits: &LIMITS };
+    let terms = Terms { payments: &[], exit: None, successor: Some(&successor), limits: &LIMITS };
     igra_tx::check(&keyed.group, view, proposal, &terms)
 }
 
@@ -97,7 +97,7 @@ fn a_migration_pays_the_successor_and_nobody_else() {
     assert_eq!(checked(&keyed, &view, &moved), Ok(()));
     let elsewhere = drafted(&keyed, &view, Purpose::Migrate(&recipient(8))).unwrap();
     assert_eq!(checked(&keyed, &view, &elsewhere), Err(CheckError::StrangeChange));
-    let terms = Terms { payments: &[], successor: None, limits: &LIMITS };
+    let terms = Terms { payments: &[], exit: None, successor: None, limits: &LIMITS };
     let alone = igra_tx::check(&keyed.group, &view, &moved, &terms);
     assert_eq!(alone, Err(CheckError::NoSuccessor));
 }
