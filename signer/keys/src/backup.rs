@@ -7,14 +7,13 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use argon2::{Algorithm, Argon2, Params, Version};
-use chacha20poly1305::{KeyInit, XChaCha20Poly1305, XNonce, aead::Aead};
+use chacha20poly1305::{XChaCha20Poly1305, XNonce, aead::Aead};
 use igra_group::Network;
 use rand::{RngCore, rngs::OsRng};
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
-use crate::{KeyError, MemberSecrets, Secret};
+use crate::{KeyError, MemberSecrets, Secret, encryption, kaspawallet::Seat};
 
 /// A backup of one member's keys. Everything but the keys can be read without the passphrase.
 #[derive(Deserialize, Serialize)]
@@ -28,6 +27,9 @@ pub struct Backup {
     /// Set when the group is made. Its coins can be spent only with the public keys of all members.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub wallet: Option<PublicWallet>,
+    /// Set if the key comes from a kaspawallet multisig.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub kaspawallet: Option<Seat>,
     keys: Kept,
 }
 
@@ -51,6 +53,9 @@ pub struct Entry {
     /// Where members in other clusters reach its gossip port, as `host:port`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub addresses: Vec<String>,
+    /// Set if the key comes from a kaspawallet multisig.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub kaspawallet: Option<Seat>,
 }
 
 /// The two key files, one after the other.
@@ -132,6 +137,7 @@ impl Backup {
             public_key: secrets.public_key()?.to_string(),
             transport_id: secrets.transport_id().to_string(),
             wallet: None,
+            kaspawallet: None,
             keys,
         })
     }
@@ -237,13 +243,11 @@ impl Derivation {
         if self.memory_kib > MAX_MEMORY_KIB || self.passes > MAX_PASSES {
             return None;
         }
-        let params = Params::new(self.memory_kib, self.passes, self.lanes, Some(32)).ok()?;
-        let salt = hex::decode(&self.salt).ok()?;
-        let mut key = Zeroizing::new([0; 32]);
-        Argon2::new(Algorithm::Argon2id, Version::V0x13, params)
-            .hash_password_into(passphrase.as_bytes(), &salt, key.as_mut())
-            .ok()?;
-        XChaCha20Poly1305::new_from_slice(key.as_ref()).ok()
+        encryption::cipher(
+            passphrase,
+            &hex::decode(&self.salt).ok()?,
+            [self.memory_kib, self.passes, self.lanes],
+        )
     }
 }
 

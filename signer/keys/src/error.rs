@@ -15,6 +15,16 @@ pub enum KeyError {
     Exists(PathBuf),
     #[error("the key file {} does not hold 64 digits of hex and, at most, the lines `born SECONDS` and `network NAME` after them", .0.display())]
     Shape(PathBuf),
+    #[error("could not read the password file {}", file.display())]
+    ReadPassword { file: PathBuf, source: io::Error },
+    #[error("the key file {} is encrypted: name its password with keys.passwordFile, or with keyPasswordSecretRef in a SignerGroup", .0.display())]
+    PasswordNeeded(PathBuf),
+    #[error("the password of the key file {} is wrong, or the file was changed", .0.display())]
+    WrongPassword(PathBuf),
+    #[error("a password is configured, but the key file {} is not encrypted", .0.display())]
+    NotEncrypted(PathBuf),
+    #[error("the first line of the password file {} is empty", .0.display())]
+    EmptyPassword(PathBuf),
     #[error("the secret in {0} is not a key of secp256k1: it is zero or not below the order of the curve")]
     NotAKey(String),
     #[error("the group has no member with index {0}")]

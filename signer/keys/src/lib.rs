@@ -5,7 +5,9 @@
 
 mod approver;
 mod backup;
+mod encryption;
 mod error;
+pub mod kaspawallet;
 mod member;
 mod protect;
 mod secret;
@@ -17,6 +19,7 @@ mod transport;
 
 pub use approver::ApproverKey;
 pub use backup::{Backup, BackupError, Entry, PublicWallet};
+pub use encryption::{read_new_password, read_password};
 pub use error::{KeyError, WrongMember};
 pub use member::MemberSecrets;
 pub use protect::forbid_core_dumps;

@@ -43,6 +43,11 @@ impl MemberSecrets {
 
     /// Writes both key files into a folder. If one of them exists, writes neither.
     pub fn write_new(&self, folder: &Path) -> Result<(), KeyError> {
+        self.write_with(folder, None)
+    }
+
+    /// The same, with an encrypted signing key if there is a password.
+    pub fn write_with(&self, folder: &Path, password: Option<&str>) -> Result<(), KeyError> {
         fs::create_dir_all(folder).map_err(|source| KeyError::Write { file: folder.to_owned(), source })?;
         let [signing, transport] =
             [KeysConfig::SIGNING_KEY, KeysConfig::TRANSPORT_KEY].map(|name| folder.join(name));
@@ -51,7 +56,7 @@ impl MemberSecrets {
                 return Err(KeyError::Exists(file.clone()));
             }
         }
-        self.signing.write_new(&signing)?;
+        self.signing.write_with(&signing, password)?;
         self.transport.write_new(&transport)
     }
 }

@@ -5,6 +5,7 @@ use std::{
     io::{ErrorKind, Read, Write},
     os::unix::fs::{OpenOptionsExt, PermissionsExt},
     path::Path,
+    time::SystemTime,
 };
 
 use igra_core::UnixSeconds;
@@ -12,10 +13,15 @@ use igra_group::Network;
 use rand::{RngCore, rngs::OsRng};
 use zeroize::Zeroizing;
 
-use crate::KeyError;
+use crate::{
+    KeyError,
+    encryption::{EncryptedSecret, LANES},
+};
 
 /// 32 bytes that are wiped when dropped. A key file holds them as 64 digits of hex. Two more lines may say when the key
 /// came into use, in UTC seconds since 1970, and for which network it is: `born 1797494400` and `network mainnet`.
+///
+/// An encrypted key file has that text in a JSON object with `cipher` and `salt`, as kaspawallet keeps its mnemonics.
 pub struct Secret {
     bytes: Zeroizing<[u8; 32]>,
     born: Option<UnixSeconds>,
@@ -25,20 +31,29 @@ pub struct Secret {
 const BORN: &str = "born ";
 const NETWORK: &str = "network ";
 /// Longer than any key file that makes sense.
-const LONGEST: usize = 160;
+const LONGEST: usize = 512;
 
 impl Secret {
     /// Makes a secret from the operating system's randomness, born now.
     pub fn generate(network: Network) -> Self {
         let mut bytes = Zeroizing::new([0; 32]);
         OsRng.fill_bytes(bytes.as_mut());
-        Self { bytes, born: None, network: Some(network) }.born_now()
+        Self::adopt(bytes, network).born_now()
+    }
+
+    /// Takes a secret whose past is not known.
+    pub(crate) fn adopt(bytes: Zeroizing<[u8; 32]>, network: Network) -> Self {
+        Self { bytes, born: None, network: Some(network) }
     }
 
     /// The same secret for a use that begins now.
     pub fn born_now(self) -> Self {
-        let now = std::time::UNIX_EPOCH.elapsed().map_or(0, |since| since.as_secs());
-        Self { born: Some(UnixSeconds(now)), ..self }
+        self.born_at(SystemTime::now())
+    }
+
+    pub(crate) fn born_at(self, time: SystemTime) -> Self {
+        let seconds = time.duration_since(SystemTime::UNIX_EPOCH).map_or(0, |since| since.as_secs());
+        Self { born: Some(UnixSeconds(seconds)), ..self }
     }
 
     pub fn born(&self) -> Option<UnixSeconds> {
@@ -51,6 +66,11 @@ impl Secret {
 
     /// Reads a key file. Logs a warning if everyone on the machine may read it.
     pub fn read(file: &Path) -> Result<Self, KeyError> {
+        Self::read_with(file, None)
+    }
+
+    /// The same for a file that is encrypted if there is a password.
+    pub fn read_with(file: &Path, password: Option<&str>) -> Result<Self, KeyError> {
         let failed = |source| KeyError::Read { file: file.to_owned(), source };
         let mut opened = File::open(file).map_err(failed)?;
         let mode = opened.metadata().map_err(failed)?.permissions().mode();
@@ -60,21 +80,45 @@ impl Secret {
         // A buffer of fixed size never moves, so no copy of its content is left behind unwiped.
         let mut text = Zeroizing::new([0; LONGEST]);
         let length = fill(&mut opened, text.as_mut()).map_err(failed)?;
-        Self::parse(&text[..length]).ok_or_else(|| KeyError::Shape(file.to_owned()))
+        let (text, file) = (&text[..length], || file.to_owned());
+        let encrypted: Option<EncryptedSecret> =
+            text.starts_with(b"{").then(|| serde_json::from_slice(text).ok()).flatten();
+        let secret = match (encrypted, password) {
+            (None, None) => Self::parse(text),
+            (Some(encrypted), Some(password)) => Self::parse(
+                &encrypted.decrypt(password, LANES).ok_or_else(|| KeyError::WrongPassword(file()))?,
+            ),
+            (Some(_), None) => return Err(KeyError::PasswordNeeded(file())),
+            (None, Some(_)) => return Err(KeyError::NotEncrypted(file())),
+        };
+        secret.ok_or_else(|| KeyError::Shape(file()))
     }
 
     /// Writes a new key file that only its owner may read.
     pub fn write_new(&self, file: &Path) -> Result<(), KeyError> {
+        self.write_with(file, None)
+    }
+
+    /// The same, encrypted if there is a password.
+    pub fn write_with(&self, file: &Path, password: Option<&str>) -> Result<(), KeyError> {
+        let text = self.text_with(password);
         let failed = |source: std::io::Error| match source.kind() {
             ErrorKind::AlreadyExists => KeyError::Exists(file.to_owned()),
             _ => KeyError::Write { file: file.to_owned(), source },
         };
         let mut opened =
             OpenOptions::new().write(true).create_new(true).mode(0o600).open(file).map_err(failed)?;
-        opened.write_all(self.text().as_bytes()).and_then(|()| opened.sync_all()).map_err(failed)
+        opened.write_all(text.as_bytes()).and_then(|()| opened.sync_all()).map_err(failed)
     }
 
-    /// The text of its key file.
+    /// The text of its key file, encrypted if there is a password.
+    pub fn text_with(&self, password: Option<&str>) -> Zeroizing<String> {
+        let Some(password) = password else { return self.text() };
+        let encrypted = EncryptedSecret::new(self.text().as_bytes(), password);
+        Zeroizing::new(serde_json::to_string(&encrypted).expect("two texts can be written as JSON") + "\n")
+    }
+
+    /// The text of its key file in clear.
     pub fn text(&self) -> Zeroizing<String> {
         // There is room for the whole text, so it never moves and leaves no copy of the secret behind.
         let mut text = Zeroizing::new(String::with_capacity(LONGEST));
@@ -137,6 +181,18 @@ mod tests {
         let file = folder.path().join("signing.key");
         std::fs::write(&file, content).unwrap();
         Secret::read(&file)
+    }
+
+    #[test]
+    fn an_encrypted_key_file_opens_only_with_its_password() {
+        let (folder, secret) = (tempfile::tempdir().unwrap(), Secret::generate(Network::Testnet10));
+        let file = folder.path().join("signing.key");
+        secret.write_with(&file, Some("right")).unwrap();
+
+        assert!(!std::fs::read_to_string(&file).unwrap().contains(&secret.text()[..16]));
+        assert!(Secret::read_with(&file, Some("right")).unwrap().text() == secret.text());
+        assert!(matches!(Secret::read_with(&file, Some("wrong")), Err(KeyError::WrongPassword(_))));
+        assert!(matches!(Secret::read(&file), Err(KeyError::PasswordNeeded(_))));
     }
 
     #[test]

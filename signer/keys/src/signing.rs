@@ -2,12 +2,13 @@
 
 use std::path::Path;
 
+use igra_config::KeysConfig;
 use igra_core::UnixSeconds;
 use igra_group::{Group, MemberIndex, MemberKey, Network, SignatureScheme};
 use igra_tx::{SigHash, Signature};
 use secp256k1::{Keypair, Message, SECP256K1};
 
-use crate::{KeyError, Secret, WrongMember};
+use crate::{KeyError, Secret, WrongMember, read_password};
 
 /// A member's signing key: BIP-340 over secp256k1. It cannot be printed, copied or serialised, which a test checks.
 pub struct SigningKey {
@@ -25,6 +26,14 @@ impl SigningKey {
     /// Reads a key file of 64 digits of hex.
     pub fn read(file: &Path) -> Result<Self, KeyError> {
         Self::from_secret(&Secret::read(file)?, &file.display().to_string())
+    }
+
+    /// Reads the key that a configuration names, with its password if it has one.
+    pub fn load(keys: &KeysConfig) -> Result<Self, KeyError> {
+        let (file, password) =
+            (&keys.signing_key_file, keys.password_file.as_deref().map(read_password).transpose()?);
+        let secret = Secret::read_with(file, password.as_deref().map(String::as_str))?;
+        Self::from_secret(&secret, &file.display().to_string())
     }
 
     /// Takes a secret; `origin` says in error texts where it came from.

@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use igra_group::Network;
-use igra_keys::{KeyError, MemberSecrets};
+use igra_group::{MemberKey, Network, Wallet};
+use igra_keys::{KeyError, MemberSecrets, kaspawallet::FromKaspawallet, read_new_password};
 use serde::Serialize;
 
 use crate::cli::Output;
@@ -12,6 +12,7 @@ use crate::cli::Output;
 pub const EXAMPLES: &str = "Examples:
   igra-signer keygen --member alpha --network mainnet --out keys/alpha
   igra-signer keygen --member alpha --network simnet --out keys/alpha --output json | jq -r .publicKey
+  igra-signer keygen --member alpha --network mainnet --from-kaspawallet keys.json --path m/0/0/1 --first-start TIME
 
 The keys go to two files, and the member's entry for the group to stdout. Copy the files to a safe place offline.
 For a group on Kubernetes, `igra init` and `igra join` make keys, backups and Secrets in one step.";
@@ -27,6 +28,14 @@ pub struct Keygen {
     /// Folder for the key files; files that exist are never overwritten
     #[arg(long, value_name = "DIR", default_value = ".")]
     out: PathBuf,
+    /// Encrypt the signing key with the password in this file
+    #[arg(long, value_name = "FILE")]
+    encrypt_with: Option<PathBuf>,
+    #[command(flatten)]
+    wallet: FromKaspawallet,
+    /// Only print the wallet's address and public keys, which needs no password
+    #[arg(long, requires = "from_kaspawallet")]
+    public_only: bool,
     /// How the member's entry is printed
     #[arg(long, value_enum, default_value_t)]
     output: Output,
@@ -41,13 +50,42 @@ struct Entry {
     transport_id: String,
 }
 
+/// The facts about an existing wallet that the group's specification needs.
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+struct ExistingWallet {
+    threshold: u8,
+    expected_address: String,
+    /// In script order.
+    public_keys: Vec<MemberKey>,
+}
+
+#[derive(Debug, Serialize)]
+struct Printed {
+    #[serde(flatten)]
+    entry: Option<Entry>,
+    #[serde(flatten)]
+    wallet: Option<ExistingWallet>,
+}
+
 impl Keygen {
     pub fn run(self) -> anyhow::Result<()> {
-        let secrets = MemberSecrets::generate(self.network);
-        let entry = Entry::of(&self.member, &secrets)?.print(self.output)?;
-        secrets.write_new(&self.out)?;
-        print!("{entry}");
+        let wallet = self.wallet.multisig(self.network)?.map(|multisig| ExistingWallet::of(&multisig.wallet));
+        let entry = (!self.public_only).then(|| self.write_keys()).transpose()?;
+        print!("{}", Printed { entry, wallet }.text(self.output)?);
         Ok(())
+    }
+
+    fn write_keys(&self) -> anyhow::Result<Entry> {
+        let password = self.encrypt_with.as_deref().map(read_new_password).transpose()?;
+        let password = password.as_deref().map(String::as_str);
+        let (secrets, seat) = self.wallet.secrets(self.network)?;
+        let entry = Entry::of(&self.member, &secrets)?;
+        secrets.write_with(&self.out, password)?;
+        if seat.is_some() {
+            eprintln!("{}", FromKaspawallet::WARNING);
+        }
+        Ok(entry)
     }
 }
 
@@ -59,12 +97,38 @@ impl Entry {
             transport_id: secrets.transport_id().to_string(),
         })
     }
+}
 
-    fn print(&self, output: Output) -> anyhow::Result<String> {
-        Ok(match output {
-            Output::Text => format!("members:\n{}", serde_yaml::to_string(&[self])?),
-            Output::Json => format!("{}\n", serde_json::to_string(self)?),
-        })
+impl ExistingWallet {
+    fn of(wallet: &Wallet) -> Self {
+        Self {
+            threshold: wallet.threshold().needed(),
+            expected_address: wallet.address().to_string(),
+            public_keys: wallet.keys().to_vec(),
+        }
+    }
+}
+
+impl Printed {
+    fn text(&self, output: Output) -> anyhow::Result<String> {
+        if output == Output::Json {
+            return Ok(format!("{}\n", serde_json::to_string(self)?));
+        }
+        let mut text = String::new();
+        if let Some(entry) = &self.entry {
+            text += &format!("members:\n{}", serde_yaml::to_string(&[entry])?);
+        }
+        if let Some(ExistingWallet { threshold, expected_address, public_keys }) = &self.wallet {
+            text += &format!("threshold: {threshold}\nexpectedAddress: {expected_address}\nscriptOrder:\n");
+            for key in public_keys {
+                let own = self.entry.as_ref().filter(|entry| entry.public_key == key.to_string());
+                text += &format!(
+                    "- {} # the member with the key {key}\n",
+                    own.map_or("NAME", |entry| &entry.name)
+                );
+            }
+        }
+        Ok(text)
     }
 }
 
@@ -88,16 +152,16 @@ mod tests {
     fn the_printed_entry_is_that_of_the_written_files() {
         let folder = tempfile::tempdir().unwrap();
         let secrets = MemberSecrets::generate(Network::Simnet);
-        let entry = Entry::of("alpha", &secrets).unwrap();
+        let entry = Printed { entry: Entry::of("alpha", &secrets).ok(), wallet: None };
 
         secrets.write_new(folder.path()).unwrap();
 
         let signing = SigningKey::read(&folder.path().join("signing.key")).ok().unwrap();
         let transport = TransportKey::read(&folder.path().join("transport.key")).ok().unwrap();
-        let printed: serde_yaml::Value = serde_yaml::from_str(&entry.print(Output::Text).unwrap()).unwrap();
+        let printed: serde_yaml::Value = serde_yaml::from_str(&entry.text(Output::Text).unwrap()).unwrap();
         assert_eq!(printed["members"][0]["publicKey"], signing.public_key().to_string().as_str());
         assert_eq!(printed["members"][0]["transportId"], transport.id().to_string().as_str());
-        let printed: serde_json::Value = serde_json::from_str(&entry.print(Output::Json).unwrap()).unwrap();
+        let printed: serde_json::Value = serde_json::from_str(&entry.text(Output::Json).unwrap()).unwrap();
         assert_eq!(printed["name"], "alpha");
     }
 

@@ -1,0 +1,190 @@
+//! Reads the `keys.json` of a kaspawallet multisig, so that a group can take over one of its addresses.
+
+mod arguments;
+#[cfg(test)]
+mod tests;
+
+use std::{io, path::PathBuf, str::FromStr};
+
+use igra_group::{MemberKey, Network, SignatureScheme, Wallet, WalletError};
+use kaspa_bip32::{
+    DerivationPath, ExtendedKey, ExtendedPrivateKey, ExtendedPublicKey, Language, Mnemonic, Prefix,
+};
+use secp256k1::{PublicKey, SecretKey};
+use serde::{Deserialize, Serialize};
+use zeroize::Zeroizing;
+
+pub use self::arguments::FromKaspawallet;
+use crate::{
+    KeyError, Secret, SigningKey,
+    encryption::{EncryptedSecret, LANES},
+};
+
+/// The path from a mnemonic to its extended key in a multisig.
+const ACCOUNT: &str = "m/45'/111111'/0'";
+
+/// One address of a multisig, with the encrypted mnemonics of one cosigner.
+pub struct Multisig {
+    /// Its keys are in kaspawallet's order.
+    pub wallet: Wallet,
+    file: KeysFile,
+    path: AddressPath,
+}
+
+/// `m/COSIGNER/CHAIN/INDEX`: the path from each cosigner's extended key to its key in one address.
+#[derive(Clone, Debug)]
+pub struct AddressPath(DerivationPath);
+
+/// The place of a key in an existing wallet.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(deny_unknown_fields)]
+pub struct Seat {
+    pub address: String,
+    /// The key's position in the script, counted from 1.
+    pub position: usize,
+}
+
+/// Why a wallet cannot be taken over. No text quotes the file.
+#[derive(Debug, thiserror::Error)]
+pub enum ImportError {
+    #[error("could not read {}", file.display())]
+    Read { file: PathBuf, source: io::Error },
+    #[error("the file is not a keys.json of kaspawallet in version 0 or 1")]
+    Shape,
+    #[error("a path is m/COSIGNER/CHAIN/INDEX; the first address of the first cosigner has m/0/0/1")]
+    Path,
+    #[error("the wallet signs with ECDSA, and signers support only Schnorr")]
+    Ecdsa,
+    #[error("the wallet has a single key and no multisig script: send its coins to a new group")]
+    SingleKey,
+    #[error("the wallet is not for {0}: check --network")]
+    OtherNetwork(Network),
+    #[error(transparent)]
+    Wallet(#[from] WalletError),
+    #[error("the file has only public keys: use the keys.json of a cosigner")]
+    WatchOnly,
+    #[error(
+        "add --first-start TIME, for example 2027-01-31T12:00:00Z: when signers start with this wallet for the very first \
+         time. If they have run before, it must be that earlier time, or the group may pay old events again"
+    )]
+    FirstStart,
+    #[error("could not ask for the wallet's password: use --password-file")]
+    Ask(#[source] io::Error),
+    #[error("the wallet's password is wrong")]
+    WrongPassword,
+    #[error(
+        "the password is wrong, or numThreads in this old file is: sign once with kaspawallet, which corrects it"
+    )]
+    WrongPasswordOrThreads,
+    #[error("a mnemonic in the file has not 12 or 24 words, or belongs to none of the file's public keys")]
+    StrangeMnemonic,
+    #[error("the file has the keys at the positions {0:?}: choose one with --position")]
+    Position(Vec<usize>),
+    #[error(transparent)]
+    Key(#[from] KeyError),
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct KeysFile {
+    #[serde(default)]
+    version: u8,
+    num_threads: Option<u8>,
+    encrypted_mnemonics: Option<Vec<EncryptedSecret>>,
+    public_keys: Vec<String>,
+    minimum_signatures: u8,
+    #[serde(default)]
+    ecdsa: bool,
+}
+
+impl Multisig {
+    /// Reads the public part of the file, which needs no password.
+    pub fn parse(json: &[u8], network: Network, path: AddressPath) -> Result<Self, ImportError> {
+        // kaspawallet overwrites its file without cutting it, so the rest of a longer one may follow.
+        let first = serde_json::Deserializer::from_slice(json).into_iter::<KeysFile>().next();
+        let mut file =
+            first.and_then(Result::ok).filter(|file| file.version <= 1).ok_or(ImportError::Shape)?;
+        if file.ecdsa {
+            return Err(ImportError::Ecdsa);
+        }
+        if file.public_keys.len() == 1 {
+            return Err(ImportError::SingleKey);
+        }
+        // The script has the order of the extended keys as texts, not that of the derived keys.
+        file.public_keys.sort();
+        let keys: Vec<MemberKey> =
+            file.public_keys.iter().map(|key| derive(key, network, &path)).collect::<Result<_, _>>()?;
+        let wallet = Wallet::new(network, SignatureScheme::Schnorr, file.minimum_signatures, keys.clone())?
+            .in_order(keys)?;
+        Ok(Self { wallet, file, path })
+    }
+
+    /// Decrypts the cosigner's key for this address. A file with several keys needs the position of one.
+    pub fn open(&self, password: &str, position: Option<usize>) -> Result<(Secret, Seat), ImportError> {
+        let mnemonics = self.file.encrypted_mnemonics.iter().flatten();
+        let mut own: Vec<(Secret, Seat)> =
+            mnemonics.map(|mnemonic| self.key_of(mnemonic, password)).collect::<Result<_, _>>()?;
+        if own.is_empty() {
+            return Err(ImportError::WatchOnly);
+        }
+        own.sort_by_key(|(_, seat)| seat.position);
+        let positions = own.iter().map(|(_, seat)| seat.position).collect();
+        own.retain(|(_, seat)| position.is_none_or(|position| position == seat.position));
+        own.pop().filter(|_| own.is_empty()).ok_or(ImportError::Position(positions))
+    }
+
+    /// The order of the mnemonics says nothing, so each derived key is looked up in the script.
+    fn key_of(&self, mnemonic: &EncryptedSecret, password: &str) -> Result<(Secret, Seat), ImportError> {
+        let phrase = match self.file.version {
+            0 => mnemonic
+                .decrypt(password, self.file.num_threads.unwrap_or(LANES))
+                .ok_or(ImportError::WrongPasswordOrThreads)?,
+            _ => mnemonic.decrypt(password, LANES).ok_or(ImportError::WrongPassword)?,
+        };
+        let bytes = derive_secret(&phrase, &self.path).ok_or(ImportError::StrangeMnemonic)?;
+        let secret = Secret::adopt(bytes, self.wallet.network());
+        let key = SigningKey::from_secret(&secret, "the wallet")?.public_key();
+        let index =
+            self.wallet.keys().iter().position(|other| *other == key).ok_or(ImportError::StrangeMnemonic)?;
+        Ok((secret, Seat { address: self.wallet.address().to_string(), position: index + 1 }))
+    }
+}
+
+impl FromStr for AddressPath {
+    type Err = ImportError;
+
+    fn from_str(text: &str) -> Result<Self, ImportError> {
+        let fits = |path: &DerivationPath| path.len() == 3 && path.iter().all(|step| !step.is_hardened());
+        text.parse().ok().filter(fits).map(Self).ok_or(ImportError::Path)
+    }
+}
+
+fn derive(
+    extended: &str,
+    network: Network,
+    AddressPath(path): &AddressPath,
+) -> Result<MemberKey, ImportError> {
+    // Tools in Rust write the prefix of testnet on all test networks.
+    let prefixes: &[&str] = match network {
+        Network::Mainnet => &["kpub"],
+        Network::Testnet10 => &["ktub"],
+        Network::Devnet => &["kdub", "ktub"],
+        Network::Simnet => &["ksub", "ktub"],
+    };
+    let mut key: ExtendedKey = extended.parse().map_err(|_| ImportError::Shape)?;
+    // The library refuses the prefixes of devnet and simnet.
+    key.prefix = Prefix::KPUB;
+    let key = ExtendedPublicKey::<PublicKey>::try_from(key).and_then(|key| key.derive_path(path));
+    let key = key.map_err(|_| ImportError::Shape)?.public_key().x_only_public_key().0;
+    if !prefixes.iter().any(|prefix| extended.starts_with(prefix)) {
+        return Err(ImportError::OtherNetwork(network));
+    }
+    MemberKey::from_bytes(SignatureScheme::Schnorr, key.serialize().to_vec()).map_err(|_| ImportError::Shape)
+}
+
+fn derive_secret(phrase: &[u8], AddressPath(path): &AddressPath) -> Option<Zeroizing<[u8; 32]>> {
+    let seed = Mnemonic::new(str::from_utf8(phrase).ok()?, Language::English).ok()?.to_seed("");
+    let account =
+        ExtendedPrivateKey::<SecretKey>::new(seed).ok()?.derive_path(&ACCOUNT.parse().ok()?).ok()?;
+    Some(Zeroizing::new(account.derive_path(path).ok()?.to_bytes()))
+}
