@@ -121,7 +121,7 @@ fn prepare(folder: &Path, node: &str, landlord: &str) -> anyhow::Result<[Config;
     let group = group.build()?;
 
     let policy = PolicyFile {
-        destinations: DestinationRule { allow: vec![landlord.to_owned()] },
+        destinations: DestinationRule::only(vec![landlord.to_owned()]),
         sources: vec![SourceRule::new("letters", ApiSource::open())],
         ..PolicyFile::default()
     };

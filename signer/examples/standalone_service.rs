@@ -61,7 +61,7 @@ pub fn prepare(folder: &Path) -> anyhow::Result<()> {
 
     // The policy says who may ask and who may be paid. On a test network, a source may need no signatures.
     let policy = PolicyFile {
-        destinations: DestinationRule { allow: vec![LANDLORD.to_owned()] },
+        destinations: DestinationRule::only(vec![LANDLORD.to_owned()]),
         sources: vec![SourceRule::new("letters", ApiSource::open())],
         ..PolicyFile::default()
     };

@@ -1,7 +1,7 @@
 //! Serves HTTP: the API, which takes events and shows them, and the admin port with health and metrics.
 //!
 //! Every refusal has the same form: code, message, timestamp, request id, details. Nothing here decides about money.
-//! Events are verified by a function that the API is given, and go to the loop through its handle.
+//! Events are verified under the newest policy, and go to the loop through its handle.
 
 mod admin;
 mod answers;
@@ -9,25 +9,29 @@ mod auth;
 mod budgets;
 mod connection;
 mod error;
+mod folder;
 mod frame;
 mod handlers;
+mod intake;
 mod limit;
 mod moving;
 mod openapi;
 mod orders;
 mod routes;
+mod rpc;
 mod serve;
 pub mod socket;
 mod store;
 #[cfg(test)]
 pub(crate) mod tests;
 mod time;
+mod without_token;
 
 use std::{future::Future, num::NonZeroU32, sync::Arc, time::Duration};
 
 use axum::{Router, extract::DefaultBodyLimit, http::StatusCode, middleware};
 use igra_config::Cidr;
-use igra_core::VerifiedEvent;
+use igra_events::Verifier;
 use tokio::net::{TcpListener, UnixListener};
 use tower_http::timeout::TimeoutLayer;
 
@@ -39,7 +43,7 @@ use crate::{
 pub use answers::{EventAnswer, Identity};
 pub use auth::{Access, Tokens};
 pub(crate) use auth::{MayLook, Refused};
-pub use error::BadEvent;
+pub(crate) use folder::Folder;
 pub use openapi::document;
 use {connection::Limits, serve::Bounds};
 
@@ -60,14 +64,14 @@ const ADMIN_CONNECTIONS: usize = 256;
 /// How many of these may wait for one client address. A higher burst limit raises this number.
 const WAITING_FROM_ONE: usize = 32;
 
-/// Turns a body into an event, or says what is wrong with it.
-pub type Verify = Arc<dyn Fn(&[u8]) -> Result<VerifiedEvent, BadEvent> + Send + Sync>;
+/// Returns the verifier of the newest policy.
+pub type NewestVerifier = Arc<dyn Fn() -> Arc<Verifier> + Send + Sync>;
 
 /// Everything that the API needs.
 #[derive(Clone)]
 pub struct Api {
     pub handle: ApiHandle,
-    pub verify: Verify,
+    pub verifier: NewestVerifier,
     pub access: Access,
     pub identity: Arc<Identity>,
     pub metrics: Metrics,

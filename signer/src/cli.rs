@@ -68,6 +68,9 @@ enum Command {
     /// Asks the signer that runs here never to pay an event.
     #[command(after_help = orders::CANCEL_EXAMPLES)]
     Cancel(orders::ForEvent),
+    /// Cancels an event, also one that the signer has refused or has not got yet.
+    #[command(after_help = orders::FORBID_EXAMPLES)]
+    Forbid(orders::ForEvent),
     /// Gives up coins that vanished from the chain, so that an event that needs them can be paid with other coins.
     #[command(after_help = orders::LOST_EXAMPLES)]
     Lost(orders::ForEvent),
@@ -128,6 +131,7 @@ pub fn main() -> ExitCode {
         Command::Simulate(simulate) => simulate.run(),
         Command::Audit(audit) => audit.run(),
         Command::Cancel(order) => order.give("cancel"),
+        Command::Forbid(order) => order.give("forbid"),
         Command::Lost(order) => order.give("lost"),
         Command::Paid(order) => order.give("paid"),
         Command::Halt(halt) => halt.run(),

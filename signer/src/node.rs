@@ -8,6 +8,7 @@ mod auditing;
 mod checks;
 mod clock;
 mod error;
+mod folder;
 mod health;
 mod intake;
 mod last_error;
@@ -233,7 +234,7 @@ impl Signer {
     fn request(&mut self, request: Request, turn: &mut Turn) {
         match request {
             Request::Submit { event, answer } => {
-                let taken = self.take_event(*event, turn);
+                let taken = self.take_event((*event).into(), turn);
                 turn.answer(answer, taken);
             }
             Request::Simulate { event, answer } => {
@@ -274,7 +275,7 @@ impl Signer {
                 turn.answer(answer, ());
             }
             Request::Order { input, answer } => {
-                let ignored = self.input(input, turn);
+                let ignored = self.input(*input, turn);
                 turn.answer(answer, ignored.map_or(Ok(()), Err));
             }
         }

@@ -9,7 +9,7 @@ use igra_core::{
     SuccessorView, UnixSeconds,
 };
 use igra_group::{ConfigDigest, Depths, Group, GroupId, MemberIndex, Network, Sompi, TransportId};
-use igra_tx::{EventKey, Outpoint, ProposalId, ProposalKind, Tag, TransactionId};
+use igra_tx::{EventKey, Outpoint, PayloadHash, ProposalId, ProposalKind, Tag, TransactionId};
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -83,6 +83,8 @@ pub struct EventAnswer {
     amount_sompi: Option<String>,
     recipient: Option<String>,
     memo: Option<String>,
+    /// The hash of recipient, amount, deadline and memo. Null if this member knows the event only from the chain.
+    payload_hash: Option<PayloadHash>,
     first_seen: Option<UnixSeconds>,
     deadline: Option<UnixSeconds>,
     denial: Option<Denial>,
@@ -192,6 +194,7 @@ impl EventAnswer {
             amount,
             recipient,
             memo,
+            payload,
             first_seen,
             deadline,
             denial,
@@ -218,6 +221,7 @@ impl EventAnswer {
             state,
             source,
             amount_sompi: amount.map(sompi),
+            payload_hash: payload,
             memo,
             first_seen,
             deadline,
@@ -353,7 +357,9 @@ impl MemberAnswer {
 /// The core knows only scripts, but people know addresses.
 pub fn legible(denial: Denial, recipient: Option<&str>) -> Denial {
     match (denial.code, recipient) {
-        (DenialCode::DestinationNotAllowed, Some(address)) => Denial { actual: address.to_owned(), ..denial },
+        (DenialCode::DestinationNotAllowed | DenialCode::DestinationDenied, Some(address)) => {
+            Denial { actual: address.to_owned(), ..denial }
+        }
         (_, _) => denial,
     }
 }

@@ -192,11 +192,7 @@ impl IntoResponse for Refused {
                 let error = ApiError::new(StatusCode::UNAUTHORIZED, "unauthorized", message);
                 ([(WWW_AUTHENTICATE, "Bearer")], error).into_response()
             }
-            Self::Role(role) => {
-                let role = role.as_str();
-                let message = format!("the token lacks the role {role}");
-                ApiError::new(StatusCode::FORBIDDEN, "forbidden", message).with("role", role).into_response()
-            }
+            Self::Role(role) => ApiError::lacks_role(role).into_response(),
             Self::Nobody => {
                 let message = "this signer has no tokens, so nobody may give it orders over the network: run igra-signer \
                                beside the signer, or set api.auth to tokens";

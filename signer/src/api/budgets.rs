@@ -2,6 +2,7 @@
 
 use axum::{Json, body::Bytes, extract::State};
 use igra_core::{BudgetOf, BudgetView, Denial, Forecast, HeldBy, SessionState, UnixSeconds, VolumeWindow};
+use igra_events::Submission;
 use igra_tx::EventKey;
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -93,7 +94,7 @@ pub async fn simulate(
     State(api): State<Api>,
     body: Bytes,
 ) -> Result<Json<Simulated>, ApiError> {
-    let event = (api.verify)(&body)?;
+    let event = api.verify(Submission::parse(&body)?)?;
     let (key, recipient) = (event.payment.event, event.payment.recipient.to_address(api.identity.network));
     let (forecast, names) = api.handle.simulate(event).await?;
     Ok(Json(Simulated { event: key, fate: Fate::new(forecast, recipient.as_deref(), &names) }))

@@ -4,22 +4,13 @@ use axum::{
     http::{HeaderValue, StatusCode, header::RETRY_AFTER},
     response::{IntoResponse, Response},
 };
+use igra_config::Role;
 use igra_core::{Denial, Halt};
+use igra_events::{VerifyCode, VerifyError};
 use serde_json::{Map, Value, json};
 
 use super::{MAX_BODY_BYTES, REQUEST_TIMEOUT, openapi::codes};
 use crate::node::{LOOP_TIMEOUT, NoAnswer, QUEUE};
-
-/// The error in an event that a client sent.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct BadEvent {
-    /// Stable, from the source's own list.
-    pub code: &'static str,
-    pub field: Option<String>,
-    pub message: String,
-    /// Its evidence is larger than peers accept.
-    pub too_large: bool,
-}
 
 /// A refusal. The frame around all routes writes its body, because only the frame knows the request's id.
 #[derive(Clone, Debug, PartialEq)]
@@ -38,6 +29,12 @@ impl ApiError {
     /// A field of the request is wrong.
     pub fn bad_request(code: &'static str, field: &str, message: impl Into<String>) -> Self {
         Self::new(StatusCode::BAD_REQUEST, code, message).with("field", field)
+    }
+
+    pub fn lacks_role(role: Role) -> Self {
+        let role = role.as_str();
+        Self::new(StatusCode::FORBIDDEN, "forbidden", format!("the token lacks the role {role}"))
+            .with("role", role)
     }
 
     /// The signer takes no events while it is halted.
@@ -82,6 +79,12 @@ impl ApiError {
         }
     }
 
+    /// The refusal of one item of a batch or of a file.
+    pub fn of_item(self) -> Value {
+        let Self { status, code, message, details } = self;
+        json!({"status": status.as_u16(), "code": code, "message": message, "details": details})
+    }
+
     /// The body.
     pub fn body(self, timestamp: String, request_id: &str) -> Value {
         let Self { status: _, code, message, details } = self;
@@ -90,10 +93,14 @@ impl ApiError {
     }
 }
 
-impl From<BadEvent> for ApiError {
-    fn from(bad: BadEvent) -> Self {
-        let status = if bad.too_large { StatusCode::PAYLOAD_TOO_LARGE } else { StatusCode::BAD_REQUEST };
-        let error = Self::new(status, bad.code, bad.message);
+impl From<VerifyError> for ApiError {
+    fn from(bad: VerifyError) -> Self {
+        let status = if bad.code == VerifyCode::EvidenceTooLarge {
+            StatusCode::PAYLOAD_TOO_LARGE
+        } else {
+            StatusCode::BAD_REQUEST
+        };
+        let error = Self::new(status, bad.code.as_str(), bad.message);
         match bad.field {
             Some(field) => error.with("field", field),
             None => error,

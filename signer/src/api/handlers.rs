@@ -7,19 +7,15 @@ use axum::{
     http::StatusCode,
     response::{IntoResponse, Response},
 };
-use igra_core::{Intake, SessionState, SessionView};
-use igra_tx::{EventKey, PayloadHash};
+use igra_events::Submission;
+use igra_tx::EventKey;
 use serde::Deserialize;
 
-use crate::{
-    api::{
-        Api,
-        answers::{EventAnswer, GroupAnswer, Identity, Page, Receipt, legible},
-        auth::{MayRead, MaySubmit},
-        error::ApiError,
-    },
-    metrics::EventOutcome,
-    node::Submitted,
+use crate::api::{
+    Api,
+    answers::{EventAnswer, GroupAnswer, Identity, Page},
+    auth::{MayRead, MaySubmit},
+    error::ApiError,
 };
 
 const DEFAULT_PAGE: usize = 50;
@@ -27,60 +23,8 @@ const LARGEST_PAGE: usize = 500;
 
 /// Takes an event. Sending the same one again is harmless, and returns its state.
 pub async fn submit(caller: MaySubmit, State(api): State<Api>, body: Bytes) -> Result<Response, ApiError> {
-    let event = (api.verify)(&body).inspect_err(|_| api.metrics.event(EventOutcome::Invalid))?;
-    let key = event.payment.event;
-    let source = event.source.clone();
-    let recipient = event.payment.recipient.to_address(api.identity.network);
-    let (intake, session) = match api.handle.submit(event).await? {
-        Submitted::Halted(halt) => return Err(ApiError::halted(&halt)),
-        Submitted::Answered(intake, session) => (intake, session),
-    };
-    let state = session.as_ref().map(|session| session.state);
-    match intake {
-        Intake::New => {
-            tracing::info!(event = %key, caller = caller.caller, "a client sent an event");
-            // It may be held, or approved already.
-            Ok(receipt(StatusCode::ACCEPTED, key, state.unwrap_or(SessionState::Verified)))
-        }
-        Intake::Same(state) => {
-            api.metrics.event(EventOutcome::Same);
-            Ok(receipt(StatusCode::OK, key, state))
-        }
-        Intake::Final(transaction) => {
-            api.metrics.event(EventOutcome::Same);
-            let state = state.unwrap_or(SessionState::Paid);
-            Ok((StatusCode::OK, Json(Receipt { event: key, state, transaction: Some(transaction) }))
-                .into_response())
-        }
-        Intake::Replayed { first } => {
-            api.metrics.event(EventOutcome::Replayed);
-            tracing::warn!(event = %key, caller = caller.caller, "the same event came with another payload");
-            Err(replayed(key, first, session.as_deref()))
-        }
-        Intake::Full { waiting } => {
-            tracing::warn!(event = %key, caller = caller.caller, waiting, "a client sent an event, but its source has too many open");
-            Err(ApiError::too_many_waiting(&source.0, waiting))
-        }
-        Intake::Denied(denial) => {
-            tracing::info!(event = %key, caller = caller.caller, code = denial.code.as_str(), "a client sent an event that is denied");
-            Err(ApiError::from(legible(denial, recipient.as_deref())).with("event", key.to_string()))
-        }
-    }
-}
-
-fn receipt(status: StatusCode, event: EventKey, state: SessionState) -> Response {
-    (status, Json(Receipt { event, state, transaction: None })).into_response()
-}
-
-fn replayed(key: EventKey, first: PayloadHash, session: Option<&SessionView>) -> ApiError {
-    let message = "an event with this id but another payload came before, and only that one counts";
-    let error = ApiError::new(StatusCode::CONFLICT, "event_replayed", message)
-        .with("event", key.to_string())
-        .with("firstPayload", first.to_string());
-    match session.and_then(|session| session.first_seen) {
-        Some(first_seen) => error.with("firstSeen", first_seen.0),
-        None => error,
-    }
+    let (status, receipt) = api.take(Submission::parse(&body), caller.caller.as_deref()).await?;
+    Ok((status, Json(receipt)).into_response())
 }
 
 pub async fn event(

@@ -68,6 +68,18 @@ pub async fn cancel(
     obey_for(&api, event, Input::Cancel { event, by }).await
 }
 
+/// Cancels an event that may be unknown here. It is an order of its own, so that a mistyped key in a cancel is noticed.
+pub async fn forbid(
+    caller: MayAdmin,
+    State(api): State<Api>,
+    Path(key): Path<String>,
+    body: Bytes,
+) -> Result<Json<EventAnswer>, ApiError> {
+    let (event, by) = (event_key(&key, "key")?, with_caller(caller.caller.as_deref(), &reason(&body)?)?);
+    tracing::warn!(%event, by, "an administrator forbids an event");
+    obey_for(&api, event, Input::Forbid { event, by }).await
+}
+
 /// The administrator vouches that the missing coins of the event's transactions never come back.
 pub async fn coins_lost(
     caller: MayAdmin,

@@ -13,9 +13,12 @@ use serde_json::Value;
 use super::{
     Api,
     answers::{EventAnswer, GroupAnswer, HaltAnswer, Identity, Page, Receipt},
-    budgets, handlers, moving, openapi, orders, store,
+    budgets, handlers, moving, openapi, orders, rpc, store, without_token,
 };
-use crate::{events::RequestJson, page};
+use crate::{
+    events::{RequestJson, Submission},
+    page,
+};
 
 /// The table. To add a route, add a line.
 pub fn all() -> Vec<Route> {
@@ -24,8 +27,19 @@ pub fn all() -> Vec<Route> {
     vec![
         Route::get("/", page::show, Read, "The group on one page, for people"),
         Route::post("/v1/events", handlers::submit, Submit, "Asks for a payment. Asking again is harmless")
-            .takes::<RequestJson>()
+            .takes::<Submission>()
             .answers::<Receipt>(&[200, 202]),
+        Route::post(
+            "/v1/signed-requests",
+            without_token::submit,
+            Everybody,
+            "Asks for a payment without a token",
+        )
+        .takes::<RequestJson>()
+        .gives::<EventAnswer>(),
+        Route::post("/rpc", rpc::serve, Submit, "JSON-RPC 2.0: one call, or a batch")
+            .takes::<Value>()
+            .gives::<Value>(),
         Route::get("/v1/events", handlers::list, Read, "Events in the order of their keys")
             .query(&[
                 ("after", "The `next` of the page before"),
@@ -37,6 +51,14 @@ pub fn all() -> Vec<Route> {
         Route::post("/v1/events/{key}/cancel", orders::cancel, Admin, "Asks the group never to pay an event")
             .takes::<orders::Order>()
             .gives::<EventAnswer>(),
+        Route::post(
+            "/v1/events/{key}/forbid",
+            orders::forbid,
+            Admin,
+            "Cancels an event, also before it comes",
+        )
+        .takes::<orders::Order>()
+        .gives::<EventAnswer>(),
         Route::post("/v1/events/{key}/lost", orders::coins_lost, Admin, "Gives up coins that an event needs")
             .takes::<orders::Order>()
             .gives::<EventAnswer>(),
@@ -88,7 +110,7 @@ pub fn all() -> Vec<Route> {
         Route::get("/v1/budget", budgets::list, Read, "What each volume of the policy has left")
             .gives::<budgets::Budgets>(),
         Route::post("/v1/simulate", budgets::simulate, Submit, "What would happen to a payment now")
-            .takes::<RequestJson>()
+            .takes::<Submission>()
             .gives::<budgets::Simulated>(),
         Route::get("/openapi.json", openapi::serve, Everybody, "This description").gives::<Value>(),
     ]

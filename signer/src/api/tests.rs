@@ -1,14 +1,19 @@
 //! Tests the API over real HTTP, with a small loop behind the handle.
 
 mod budgets;
+mod folder;
 pub(crate) mod http;
 mod openapi;
+mod rpc;
 mod schema;
+mod without_token;
 
 use std::{collections::BTreeMap, net::SocketAddr};
 
 use axum::http::Method;
-use igra_config::{ApiSource, PolicyFile, Role, SourceRule, TokenEntry, TokenHash, TokensFile};
+use igra_config::{
+    ApiSource, Approver, ApproverScheme, PolicyFile, Role, SourceRule, TokenEntry, TokenHash, TokensFile,
+};
 use igra_core::{
     BudgetOf, BudgetView, Cancelled, ClosedEvent, Denial, DenialCode, EndedEvent, Explanation, Forecast,
     GroupView, Halt, HaltCause, Ignored, Incomplete, Input, Intake, PolicyDigest, SessionState, SessionView,
@@ -25,8 +30,7 @@ use tokio::{
 use self::http::Answer;
 use super::*;
 use crate::{
-    events::{Verifier, VerifyCode},
-    keys::test_keys::{address, group},
+    keys::test_keys::{address, group, schnorr_key},
     node::{Check, CheckStatus, Heartbeat, Request, RuleNames, Submitted},
 };
 
@@ -59,7 +63,7 @@ impl Loop {
     async fn run(mut self, mut requests: mpsc::Receiver<Request>) {
         while let Some(request) = requests.recv().await {
             match request {
-                Request::Submit { event, answer } => drop(answer.send(Ok(self.submit(*event)))),
+                Request::Submit { event, answer } => drop(answer.send(Ok(self.submit((*event).into())))),
                 Request::Simulate { answer, .. } => {
                     drop(answer.send((Forecast::Allowed { fee: Sompi(3) }, RuleNames::default())));
                 }
@@ -82,7 +86,7 @@ impl Loop {
                 Request::BackUp { answer, .. } => drop(answer.send(Ok(()))),
                 Request::Compact { answer } => drop(answer.send(())),
                 Request::Closed { after, answer, .. } => drop(answer.send(self.closed(after))),
-                Request::Order { input, answer } => drop(answer.send(self.obey(input))),
+                Request::Order { input, answer } => drop(answer.send(self.obey(*input))),
             }
         }
     }
@@ -266,26 +270,24 @@ fn session(event: &VerifiedEvent) -> SessionView {
         missing_coins: vec![],
         missing_for: None,
         maybe_paid_by: None,
+        payload: Some(event.payment.payload),
         refusals: vec![],
         accepted_daa: None,
         depth: None,
     }
 }
 
-/// Source `desk` trusts this API.
-fn verify() -> Verify {
-    let api = ApiSource { trust_ingress: true, ..ApiSource::default() };
-    let desk = SourceRule { name: "desk".to_owned(), deadline_seconds: 60, max_waiting: 10_000, api };
-    let verifier =
-        Verifier::new(&group(), &PolicyFile { sources: vec![desk], ..PolicyFile::default() }).unwrap();
-    Arc::new(move |body| {
-        verifier.verify_json(body).map_err(|error| BadEvent {
-            code: error.code.as_str(),
-            field: error.field.clone(),
-            message: error.to_string(),
-            too_large: error.code == VerifyCode::EvidenceTooLarge,
-        })
-    })
+/// Source `desk` trusts this API. Sources `git` and `office` need anna's signature, and `git` needs no token.
+fn verifier() -> NewestVerifier {
+    let mut policy =
+        PolicyFile::load(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/examples/policy.yaml")).unwrap();
+    let public_key = schnorr_key(11).public_key().to_string();
+    policy.approvers.push(Approver { name: "anna".to_owned(), scheme: ApproverScheme::Schnorr, public_key });
+    let signed = |without_token| ApiSource { without_token, ..ApiSource::signed_by(["anna"]) };
+    let sources = [("desk", ApiSource::open()), ("git", signed(true)), ("office", signed(false))];
+    policy.sources.extend(sources.map(|(name, api)| SourceRule::new(name, api)));
+    let verifier = Arc::new(Verifier::new(&group(), &policy).unwrap());
+    Arc::new(move || verifier.clone())
 }
 
 /// The tokens that a member takes.
@@ -318,14 +320,18 @@ fn rate(per_second: u32, burst: u32) -> RateLimit {
     RateLimit { per_second, burst, proxies: Arc::new([]) }
 }
 
-async fn serve(state: Loop, access: Access, rate: RateLimit) -> Served {
+fn api(state: Loop, access: Access) -> Api {
     let (handle, requests) = ApiHandle::new();
     tokio::spawn(state.run(requests));
     let metrics = Metrics::new();
     let group = group();
     let identity = Identity::new(&group, group.index_by_name("alpha").unwrap()).unwrap();
-    let api =
-        Api { handle, verify: verify(), access, identity: Arc::new(identity), metrics: metrics.clone() };
+    Api { handle, verifier: verifier(), access, identity: Arc::new(identity), metrics }
+}
+
+async fn serve(state: Loop, access: Access, rate: RateLimit) -> Served {
+    let api = api(state, access);
+    let metrics = api.metrics.clone();
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
     let (stop, stopped) = oneshot::channel::<()>();
@@ -679,7 +685,7 @@ async fn without_a_loop_the_answer_is_unavailable() {
     drop(requests);
     let group = group();
     let identity = Arc::new(Identity::new(&group, MemberIndex(0)).unwrap());
-    let api = Api { handle, verify: verify(), access: OPEN, identity, metrics: Metrics::new() };
+    let api = Api { handle, verifier: verifier(), access: OPEN, identity, metrics: Metrics::new() };
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
     let (stop, stopped) = oneshot::channel::<()>();

@@ -4,15 +4,15 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use igra_core::{
     ApproverKey, AuditEntry, AuditFact, AuditHash, Consolidate, Family, FeeWindow, InternalRules, Journal,
-    Policy, RequestRules, SourceName, SourceRules, UnixSeconds, Verdict, VerifiedEvent, Volume, VolumeScope,
-    VolumeWindow,
+    Policy, RequestRules, SourceName, SourceRules, SourceSettings, UnixSeconds, Verdict, VerifiedEvent,
+    Volume, VolumeScope, VolumeWindow,
 };
 use igra_group::{Network, Sompi};
 use igra_tx::{FeeLimits, Script};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
-use crate::events::{RequestJson, SignedRequest};
+use crate::events::Submission;
 
 /// The format of the lines. If you change a field, raise this number. Otherwise old lines look as if somebody had
 /// changed them.
@@ -150,15 +150,18 @@ fn details(fact: &AuditFact<'_>) -> Map<String, Value> {
     }
 }
 
-/// The signed request with its approvals, as clients write it.
+/// The request or the message with its signatures, as clients write it. A message also gets the payment that it names.
 fn asked(event: &VerifiedEvent) -> Value {
-    if let Ok(signed) = SignedRequest::decode(&event.evidence.bytes) {
-        return json!(RequestJson::from(signed));
+    let submission = Submission::from_evidence(&event.evidence.bytes).ok();
+    if let Some(Submission::Request(request)) = submission {
+        return json!(request);
     }
-    json!({
+    let mut asked = json!({
         "source": event.source, "script": hex::encode(&event.payment.recipient.bytes),
         "amountSompi": sompi(event.payment.amount), "memo": event.memo,
-    })
+    });
+    extend(&mut asked, json!(submission));
+    asked
 }
 
 /// Takes the policy apart without `..`, so that no rule can be left out.
@@ -174,6 +177,11 @@ fn rules_in_json(network: Network, rules: &Policy) -> Value {
         replace_after,
         internal,
         requests,
+        anyone,
+        deny,
+        // The settings of their sources show them.
+        exits: _,
+        settings,
     } = rules;
     let address = |script: &Script| script.to_address(network).unwrap_or_else(|| hex::encode(&script.bytes));
     let source = |(name, rules): (&SourceName, &SourceRules)| {
@@ -185,6 +193,9 @@ fn rules_in_json(network: Network, rules: &Policy) -> Value {
             source["approvals"] = json!(approvals);
             source["trustIngress"] = json!(trust_ingress);
         }
+        if let Some(SourceSettings(json)) = settings.get(name) {
+            extend(&mut source, serde_json::from_str(json).unwrap_or_default());
+        }
         (name.0.clone(), source)
     };
     let FeeLimits { max_sompi_per_gram, max } = fee;
@@ -192,7 +203,7 @@ fn rules_in_json(network: Network, rules: &Policy) -> Value {
     let consolidate = consolidate.as_ref().map(|Consolidate { coins, max_sompi_per_gram }| {
         json!({"coins": coins, "maxSompiPerGram": max_sompi_per_gram})
     });
-    json!({
+    let mut rules = json!({
         "amountMinSompi": sompi(*amount_min),
         "amountMaxSompi": amount_max.map(sompi),
         "volumes": volumes.iter().map(volume).collect::<Vec<_>>(),
@@ -204,7 +215,18 @@ fn rules_in_json(network: Network, rules: &Policy) -> Value {
         "consolidate": consolidate,
         "successor": successor.as_ref().map(address),
         "internalFees": {"maxSompi": sompi(*max_fees), "windowSeconds": seconds},
-    })
+    });
+    if *anyone || !deny.is_empty() {
+        extend(&mut rules, json!({"anyone": anyone, "deny": deny.iter().map(address).collect::<Vec<_>>()}));
+    }
+    rules
+}
+
+/// Adds the fields of one object to another.
+fn extend(object: &mut Value, more: Value) {
+    if let (Value::Object(fields), Value::Object(more)) = (object, more) {
+        fields.extend(more);
+    }
 }
 
 fn approver(key: &ApproverKey) -> Value {

@@ -34,10 +34,16 @@ pub fn visible(text: &str) -> String {
 fn told(fact: &AuditFact<'_>, members: &[String]) -> String {
     match fact {
         AuditFact::Policy { rules, .. } => {
-            let (allow, sources) = (rules.allow.len(), rules.sources.keys());
+            let allow = if rules.anyone { "all".to_owned() } else { rules.allow.len().to_string() };
+            let deny =
+                if rules.deny.is_empty() { String::new() } else { format!(", {} denied", rules.deny.len()) };
+            let sources = rules.sources.keys();
             let sources: Vec<String> = sources.map(|name| source(name, rules.requests.get(name))).collect();
             let sources = sources.join("; ");
-            format!("policy {} in force: {allow} destinations; sources: {sources}", short(&rules.digest()))
+            format!(
+                "policy {} in force: {allow} destinations{deny}; sources: {sources}",
+                short(&rules.digest())
+            )
         }
         AuditFact::Taken { event, from, verdict } => {
             let handle = from.map_or("this member's API".to_owned(), |member| name(member, members));
@@ -110,7 +116,7 @@ fn source(SourceName(name): &SourceName, requests: Option<&RequestRules>) -> Str
 fn asked(event: &VerifiedEvent) -> String {
     let amount = event.payment.amount;
     let Ok(signed) = SignedRequest::decode(&event.evidence.bytes) else {
-        return format!("{amount}, asked by {}", event.source.0);
+        return format!("{amount}, asked by {} {}", event.source.0, event.memo).trim_end().to_owned();
     };
     let approvers: Vec<&str> = signed.approvals.iter().map(|approval| approval.approver.as_str()).collect();
     let approved = if approvers.is_empty() { "nobody".to_owned() } else { approvers.join(", ") };

@@ -119,15 +119,10 @@ mod tests {
             },
         );
         let names = keys.iter().map(|(name, _)| (*name).to_owned()).collect();
-        let api = ApiSource { approvers: names, approvals: 2, trust_ingress: false };
+        let api = ApiSource { approvers: names, approvals: 2, ..ApiSource::default() };
         let policy = PolicyFile {
             approvers: approvers.collect(),
-            sources: vec![SourceRule {
-                name: "desk".to_owned(),
-                deadline_seconds: 60,
-                max_waiting: 10_000,
-                api,
-            }],
+            sources: vec![SourceRule::new("desk", api)],
             ..PolicyFile::default()
         };
         let mut request = request();

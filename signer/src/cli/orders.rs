@@ -1,4 +1,4 @@
-//! `igra-signer cancel`, `lost`, `paid` and `quarantine`: orders of an administrator to a running signer.
+//! `igra-signer cancel`, `forbid`, `lost`, `paid` and `quarantine`: orders of an administrator to a running signer.
 
 use clap::{Args, Subcommand};
 use serde_json::Value;
@@ -14,6 +14,13 @@ pub const CANCEL_EXAMPLES: &str = "Examples:
 
 Each member's administrator speaks for that member alone: the others can still pay the event. So give this order at q members.
 If a member has approved the event before, the group then voids it with a transaction.";
+
+pub const FORBID_EXAMPLES: &str = "Examples:
+  igra-signer forbid --reason \"anna: paid by hand as refund-7\" 4f0c…
+
+A refused request or message keeps its valid signatures, and a later policy may allow it. Give this order at each member before
+you pay it in another way. The key is `details.event` of the refusal, or a Hyperlane message id without 0x. The signer cannot
+notice a wrong key, so send the event again: it must be refused as `cancelled`.";
 
 pub const LOST_EXAMPLES: &str = "Examples:
   igra-signer lost --reason \"the exchange spent its deposit again; block 8d21… shows it\" 4f0c…

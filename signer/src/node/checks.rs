@@ -47,6 +47,8 @@ pub(super) struct Checks {
     pub(super) policy: Concern,
     pub(super) tokens: Concern,
     pub(super) audit: Concern,
+    /// Set only if the signer has a folder of events.
+    pub(super) folder: Concern,
 }
 
 impl Checks {
@@ -60,14 +62,14 @@ impl Checks {
     ) -> Self {
         let (store, metrics) = (store.clone(), metrics.clone());
         let storage = Arc::new(Mutex::new(Storage { store, metrics, disk, last: None, running: None }));
-        let (standing, policy, tokens, audit) = Default::default();
-        Self { group: group.clone(), storage, chain, gossip, standing, policy, tokens, audit }
+        let (standing, policy, tokens, audit, folder) = Default::default();
+        Self { group: group.clone(), storage, chain, gossip, standing, policy, tokens, audit, folder }
     }
 
     pub(super) async fn run(self) -> Vec<Check> {
         let (storage, node, gossip) = join!(self.storage(), self.kaspa_node(), self.gossip());
         let facts = self.standing.facts();
-        vec![
+        let mut checks = vec![
             storage,
             node.with(BALANCE, facts.balance_sompi.to_string()),
             gossip.with(ABLE, facts.able),
@@ -83,7 +85,11 @@ impl Checks {
             Check::timed("memory", async { memory::check() }).await,
             Check::timed("audit", async { self.audit() }).await,
             Check::timed("clock", async { clock(self.chain.get().clock_ahead) }).await,
-        ]
+        ];
+        if let Some(verdict) = self.folder.get() {
+            checks.push(Check::timed("folder", async { verdict }).await);
+        }
+        checks
     }
 
     async fn storage(&self) -> Check {

@@ -72,7 +72,7 @@ impl Performer {
 
     fn verify(&self, from: MemberIndex, evidence: Evidence) -> Input {
         match self.verifier.verify(&evidence) {
-            Ok(event) => Input::Verified { from, event },
+            Ok(event) => Input::Verified { from, event: event.into() },
             Err(error) => {
                 tracing::debug!(from = from.0, source = evidence.source.0, %error, "a peer's evidence is not valid");
                 let (code, fault) = (error.code.as_str().to_owned(), error.code.fault());

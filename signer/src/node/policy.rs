@@ -3,15 +3,16 @@
 use std::{collections::BTreeSet, path::Path, sync::Arc};
 
 use igra_config::{
-    ApiSource, Approver, ApproverScheme, Auth, BatchRule, Config, ConfigError, FeeRule, PolicyFile, Problem,
-    Scope, SourceRule, VolumeRule, Window,
+    ApiSource, Approver, ApproverScheme, Auth, BatchRule, Config, ConfigError, ExitRule, FeeRule, PolicyFile,
+    Problem, Scope, SourceKind, SourceRule, VolumeRule, Window,
 };
 use igra_core::{
-    ApproverKey, BatchRules, Consolidate, FeeWindow, InternalRules, Millis, Policy, RequestRules, SourceName,
-    SourceRules, Volume, VolumeScope, VolumeWindow,
+    ApproverKey, BatchRules, Consolidate, ExitRules, FeeWindow, InternalRules, Millis, Policy, RequestRules,
+    SourceName, SourceRules, SourceSettings, Volume, VolumeScope, VolumeWindow,
 };
 use igra_group::{Group, Network};
-use igra_tx::{FeeLimits, Script};
+use igra_tx::{FeeLimits, Script, exit::IdPrefix};
+use serde_json::json;
 use tokio::sync::mpsc;
 
 use super::{
@@ -50,7 +51,7 @@ impl Setting {
     /// `trustIngress` lets a source pay without approvals. That is refused on mainnet. If everybody may send events, it
     /// is also refused on testnet.
     fn check_ingress(&self, path: &Path, file: &PolicyFile) -> Result<(), PolicyError> {
-        let Some(source) = file.sources.iter().find(|source| source.api.trust_ingress) else { return Ok(()) };
+        let Some(source) = file.sources.iter().find(|source| source.trusts_ingress()) else { return Ok(()) };
         let (file, name) = (path.to_owned(), source.name.clone());
         match self.group.network() {
             Network::Mainnet => Err(PolicyError::MainnetIngress { file, name }),
@@ -97,17 +98,21 @@ pub(super) fn policy(file: &PolicyFile, group: &Group) -> Result<Policy, igra_tx
         amount_min: file.amount.min_sompi.unwrap_or(default.amount_min),
         amount_max: file.amount.max_sompi,
         volumes: file.volumes.iter().flat_map(|rule| volumes(rule, file)).collect(),
-        allow: allowed(&file.destinations.allow, group)?,
+        allow: scripts(&file.destinations.allow, group)?,
         sources: file.sources.iter().map(source).collect(),
         fee: fees(&file.fee),
         batch: batch(&file.batch),
         replace_after: file.fee.replace_after_ms.map_or(default.replace_after, Millis),
         internal: internal(file, group)?,
-        requests: file.sources.iter().map(|source| requests(source, &file.approvers)).collect(),
+        requests: file.sources.iter().filter_map(|source| requests(source, &file.approvers)).collect(),
+        anyone: file.destinations.anyone,
+        deny: scripts(&file.destinations.deny, group)?,
+        exits: file.sources.iter().filter_map(|source| exits(source, &file.batch)).collect(),
+        settings: file.sources.iter().filter_map(settings).collect(),
     })
 }
 
-fn allowed(addresses: &[String], group: &Group) -> Result<BTreeSet<Script>, igra_tx::AddressError> {
+fn scripts(addresses: &[String], group: &Group) -> Result<BTreeSet<Script>, igra_tx::AddressError> {
     addresses.iter().map(|text| Script::of_address(group.network(), text)).collect()
 }
 
@@ -143,11 +148,27 @@ fn source(rule: &SourceRule) -> (SourceName, SourceRules) {
 }
 
 /// Who may ask for payments of a source.
-fn requests(rule: &SourceRule, known: &[Approver]) -> (SourceName, RequestRules) {
-    let ApiSource { approvers, approvals, trust_ingress } = &rule.api;
+fn requests(rule: &SourceRule, known: &[Approver]) -> Option<(SourceName, RequestRules)> {
+    let ApiSource { approvers, approvals, trust_ingress, without_token: _ } = rule.api()?;
     let approvers = known.iter().filter(|approver| approvers.contains(&approver.name)).map(approver);
     let (approvers, approvals, trust_ingress) = (approvers.collect(), *approvals, *trust_ingress);
-    (SourceName(rule.name.clone()), RequestRules { approvers, approvals, trust_ingress })
+    Some((SourceName(rule.name.clone()), RequestRules { approvers, approvals, trust_ingress }))
+}
+
+fn exits(rule: &SourceRule, batch_rule: &BatchRule) -> Option<(SourceName, ExitRules)> {
+    let SourceKind::Hyperlane(bridge) = &rule.kind else { return None };
+    let ExitRule { id_prefix, wait_ms } = bridge.exit.as_ref()?;
+    let rules =
+        ExitRules { prefix: IdPrefix(id_prefix.0), wait: wait_ms.map_or(batch(batch_rule).wait, Millis) };
+    Some((SourceName(rule.name.clone()), rules))
+}
+
+fn settings(rule: &SourceRule) -> Option<(SourceName, SourceSettings)> {
+    let json = match &rule.kind {
+        SourceKind::Api(api) => api.without_token.then(|| json!({"withoutToken": true}))?,
+        bridge @ (SourceKind::Hyperlane(_) | SourceKind::LayerZero(_)) => json!(bridge),
+    };
+    Some((SourceName(rule.name.clone()), SourceSettings(json.to_string())))
 }
 
 fn approver(Approver { name, scheme, public_key }: &Approver) -> (String, ApproverKey) {
@@ -327,12 +348,7 @@ mod tests {
 
     #[test]
     fn a_volume_of_each_source_becomes_one_rule_per_source() {
-        let source = |name: &str| SourceRule {
-            name: name.to_owned(),
-            deadline_seconds: 60,
-            max_waiting: 10_000,
-            api: Default::default(),
-        };
+        let source = |name: &str| SourceRule::new(name, ApiSource::open());
         let rule = VolumeRule {
             name: "daily".to_owned(),
             window: Window::UtcDay,

@@ -4,8 +4,9 @@ use std::{path::PathBuf, sync::Arc, time::Duration};
 
 use igra_core::{
     BudgetView, ClosedEvent, EndedEvent, Explanation, Forecast, GroupView, Halt, Ignored, Incomplete, Input,
-    Intake, Overview, SessionView, VerifiedEvent,
+    Intake, Overview, SessionView,
 };
+use igra_events::ProvenEvent;
 use igra_tx::EventKey;
 use tokio::{
     sync::{mpsc, oneshot},
@@ -28,12 +29,12 @@ pub type RuleNames = Arc<[String]>;
 pub enum Request {
     /// An event that a source verified here. Answered when everything that follows from it is on the disk.
     Submit {
-        event: Box<VerifiedEvent>,
+        event: Box<ProvenEvent>,
         answer: oneshot::Sender<Result<Submitted, NoAnswer>>,
     },
     /// Asks what would happen to an event now. Nothing is kept.
     Simulate {
-        event: Box<VerifiedEvent>,
+        event: Box<ProvenEvent>,
         answer: oneshot::Sender<(Forecast, RuleNames)>,
     },
     Budgets {
@@ -87,7 +88,7 @@ pub enum Request {
     /// An administrator's order. Answered when everything that follows from it is on the disk, or with the reason why
     /// it has no effect.
     Order {
-        input: Input,
+        input: Box<Input>,
         answer: oneshot::Sender<Result<(), Ignored>>,
     },
 }
@@ -136,13 +137,13 @@ impl ApiHandle {
     }
 
     /// See [`Request::Submit`]. While there is more to pay than the group can pay, it takes a little longer.
-    pub async fn submit(&self, event: VerifiedEvent) -> Result<Submitted, NoAnswer> {
+    pub async fn submit(&self, event: ProvenEvent) -> Result<Submitted, NoAnswer> {
         self.pace.wait().await;
         self.ask(|answer| Request::Submit { event: Box::new(event), answer }).await?
     }
 
     /// See [`Request::Simulate`].
-    pub async fn simulate(&self, event: VerifiedEvent) -> Result<(Forecast, RuleNames), NoAnswer> {
+    pub async fn simulate(&self, event: ProvenEvent) -> Result<(Forecast, RuleNames), NoAnswer> {
         self.ask(|answer| Request::Simulate { event: Box::new(event), answer }).await
     }
 
@@ -206,8 +207,8 @@ impl ApiHandle {
     }
 
     /// See [`Request::Order`].
-    pub async fn order(&self, input: Input) -> Result<Result<(), Ignored>, NoAnswer> {
-        self.ask(|answer| Request::Order { input, answer }).await
+    pub(crate) async fn order(&self, input: Input) -> Result<Result<(), Ignored>, NoAnswer> {
+        self.ask(|answer| Request::Order { input: Box::new(input), answer }).await
     }
 
     async fn ask<T>(&self, request: impl FnOnce(oneshot::Sender<T>) -> Request) -> Result<T, NoAnswer> {

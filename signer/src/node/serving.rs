@@ -12,8 +12,7 @@ use tokio::{
 
 use super::{ApiHandle, Health, RunError, error::in_one_line, policy::Rules, tasks::Tasks};
 use crate::{
-    api::{Access, Api, BadEvent, Identity, RateLimit, Verify, serve_admin, socket},
-    events::{VerifyCode, VerifyError},
+    api::{Access, Api, Identity, RateLimit, serve_admin, socket},
     metrics::Metrics,
 };
 
@@ -41,24 +40,8 @@ pub(super) fn api(
     access: Access,
 ) -> Result<Api, RunError> {
     let identity = Identity::new(group, me).ok_or_else(|| RunError::NoSuchMember(config.member.clone()))?;
-    Ok(Api { handle, verify: verify(rules), access, identity: Arc::new(identity), metrics: metrics.clone() })
-}
-
-/// Verifies requests under the newest policy.
-fn verify(rules: watch::Receiver<Rules>) -> Verify {
-    Arc::new(move |body| {
-        let verifier = rules.borrow().verifier.clone();
-        verifier.verify_json(body).map_err(bad_event)
-    })
-}
-
-fn bad_event(error: VerifyError) -> BadEvent {
-    BadEvent {
-        code: error.code.as_str(),
-        too_large: error.code == VerifyCode::EvidenceTooLarge,
-        field: error.field,
-        message: error.message,
-    }
+    let verifier = Arc::new(move || rules.borrow().verifier.clone());
+    Ok(Api { handle, verifier, access, identity: Arc::new(identity), metrics: metrics.clone() })
 }
 
 impl Serving {

@@ -13,7 +13,7 @@ use super::{
     auditing::keep_copies,
     checks::Checks,
     clock::{Clock, utc_now},
-    last_error, memory,
+    folder, last_error, memory,
     pace::Pace,
     perform::Performer,
     policy::{self, Rules, Setting, is_for_play},
@@ -26,7 +26,7 @@ use super::{
     tokens::TokensWatch,
 };
 use crate::{
-    api::Access,
+    api::{Access, Folder},
     audit::Copies,
     chain::{Beginning, CLOCKS_DIFFER, Chain, ChainMetrics, WatchedCoins},
     disk::Disk,
@@ -79,7 +79,7 @@ fn ready(config: Config) -> Result<Ready, RunError> {
     let group = config.group().map_err(RunError::Group)?;
     let me =
         group.index_by_name(&config.member).ok_or_else(|| RunError::NoSuchMember(config.member.clone()))?;
-    let signing_key = SigningKey::read(&config.keys.signing_key_file)?;
+    let signing_key = SigningKey::load(&config.keys)?;
     signing_key.check_member(&group, me)?;
     let transport_key = TransportKey::read(&config.keys.transport_key_file)?;
     transport_key.check_member(&group, me)?;
@@ -146,6 +146,10 @@ async fn start_edges(
     let access = access(&config, &mut tasks, checks.tokens.clone(), &metrics);
     let (newest, newest_rules) = watch::channel(rules.clone());
     let api = serving::api(&config, (&group, me), handle.clone(), &metrics, newest_rules, access)?;
+    if let Some(events) = &config.events {
+        let folder = Folder::new(events.folder.clone(), api.clone());
+        tasks.spawn("the watch over the folder of events", folder::watch(folder, checks.folder.clone()));
+    }
     serving.open_api(&config, api)?;
 
     let heartbeat = Heartbeat::new();

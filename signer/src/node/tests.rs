@@ -41,7 +41,7 @@ fn write_keys(folder: &Path, signing: u8, transport: u8) {
 fn policy(max_sompi: u64) -> PolicyFile {
     PolicyFile {
         amount: AmountRule { max_sompi: Some(Sompi(max_sompi)), ..AmountRule::default() },
-        destinations: DestinationRule { allow: vec![recipient()] },
+        destinations: DestinationRule::only(vec![recipient()]),
         sources: vec![SourceRule::new("desk", ApiSource::open())],
         ..PolicyFile::default()
     }

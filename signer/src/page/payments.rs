@@ -281,7 +281,7 @@ fn sentence(denial: &Denial, network: Network, recipient: Option<&str>) -> Marku
             DenialCode::AmountUnpayable => { "No transaction can pay " (actual) "." },
             DenialCode::AmountBelowMin => { (actual) " is less than " (allowed) ", the least that may be paid." },
             DenialCode::AmountAboveMax => { (actual) " is more than " (allowed) ", the most that may be paid at once." },
-            DenialCode::DestinationNotAllowed => {
+            DenialCode::DestinationNotAllowed | DenialCode::DestinationDenied => {
                 "The policy does not allow the recipient "
                 (words::id(&recipient.map_or_else(|| address(&denial.actual, network), str::to_owned)))
             },

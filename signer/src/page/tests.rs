@@ -54,8 +54,8 @@ async fn serve(trio: Trio, access: Access) -> Served {
             }
         }
     });
-    let verify = Arc::new(|_: &[u8]| panic!("nobody sends an event"));
-    let api = Api { handle, verify, access, identity, metrics: Metrics::new() };
+    let verifier = Arc::new(|| panic!("nobody sends an event"));
+    let api = Api { handle, verifier, access, identity, metrics: Metrics::new() };
     let often = 10_000.try_into().unwrap();
     let rate = RateLimit { per_second: often, burst: often, proxies: Arc::new([]) };
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();

@@ -21,7 +21,8 @@ async fn each_route_asks_for_the_role_that_the_description_names() {
         let role = match route.callers {
             Callers::With(role) => role,
             Callers::Everybody => {
-                assert_eq!(ask(None).await.status, StatusCode::OK, "{}", route.path);
+                let status = if route.body.is_some() { StatusCode::BAD_REQUEST } else { StatusCode::OK };
+                assert_eq!(ask(None).await.status, status, "{}", route.path);
                 continue;
             }
             Callers::AtTheSocket => {

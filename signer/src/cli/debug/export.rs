@@ -19,7 +19,7 @@ use super::{
 };
 use crate::{
     cli::{ask::wait_for, table::say_json},
-    events::{RequestJson, SignedRequest},
+    events::Submission,
     node::utc_now,
 };
 
@@ -50,8 +50,8 @@ pub struct Exported {
     pub group: Option<Value>,
     /// The event in the form of `GET /v1/events/{key}`.
     pub event: Value,
-    /// The client's request with the approvers' signatures. The store drops it when the event has ended.
-    pub request: Option<RequestJson>,
+    /// The request or the bridge's message, with its signatures. The store drops it when the event has ended.
+    pub request: Option<Submission>,
     /// This member's promises for it.
     pub promises: Value,
     /// All records of the event.
@@ -75,10 +75,7 @@ impl Export {
             policy: PolicyFile::load(&member.config.policy_file)?,
             group: group(&views),
             event,
-            request: verified
-                .map(|event| SignedRequest::decode(&event.evidence.bytes))
-                .transpose()?
-                .map(Into::into),
+            request: verified.map(|event| Submission::from_evidence(&event.evidence.bytes)).transpose()?,
             promises: serde_json::to_value::<Vec<PromiseView>>(promises)?,
             records: rows,
             others: others(&store, key.as_bytes()),

@@ -7,16 +7,12 @@ use std::{
 
 use anyhow::{Context, bail};
 use clap::Args;
-use igra_core::{Evidence, Explanation, Intake, Records, SourceName, UnixSeconds};
+use igra_core::{Explanation, Intake, Records, UnixSeconds};
 use igra_group::Sompi;
 use tracing_subscriber::fmt;
 
 use super::{export::Exported, rehearsal::Rehearsal};
-use crate::{
-    cli::Output,
-    events::{SignedRequest, Verifier},
-    node::policy_of,
-};
+use crate::{cli::Output, events::Verifier, node::policy_of};
 
 /// The most coins that the replay gives the group. A proposal does not spend more.
 const MAX_COINS: u64 = 64;
@@ -72,10 +68,9 @@ impl Replay {
             );
         };
         let group = exported.config.group()?;
-        let signed: SignedRequest = request.into_signed(group.network(), group.id())?;
-        let source = SourceName(signed.request.source.clone());
-        let evidence = Evidence { source, bytes: signed.encode() };
-        let event = match Verifier::new(&group, &exported.policy)?.verify(&evidence) {
+        // The event was taken, so its attestations had not expired then.
+        let event = match Verifier::new(&group, &exported.policy)?.verify_submission(request, UnixSeconds(0))
+        {
             Ok(event) => event,
             Err(error) => {
                 tracing::warn!(
@@ -92,7 +87,7 @@ impl Replay {
         let daa_score = exported.number("virtualDaa").unwrap_or_else(|| latest(&exported));
         let policy = policy_of(&exported.policy, &group)?;
         let mut rehearsal = Rehearsal::begin(&group, policy, Records::read(others)?, at, daa_score, &funds)?;
-        if let Intake::Denied(denial) = rehearsal.pay(event) {
+        if let Intake::Denied(denial) = rehearsal.pay(event.into()) {
             tracing::warn!(
                 code = denial.code.as_str(),
                 "a member's API would refuse the request with this code"

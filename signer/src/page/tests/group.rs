@@ -61,13 +61,7 @@ impl Trio {
     pub(super) fn new(seconds_ago: u64) -> Self {
         let group = group();
         let now = Now { monotonic: Millis(1_000), utc: UnixSeconds(utc_now().0 - seconds_ago) };
-        let api = ApiSource { trust_ingress: true, ..ApiSource::default() };
-        let source = |name: &str| SourceRule {
-            name: name.to_owned(),
-            deadline_seconds: 0,
-            max_waiting: 0,
-            api: api.clone(),
-        };
+        let source = |name: &str| SourceRule::new(name, ApiSource::open());
         let file =
             PolicyFile { sources: vec![source("invoices"), source("payroll")], ..PolicyFile::default() };
         let verifier = Verifier::new(&group, &file).unwrap();
@@ -138,7 +132,8 @@ impl Trio {
             "source": source, "id": format!("request-{}", self.requests), "recipient": address(Network::Simnet, place),
             "amountSompi": Sompi::from_kas(kas).unwrap().0.to_string(), "memo": memo,
         });
-        let event = self.verifier.verify_json(body.to_string().as_bytes()).unwrap();
+        let event =
+            igra_core::VerifiedEvent::from(self.verifier.verify_json(body.to_string().as_bytes()).unwrap());
         self.inbox.push_back((ME, Input::Event(event)));
         self.run();
     }
@@ -284,7 +279,7 @@ impl Trio {
                 }
                 Effect::Relay { to, envelope } => self.deliver(me, to, &envelope),
                 Effect::Verify { from, evidence } => {
-                    let event = self.verifier.verify(&evidence).unwrap();
+                    let event = self.verifier.verify(&evidence).unwrap().into();
                     self.inbox.push_back((me, Input::Verified { from, event }));
                 }
                 Effect::Sign { proposal } => {
@@ -348,6 +343,6 @@ fn policy() -> Policy {
         batch: igra_core::BatchRules { most: 1, wait: Millis(0) },
         replace_after: Millis(600_000),
         internal: Default::default(),
-        requests: Default::default(),
+        ..Policy::default()
     }
 }

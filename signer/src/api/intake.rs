@@ -1,0 +1,84 @@
+//! Takes an event from a client. HTTP, JSON-RPC and the folder all use this, so they give the same answers.
+
+use axum::http::StatusCode;
+use igra_core::{Intake, SessionState, SessionView};
+use igra_events::{ProvenEvent, Submission, VerifyError};
+use igra_tx::{EventKey, PayloadHash};
+
+use super::{
+    Api,
+    answers::{Receipt, legible},
+    error::ApiError,
+};
+use crate::{
+    metrics::EventOutcome,
+    node::{Submitted, utc_now},
+};
+
+impl Api {
+    /// Verifies a submission and hands it to the loop. The status says whether the event is new.
+    pub(super) async fn take(
+        &self,
+        parsed: Result<Submission, VerifyError>,
+        caller: Option<&str>,
+    ) -> Result<(StatusCode, Receipt), ApiError> {
+        let event = parsed
+            .and_then(|submission| self.verify(submission))
+            .inspect_err(|_| self.metrics.event(EventOutcome::Invalid))?;
+        let (key, source) = (event.payment.event, event.source.clone());
+        let recipient = event.payment.recipient.to_address(self.identity.network);
+        let (intake, session) = match self.handle.submit(event).await? {
+            Submitted::Halted(halt) => return Err(ApiError::halted(&halt)),
+            Submitted::Answered(intake, session) => (intake, session),
+        };
+        // The session is newer than the intake: a new event may be held, or approved already.
+        let receipt = |state, transaction| Receipt {
+            event: key,
+            state: session.as_ref().map_or(state, |session| session.state),
+
+            transaction,
+        };
+        match intake {
+            Intake::New => {
+                tracing::info!(event = %key, caller, "a client sent an event");
+                Ok((StatusCode::ACCEPTED, receipt(SessionState::Verified, None)))
+            }
+            Intake::Same(state) => {
+                self.metrics.event(EventOutcome::Same);
+                Ok((StatusCode::OK, receipt(state, None)))
+            }
+            Intake::Final(transaction) => {
+                self.metrics.event(EventOutcome::Same);
+                Ok((StatusCode::OK, receipt(SessionState::Paid, Some(transaction))))
+            }
+            Intake::Replayed { first } => {
+                self.metrics.event(EventOutcome::Replayed);
+                tracing::warn!(event = %key, caller, "the same event came with another payload");
+                Err(replayed(key, first, session.as_deref()))
+            }
+            Intake::Full { waiting } => {
+                tracing::warn!(event = %key, caller, waiting, "a client sent an event, but its source has too many open");
+                Err(ApiError::too_many_waiting(&source.0, waiting))
+            }
+            Intake::Denied(denial) => {
+                tracing::info!(event = %key, caller, code = denial.code.as_str(), "a client sent an event that is denied");
+                Err(ApiError::from(legible(denial, recipient.as_deref())).with("event", key.to_string()))
+            }
+        }
+    }
+
+    pub(super) fn verify(&self, submission: Submission) -> Result<ProvenEvent, VerifyError> {
+        (self.verifier)().verify_submission(submission, utc_now())
+    }
+}
+
+fn replayed(key: EventKey, first: PayloadHash, session: Option<&SessionView>) -> ApiError {
+    let message = "an event with this id but another payload came before, and only that one counts";
+    let error = ApiError::new(StatusCode::CONFLICT, "event_replayed", message)
+        .with("event", key.to_string())
+        .with("firstPayload", first.to_string());
+    match session.and_then(|session| session.first_seen) {
+        Some(first_seen) => error.with("firstSeen", first_seen.0),
+        None => error,
+    }
+}

@@ -1,0 +1,174 @@
+//! Answers JSON-RPC 2.0, for relayers and for clients that send many payments at once.
+
+use axum::{
+    Json,
+    body::{Body, to_bytes},
+    extract::State,
+    http::StatusCode,
+    response::{IntoResponse, Response},
+};
+use futures::{StreamExt, stream};
+use igra_config::HexBytes;
+use igra_core::SessionState;
+use igra_events::{
+    Bytes, Submission, VerifyError,
+    hyperlane::{self, Message},
+    parse_object,
+    rpc::{Call, Calls, Fault},
+};
+use igra_tx::EventKey;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json, value::RawValue};
+
+use super::{
+    Api,
+    answers::EventAnswer,
+    auth::{MayRead, MaySubmit, Refused},
+    error::ApiError,
+    handlers::unknown_event,
+};
+
+/// Room for a full batch of requests with long memos, or of messages with merkle proofs.
+const MAX_BODY_BYTES: usize = 256 * 1024;
+/// Calls of one batch that are with the loop at the same time. They share a write to the disk, and leave room in the loop's
+/// queue for others.
+const CONCURRENT_CALLS: usize = 8;
+
+const METHOD_NOT_FOUND: i32 = -32601;
+const INVALID_PARAMS: i32 = -32602;
+const REFUSED: i32 = -32000;
+const TRY_AGAIN: i32 = -32001;
+
+struct Caller {
+    name: Option<String>,
+    may_read: bool,
+}
+
+#[derive(Serialize)]
+struct Answer<'a> {
+    jsonrpc: &'static str,
+    id: Option<&'a RawValue>,
+    #[serde(flatten)]
+    outcome: Outcome,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "lowercase")]
+enum Outcome {
+    Result(Value),
+    Error(Value),
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct ByEvent {
+    event: EventKey,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct ByMessage {
+    message: Bytes,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+struct ByMessageId {
+    message_id: HexBytes<32>,
+}
+
+pub async fn serve(
+    submitter: MaySubmit,
+    reader: Result<MayRead, Refused>,
+    State(api): State<Api>,
+    body: Body,
+) -> Result<Response, ApiError> {
+    let body = to_bytes(body, MAX_BODY_BYTES).await.map_err(|_| {
+        let message = format!("the body is larger than {} KiB, or is not complete", MAX_BODY_BYTES / 1024);
+        ApiError::new(StatusCode::PAYLOAD_TOO_LARGE, "body_too_large", message)
+            .with("allowedBytes", MAX_BODY_BYTES)
+    })?;
+    let caller = Caller { name: submitter.caller, may_read: reader.is_ok() };
+    let Calls { is_batch, calls } = Calls::parse(&body);
+    let answers: Vec<_> = calls.into_iter().map(|call| answer(&api, &caller, call)).collect();
+    let answers: Vec<_> = stream::iter(answers).buffered(CONCURRENT_CALLS).collect().await;
+    Ok(match Vec::from_iter(answers.into_iter().flatten()).as_slice() {
+        [] => StatusCode::NO_CONTENT.into_response(),
+        [only] if !is_batch => Json(only).into_response(),
+        all => Json(all).into_response(),
+    })
+}
+
+async fn answer<'a>(api: &Api, caller: &Caller, call: Result<Call<'a>, Fault>) -> Option<Answer<'a>> {
+    let (outcome, id) = match call {
+        Ok(call) => {
+            let outcome = perform(api, caller, &call).await.map_or_else(refusal, Outcome::Result);
+            // A call without an id is performed, but not answered.
+            let id = call.id?;
+            (outcome, Some(id))
+        }
+        Err(fault) => (Outcome::Error(json!({"code": fault.code(), "message": fault.to_string()})), None),
+    };
+    Some(Answer { jsonrpc: "2.0", id, outcome })
+}
+
+/// The table of methods. `docs/reference/sources.md` has the same.
+async fn perform(api: &Api, caller: &Caller, call: &Call<'_>) -> Result<Value, ApiError> {
+    let params = call.params();
+    match call.method.as_str() {
+        "signing_event.submit" => submit(api, caller, Submission::parse(params)).await,
+        "events.status" => status(api, caller, parse_object(params)?).await,
+        "hyperlane.mailbox_process" => {
+            submit(api, caller, parse_object(params).map(Submission::Hyperlane)).await
+        }
+        "hyperlane.validators_and_threshold" => validators(api, parse_object(params)?),
+        "hyperlane.delivered" => delivered(api, parse_object(params)?).await,
+        _ => Err(ApiError::new(
+            StatusCode::METHOD_NOT_ALLOWED,
+            "method_not_allowed",
+            "there is no such method",
+        )),
+    }
+}
+
+async fn submit(
+    api: &Api,
+    caller: &Caller,
+    parsed: Result<Submission, VerifyError>,
+) -> Result<Value, ApiError> {
+    api.take(parsed, caller.name.as_deref()).await.map(|(_, receipt)| json!(receipt))
+}
+
+async fn status(api: &Api, caller: &Caller, ByEvent { event }: ByEvent) -> Result<Value, ApiError> {
+    if !caller.may_read {
+        return Err(ApiError::lacks_role(igra_config::Role::Read));
+    }
+    let session = api.handle.session(event).await?.ok_or_else(unknown_event)?;
+    Ok(json!(EventAnswer::new(session, &api.identity)))
+}
+
+fn validators(api: &Api, ByMessage { message }: ByMessage) -> Result<Value, ApiError> {
+    let verifier = (api.verifier)();
+    let source = verifier.source_of(&Message::parse(&message.0)?)?;
+    Ok(json!({"validators": source.validators, "threshold": source.threshold}))
+}
+
+/// This needs no right to read, because the chain shows the same to everybody.
+async fn delivered(api: &Api, ByMessageId { message_id }: ByMessageId) -> Result<Value, ApiError> {
+    let paid = api
+        .handle
+        .session(hyperlane::event_key(message_id))
+        .await?
+        .filter(|session| matches!(session.state, SessionState::Settled | SessionState::Paid));
+    Ok(json!({"delivered": paid.is_some(), "transaction": paid.and_then(|session| session.transaction)}))
+}
+
+fn refusal(error: ApiError) -> Outcome {
+    let code = match error.status {
+        StatusCode::METHOD_NOT_ALLOWED => METHOD_NOT_FOUND,
+        StatusCode::BAD_REQUEST => INVALID_PARAMS,
+        status if status.is_server_error() => TRY_AGAIN,
+        _ => REFUSED,
+    };
+    Outcome::Error(json!({"code": code, "message": error.message, "data": error.of_item()}))
+}

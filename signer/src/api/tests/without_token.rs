@@ -1,0 +1,33 @@
+//! Tests which requests need no token.
+
+use igra_events::RequestJson;
+use igra_keys::ApproverKey;
+
+use super::*;
+
+#[tokio::test]
+async fn only_a_signed_request_of_a_source_that_allows_it_needs_no_token() {
+    let api = serve(Loop::default(), tokens(), often()).await;
+    for (body, status) in [
+        (with("source", json!("desk")), StatusCode::FORBIDDEN),
+        (signed("office"), StatusCode::FORBIDDEN),
+        (with("source", json!("git")), StatusCode::BAD_REQUEST),
+        (signed("git"), StatusCode::OK),
+        // Without signatures, only the very same request shows the event.
+        (with("source", json!("git")), StatusCode::OK),
+        (with("deadline", json!(7)).replace("desk", "git"), StatusCode::BAD_REQUEST),
+        (with("source", json!("git")).replace(":5,", ":6,"), StatusCode::BAD_REQUEST),
+    ] {
+        assert_eq!(api.send(Method::POST, "/v1/signed-requests", None, &body).await.status, status, "{body}");
+    }
+}
+
+fn signed(source: &str) -> String {
+    let body = with("source", json!(source));
+    let hash =
+        RequestJson::parse(body.as_bytes()).unwrap().request().unwrap().hash(Network::Simnet, group().id());
+    let signature = hex::encode(ApproverKey::Schnorr(schnorr_key(11)).sign(&hash));
+    let mut body: Value = body.parse().unwrap();
+    body["approvals"] = json!([{"approver": "anna", "signature": signature}]);
+    body.to_string()
+}
