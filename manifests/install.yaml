@@ -34,7 +34,7 @@ spec:
     - {port: 6443, protocol: TCP}
     - {port: 8443, protocol: TCP}
     - {port: 16443, protocol: TCP}
-  - ports: [{port: 9090, protocol: TCP}]
+  - ports: [{port: 9090, protocol: TCP}, {port: api, protocol: TCP}]
     to:
     - namespaceSelector: {}
       podSelector:
@@ -225,7 +225,21 @@ spec:
                 description: The addresses that the group may pay.
                 properties:
                   allow:
-                    description: Addresses that the group may pay. If the list is empty or absent, the group pays nobody.
+                    description: Addresses that the group may pay. Without them and without `anyone`, the group pays nobody.
+                    items:
+                      maxLength: 90
+                      type: string
+                    maxItems: 256
+                    type: array
+                    x-kubernetes-list-type: set
+                    x-kubernetes-validations:
+                    - messageExpression: '''not a Kaspa address; wrong: %s''.format([self.filter(e, !e.matches(''^(kaspa|kaspatest|kaspadev|kaspasim):[a-z0-9]{60,70}$''))])'
+                      rule: self.all(e, e.matches('^(kaspa|kaspatest|kaspadev|kaspasim):[a-z0-9]{60,70}$'))
+                  anyone:
+                    description: With true, the group may pay every address. Set this instead of `allow`, and limit the loss with `volumes`.
+                    type: boolean
+                  deny:
+                    description: Addresses that the group never pays, whatever `allow` and `anyone` say.
                     items:
                       maxLength: 90
                       type: string
@@ -236,6 +250,11 @@ spec:
                     - messageExpression: '''not a Kaspa address; wrong: %s''.format([self.filter(e, !e.matches(''^(kaspa|kaspatest|kaspadev|kaspasim):[a-z0-9]{60,70}$''))])'
                       rule: self.all(e, e.matches('^(kaspa|kaspatest|kaspadev|kaspasim):[a-z0-9]{60,70}$'))
                 type: object
+                x-kubernetes-validations:
+                - fieldPath: .anyone
+                  message: 'with anyone: true the list allow would limit nothing: set only one of them'
+                  reason: FieldValueInvalid
+                  rule: '!has(self.anyone) || !self.anyone || !has(self.allow) || size(self.allow) == 0'
               fee:
                 description: Limits on the fees of transactions.
                 properties:
@@ -314,6 +333,11 @@ spec:
                             For development only: a valid token of one member's API is enough, and no approver signs. Not allowed together
                             with `approvals`, on mainnet, or with an API that is open to everyone.
                           type: boolean
+                        withoutToken:
+                          description: |-
+                            With true, a request with its approvals needs no token of the API. PaymentRequests need this, because the operator
+                            has no token.
+                          type: boolean
                       type: object
                       x-kubernetes-validations:
                       - fieldPath: .approvals
@@ -328,11 +352,14 @@ spec:
                         message: 'trustIngress replaces approvals: set only one of them'
                         reason: FieldValueInvalid
                         rule: '!self.trustIngress || self.approvals == 0'
+                      - fieldPath: .withoutToken
+                        message: 'withoutToken needs approvers: together with trustIngress, everyone could pay'
+                        reason: FieldValueInvalid
+                        rule: '!self.trustIngress || !has(self.withoutToken) || !self.withoutToken'
                     deadline:
-                      default: 24h
                       description: |-
                         The deadline of events that have none of their own: how long after first seeing an event a member may still
-                        approve it for the first time. At most 30 days.
+                        approve it for the first time. At most `720h`, which is the default for a bridge. For `api` it is `24h`.
                       maxLength: 24
                       type: string
                       x-kubernetes-validations:
@@ -340,6 +367,239 @@ spec:
                         rule: self.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$') && self != '' && duration(self) >= duration('1s')
                       - message: deadline is at most 720h, which is 30 days
                         rule: '!self.matches(''^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$'') || self == '''' || duration(self) <= duration(''720h'')'
+                    hyperlane:
+                      description: Hyperlane messages from one contract. Write all hex in quotes.
+                      properties:
+                        decimals:
+                          description: 'With the decoder `warp`: how many decimals the amounts in the messages have.'
+                          format: int32
+                          maximum: 24
+                          minimum: 0
+                          type: integer
+                        decoder:
+                          description: The format of the messages' bodies.
+                          enum:
+                          - warp
+                          - igra-v1
+                          - igra-exit
+                          type: string
+                        destination:
+                          description: The domain under which that contract knows Kaspa.
+                          format: int64
+                          maximum: 4294967295
+                          minimum: 0
+                          type: integer
+                        exit:
+                          description: 'With the decoder `igra-exit`: the form of the transactions.'
+                          properties:
+                            idPrefix:
+                              description: 'The first four hex digits of each transaction id: "97b1" on mainnet, "97b4" on testnet.'
+                              pattern: ^(0x)?[0-9a-fA-F]{4}$
+                              type: string
+                            waitMs:
+                              description: Replaces `batch.waitMs` for these exits. Other payments do not wait with them.
+                              format: int64
+                              maximum: 600000
+                              minimum: 0
+                              type: integer
+                          required:
+                          - idPrefix
+                          type: object
+                        firstNonce:
+                          description: |-
+                            The nonce of the first message that this group pays. Old proofs stay valid, so it must be above every message that
+                            somebody else has paid. 0 for a new bridge.
+                          format: int64
+                          maximum: 4294967295
+                          minimum: 0
+                          type: integer
+                        origin:
+                          description: The domain of the other chain.
+                          format: int64
+                          maximum: 4294967295
+                          minimum: 0
+                          type: integer
+                        recipient:
+                          description: The recipient under which that contract knows this group. Not with the decoder `igra-v1`.
+                          maxLength: 66
+                          type: string
+                          x-kubernetes-validations:
+                          - message: 40 or 64 digits of hex are needed
+                            rule: self.matches('^(0x)?([0-9a-fA-F]{24})?[0-9a-fA-F]{40}$')
+                        sender:
+                          description: The contract there that may ask for payments.
+                          maxLength: 66
+                          type: string
+                          x-kubernetes-validations:
+                          - message: 40 or 64 digits of hex are needed
+                            rule: self.matches('^(0x)?([0-9a-fA-F]{24})?[0-9a-fA-F]{40}$')
+                        threshold:
+                          description: How many validators must sign a message. So many of them can make the group pay.
+                          format: int32
+                          maximum: 50
+                          minimum: 1
+                          type: integer
+                        treeHook:
+                          description: The merkle tree hook there.
+                          maxLength: 66
+                          type: string
+                          x-kubernetes-validations:
+                          - message: 40 or 64 digits of hex are needed
+                            rule: self.matches('^(0x)?([0-9a-fA-F]{24})?[0-9a-fA-F]{40}$')
+                        validators:
+                          description: The validators, by their EVM addresses.
+                          items:
+                            maxLength: 42
+                            pattern: ^(0x)?[0-9a-fA-F]{40}$
+                            type: string
+                          maxItems: 50
+                          minItems: 1
+                          type: array
+                      required:
+                      - decoder
+                      - destination
+                      - firstNonce
+                      - origin
+                      - sender
+                      - threshold
+                      - treeHook
+                      - validators
+                      type: object
+                      x-kubernetes-validations:
+                      - fieldPath: .threshold
+                        message: threshold is larger than the number of validators
+                        reason: FieldValueInvalid
+                        rule: self.threshold <= size(self.validators)
+                      - fieldPath: .recipient
+                        message: set recipient with the decoder warp or igra-exit, and with no other
+                        reason: FieldValueInvalid
+                        rule: has(self.recipient) == (self.decoder in ["warp", "igra-exit"])
+                      - fieldPath: .decimals
+                        message: set decimals with the decoder warp, and with no other
+                        reason: FieldValueInvalid
+                        rule: has(self.decimals) == (self.decoder in ["warp"])
+                      - fieldPath: .exit
+                        message: set exit with the decoder igra-exit, and with no other
+                        reason: FieldValueInvalid
+                        rule: has(self.exit) == (self.decoder in ["igra-exit"])
+                    layerzero:
+                      description: LayerZero v2 packets from one token contract. LayerZero has no endpoint for Kaspa yet. Write all hex in quotes.
+                      properties:
+                        confirmations:
+                          description: The fewest confirmations on the other chain that an attestation may state.
+                          format: int64
+                          minimum: 0
+                          type: integer
+                        decimals:
+                          description: The token's shared decimals, usually 6.
+                          format: int32
+                          maximum: 24
+                          minimum: 0
+                          type: integer
+                        destination:
+                          description: The endpoint id under which that contract knows Kaspa.
+                          format: int64
+                          maximum: 4294967295
+                          minimum: 0
+                          type: integer
+                        firstNonce:
+                          description: The nonce of the first packet that this group pays. It must be above every packet that somebody else has paid.
+                          format: int64
+                          minimum: 0
+                          type: integer
+                        optionalThreshold:
+                          default: 0
+                          description: How many optional verifiers must attest it too.
+                          format: int32
+                          maximum: 255
+                          minimum: 0
+                          type: integer
+                        origin:
+                          description: The endpoint id of the other chain.
+                          format: int64
+                          maximum: 4294967295
+                          minimum: 0
+                          type: integer
+                        receiver:
+                          description: The peer under which that contract knows this group.
+                          maxLength: 66
+                          type: string
+                          x-kubernetes-validations:
+                          - message: 40 or 64 digits of hex are needed
+                            rule: self.matches('^(0x)?([0-9a-fA-F]{24})?[0-9a-fA-F]{40}$')
+                        sender:
+                          description: The token contract there.
+                          maxLength: 66
+                          type: string
+                          x-kubernetes-validations:
+                          - message: 40 or 64 digits of hex are needed
+                            rule: self.matches('^(0x)?([0-9a-fA-F]{24})?[0-9a-fA-F]{40}$')
+                        target:
+                          description: The address of the receive library, which is part of what they sign.
+                          pattern: ^(0x)?[0-9a-fA-F]{40}$
+                          type: string
+                        verifiers:
+                          description: The verifiers (DVNs). Each one that is not optional must attest a packet.
+                          items:
+                            properties:
+                              name:
+                                description: The name that its attestations give.
+                                maxLength: 40
+                                minLength: 1
+                                type: string
+                              optional:
+                                default: false
+                                description: With true, it counts towards `optionalThreshold`.
+                                type: boolean
+                              signers:
+                                description: Its keys, by their EVM addresses. A key may belong to one verifier only.
+                                items:
+                                  maxLength: 42
+                                  pattern: ^(0x)?[0-9a-fA-F]{40}$
+                                  type: string
+                                maxItems: 50
+                                minItems: 1
+                                type: array
+                              threshold:
+                                description: How many of its keys must sign.
+                                format: int32
+                                maximum: 50
+                                minimum: 1
+                                type: integer
+                            required:
+                            - name
+                            - signers
+                            - threshold
+                            type: object
+                            x-kubernetes-validations:
+                            - fieldPath: .threshold
+                              message: threshold is larger than the number of signers
+                              reason: FieldValueInvalid
+                              rule: self.threshold <= size(self.signers)
+                          maxItems: 16
+                          minItems: 1
+                          type: array
+                          x-kubernetes-list-map-keys:
+                          - name
+                          x-kubernetes-list-type: map
+                        vid:
+                          description: The verifiers' id of the destination, which is part of what they sign.
+                          format: int64
+                          maximum: 4294967295
+                          minimum: 0
+                          type: integer
+                      required:
+                      - confirmations
+                      - decimals
+                      - destination
+                      - firstNonce
+                      - origin
+                      - receiver
+                      - sender
+                      - target
+                      - verifiers
+                      - vid
+                      type: object
                     maxWaiting:
                       description: |-
                         How many events of this source may wait at the same time, by default 10000. Further requests are told to come
@@ -357,9 +617,11 @@ spec:
                       - message: a name has lower-case letters, digits, dashes and dots, and begins and ends with a letter or digit
                         rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                   required:
-                  - api
                   - name
                   type: object
+                  x-kubernetes-validations:
+                  - message: a source needs exactly one of api, hyperlane and layerzero
+                    rule: '[has(self.api), has(self.hyperlane), has(self.layerzero)].exists_one(set, set)'
                 maxItems: 16
                 type: array
                 x-kubernetes-list-map-keys:
@@ -431,7 +693,7 @@ spec:
             - fieldPath: .sources
               message: a source names an approver that is not among the approvers
               reason: FieldValueInvalid
-              rule: '!has(self.sources) || self.sources.all(s, s.api.approvers.all(a, has(self.approvers) && self.approvers.exists(p, p.name == a)))'
+              rule: '!has(self.sources) || self.sources.all(s, !has(s.api) || s.api.approvers.all(a, has(self.approvers) && self.approvers.exists(p, p.name == a)))'
           status:
             description: Whether signers can enforce the policy.
             properties:
@@ -472,6 +734,209 @@ spec:
         required:
         - spec
         title: GroupPolicy
+        type: object
+    served: true
+    storage: true
+    subresources:
+      status: {}
+---
+# Source: igra-operator/templates/crds/paymentrequests.igra.dev.yaml
+# Written by `igra-operator crds`; do not edit.
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  annotations:
+    helm.sh/resource-policy: keep
+  name: paymentrequests.igra.dev
+spec:
+  group: igra.dev
+  names:
+    categories:
+    - igra
+    kind: PaymentRequest
+    plural: paymentrequests
+    shortNames:
+    - payreq
+    singular: paymentrequest
+  scope: Namespaced
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: .spec.groupRef.name
+      name: Group
+      type: string
+    - jsonPath: .spec.amount
+      name: KAS
+      type: string
+    - jsonPath: .status.state
+      name: State
+      type: string
+    - jsonPath: .status.refusal.code
+      name: Refusal
+      type: string
+    - jsonPath: .metadata.creationTimestamp
+      name: Age
+      type: date
+    - jsonPath: .status.transaction
+      name: Transaction
+      priority: 1
+      type: string
+    name: v1alpha1
+    schema:
+      openAPIV3Schema:
+        description: One payment of a SignerGroup. Deleting it does not cancel the payment
+        properties:
+          metadata:
+            properties:
+              name:
+                type: string
+            type: object
+          spec:
+            description: A payment with the signatures of its approvers. `igra pay --manifest` makes one. Only `approvals` can be changed.
+            properties:
+              amount:
+                description: KAS in quotes.
+                maxLength: 20
+                type: string
+                x-kubernetes-validations:
+                - message: amount is KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
+                  rule: self.matches('^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$')
+              approvals:
+                description: The signatures. `igra approve` adds one.
+                items:
+                  properties:
+                    approver:
+                      description: The approver's name in the policy.
+                      maxLength: 40
+                      minLength: 1
+                      type: string
+                    signature:
+                      description: 128 digits of hex.
+                      pattern: ^[0-9a-f]{128}$
+                      type: string
+                  required:
+                  - approver
+                  - signature
+                  type: object
+                maxItems: 32
+                type: array
+                x-kubernetes-list-map-keys:
+                - approver
+                x-kubernetes-list-type: map
+              deadline:
+                description: No member approves the payment after this time. It is required, so that an old file in Git is harmless.
+                format: date-time
+                type: string
+              groupRef:
+                description: The SignerGroup that pays. It is in the same namespace.
+                properties:
+                  name:
+                    description: The name of the object.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                    x-kubernetes-validations:
+                    - message: a name has lower-case letters, digits, dashes and dots, and begins and ends with a letter or digit
+                      rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                required:
+                - name
+                type: object
+              id:
+                description: The group pays each id of a source once, on whatever way it comes.
+                maxLength: 128
+                minLength: 1
+                type: string
+              memo:
+                default: ''
+                description: A note for people.
+                maxLength: 1024
+                type: string
+              recipient:
+                description: The address to pay.
+                maxLength: 90
+                type: string
+              source:
+                description: 'A source of the group''s policy. It needs `api.withoutToken: true`.'
+                maxLength: 40
+                minLength: 1
+                type: string
+            required:
+            - amount
+            - approvals
+            - deadline
+            - groupRef
+            - id
+            - recipient
+            - source
+            type: object
+            x-kubernetes-validations:
+            - message: only approvals can change, because the group may have taken this request already
+              reason: FieldValueForbidden
+              rule: self.groupRef == oldSelf.groupRef && self.source == oldSelf.source && self.id == oldSelf.id && self.recipient == oldSelf.recipient && self.amount == oldSelf.amount && self.deadline == oldSelf.deadline && self.memo == oldSelf.memo
+          status:
+            description: The payment as the local members see it.
+            properties:
+              conditions:
+                description: The condition `Paid`. Its message says what the payment waits for.
+                items:
+                  properties:
+                    lastTransitionTime:
+                      format: date-time
+                      type: string
+                    message:
+                      type: string
+                    observedGeneration:
+                      format: int64
+                      type: integer
+                    reason:
+                      type: string
+                    status:
+                      type: string
+                    type:
+                      type: string
+                  required:
+                  - lastTransitionTime
+                  - message
+                  - reason
+                  - status
+                  - type
+                  type: object
+                type: array
+                x-kubernetes-list-map-keys:
+                - type
+                x-kubernetes-list-type: map
+              event:
+                description: The key of the event, once the group has one with this id.
+                type: string
+              observedGeneration:
+                description: The generation of the request that the members were asked about.
+                format: int64
+                type: integer
+              refusal:
+                description: Why the members refuse it, or the rule that holds it.
+                properties:
+                  code:
+                    description: The code of the signers' API, for example `amount_above_max`.
+                    type: string
+                  message:
+                    description: The same in words, with the rule.
+                    type: string
+                required:
+                - code
+                - message
+                type: object
+              state:
+                default: ''
+                description: |-
+                  `pending` until a member has answered, `refused` if none took it, `conflict` if its id came before with another
+                  request, and otherwise its state in the signers' API.
+                type: string
+              transaction:
+                description: The id of its transaction. It can change until the state is `settled`.
+                type: string
+            type: object
+        required:
+        - spec
+        title: PaymentRequest
         type: object
     served: true
     storage: true
@@ -664,6 +1129,10 @@ spec:
                 x-kubernetes-validations:
                 - message: depths must satisfy coin <= settled <= final and deposit <= final
                   rule: self.coin <= self.settled && self.settled <= self.final && self.deposit <= self.final
+              expectedAddress:
+                description: The address that the group must have. If its keys give another one, the group is invalid and gets no pods.
+                maxLength: 90
+                type: string
               gossip:
                 default:
                   port: 31120
@@ -797,6 +1266,20 @@ spec:
                                 rule: self.all(e, e.matches('^grpc://(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$'))
                           required:
                           - endpoints
+                          type: object
+                        keyPasswordSecretRef:
+                          description: 'If `signing.key` is encrypted: the Secret that has its password under the key `key.password`.'
+                          properties:
+                            name:
+                              description: The name of the object.
+                              maxLength: 253
+                              minLength: 1
+                              type: string
+                              x-kubernetes-validations:
+                              - message: a name has lower-case letters, digits, dashes and dots, and begins and ends with a letter or digit
+                                rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                          required:
+                          - name
                           type: object
                         keySecretRef:
                           description: |-
@@ -2186,6 +2669,17 @@ spec:
                     x-kubernetes-validations:
                     - messageExpression: '''a public key is 64 digits of lower-case hex, or 66 starting with 02 or 03; wrong: %s''.format([self.filter(e, !e.matches(''^(0[23])?[0-9a-f]{64}$''))])'
                       rule: self.all(e, e.matches('^(0[23])?[0-9a-f]{64}$'))
+                  scriptOrder:
+                    description: 'If that group has a `scriptOrder`: the same public keys in that order.'
+                    items:
+                      maxLength: 66
+                      type: string
+                    maxItems: 15
+                    type: array
+                    x-kubernetes-list-type: atomic
+                    x-kubernetes-validations:
+                    - messageExpression: '''a public key is 64 digits of lower-case hex, or 66 starting with 02 or 03; wrong: %s''.format([self.filter(e, !e.matches(''^(0[23])?[0-9a-f]{64}$''))])'
+                      rule: self.all(e, e.matches('^(0[23])?[0-9a-f]{64}$'))
                   signatureScheme:
                     default: schnorr
                     description: The signature scheme of that wallet.
@@ -2267,6 +2761,16 @@ spec:
                     - message: deadline is a duration, for example 30s, 90m, 24h or 1h30m
                       rule: self.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$') && self != '' && duration(self) >= duration('1s')
                 type: object
+              scriptOrder:
+                description: |-
+                  For a wallet that exists already: the names of all members, in the order of their keys in its script. By default the
+                  keys are sorted. The address depends on the order, so it cannot be added, changed or removed later.
+                items:
+                  maxLength: 15
+                  type: string
+                maxItems: 15
+                type: array
+                x-kubernetes-list-type: atomic
               signatureScheme:
                 default: schnorr
                 description: The signature scheme of the wallet. Signers support only `schnorr` so far. Cannot be changed.
@@ -2377,6 +2881,14 @@ spec:
               message: predecessor is immutable
               reason: FieldValueForbidden
               rule: has(self.predecessor) == has(oldSelf.predecessor) && (!has(self.predecessor) || self.predecessor == oldSelf.predecessor)
+            - fieldPath: .scriptOrder
+              message: scriptOrder is immutable
+              reason: FieldValueForbidden
+              rule: has(self.scriptOrder) == has(oldSelf.scriptOrder) && (!has(self.scriptOrder) || self.scriptOrder == oldSelf.scriptOrder)
+            - fieldPath: .scriptOrder
+              message: scriptOrder must name each member exactly once
+              reason: FieldValueInvalid
+              rule: '!has(self.scriptOrder) || size(self.scriptOrder) == size(self.members) && self.members.all(m, m.name in self.scriptOrder)'
           status:
             description: The state of the group, as the operator sees it.
             properties:
@@ -2537,10 +3049,10 @@ rules:
   resources: [signergroups]
   verbs: [get, list, watch]
 - apiGroups: [igra.dev]
-  resources: [grouppolicies]
+  resources: [grouppolicies, paymentrequests]
   verbs: [list, watch]
 - apiGroups: [igra.dev]
-  resources: [signergroups/status, grouppolicies/status]
+  resources: [signergroups/status, grouppolicies/status, paymentrequests/status]
   verbs: [patch]
 - apiGroups: [apps]
   resources: [statefulsets]
@@ -2762,6 +3274,7 @@ spec:
       v.name == 'config' ? has(v.projected) && v.projected.sources.all(s, has(s.configMap)) :
       v.name == 'data' ? v.?persistentVolumeClaim.?claimName.orValue('') == object.metadata.name :
       v.name == 'keys' ? v.?secret.?items.orValue([]).map(i, i.key) == ['signing.key', 'transport.key'] :
+      v.name == 'password' ? v.?secret.?items.orValue([]).map(i, i.key) == ['key.password'] :
       v.name == 'tokens' && v.?secret.?items.orValue([]).map(i, i.key) == ['tokens.yaml'])
   - message: volumes and the termination message must be at their usual paths
     expression: >-

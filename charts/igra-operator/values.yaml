@@ -19,7 +19,7 @@ watchNamespaces: []
 replicas: 2
 
 crds:
-  # Installs and upgrades the definitions of SignerGroup and GroupPolicy. Only one release of a cluster may do that.
+  # Installs and upgrades the definitions of our three custom resources. Only one release of a cluster may do that.
   enabled: true
   # Keeps the definitions and the deletion guards when the chart is uninstalled. With false, that deletes every group.
   keep: true

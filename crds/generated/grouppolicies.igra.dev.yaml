@@ -146,7 +146,21 @@ spec:
                 description: The addresses that the group may pay.
                 properties:
                   allow:
-                    description: Addresses that the group may pay. If the list is empty or absent, the group pays nobody.
+                    description: Addresses that the group may pay. Without them and without `anyone`, the group pays nobody.
+                    items:
+                      maxLength: 90
+                      type: string
+                    maxItems: 256
+                    type: array
+                    x-kubernetes-list-type: set
+                    x-kubernetes-validations:
+                    - messageExpression: '''not a Kaspa address; wrong: %s''.format([self.filter(e, !e.matches(''^(kaspa|kaspatest|kaspadev|kaspasim):[a-z0-9]{60,70}$''))])'
+                      rule: self.all(e, e.matches('^(kaspa|kaspatest|kaspadev|kaspasim):[a-z0-9]{60,70}$'))
+                  anyone:
+                    description: With true, the group may pay every address. Set this instead of `allow`, and limit the loss with `volumes`.
+                    type: boolean
+                  deny:
+                    description: Addresses that the group never pays, whatever `allow` and `anyone` say.
                     items:
                       maxLength: 90
                       type: string
@@ -157,6 +171,11 @@ spec:
                     - messageExpression: '''not a Kaspa address; wrong: %s''.format([self.filter(e, !e.matches(''^(kaspa|kaspatest|kaspadev|kaspasim):[a-z0-9]{60,70}$''))])'
                       rule: self.all(e, e.matches('^(kaspa|kaspatest|kaspadev|kaspasim):[a-z0-9]{60,70}$'))
                 type: object
+                x-kubernetes-validations:
+                - fieldPath: .anyone
+                  message: 'with anyone: true the list allow would limit nothing: set only one of them'
+                  reason: FieldValueInvalid
+                  rule: '!has(self.anyone) || !self.anyone || !has(self.allow) || size(self.allow) == 0'
               fee:
                 description: Limits on the fees of transactions.
                 properties:
@@ -235,6 +254,11 @@ spec:
                             For development only: a valid token of one member's API is enough, and no approver signs. Not allowed together
                             with `approvals`, on mainnet, or with an API that is open to everyone.
                           type: boolean
+                        withoutToken:
+                          description: |-
+                            With true, a request with its approvals needs no token of the API. PaymentRequests need this, because the operator
+                            has no token.
+                          type: boolean
                       type: object
                       x-kubernetes-validations:
                       - fieldPath: .approvals
@@ -249,11 +273,14 @@ spec:
                         message: 'trustIngress replaces approvals: set only one of them'
                         reason: FieldValueInvalid
                         rule: '!self.trustIngress || self.approvals == 0'
+                      - fieldPath: .withoutToken
+                        message: 'withoutToken needs approvers: together with trustIngress, everyone could pay'
+                        reason: FieldValueInvalid
+                        rule: '!self.trustIngress || !has(self.withoutToken) || !self.withoutToken'
                     deadline:
-                      default: 24h
                       description: |-
                         The deadline of events that have none of their own: how long after first seeing an event a member may still
-                        approve it for the first time. At most 30 days.
+                        approve it for the first time. At most `720h`, which is the default for a bridge. For `api` it is `24h`.
                       maxLength: 24
                       type: string
                       x-kubernetes-validations:
@@ -261,6 +288,239 @@ spec:
                         rule: self.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$') && self != '' && duration(self) >= duration('1s')
                       - message: deadline is at most 720h, which is 30 days
                         rule: '!self.matches(''^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$'') || self == '''' || duration(self) <= duration(''720h'')'
+                    hyperlane:
+                      description: Hyperlane messages from one contract. Write all hex in quotes.
+                      properties:
+                        decimals:
+                          description: 'With the decoder `warp`: how many decimals the amounts in the messages have.'
+                          format: int32
+                          maximum: 24
+                          minimum: 0
+                          type: integer
+                        decoder:
+                          description: The format of the messages' bodies.
+                          enum:
+                          - warp
+                          - igra-v1
+                          - igra-exit
+                          type: string
+                        destination:
+                          description: The domain under which that contract knows Kaspa.
+                          format: int64
+                          maximum: 4294967295
+                          minimum: 0
+                          type: integer
+                        exit:
+                          description: 'With the decoder `igra-exit`: the form of the transactions.'
+                          properties:
+                            idPrefix:
+                              description: 'The first four hex digits of each transaction id: "97b1" on mainnet, "97b4" on testnet.'
+                              pattern: ^(0x)?[0-9a-fA-F]{4}$
+                              type: string
+                            waitMs:
+                              description: Replaces `batch.waitMs` for these exits. Other payments do not wait with them.
+                              format: int64
+                              maximum: 600000
+                              minimum: 0
+                              type: integer
+                          required:
+                          - idPrefix
+                          type: object
+                        firstNonce:
+                          description: |-
+                            The nonce of the first message that this group pays. Old proofs stay valid, so it must be above every message that
+                            somebody else has paid. 0 for a new bridge.
+                          format: int64
+                          maximum: 4294967295
+                          minimum: 0
+                          type: integer
+                        origin:
+                          description: The domain of the other chain.
+                          format: int64
+                          maximum: 4294967295
+                          minimum: 0
+                          type: integer
+                        recipient:
+                          description: The recipient under which that contract knows this group. Not with the decoder `igra-v1`.
+                          maxLength: 66
+                          type: string
+                          x-kubernetes-validations:
+                          - message: 40 or 64 digits of hex are needed
+                            rule: self.matches('^(0x)?([0-9a-fA-F]{24})?[0-9a-fA-F]{40}$')
+                        sender:
+                          description: The contract there that may ask for payments.
+                          maxLength: 66
+                          type: string
+                          x-kubernetes-validations:
+                          - message: 40 or 64 digits of hex are needed
+                            rule: self.matches('^(0x)?([0-9a-fA-F]{24})?[0-9a-fA-F]{40}$')
+                        threshold:
+                          description: How many validators must sign a message. So many of them can make the group pay.
+                          format: int32
+                          maximum: 50
+                          minimum: 1
+                          type: integer
+                        treeHook:
+                          description: The merkle tree hook there.
+                          maxLength: 66
+                          type: string
+                          x-kubernetes-validations:
+                          - message: 40 or 64 digits of hex are needed
+                            rule: self.matches('^(0x)?([0-9a-fA-F]{24})?[0-9a-fA-F]{40}$')
+                        validators:
+                          description: The validators, by their EVM addresses.
+                          items:
+                            maxLength: 42
+                            pattern: ^(0x)?[0-9a-fA-F]{40}$
+                            type: string
+                          maxItems: 50
+                          minItems: 1
+                          type: array
+                      required:
+                      - decoder
+                      - destination
+                      - firstNonce
+                      - origin
+                      - sender
+                      - threshold
+                      - treeHook
+                      - validators
+                      type: object
+                      x-kubernetes-validations:
+                      - fieldPath: .threshold
+                        message: threshold is larger than the number of validators
+                        reason: FieldValueInvalid
+                        rule: self.threshold <= size(self.validators)
+                      - fieldPath: .recipient
+                        message: set recipient with the decoder warp or igra-exit, and with no other
+                        reason: FieldValueInvalid
+                        rule: has(self.recipient) == (self.decoder in ["warp", "igra-exit"])
+                      - fieldPath: .decimals
+                        message: set decimals with the decoder warp, and with no other
+                        reason: FieldValueInvalid
+                        rule: has(self.decimals) == (self.decoder in ["warp"])
+                      - fieldPath: .exit
+                        message: set exit with the decoder igra-exit, and with no other
+                        reason: FieldValueInvalid
+                        rule: has(self.exit) == (self.decoder in ["igra-exit"])
+                    layerzero:
+                      description: LayerZero v2 packets from one token contract. LayerZero has no endpoint for Kaspa yet. Write all hex in quotes.
+                      properties:
+                        confirmations:
+                          description: The fewest confirmations on the other chain that an attestation may state.
+                          format: int64
+                          minimum: 0
+                          type: integer
+                        decimals:
+                          description: The token's shared decimals, usually 6.
+                          format: int32
+                          maximum: 24
+                          minimum: 0
+                          type: integer
+                        destination:
+                          description: The endpoint id under which that contract knows Kaspa.
+                          format: int64
+                          maximum: 4294967295
+                          minimum: 0
+                          type: integer
+                        firstNonce:
+                          description: The nonce of the first packet that this group pays. It must be above every packet that somebody else has paid.
+                          format: int64
+                          minimum: 0
+                          type: integer
+                        optionalThreshold:
+                          default: 0
+                          description: How many optional verifiers must attest it too.
+                          format: int32
+                          maximum: 255
+                          minimum: 0
+                          type: integer
+                        origin:
+                          description: The endpoint id of the other chain.
+                          format: int64
+                          maximum: 4294967295
+                          minimum: 0
+                          type: integer
+                        receiver:
+                          description: The peer under which that contract knows this group.
+                          maxLength: 66
+                          type: string
+                          x-kubernetes-validations:
+                          - message: 40 or 64 digits of hex are needed
+                            rule: self.matches('^(0x)?([0-9a-fA-F]{24})?[0-9a-fA-F]{40}$')
+                        sender:
+                          description: The token contract there.
+                          maxLength: 66
+                          type: string
+                          x-kubernetes-validations:
+                          - message: 40 or 64 digits of hex are needed
+                            rule: self.matches('^(0x)?([0-9a-fA-F]{24})?[0-9a-fA-F]{40}$')
+                        target:
+                          description: The address of the receive library, which is part of what they sign.
+                          pattern: ^(0x)?[0-9a-fA-F]{40}$
+                          type: string
+                        verifiers:
+                          description: The verifiers (DVNs). Each one that is not optional must attest a packet.
+                          items:
+                            properties:
+                              name:
+                                description: The name that its attestations give.
+                                maxLength: 40
+                                minLength: 1
+                                type: string
+                              optional:
+                                default: false
+                                description: With true, it counts towards `optionalThreshold`.
+                                type: boolean
+                              signers:
+                                description: Its keys, by their EVM addresses. A key may belong to one verifier only.
+                                items:
+                                  maxLength: 42
+                                  pattern: ^(0x)?[0-9a-fA-F]{40}$
+                                  type: string
+                                maxItems: 50
+                                minItems: 1
+                                type: array
+                              threshold:
+                                description: How many of its keys must sign.
+                                format: int32
+                                maximum: 50
+                                minimum: 1
+                                type: integer
+                            required:
+                            - name
+                            - signers
+                            - threshold
+                            type: object
+                            x-kubernetes-validations:
+                            - fieldPath: .threshold
+                              message: threshold is larger than the number of signers
+                              reason: FieldValueInvalid
+                              rule: self.threshold <= size(self.signers)
+                          maxItems: 16
+                          minItems: 1
+                          type: array
+                          x-kubernetes-list-map-keys:
+                          - name
+                          x-kubernetes-list-type: map
+                        vid:
+                          description: The verifiers' id of the destination, which is part of what they sign.
+                          format: int64
+                          maximum: 4294967295
+                          minimum: 0
+                          type: integer
+                      required:
+                      - confirmations
+                      - decimals
+                      - destination
+                      - firstNonce
+                      - origin
+                      - receiver
+                      - sender
+                      - target
+                      - verifiers
+                      - vid
+                      type: object
                     maxWaiting:
                       description: |-
                         How many events of this source may wait at the same time, by default 10000. Further requests are told to come
@@ -278,9 +538,11 @@ spec:
                       - message: a name has lower-case letters, digits, dashes and dots, and begins and ends with a letter or digit
                         rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                   required:
-                  - api
                   - name
                   type: object
+                  x-kubernetes-validations:
+                  - message: a source needs exactly one of api, hyperlane and layerzero
+                    rule: '[has(self.api), has(self.hyperlane), has(self.layerzero)].exists_one(set, set)'
                 maxItems: 16
                 type: array
                 x-kubernetes-list-map-keys:
@@ -352,7 +614,7 @@ spec:
             - fieldPath: .sources
               message: a source names an approver that is not among the approvers
               reason: FieldValueInvalid
-              rule: '!has(self.sources) || self.sources.all(s, s.api.approvers.all(a, has(self.approvers) && self.approvers.exists(p, p.name == a)))'
+              rule: '!has(self.sources) || self.sources.all(s, !has(s.api) || s.api.approvers.all(a, has(self.approvers) && self.approvers.exists(p, p.name == a)))'
           status:
             description: Whether signers can enforce the policy.
             properties:

@@ -181,6 +181,10 @@ spec:
                 x-kubernetes-validations:
                 - message: depths must satisfy coin <= settled <= final and deposit <= final
                   rule: self.coin <= self.settled && self.settled <= self.final && self.deposit <= self.final
+              expectedAddress:
+                description: The address that the group must have. If its keys give another one, the group is invalid and gets no pods.
+                maxLength: 90
+                type: string
               gossip:
                 default:
                   port: 31120
@@ -314,6 +318,20 @@ spec:
                                 rule: self.all(e, e.matches('^grpc://(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$'))
                           required:
                           - endpoints
+                          type: object
+                        keyPasswordSecretRef:
+                          description: 'If `signing.key` is encrypted: the Secret that has its password under the key `key.password`.'
+                          properties:
+                            name:
+                              description: The name of the object.
+                              maxLength: 253
+                              minLength: 1
+                              type: string
+                              x-kubernetes-validations:
+                              - message: a name has lower-case letters, digits, dashes and dots, and begins and ends with a letter or digit
+                                rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                          required:
+                          - name
                           type: object
                         keySecretRef:
                           description: |-
@@ -1703,6 +1721,17 @@ spec:
                     x-kubernetes-validations:
                     - messageExpression: '''a public key is 64 digits of lower-case hex, or 66 starting with 02 or 03; wrong: %s''.format([self.filter(e, !e.matches(''^(0[23])?[0-9a-f]{64}$''))])'
                       rule: self.all(e, e.matches('^(0[23])?[0-9a-f]{64}$'))
+                  scriptOrder:
+                    description: 'If that group has a `scriptOrder`: the same public keys in that order.'
+                    items:
+                      maxLength: 66
+                      type: string
+                    maxItems: 15
+                    type: array
+                    x-kubernetes-list-type: atomic
+                    x-kubernetes-validations:
+                    - messageExpression: '''a public key is 64 digits of lower-case hex, or 66 starting with 02 or 03; wrong: %s''.format([self.filter(e, !e.matches(''^(0[23])?[0-9a-f]{64}$''))])'
+                      rule: self.all(e, e.matches('^(0[23])?[0-9a-f]{64}$'))
                   signatureScheme:
                     default: schnorr
                     description: The signature scheme of that wallet.
@@ -1784,6 +1813,16 @@ spec:
                     - message: deadline is a duration, for example 30s, 90m, 24h or 1h30m
                       rule: self.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$') && self != '' && duration(self) >= duration('1s')
                 type: object
+              scriptOrder:
+                description: |-
+                  For a wallet that exists already: the names of all members, in the order of their keys in its script. By default the
+                  keys are sorted. The address depends on the order, so it cannot be added, changed or removed later.
+                items:
+                  maxLength: 15
+                  type: string
+                maxItems: 15
+                type: array
+                x-kubernetes-list-type: atomic
               signatureScheme:
                 default: schnorr
                 description: The signature scheme of the wallet. Signers support only `schnorr` so far. Cannot be changed.
@@ -1894,6 +1933,14 @@ spec:
               message: predecessor is immutable
               reason: FieldValueForbidden
               rule: has(self.predecessor) == has(oldSelf.predecessor) && (!has(self.predecessor) || self.predecessor == oldSelf.predecessor)
+            - fieldPath: .scriptOrder
+              message: scriptOrder is immutable
+              reason: FieldValueForbidden
+              rule: has(self.scriptOrder) == has(oldSelf.scriptOrder) && (!has(self.scriptOrder) || self.scriptOrder == oldSelf.scriptOrder)
+            - fieldPath: .scriptOrder
+              message: scriptOrder must name each member exactly once
+              reason: FieldValueInvalid
+              rule: '!has(self.scriptOrder) || size(self.scriptOrder) == size(self.members) && self.members.all(m, m.name in self.scriptOrder)'
           status:
             description: The state of the group, as the operator sees it.
             properties:

@@ -65,7 +65,9 @@ use crate::{
 #[x_kube(validation = rules::key_secrets_differ())]
 #[x_kube(validation = rules::tokens_apart_from_keys())]
 #[x_kube(validation = rules::depths_immutable())]
-#[x_kube(validation = rules::predecessor_immutable())]
+#[x_kube(validation = rules::set_once("predecessor"))]
+#[x_kube(validation = rules::set_once("scriptOrder"))]
+#[x_kube(validation = rules::order_of_all_members())]
 #[serde(rename_all = "camelCase")]
 pub struct SignerGroupSpec {
     /// The Kaspa network of the wallet. Cannot be changed.
@@ -92,6 +94,16 @@ pub struct SignerGroupSpec {
     #[x_kube(validation = rules::unique_in_members("transportId"))]
     #[x_kube(validation = rules::members_fixed())]
     pub members: Vec<MemberSpec>,
+    /// For a wallet that exists already: the names of all members, in the order of their keys in its script. By default the
+    /// keys are sorted. The address depends on the order, so it cannot be added, changed or removed later.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 15), inner(length(max = 15)))]
+    #[x_kube(merge_strategy = ListMerge::Atomic)]
+    pub script_order: Vec<String>,
+    /// The address that the group must have. If its keys give another one, the group is invalid and gets no pods.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 90))]
+    pub expected_address: Option<String>,
     /// The GroupPolicy that the local members enforce. It is in the same namespace.
     pub policy_ref: LocalRef,
     /// The Kaspa node of all local members that do not name their own.
@@ -210,6 +222,9 @@ pub struct LocalMember {
     /// The Secret with this member's `signing.key` and `transport.key`. Each member needs its own Secret. Only the
     /// member's pod mounts it, and the operator cannot read it.
     pub key_secret_ref: LocalRef,
+    /// If `signing.key` is encrypted: the Secret that has its password under the key `key.password`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub key_password_secret_ref: Option<LocalRef>,
     /// This member's Kaspa node, instead of the group's.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kaspa_node: Option<KaspaNodeSpec>,
@@ -379,6 +394,11 @@ pub struct PredecessorSpec {
     #[schemars(length(min = 1, max = 15), inner(length(max = 66)))]
     #[x_kube(merge_strategy = ListMerge::Set, validation = rules::public_keys())]
     pub public_keys: Vec<String>,
+    /// If that group has a `scriptOrder`: the same public keys in that order.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 15), inner(length(max = 66)))]
+    #[x_kube(merge_strategy = ListMerge::Atomic, validation = rules::public_keys())]
+    pub script_order: Vec<String>,
 }
 
 impl DepthsSpec {

@@ -1,9 +1,11 @@
 //! The custom resources of Igra. A [`SignerGroup`] is an m-of-n wallet and its members. A [`GroupPolicy`] says what the
-//! group may pay, and who may ask. The crate also has their conditions and reasons, and the definitions for the API
-//! server.
+//! group may pay, and who may ask. A [`PaymentRequest`] asks for one payment. The crate also has their conditions and
+//! reasons, and the definitions for the API server.
 
+mod bridges;
 mod group;
 mod network;
+mod payment;
 mod pod;
 mod policy;
 mod rules;
@@ -11,12 +13,14 @@ mod schema;
 mod status;
 mod storage;
 
+pub use bridges::{DecoderName, ExitSpec, HyperlaneSpec, LayerZeroSpec, VerifierSpec};
 pub use group::{
     ApiAuth, ApiSpec, AuditSpec, DepthsSpec, ImagePullPolicy, KaspaNodeSpec, LocalMember, LocalRef,
     LogFormat, LogLevel, LogSpec, MemberSpec, NetworkName, PredecessorSpec, RateLimitSpec, RemoteMember,
     RolloutSpec, Scheme, SignerGroup, SignerGroupSpec,
 };
 pub use network::{ExposeSpec, ExposeType, GossipSpec, MemberExpose, NetworkPolicySpec};
+pub use payment::{ApprovalSpec, PaymentRequest, PaymentRequestSpec, PaymentRequestStatus, Refusal};
 pub use pod::{PodSettings, ResourceAmounts, ResourcesSpec};
 pub use policy::{
     AmountSpec, ApiSourceSpec, ApproverSchemeName, ApproverSpec, BatchSpec, ConsolidateSpec,
@@ -44,3 +48,5 @@ pub const MEMBER_NAME_MAX: usize = 15;
 pub const RESERVED_MEMBER_NAMES: [&str; 4] = ["api", "gossip", "node", "policy"];
 /// The key of the Secret that `api.tokensSecretRef` names.
 pub const TOKENS_FILE: &str = "tokens.yaml";
+/// The key of the Secret that `keyPasswordSecretRef` names. Other programs' Secrets have no such key, so none can be mounted.
+pub const PASSWORD_FILE: &str = "key.password";

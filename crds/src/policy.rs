@@ -8,7 +8,7 @@ use kube::{CustomResource, KubeSchema};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{GroupPolicyStatus, rules};
+use crate::{GroupPolicyStatus, HyperlaneSpec, LayerZeroSpec, rules};
 
 /// The rules for a group's payments: what it may pay, and who may ask.
 #[derive(CustomResource, KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -141,34 +141,49 @@ pub enum ScopeName {
 }
 
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[x_kube(validation = rules::anyone_or_list())]
 pub struct DestinationsSpec {
-    /// Addresses that the group may pay. If the list is empty or absent, the group pays nobody.
+    /// Addresses that the group may pay. Without them and without `anyone`, the group pays nobody.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 256), inner(length(max = 90)))]
     #[x_kube(merge_strategy = ListMerge::Set, validation = rules::addresses())]
     pub allow: Vec<String>,
+    /// With true, the group may pay every address. Set this instead of `allow`, and limit the loss with `volumes`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub anyone: bool,
+    /// Addresses that the group never pays, whatever `allow` and `anyone` say.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 256), inner(length(max = 90)))]
+    #[x_kube(merge_strategy = ListMerge::Set, validation = rules::addresses())]
+    pub deny: Vec<String>,
 }
 
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
+#[x_kube(validation = rules::one_kind_of_source())]
 pub struct SourceSpec {
     /// Each request names its source by this name.
     #[schemars(length(min = 1, max = 40))]
     #[x_kube(validation = rules::object_name())]
     pub name: String,
     /// The deadline of events that have none of their own: how long after first seeing an event a member may still
-    /// approve it for the first time. At most 30 days.
-    #[serde(default = "default_deadline")]
+    /// approve it for the first time. At most `720h`, which is the default for a bridge. For `api` it is `24h`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 24))]
     #[x_kube(validation = rules::duration("deadline"))]
     #[x_kube(validation = rules::at_most_30_days("deadline"))]
-    pub deadline: String,
+    pub deadline: Option<String>,
     /// How many events of this source may wait at the same time, by default 10000. Further requests are told to come
     /// later.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1_000_000))]
     pub max_waiting: Option<u32>,
-    pub api: ApiSourceSpec,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub api: Option<ApiSourceSpec>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hyperlane: Option<Box<HyperlaneSpec>>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub layerzero: Option<Box<LayerZeroSpec>>,
 }
 
 /// The approvers of this source's requests.
@@ -176,6 +191,7 @@ pub struct SourceSpec {
 #[x_kube(validation = rules::approvals_at_most_approvers())]
 #[x_kube(validation = rules::approvals_or_trust())]
 #[x_kube(validation = rules::trust_or_approvals())]
+#[x_kube(validation = rules::token_or_approvals())]
 #[serde(rename_all = "camelCase")]
 pub struct ApiSourceSpec {
     /// The approvers that may sign a request: names from the policy's `approvers`.
@@ -191,6 +207,10 @@ pub struct ApiSourceSpec {
     /// with `approvals`, on mainnet, or with an API that is open to everyone.
     #[serde(default)]
     pub trust_ingress: bool,
+    /// With true, a request with its approvals needs no token of the API. PaymentRequests need this, because the operator
+    /// has no token.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub without_token: bool,
 }
 
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -270,8 +290,4 @@ pub struct InternalFeesSpec {
     #[schemars(length(max = 24))]
     #[x_kube(validation = rules::duration("window"))]
     pub window: String,
-}
-
-fn default_deadline() -> String {
-    "24h".to_owned()
 }

@@ -123,11 +123,19 @@ pub(crate) fn depths_immutable() -> Rule {
     at(".depths", Rule::new(rule).message("depths are immutable")).reason(Reason::FieldValueForbidden)
 }
 
-pub(crate) fn predecessor_immutable() -> Rule {
-    let rule = "has(self.predecessor) == has(oldSelf.predecessor) \
-                && (!has(self.predecessor) || self.predecessor == oldSelf.predecessor)";
-    at(".predecessor", Rule::new(rule).message("predecessor is immutable"))
+/// An optional field that cannot be added, changed or removed later.
+pub(crate) fn set_once(field: &str) -> Rule {
+    let rule = format!(
+        "has(self.{field}) == has(oldSelf.{field}) && (!has(self.{field}) || self.{field} == oldSelf.{field})"
+    );
+    at(&format!(".{field}"), Rule::new(rule).message(format!("{field} is immutable").as_str()))
         .reason(Reason::FieldValueForbidden)
+}
+
+pub(crate) fn order_of_all_members() -> Rule {
+    let rule = "!has(self.scriptOrder) || size(self.scriptOrder) == size(self.members) \
+                && self.members.all(m, m.name in self.scriptOrder)";
+    at(".scriptOrder", Rule::new(rule).message("scriptOrder must name each member exactly once"))
 }
 
 pub(crate) fn public_keys() -> Rule {
@@ -288,7 +296,7 @@ pub(crate) fn source_approvers_exist() -> Rule {
     at(
         ".sources",
         Rule::new(
-            "!has(self.sources) || self.sources.all(s, s.api.approvers.all(a, \
+            "!has(self.sources) || self.sources.all(s, !has(s.api) || s.api.approvers.all(a, \
              has(self.approvers) && self.approvers.exists(p, p.name == a)))",
         )
         .message("a source names an approver that is not among the approvers"),
@@ -302,6 +310,50 @@ pub(crate) fn unique_approver_keys() -> Rule {
 
 pub(crate) fn addresses() -> Rule {
     each("^(kaspa|kaspatest|kaspadev|kaspasim):[a-z0-9]{60,70}$", "not a Kaspa address")
+}
+
+pub(crate) fn anyone_or_list() -> Rule {
+    let rule = Rule::new("!has(self.anyone) || !self.anyone || !has(self.allow) || size(self.allow) == 0");
+    at(".anyone", rule.message("with anyone: true the list allow would limit nothing: set only one of them"))
+}
+
+pub(crate) fn token_or_approvals() -> Rule {
+    let rule = Rule::new("!self.trustIngress || !has(self.withoutToken) || !self.withoutToken");
+    at(
+        ".withoutToken",
+        rule.message("withoutToken needs approvers: together with trustIngress, everyone could pay"),
+    )
+}
+
+pub(crate) fn one_kind_of_source() -> Rule {
+    Rule::new("[has(self.api), has(self.hyperlane), has(self.layerzero)].exists_one(set, set)")
+        .message("a source needs exactly one of api, hyperlane and layerzero")
+}
+
+pub(crate) fn contract() -> Rule {
+    Rule::new("self.matches('^(0x)?([0-9a-fA-F]{24})?[0-9a-fA-F]{40}$')")
+        .message("40 or 64 digits of hex are needed")
+}
+
+pub(crate) fn threshold_at_most(list: &str) -> Rule {
+    let rule = Rule::new(format!("self.threshold <= size(self.{list})"));
+    at(".threshold", rule.message(format!("threshold is larger than the number of {list}").as_str()))
+}
+
+/// These decoders need the field, and the others do not use it.
+pub(crate) fn with_decoders(field: &str, decoders: &[&str]) -> Rule {
+    let message = format!("set {field} with the decoder {}, and with no other", decoders.join(" or "));
+    at(
+        &format!(".{field}"),
+        Rule::new(format!("has(self.{field}) == (self.decoder in {decoders:?})")).message(message.as_str()),
+    )
+}
+
+pub(crate) fn payment_immutable() -> Rule {
+    let fields = ["groupRef", "source", "id", "recipient", "amount", "deadline", "memo"];
+    Rule::new(fields.map(|field| format!("self.{field} == oldSelf.{field}")).join(" && "))
+        .message("only approvals can change, because the group may have taken this request already")
+        .reason(Reason::FieldValueForbidden)
 }
 
 fn at(field: &str, rule: Rule) -> Rule {

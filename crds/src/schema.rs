@@ -1,4 +1,4 @@
-//! Builds the two CustomResourceDefinitions that the API server gets.
+//! Builds the CustomResourceDefinitions that the API server gets.
 
 use k8s_openapi::apiextensions_apiserver::pkg::apis::apiextensions::v1::CustomResourceDefinition;
 use kube::CustomResourceExt;
@@ -8,16 +8,20 @@ use schemars::{
 };
 use serde_json::{Value, json};
 
-use crate::{GROUP_NAME_MAX, GroupPolicy, SignerGroup};
+use crate::{GROUP_NAME_MAX, GroupPolicy, PaymentRequest, SignerGroup};
 
-/// Both definitions, SignerGroup first.
+/// All definitions, SignerGroup first.
 pub fn definitions() -> Vec<CustomResourceDefinition> {
     // The names of a group's Services start with the group's name, and a Service's name cannot start with a digit or
     // contain a dot.
     let group_name =
         json!({"type": "string", "maxLength": GROUP_NAME_MAX, "pattern": "^[a-z]([-a-z0-9]*[a-z0-9])?$"});
     let policy_name = json!({"type": "string", "maxLength": 63});
-    vec![finished(SignerGroup::crd(), group_name), finished(GroupPolicy::crd(), policy_name)]
+    vec![
+        finished(SignerGroup::crd(), group_name),
+        finished(GroupPolicy::crd(), policy_name),
+        finished(PaymentRequest::crd(), json!({"type": "string"})),
+    ]
 }
 
 /// File name and YAML of each definition.

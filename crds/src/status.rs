@@ -150,6 +150,8 @@ pub enum ConditionType {
     Programmed,
     /// The rules of a GroupPolicy can be enforced.
     Accepted,
+    /// The payment of a PaymentRequest is settled.
+    Paid,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, AsRefStr)]
@@ -187,6 +189,12 @@ pub enum Reason {
     LocalMembersReachThreshold,
     EverySourceHasApprovers,
     TrustIngress,
+    Pending,
+    UnderWay,
+    Settled,
+    Refused,
+    Conflict,
+    Void,
     PolicyNotInForce,
     UpToDate,
     ForeignFields,

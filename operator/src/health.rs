@@ -3,19 +3,16 @@
 use std::{net::SocketAddr, time::Duration};
 
 use anyhow::Context as _;
-use axum::body::{Body, to_bytes};
-use hyper::{Request, client::conn::http1, header::HOST};
-use hyper_util::rt::TokioIo;
+use hyper::Request;
 use igra_config::health::{
     ABLE, BALANCE, GOSSIP, KASPA_NODE, LAG, POLICY, POLICY_HASH, REACHED, TOKENS_REFUSED,
 };
 use igra_group::Sompi;
 use serde::Deserialize;
 use serde_json::Value;
-use tokio::{net::TcpStream, task::JoinSet};
 
-const MAX_ANSWER_BYTES: usize = 64 * 1024;
-const MAX_HEAD_BYTES: usize = 16 * 1024;
+use crate::http;
+
 /// The longest version or hash that is repeated in a status.
 const MAX_FACT_BYTES: usize = 64;
 /// A new balance or lag alone is written into the status at most this often.
@@ -123,16 +120,8 @@ impl Health {
 }
 
 async fn ask(address: SocketAddr) -> anyhow::Result<Answer> {
-    let stream = TcpStream::connect(address).await?;
-    let (mut sender, connection) =
-        http1::Builder::new().max_buf_size(MAX_HEAD_BYTES).handshake(TokioIo::new(stream)).await?;
-    // The connection ends when this function returns, also after an error.
-    let mut serving = JoinSet::new();
-    serving.spawn(connection);
-    let request = Request::get("/health").header(HOST, address.to_string()).body(Body::empty())?;
     // A signer with a failed check answers 503 with a body of the same form.
-    let answer = sender.send_request(request).await?;
-    let body = to_bytes(Body::new(answer.into_body()), MAX_ANSWER_BYTES).await?;
+    let (_, body) = http::send(address, Request::get("/health"), String::new()).await?;
     serde_json::from_slice(&body).context("this is not the answer of a signer")
 }
 

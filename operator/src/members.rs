@@ -98,7 +98,8 @@ pub fn line(
             Some(no_pod(old_set))
         }
         Some(pod) => {
-            let secrets = [Some(local.key_secret_ref.name.as_str()), tokens_secret];
+            let password = local.key_password_secret_ref.as_ref().map(|secret| secret.name.as_str());
+            let secrets = [Some(local.key_secret_ref.name.as_str()), password, tokens_secret];
             pending = !ready && (is_creating(pod) || signer(pod).is_none() && !is_slow_to_start(pod, now));
             let why = trouble.clone().or_else(|| (!ready).then(|| why_not_ready(pod, &secrets, now)));
             let volume = claim_event.as_deref().zip(set).map(|(event, set)| no_volume(set, event));
@@ -283,6 +284,7 @@ mod tests {
         };
         let local = LocalMember {
             key_secret_ref: LocalRef { name: "treasury-beta".into() },
+            key_password_secret_ref: None,
             kaspa_node: None,
             resources: None,
             storage: None,

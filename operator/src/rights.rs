@@ -15,11 +15,13 @@ const OWN: &[&str] = &["get", "list", "watch", "create", "patch", "delete"];
 const AT_ONCE: usize = 8;
 
 /// The API group, the resource (with a subresource after a slash) and the verbs.
-const USED: [(&str, &str, &[&str]); 15] = [
+const USED: [(&str, &str, &[&str]); 17] = [
     ("igra.dev", "signergroups", &["get", "list", "watch"]),
     ("igra.dev", "grouppolicies", READ),
     ("igra.dev", "signergroups/status", &["patch"]),
     ("igra.dev", "grouppolicies/status", &["patch"]),
+    ("igra.dev", "paymentrequests", READ),
+    ("igra.dev", "paymentrequests/status", &["patch"]),
     ("apps", "statefulsets", OWN),
     ("", "services", OWN),
     ("", "configmaps", OWN),

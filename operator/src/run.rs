@@ -28,6 +28,7 @@ use crate::{
     fetch::{Key, Resources, Watches},
     locked,
     metrics::Metrics,
+    payments::reconcile_payment,
     reconcile::{Operator, reconcile_group, reconcile_policy},
     rights::{self, Right},
 };
@@ -115,14 +116,15 @@ async fn lead_when_elected(candidate: &mut Candidate, operator: &Arc<Operator>) 
     }
 }
 
-/// Runs both controllers. Dropping the future ends their reconciles too.
+/// Runs the controllers. Dropping the future ends their reconciles too.
 async fn lead(operator: &Arc<Operator>) {
     tracing::info!("this replica is the leader");
     operator.metrics.leader.set(1);
     let cache = &operator.cache;
     futures::join!(
         control(&cache.groups, reconcile_group, operator),
-        control(&cache.policies, reconcile_policy, operator)
+        control(&cache.policies, reconcile_policy, operator),
+        control(&cache.payments, reconcile_payment, operator)
     );
 }
 

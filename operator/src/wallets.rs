@@ -3,7 +3,7 @@
 
 use std::{collections::BTreeMap, sync::Mutex};
 
-use igra_crds::{ConditionStatus, ConditionType, SignerGroup};
+use igra_crds::{ConditionStatus, ConditionType, SignerGroup, SignerGroupSpec};
 use igra_group::{Digest, Group};
 
 use crate::{
@@ -57,7 +57,9 @@ impl Wallets {
             return;
         }
         holders.remove(key);
-        let Some(wallet) = validate::group_of(&group.spec).as_ref().map(wallet_of) else { return };
+        // A group with a wrong `expectedAddress` may have running members, so it holds its wallet too.
+        let spec = SignerGroupSpec { expected_address: None, ..group.spec.clone() };
+        let Some(wallet) = validate::group_of(&spec).as_ref().map(wallet_of) else { return };
         let seniority = Seniority {
             created: group.metadata.creation_timestamp.as_ref().map(|time| time.0.as_second()),
             never_valid: !is_valid,

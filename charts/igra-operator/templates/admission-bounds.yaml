@@ -42,6 +42,7 @@ spec:
       v.name == 'config' ? has(v.projected) && v.projected.sources.all(s, has(s.configMap)) :
       v.name == 'data' ? v.?persistentVolumeClaim.?claimName.orValue('') == object.metadata.name :
       v.name == 'keys' ? v.?secret.?items.orValue([]).map(i, i.key) == ['signing.key', 'transport.key'] :
+      v.name == 'password' ? v.?secret.?items.orValue([]).map(i, i.key) == ['key.password'] :
       v.name == 'tokens' && v.?secret.?items.orValue([]).map(i, i.key) == ['tokens.yaml'])
   - message: volumes and the termination message must be at their usual paths
     expression: >-

@@ -19,7 +19,7 @@ spec:
     {{- range .Values.networkPolicy.apiServerPorts }}
     - {port: {{ . }}, protocol: TCP}
     {{- end }}
-  - ports: [{port: 9090, protocol: TCP}]
+  - ports: [{port: 9090, protocol: TCP}, {port: api, protocol: TCP}]
     to:
     - namespaceSelector: {}
       podSelector:

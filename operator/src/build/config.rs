@@ -1,7 +1,7 @@
 //! Builds the ConfigMaps with a member's settings and its policy.
 
 use igra_config::{Auth, Config, GroupConfig, MemberConfig, PredecessorConfig};
-pub(super) use igra_crds::TOKENS_FILE;
+pub(super) use igra_crds::{PASSWORD_FILE, TOKENS_FILE};
 use k8s_openapi::api::core::v1::ConfigMap;
 
 use super::{names, owned};
@@ -13,6 +13,7 @@ use crate::{
 pub(super) const CONFIG_DIR: &str = "/etc/igra/config";
 pub(super) const CONFIG_FILE: &str = "config.yaml";
 pub(super) const KEYS_DIR: &str = "/etc/igra/keys";
+pub(super) const PASSWORD_DIR: &str = "/etc/igra/password";
 pub(super) const TOKENS_DIR: &str = "/etc/igra/tokens";
 pub(super) const DATA_DIR: &str = "/var/lib/igra";
 pub const POLICY_FILE: &str = "policy.yaml";
@@ -76,6 +77,8 @@ fn config(group: &ValidGroup, member: &ValidMember, local: &Local) -> Config {
     config.gossip.listen = any(group.gossip_port);
     config.api.listen = any(group.api_port);
     config.admin.listen = any(names::ADMIN_PORT);
+    config.keys.password_file =
+        local.password_secret.as_ref().map(|_| format!("{PASSWORD_DIR}/{PASSWORD_FILE}").into());
     config.policy_file = POLICY_FILE.into();
     if group.tokens_secret.is_some() {
         config.api.auth = Auth::Tokens;
@@ -101,6 +104,9 @@ fn shared(group: &ValidGroup) -> GroupConfig {
         dust_sompi: group.group.dust(),
         predecessor: group.group.predecessor().map(PredecessorConfig::from),
         members: group.members.iter().map(|member| entry(group, member)).collect(),
+        script_order: group.group.script_order(),
+        // The operator has compared it, and setting it later should restart no member.
+        expected_address: None,
     }
 }
 

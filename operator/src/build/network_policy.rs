@@ -25,6 +25,10 @@ pub(super) fn of(group: &ValidGroup, observed: &Observed) -> Option<NetworkPolic
     // A rule without peers lets everybody in.
     let gossip_from = (group.remote_count() == 0).then(|| vec![members(group)]);
     let with = |peers: Option<Vec<_>>, always| peers.map(|peers| [peers, vec![always]].concat());
+    // The operator brings PaymentRequests, if the policy takes any.
+    let takes_requests =
+        group.policy.sources.iter().filter_map(|source| source.api()).any(|api| api.without_token);
+    let api_from = if takes_requests { with(api_from, operator()) } else { api_from };
     let ingress = vec![
         let_in("UDP", names::GOSSIP_PORT_NAME, gossip_from),
         // `igra-signer halt --all` calls the API of the other members.

@@ -217,7 +217,7 @@ fn container(group: &ValidGroup, member: &ValidMember, local: &Local) -> Contain
         }),
         // If the signer could not write why it stopped, Kubernetes takes the last lines of its log.
         termination_message_policy: Some("FallbackToLogsOnError".to_owned()),
-        volume_mounts: Some(mounts(group)),
+        volume_mounts: Some(mounts(group, local)),
         ..Container::default()
     }
 }
@@ -243,7 +243,7 @@ fn variables(group: &ValidGroup, member: &ValidMember) -> Vec<EnvVar> {
     ]
 }
 
-fn mounts(group: &ValidGroup) -> Vec<VolumeMount> {
+fn mounts(group: &ValidGroup, local: &Local) -> Vec<VolumeMount> {
     let mount = |name: &str, path: &str, read_only: Option<bool>| VolumeMount {
         name: name.to_owned(),
         mount_path: path.to_owned(),
@@ -257,6 +257,9 @@ fn mounts(group: &ValidGroup) -> Vec<VolumeMount> {
     ];
     if group.tokens_secret.is_some() {
         mounts.push(mount("tokens", config::TOKENS_DIR, Some(true)));
+    }
+    if local.password_secret.is_some() {
+        mounts.push(mount("password", config::PASSWORD_DIR, Some(true)));
     }
     mounts
 }
@@ -287,6 +290,8 @@ fn volumes(group: &ValidGroup, member: &ValidMember, local: &Local, start_config
     ];
     let tokens = group.tokens_secret.as_deref();
     volumes.extend(tokens.map(|tokens| secret("tokens", tokens, &[config::TOKENS_FILE])));
+    volumes
+        .extend(local.password_secret.iter().map(|name| secret("password", name, &[config::PASSWORD_FILE])));
     volumes
 }
 

@@ -8,7 +8,7 @@ mod watch;
 
 use std::{collections::BTreeMap, fmt, sync::Arc, time::Duration};
 
-use igra_crds::{GroupPolicy, SignerGroup};
+use igra_crds::{GroupPolicy, PaymentRequest, SignerGroup};
 use k8s_openapi::api::core::v1::Pod;
 use kube::{
     Api, Client, Resource, ResourceExt,
@@ -28,6 +28,7 @@ use crate::{
     members::is_seen,
     metrics::Metrics,
     signers::Signers,
+    status::payment::has_ended,
     wallets::Wallets,
 };
 
@@ -38,6 +39,8 @@ const CATCH_UP: Duration = Duration::from_millis(500);
 pub(crate) type FoundGroup = DeserializeGuard<SignerGroup>;
 /// A GroupPolicy in the cluster. This version of the operator may be unable to read it.
 pub(crate) type FoundPolicy = DeserializeGuard<GroupPolicy>;
+/// The same for a PaymentRequest.
+pub(crate) type FoundPayment = DeserializeGuard<PaymentRequest>;
 
 /// The namespace and name of an object.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -50,6 +53,8 @@ pub(crate) struct Key {
 pub(crate) struct Cache {
     pub groups: Arc<Resources<FoundGroup>>,
     pub policies: Resources<FoundPolicy>,
+    /// Only the requests that have not ended.
+    pub payments: Resources<FoundPayment>,
     pub signers: Signers,
     pub wallets: Wallets,
     pods: Packed<Pod>,
@@ -94,6 +99,7 @@ impl Watches {
         for &scope in scopes {
             this.add("SignerGroup", api(client, scope), "", Cache::keep_group);
             this.add("GroupPolicy", api(client, scope), "", Cache::keep_policy);
+            this.add("PaymentRequest", api(client, scope), "", Cache::keep_payment);
             this.add("Pod", api(client, scope), GROUP_LABEL, Cache::keep_pod);
             for kind in Kind::ALL {
                 let api = match scope {
@@ -134,6 +140,7 @@ impl Cache {
             signers: Signers::new(groups.clone()),
             groups,
             policies: Resources::new(),
+            payments: Resources::new(),
             wallets: Wallets::default(),
             pods: Packed::new(),
             objects: Kind::ALL.into_iter().map(|kind| (kind, Packed::new())).collect(),
@@ -202,6 +209,12 @@ impl Cache {
         if self.policies.set(&key, policy) {
             self.users_of(&key).iter().for_each(|group| self.groups.queue(Key::of(&**group)));
             self.policies.queue(key);
+        }
+    }
+
+    fn keep_payment(&self, key: Key, payment: Option<FoundPayment>) {
+        if self.payments.set(&key, payment.filter(|found| !found.0.as_ref().is_ok_and(has_ended))) {
+            self.payments.queue(key);
         }
     }
 

@@ -2,6 +2,7 @@
 
 mod conditions;
 mod events;
+pub mod payment;
 mod policy;
 #[cfg(test)]
 mod tests;
@@ -20,7 +21,10 @@ use k8s_openapi::{
 use kube::core::error_boundary::InvalidObject;
 use serde_json::Value;
 
-pub use self::{events::events, policy::policy_status};
+pub use self::{
+    events::events,
+    policy::{policy_status, revision},
+};
 use crate::{members::Line, rollout::Step, storage::Volume, validate::Problem};
 
 /// The status, the reason and the message of a condition.

@@ -89,14 +89,15 @@ pub(super) fn approvers_required(facts: &Facts<'_>) -> Verdict {
     if let Some(why) = not_in_force(facts) {
         return (ConditionStatus::Unknown, Reason::PolicyNotInForce, why);
     }
-    let trusting = policy.sources.iter().filter(|source| source.api.trust_ingress);
+    let trusting =
+        policy.sources.iter().filter(|source| source.api.as_ref().is_some_and(|api| api.trust_ingress));
     let names: Vec<&str> = trusting.map(|source| source.name.as_str()).collect();
     if policy.sources.is_empty() {
         let message = "the policy has no source, so nobody can ask for a payment";
         return (ConditionStatus::True, Reason::PaysNothing, message.to_owned());
     }
     if names.is_empty() {
-        let message = "every source asks for its approvers' signatures".to_owned();
+        let message = "every source asks for signatures of its approvers or validators".to_owned();
         return (ConditionStatus::True, Reason::EverySourceHasApprovers, message);
     }
     let message = format!(
@@ -137,6 +138,7 @@ fn enforced_by(users: &[&SignerGroup], policy: &GroupPolicy) -> Verdict {
     }
 }
 
-fn revision(policy: &GroupPolicy) -> String {
+/// The name of this version of a policy in a group's status.
+pub fn revision(policy: &GroupPolicy) -> String {
     format!("{}@{}", policy.name_any(), policy.metadata.generation.unwrap_or_default())
 }

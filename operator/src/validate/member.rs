@@ -26,7 +26,7 @@ pub struct ValidMember {
 #[derive(Clone, Debug, PartialEq)]
 pub enum Place {
     /// In this cluster.
-    Local(Local),
+    Local(Box<Local>),
     /// In another cluster. The addresses are those of its gossip port.
     Remote { addresses: Vec<HostPort> },
 }
@@ -35,6 +35,8 @@ pub enum Place {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Local {
     pub key_secret: String,
+    /// `None` if the signing key is not encrypted.
+    pub password_secret: Option<String>,
     pub endpoints: Vec<String>,
     pub resources: Resources,
     pub storage: Storage,
@@ -84,7 +86,9 @@ fn one(
         problems.spec(field(".transportId"), "transportId must be 64 digits of lower-case hex");
     }
     let place = match (local, remote) {
-        (Some(local), None) => self::local(spec, local, &field(".local"), problems).map(Place::Local),
+        (Some(local), None) => {
+            self::local(spec, local, &field(".local"), problems).map(Box::new).map(Place::Local)
+        }
         (None, Some(remote)) => addresses(&remote.addresses, &field(".remote.addresses"), problems),
         (Some(_), Some(_)) => {
             problems
@@ -134,7 +138,16 @@ fn local(
     field: &str,
     problems: &mut Problems,
 ) -> Option<Local> {
-    let LocalMember { key_secret_ref, kaspa_node, resources, storage, pod, expose, suspend } = member;
+    let LocalMember {
+        key_secret_ref,
+        key_password_secret_ref,
+        kaspa_node,
+        resources,
+        storage,
+        pod,
+        expose,
+        suspend,
+    } = member;
     let endpoints = match (kaspa_node, &spec.kaspa_node) {
         (Some(own), _) => endpoints(own, &format!("{field}.kaspaNode.endpoints"), problems),
         (None, Some(groups)) => endpoints(groups, "spec.kaspaNode.endpoints", problems),
@@ -158,6 +171,7 @@ fn local(
     }
     Some(Local {
         key_secret: key_secret_ref.name.clone(),
+        password_secret: key_password_secret_ref.clone().map(|secret| secret.name),
         endpoints: endpoints?,
         resources: resources?,
         storage: storage?,

@@ -76,7 +76,7 @@ impl ValidGroup {
     /// Members that this cluster runs.
     pub fn local_members(&self) -> impl Iterator<Item = (&ValidMember, &Local)> {
         self.members.iter().filter_map(|member| match &member.place {
-            Place::Local(local) => Some((member, local)),
+            Place::Local(local) => Some((member, &**local)),
             Place::Remote { .. } => None,
         })
     }
@@ -338,7 +338,7 @@ fn keys_of_one_pod_each(spec: &SignerGroupSpec, problems: &mut Problems) {
 /// `trustIngress` is for development, and it needs an API with tokens.
 fn trust_has_bounds(spec: &SignerGroupSpec, rules: &PolicyFile, problems: &mut Problems) {
     for (at, source) in rules.sources.iter().enumerate() {
-        if !source.api.trust_ingress {
+        if !source.trusts_ingress() {
             continue;
         }
         let field = format!("policy.spec.sources[{at}].api.trustIngress");
@@ -463,7 +463,7 @@ mod tests {
             validate(&group, Some(&approved), &SignerImages::only("image")).unwrap();
         }
         let mut both = approved;
-        both.spec.sources[0].api.trust_ingress = true;
+        both.spec.sources[0].api.as_mut().unwrap().trust_ingress = true;
         assert!(named(
             &validate(&samples::group(|_| {}), Some(&both), &SignerImages::only("image")).unwrap_err()
         ));

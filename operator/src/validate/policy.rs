@@ -4,16 +4,16 @@
 use std::ops::RangeInclusive;
 
 use igra_config::{
-    AmountRule, ApiSource, Approver, ApproverScheme, BatchRule, ConsolidateRule, DestinationRule, FeeRule,
-    InternalFees, PolicyFile, Scope, SourceRule, VolumeRule, Window,
+    AmountRule, Approver, ApproverScheme, BatchRule, ConsolidateRule, DestinationRule, FeeRule, InternalFees,
+    PolicyFile, Scope, SourceKind, SourceRule, VolumeRule, Window,
 };
 use igra_crds::{
-    AmountSpec, ApiSourceSpec, ApproverSchemeName, ApproverSpec, BatchSpec, ConsolidateSpec,
-    DestinationsSpec, FeeSpec, GroupPolicySpec, InternalFeesSpec, ScopeName, SourceSpec, VolumeSpec,
-    WindowSpec,
+    AmountSpec, ApproverSchemeName, ApproverSpec, BatchSpec, ConsolidateSpec, DestinationsSpec, FeeSpec,
+    GroupPolicySpec, InternalFeesSpec, ScopeName, SourceSpec, VolumeSpec, WindowSpec,
 };
 use igra_group::{Group, Network, Sompi};
 use kaspa_addresses::Address;
+use serde::{Serialize, de::DeserializeOwned};
 
 use super::{Problems, duration::seconds};
 
@@ -85,7 +85,11 @@ pub fn pays_nothing(spec: &GroupPolicySpec) -> Option<&'static str> {
     if spec.sources.is_empty() {
         return Some("`sources` is empty, so nobody can ask for a payment");
     }
-    if spec.destinations.as_ref().is_none_or(|destinations| destinations.allow.is_empty()) {
+    if spec
+        .destinations
+        .as_ref()
+        .is_none_or(|destinations| destinations.allow.is_empty() && !destinations.anyone)
+    {
         return Some("`destinations.allow` is empty");
     }
     if fee.max.is_some_and(|text| text.parse() == Ok(Sompi::ZERO))
@@ -137,11 +141,14 @@ fn destinations(
     network: Option<Network>,
     problems: &mut Problems,
 ) -> DestinationRule {
-    let DestinationsSpec { allow } = spec;
+    let DestinationsSpec { allow, anyone, deny } = spec;
     for text in &allow {
         check_address(text, "policy.spec.destinations.allow", network, problems);
     }
-    DestinationRule { allow }
+    for text in &deny {
+        check_address(text, "policy.spec.destinations.deny", network, problems);
+    }
+    DestinationRule { allow, anyone, deny }
 }
 
 fn check_address(text: &str, field: &str, network: Option<Network>, problems: &mut Problems) {
@@ -155,21 +162,35 @@ fn check_address(text: &str, field: &str, network: Option<Network>, problems: &m
 }
 
 fn source(at: usize, spec: &SourceSpec, problems: &mut Problems) -> Option<SourceRule> {
-    let SourceSpec { name, deadline, max_waiting, api } = spec;
-    let ApiSourceSpec { approvers, approvals, trust_ingress } = api.clone();
+    let SourceSpec { name, deadline, max_waiting, api: _, hyperlane: _, layerzero: _ } = spec;
     check_name(name, &format!("policy.spec.sources[{at}].name"), problems);
-    let Some(deadline_seconds) = seconds(deadline) else {
+    let kind =
+        source_kind(spec).map_err(|what| problems.policy(format!("policy.spec.sources[{at}]"), what)).ok()?;
+    let Some(deadline_seconds) = deadline.as_deref().map_or(Some(kind.default_deadline_seconds()), seconds)
+    else {
         let what = "deadline is a duration, for example 30s, 90m, 24h or 1h30m";
         problems.policy(format!("policy.spec.sources[{at}].deadline"), what);
         return None;
     };
-    let api = ApiSource { approvers, approvals, trust_ingress };
     Some(SourceRule {
         name: name.clone(),
         deadline_seconds,
         max_waiting: max_waiting.unwrap_or(igra_config::defaults::MAX_WAITING),
-        api,
+        kind,
     })
+}
+
+fn source_kind(spec: &SourceSpec) -> Result<SourceKind, String> {
+    Ok(SourceKind::one_of(
+        same_fields(&spec.api)?,
+        same_fields(&spec.hyperlane)?,
+        same_fields(&spec.layerzero)?,
+    )?)
+}
+
+/// Converts settings that have the same fields in the resource and in the file. The file refuses a field that it lacks.
+fn same_fields<T: DeserializeOwned>(spec: &impl Serialize) -> Result<T, String> {
+    serde_json::to_value(spec).and_then(serde_json::from_value).map_err(|error| error.to_string())
 }
 
 fn approver(at: usize, spec: &ApproverSpec, problems: &mut Problems) -> Approver {

@@ -35,6 +35,7 @@ pub(super) fn wallet_and_terms(
         final_: given.final_,
     });
     let group = Group::new(network, scheme, spec.threshold, spec.quorum, all, depths, Group::DEFAULT_DUST)
+        .and_then(|group| group.in_order(&spec.script_order)?.expecting(spec.expected_address.as_deref()))
         .map_err(|error| problems.spec(field_of(&error), error.to_string()))
         .ok()?;
     let Some(predecessor) = &spec.predecessor else { return Some(group) };
@@ -45,11 +46,12 @@ pub(super) fn wallet_and_terms(
 }
 
 fn predecessor_of(given: &PredecessorSpec, network: Network) -> Result<Predecessor, GroupError> {
-    let PredecessorSpec { signature_scheme, threshold, public_keys } = given;
+    let PredecessorSpec { signature_scheme, threshold, public_keys, script_order } = given;
     let predecessor = PredecessorConfig {
         signature_scheme: scheme(*signature_scheme),
         threshold: *threshold,
         public_keys: public_keys.clone(),
+        script_order: script_order.clone(),
         dust_sompi: Group::DEFAULT_DUST,
     };
     predecessor.checked(network)
@@ -64,6 +66,8 @@ fn field_of(error: &GroupError) -> &'static str {
         },
         GroupError::Wallet(WalletError::Key(_) | WalletError::SameKey(_)) => "spec.members",
         GroupError::SameName(_) | GroupError::SameTransport(_, _) => "spec.members",
+        GroupError::Wallet(WalletError::Order) => "spec.scriptOrder",
+        GroupError::OtherAddress(_) => "spec.expectedAddress",
         GroupError::Depths | GroupError::MainnetFinal => "spec.depths",
         GroupError::OwnPredecessor | GroupError::ForeignPredecessor => "spec.predecessor",
     }
@@ -82,5 +86,50 @@ pub(super) fn scheme(scheme: Scheme) -> SignatureScheme {
     match scheme {
         Scheme::Schnorr => SignatureScheme::Schnorr,
         Scheme::Ecdsa => SignatureScheme::Ecdsa,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use crate::{
+        SignerImages, samples,
+        validate::{group_of, validate},
+    };
+
+    #[test]
+    fn a_group_without_the_order_of_its_expected_address_is_invalid() {
+        let ordered = group_of(&samples::group(in_given_order).spec).unwrap();
+        let expecting = |group: &mut Value| {
+            group["spec"]["expectedAddress"] = ordered.wallet().address().to_string().into()
+        };
+        let checked = |group| validate(&group, Some(&samples::policy(|_| ())), &SignerImages::only("image"));
+
+        assert_eq!(checked(samples::group(expecting)).unwrap_err()[0].field, "spec.expectedAddress");
+        assert!(
+            checked(samples::group(|group| {
+                expecting(group);
+                in_given_order(group);
+            }))
+            .is_ok()
+        );
+    }
+
+    #[test]
+    fn a_predecessor_keeps_its_order_up_to_the_signers() {
+        let ordered = group_of(&samples::group(in_given_order).spec).unwrap();
+        let keys = ordered.wallet().keys();
+        let next = samples::group(|group| {
+            group["spec"]["predecessor"] = json!({"threshold": 2, "publicKeys": keys, "scriptOrder": keys})
+        });
+
+        let config = super::PredecessorConfig::from(group_of(&next.spec).unwrap().predecessor().unwrap());
+
+        assert_eq!(config.checked(ordered.network()).unwrap().id(), ordered.id());
+    }
+
+    fn in_given_order(group: &mut Value) {
+        group["spec"]["scriptOrder"] = json!(["alpha", "beta", "gamma"]);
     }
 }

@@ -4,7 +4,7 @@ use anyhow::{Context, Result, ensure};
 use igra_crds::{GroupPolicy, SignerGroup};
 use igra_operator::{
     SignerImages,
-    validate::{policy_problems, validate},
+    validate::{policy_file, policy_problems, validate},
 };
 use kube::{Api, api::PostParams};
 use proptest::{
@@ -28,6 +28,7 @@ pub fn cases() -> Vec<(&'static str, Case)> {
         ("each_mistake_in_a_group_is_refused_by_field", |stage| Box::pin(group_mistakes(stage))),
         ("each_mistake_in_a_policy_is_refused_by_field", |stage| Box::pin(policy_mistakes(stage))),
         ("fields_that_the_address_depends_on_cannot_change", |stage| Box::pin(immutables(stage))),
+        ("every_field_of_a_bridge_reaches_the_signers", |stage| Box::pin(bridges_reach_the_signers(stage))),
         ("default_depths_may_be_written_down_later", |stage| Box::pin(default_depths(stage))),
         ("the_api_server_and_validate_agree_on_groups", |stage| Box::pin(groups_agree(stage))),
         ("the_api_server_and_validate_agree_on_policies", |stage| Box::pin(policies_agree(stage))),
@@ -202,6 +203,12 @@ fn mistakes() -> Vec<(Vec<Change>, &'static str, &'static str, &'static str)> {
             "may not be more than 36",
             "metadata.name",
         ),
+        (
+            member("/spec/scriptOrder", json!(["alpha", "beta", "beta"])),
+            "spec.scriptOrder",
+            "exactly once",
+            "spec.scriptOrder",
+        ),
         (vec![("/metadata/name", json!("1st"))], "metadata.name", "should match", "metadata.name"),
     ]
 }
@@ -273,10 +280,21 @@ async fn policy_mistakes(stage: &Stage) -> Result<()> {
             "spec.approvers[0].publicKey",
             "64 digits of lower-case hex",
         ),
+        (("/spec/destinations/anyone", json!(true)), "spec.destinations.anyone", "set only one"),
+        (("/spec/destinations/deny", json!(["thief"])), "spec.destinations.deny", "not a Kaspa address"),
+        (
+            ("/spec/sources/0/api/withoutToken", json!(true)),
+            "spec.sources[0].api.withoutToken",
+            "everyone could pay",
+        ),
+        (("/spec/sources/0/api", Value::Null), "spec.sources[0]", "exactly one of"),
         (("/spec/fee/max", json!("k")), "spec.fee.max", "KAS in quotes"),
     ];
-    for (change, field, words) in rows {
-        let policy = changed(sample("policy.yaml")?, std::slice::from_ref(&change))?;
+    let rows = rows.into_iter().map(|row| ("policy.yaml", row));
+    for (file, (change, field, words)) in
+        rows.chain(bridge_mistakes().map(|row| ("policies/bridge.yaml", row)))
+    {
+        let policy = changed(sample(file)?, std::slice::from_ref(&change))?;
         let said = refusal::<GroupPolicy>(&ground, &policy)
             .await?
             .with_context(|| format!("{change:?} was accepted"))?;
@@ -290,6 +308,33 @@ async fn policy_mistakes(stage: &Stage) -> Result<()> {
     Ok(())
 }
 
+fn bridge_mistakes() -> [(Change, &'static str, &'static str); 7] {
+    [
+        (("/spec/sources/0/hyperlane/threshold", json!(4)), "hyperlane.threshold", "number of validators"),
+        (("/spec/sources/0/hyperlane/threshold", json!(0)), "hyperlane.threshold", "equal to 1"),
+        (("/spec/sources/0/hyperlane/sender", json!("0x12")), "hyperlane.sender", "40 or 64 digits"),
+        (("/spec/sources/0/hyperlane/recipient", Value::Null), "hyperlane.recipient", "set recipient"),
+        (("/spec/sources/0/hyperlane/decoder", json!("warp")), "hyperlane.decimals", "set decimals"),
+        (("/spec/sources/0/hyperlane/exit/idPrefix", json!("97b100")), "exit.idPrefix", "should match"),
+        (("/spec/sources/0/api", json!({"trustIngress": true})), "spec.sources[0]", "exactly one of"),
+    ]
+}
+
+/// The sources of the reference have the same fields in a GroupPolicy and in a signer's file.
+async fn bridges_reach_the_signers(stage: &Stage) -> Result<()> {
+    let (ground, file) =
+        (stage.namespace("bridges").await?, include_str!("../../../docs/examples/policy.yaml"));
+    ground.create(&changed(sample("policy.yaml")?, &[("/spec", serde_yaml::from_str(file)?)])?).await?;
+    let policy = ground.api::<GroupPolicy>().get("treasury").await?;
+    let group: SignerGroup = serde_json::from_value(sample("group.yaml")?)?;
+    ensure!(
+        policy_file(&group.spec, Some(&policy)) == Some(serde_yaml::from_str(file)?),
+        "{:?}",
+        policy.spec
+    );
+    Ok(())
+}
+
 async fn immutables(stage: &Stage) -> Result<()> {
     let ground = stage.namespace("immutables").await?;
     ground.create_samples().await?;
@@ -299,6 +344,7 @@ async fn immutables(stage: &Stage) -> Result<()> {
         (("/spec/network", json!("devnet")), "network is immutable"),
         (("/spec/threshold", json!(3)), "threshold is immutable"),
         (("/spec/quorum", json!(3)), "quorum is immutable"),
+        (("/spec/scriptOrder", json!(["alpha", "beta", "gamma"])), "scriptOrder is immutable"),
         (("/spec/depths/coin", json!(11)), "depths are immutable"),
         (("/spec/depths", Value::Null), "depths are immutable"),
         (("/spec/predecessor", json!({"threshold": 1, "publicKeys": [other]})), "predecessor is immutable"),
