@@ -4,23 +4,26 @@ use std::{fs, path::PathBuf, time::Duration};
 
 use anyhow::{Context, Result, ensure};
 use clap::Args;
+use igra_crds::PaymentRequest;
 use igra_events::{RequestJson, event_key};
+use k8s_openapi::jiff::Timestamp;
 
 use crate::{
-    confirm, follow,
-    pay::{From, send},
+    confirm, follow, manifest,
+    pay::{Desk, From, send},
     progress::Progress,
     rules,
 };
 
 pub const EXAMPLES: &str = "Examples:
   igra approve invoice-42.json
+  igra approve invoice-43.yaml
 
 `igra pay` writes such a file if the policy asks for several approvers. The command shows the payment and asks before it signs.";
 
 #[derive(Args, Debug)]
 pub struct Approve {
-    /// The request
+    /// The request in JSON, or a PaymentRequest
     #[arg(value_name = "FILE")]
     request: PathBuf,
     #[command(flatten)]
@@ -37,50 +40,86 @@ impl Approve {
     pub async fn run(self) -> Result<()> {
         let file = self.request.display().to_string();
         let text = fs::read(&self.request).with_context(|| format!("could not read {file}"))?;
-        let mut json = RequestJson::parse(&text).with_context(|| file.clone())?;
+        let is_resource =
+            serde_yaml::from_slice(&text).is_ok_and(|yaml: serde_yaml::Value| yaml["kind"].is_string());
+        match is_resource {
+            true => self.resource(serde_yaml::from_slice(&text).context(file)?).await,
+            false => self.plain(RequestJson::parse(&text).context(file)?).await,
+        }
+    }
+
+    async fn resource(mut self, mut resource: PaymentRequest) -> Result<()> {
+        self.from.default_to(&resource.spec);
+        let desk = self.from.open().await?;
+        let is_same = resource.spec.group_ref.name == desk.group
+            && resource.metadata.namespace.as_ref().is_none_or(|namespace| *namespace == desk.namespace);
+        ensure!(
+            is_same,
+            "this is a request to another group than {} in namespace {}",
+            desk.group,
+            desk.namespace
+        );
+        let mut json = manifest::request(&resource)?;
+        self.sign(&desk, &mut json)?;
+        resource.spec.approvals = manifest::approvals(&json);
+        if self.save(&serde_yaml::to_string(&resource)?, &json, &desk)? {
+            println!("It has enough signatures. To pay it: kubectl apply -f {}", self.request.display());
+        }
+        Ok(())
+    }
+
+    async fn plain(self, mut json: RequestJson) -> Result<()> {
         let mut desk = self.from.open().await?;
         let (network, group) = json.signed_for()?;
         ensure!(
             (network, group) == (desk.wallet.network, desk.wallet.group),
-            "{file} is a request to another group than {}",
+            "this is a request to another group than {}",
             desk.group
         );
-        ensure!(
-            json.source == desk.source.name,
-            "{file} is a request of the source {}: use --source",
-            json.source
-        );
-        let request = json.request()?;
-        request.check(network)?;
-        if let Some(refusal) = rules::refusal(&desk.policy, &request.recipient, request.amount) {
-            anyhow::bail!(refusal);
-        }
-        eprintln!(
-            "{} to {}\nid {:?}, memo {:?}",
-            request.amount, request.recipient, request.id, request.memo
-        );
-        confirm::ask("Sign this payment?", self.yes)?;
-        let progress = Progress::new();
-        let is_complete = desk.source.add_signature(desk.wallet, &mut json)?;
-        fs::write(&self.request, serde_json::to_string_pretty(&json)? + "\n")
-            .with_context(|| format!("could not write {file}"))?;
-        progress.done("signed");
-        if !is_complete {
-            println!(
-                "{} of {} approvers have signed. Send {file} to the next one.",
-                json.approvals.len(),
-                desk.source.needed
-            );
+        self.sign(&desk, &mut json)?;
+        if !self.save(&(serde_json::to_string_pretty(&json)? + "\n"), &json, &desk)? {
             return Ok(());
         }
+        let progress = Progress::new();
         send(&mut desk.signers, &json).await?;
         progress.done("sent to the group");
         let timeout: Duration = self.timeout.into();
         if !timeout.is_zero() {
-            let key = event_key(network, &request.source, &request.id).to_string();
+            let key = event_key(network, &json.source, &json.id).to_string();
             let event = follow::until_settled(&mut desk.signers, &key, timeout, &progress).await?;
             println!("settled, transaction {}", event.transaction.unwrap_or_default());
         }
         Ok(())
+    }
+
+    /// Shows the payment, asks, and adds this person's signature.
+    fn sign(&self, desk: &Desk, json: &mut RequestJson) -> Result<()> {
+        ensure!(
+            json.source == desk.source.name,
+            "this is a request of the source {:?}: use --source",
+            json.source
+        );
+        let request = json.request()?;
+        request.check(desk.wallet.network)?;
+        if let Some(refusal) = rules::refusal(&desk.policy, &request.recipient, request.amount) {
+            anyhow::bail!(refusal);
+        }
+        eprintln!("{} from {} to {}", request.amount, desk.group, request.recipient);
+        eprintln!("source {}, id {:?}, memo {:?}", request.source, request.id, request.memo);
+        if let Some(deadline) = request.deadline {
+            eprintln!("valid until {}", Timestamp::from_second(deadline.try_into()?)?);
+        }
+        confirm::ask("Sign this payment?", self.yes)?;
+        desk.source.add_signature(desk.wallet, json)
+    }
+
+    /// Writes the file, and returns whether the request has enough signatures.
+    fn save(&self, text: &str, json: &RequestJson, desk: &Desk) -> Result<bool> {
+        let (file, signed, needed) = (self.request.display(), json.approvals.len(), desk.source.needed);
+        fs::write(&self.request, text).with_context(|| format!("could not write {file}"))?;
+        if signed < needed {
+            println!("{signed} of {needed} approvers have signed. Send {file} to the next one.");
+        }
+        Ok(signed >= needed)
     }
 }

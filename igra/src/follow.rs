@@ -4,6 +4,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Result, bail};
 use igra_core::SessionState;
+use igra_tx::PayloadHash;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -30,7 +31,17 @@ pub struct Event {
     #[serde(default)]
     pub memo: Option<String>,
     #[serde(default)]
+    pub payload_hash: Option<PayloadHash>,
+    #[serde(default)]
+    pub denial: Option<Denial>,
+    #[serde(default)]
     pub explanation: Option<Explanation>,
+}
+
+#[derive(Clone, Debug, Deserialize, Serialize)]
+pub struct Denial {
+    pub code: String,
+    pub rule: String,
 }
 
 #[derive(Clone, Debug, Deserialize, Serialize)]

@@ -98,6 +98,7 @@ impl Init {
             network: self.network,
             folder: &self.backup,
             passphrase: &self.passphrase,
+            existing: &Default::default(),
         };
         let joined = match self.entry.is_empty() {
             true => None,
@@ -193,6 +194,7 @@ false => progress.warn(format!("the group uses a policy that was there already. 
                 public_key: key.clone(),
                 transport_id: key,
                 addresses: Vec::new(),
+                kaspawallet: None,
             };
             Joined { entry, keys: KeysAre::Here }
         };
@@ -253,9 +255,13 @@ false => progress.warn(format!("the group uses a policy that was there already. 
                 transport: joined.entry.transport_id.parse()?,
             })
         };
+        let existing = members::existing_wallet(members)?;
         let members = members.iter().map(member).collect::<Result<Vec<_>>>()?;
         let (depths, dust) = (Depths::default(), Group::DEFAULT_DUST);
-        Ok(Group::new(self.network, scheme, self.threshold, None, members, depths, dust)?)
+        let group = Group::new(self.network, scheme, self.threshold, None, members, depths, dust)?;
+        let Some((address, order)) = existing else { return Ok(group) };
+        let group = group.in_order(&order)?.expecting(Some(&address)).ok();
+        group.with_context(|| format!("this is not the wallet {address}: it needs the wallet's threshold, and an entry for each cosigner"))
     }
 
     /// The Secret with the hashes of this person's tokens.
@@ -327,6 +333,9 @@ false => progress.warn(format!("the group uses a policy that was there already. 
             "storage": {"size": self.storage, "accessMode": self.access_mode},
             "api": {"tokensSecretRef": {"name": self.tokens_name()}},
         });
+        if let Some((address, order)) = members::existing_wallet(members)? {
+            (spec["expectedAddress"], spec["scriptOrder"]) = (address.into(), order.into());
+        }
         if let Some(class) = &self.storage_class {
             spec["storage"]["storageClassName"] = class.as_str().into();
         }
@@ -361,7 +370,12 @@ false => progress.warn(format!("the group uses a policy that was there already. 
         let mut group = cluster.groups().get(&self.name).await?;
         let is_suspended = group.spec.suspend
             || group.spec.members.iter().flat_map(|member| &member.local).any(|local| local.suspend);
-        if !timeout.is_zero() && !is_suspended {
+        // With the default depths, the members' first sweep takes longer than anybody waits for a command.
+        let sweeps_for_long = group.spec.expected_address.is_some() && group.spec.depths.is_none();
+        if sweeps_for_long {
+            progress.warn("if the wallet has coins, the members first move them to the same address. That quarantine takes an hour");
+        }
+        if !timeout.is_zero() && !is_suspended && !sweeps_for_long {
             group = ready::wait(cluster, &self.name, timeout, progress).await?;
         }
         let status = group.status.unwrap_or_default();
@@ -388,7 +402,7 @@ The group's address: {address}
 
 Next:
 1. Move the backups in {backup} to safe places offline. If the cluster is lost, those of {quorum} members save the coins.
-2. Send a small amount to the address.
+2. Send a small amount to the address, unless it has coins already.
 3. Say who may be paid:
    kubectl patch grouppolicy {name} -n {namespace} --type merge --patch '{{\"spec\": {{\"destinations\": {{\"allow\": [\"ADDRESS\"]}}}}}}'
    kubectl wait grouppolicy {name} -n {namespace} --for=condition=Programmed --timeout 3m

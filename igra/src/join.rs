@@ -1,4 +1,4 @@
-//! `igra join`: makes the keys of one member of a group that several clusters run.
+//! `igra join`: makes the keys of one member of a group that several clusters run, or takes them from a wallet.
 
 use std::path::PathBuf;
 
@@ -6,7 +6,7 @@ use anyhow::Result;
 use clap::Args;
 use igra_config::HostPort;
 use igra_group::Network;
-use igra_keys::Entry;
+use igra_keys::{Entry, kaspawallet::FromKaspawallet};
 
 use crate::{
     cluster::Target,
@@ -18,6 +18,7 @@ use crate::{
 
 pub const EXAMPLES: &str = "Examples:
   igra join treasury --member alpha --network mainnet --address alpha.example.org:31120 > alpha.yaml
+  igra join treasury --member alpha --network mainnet --from-kaspawallet keys.json --path m/0/0/1 --first-start TIME > alpha.yaml
 
 Send the printed entry to the others, and get theirs. Then everybody runs `igra init` with the entries of all members.
 The entry has no secrets, but make sure that nobody changes it on its way: compare the group's address in the end.
@@ -42,6 +43,8 @@ pub struct Join {
     #[command(flatten)]
     passphrase: Passphrase,
     #[command(flatten)]
+    existing: FromKaspawallet,
+    #[command(flatten)]
     target: Target,
 }
 
@@ -57,8 +60,16 @@ impl Join {
             network: self.network,
             folder: &self.backup,
             passphrase: &self.passphrase,
+            existing: &self.existing,
         };
         let entry = members::provide(name, &places, &progress).await?;
+        if let Some(seat) = &entry.kaspawallet {
+            progress.done(format!(
+                "key {} of {}: compare that with the address that has your coins",
+                seat.position, seat.address
+            ));
+            progress.warn(FromKaspawallet::WARNING);
+        }
         let addresses = self.address.iter().map(ToString::to_string).collect();
         print!("{}", serde_yaml::to_string(&Entry { addresses, ..entry })?);
         Ok(())

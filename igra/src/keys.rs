@@ -10,9 +10,12 @@ use anyhow::{Context, Result, bail, ensure};
 use igra_config::KeysConfig;
 use igra_crds::{MEMBER_NAME_MAX, RESERVED_MEMBER_NAMES};
 use igra_group::Network;
-use igra_keys::{Backup, Entry, MemberSecrets};
+use igra_keys::{Backup, Entry, MemberSecrets, kaspawallet::FromKaspawallet};
 use k8s_openapi::api::core::v1::Secret;
-use kube::api::{ObjectMeta, PostParams};
+use kube::{
+    ResourceExt,
+    api::{ObjectMeta, PostParams},
+};
 
 use crate::{cluster::Cluster, passphrase::Passphrase};
 
@@ -28,6 +31,8 @@ pub struct KeyPlaces<'a> {
     /// The folder of the backups.
     pub folder: &'a Path,
     pub passphrase: &'a Passphrase,
+    /// The wallet that new signing keys are taken from, if it names one.
+    pub existing: &'a FromKaspawallet,
 }
 
 /// What there is of a member's keys.
@@ -100,6 +105,14 @@ impl KeyPlaces<'_> {
             backup.group,
             backup.network
         );
+        if let Some(multisig) = self.existing.multisig(self.network)? {
+            let address = multisig.wallet.address().to_string();
+            ensure!(
+                backup.kaspawallet.as_ref().is_some_and(|seat| seat.address == address),
+                "{member} has keys in {} already, and they are not for {address}: use another name for the group",
+                file.display()
+            );
+        }
         match found {
             Some(Found { public_key: Some(key) }) if key != backup.public_key => {
                 bail!("the Secret {name} has other keys than the backup {}", file.display())
@@ -123,12 +136,12 @@ impl KeyPlaces<'_> {
         match self.check(member).await? {
             State::Nothing => {
                 let (backup, secrets) = self.make(member, &file)?;
-                create(self.cluster, &name, &backup, &secrets).await?;
+                create(self.cluster, &secret(&name, &backup, &secrets, None)).await?;
                 Ok((entry(&backup), Provided::Made))
             }
             State::OnlyBackup(backup) => {
                 let secrets = open(&backup, self.passphrase).with_context(|| file.display().to_string())?;
-                create(self.cluster, &name, &backup, &secrets).await?;
+                create(self.cluster, &secret(&name, &backup, &secrets, None)).await?;
                 Ok((entry(&backup), Provided::Restored))
             }
             State::Complete(backup) => Ok((entry(&backup), Provided::Present)),
@@ -141,9 +154,10 @@ impl KeyPlaces<'_> {
             passphrase.is_some() || self.network != Network::Mainnet,
             "keys for mainnet need a passphrase: leave --no-passphrase out"
         );
-        let secrets = MemberSecrets::generate(self.network);
+        let (secrets, seat) = self.existing.secrets(self.network)?;
         let passphrase = passphrase.as_ref().map(|text| text.as_str());
-        let backup = Backup::new(self.group, member, self.network, &secrets, passphrase)?;
+        let mut backup = Backup::new(self.group, member, self.network, &secrets, passphrase)?;
+        backup.kaspawallet = seat;
         fs::create_dir_all(self.folder)
             .with_context(|| format!("could not make {}", self.folder.display()))?;
         backup.write_new(file)?;
@@ -159,9 +173,9 @@ pub fn open(backup: &Backup, passphrase: &Passphrase) -> Result<MemberSecrets> {
 
 /// Makes a member's Secret. It never replaces one: a changed key would make the member useless, and a lost one can cost
 /// the coins.
-pub async fn create(cluster: &Cluster, name: &str, backup: &Backup, secrets: &MemberSecrets) -> Result<()> {
-    let secret = secret(name, backup, secrets);
-    cluster.api::<Secret>().create(&PostParams::default(), &secret).await.map_err(|error| match error {
+pub async fn create(cluster: &Cluster, secret: &Secret) -> Result<()> {
+    let name = secret.name_any();
+    cluster.api::<Secret>().create(&PostParams::default(), secret).await.map_err(|error| match error {
         kube::Error::Api(status) if status.is_already_exists() => {
             anyhow::anyhow!(
                 "the Secret {name} is in namespace {} already, and is never replaced",
@@ -176,8 +190,8 @@ pub async fn create(cluster: &Cluster, name: &str, backup: &Backup, secrets: &Me
 }
 
 /// The Secret that the member's pod mounts.
-pub fn secret(name: &str, backup: &Backup, secrets: &MemberSecrets) -> Secret {
-    let text = |secret: &igra_keys::Secret| secret.text().trim_end().to_owned();
+pub fn secret(name: &str, backup: &Backup, secrets: &MemberSecrets, password: Option<&str>) -> Secret {
+    let text = |secret: &igra_keys::Secret, password| secret.text_with(password).trim_end().to_owned();
     let annotations = [(PUBLIC_KEY, &backup.public_key), (TRANSPORT_ID, &backup.transport_id)];
     Secret {
         metadata: ObjectMeta {
@@ -187,8 +201,8 @@ pub fn secret(name: &str, backup: &Backup, secrets: &MemberSecrets) -> Secret {
         },
         immutable: Some(true),
         string_data: Some(BTreeMap::from([
-            (KeysConfig::SIGNING_KEY.to_owned(), text(secrets.signing())),
-            (KeysConfig::TRANSPORT_KEY.to_owned(), text(secrets.transport())),
+            (KeysConfig::SIGNING_KEY.to_owned(), text(secrets.signing(), password)),
+            (KeysConfig::TRANSPORT_KEY.to_owned(), text(secrets.transport(), None)),
         ])),
         type_: Some("Opaque".to_owned()),
         ..Secret::default()
@@ -211,5 +225,6 @@ fn entry(backup: &Backup) -> Entry {
         public_key: backup.public_key.clone(),
         transport_id: backup.transport_id.clone(),
         addresses: Vec::new(),
+        kaspawallet: backup.kaspawallet.clone(),
     }
 }

@@ -12,7 +12,7 @@ mod halt;
 mod init;
 mod join;
 mod keys;
-mod list;
+mod manifest;
 mod members;
 mod passphrase;
 mod pay;
@@ -43,7 +43,7 @@ enum Command {
     /// Make a group: keys, backups, Secrets, a policy that pays nobody yet, and the signers.
     #[command(after_help = init::EXAMPLES)]
     Init(init::Init),
-    /// Make the keys of one member of a group that several clusters run, and print its entry for the others.
+    /// Make one member's keys, or take them from a kaspawallet, and print its entry for `init`.
     #[command(after_help = join::EXAMPLES)]
     Join(join::Join),
     /// Bring a member's keys back from their backup.

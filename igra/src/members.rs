@@ -93,6 +93,26 @@ pub async fn from_files(files: &[PathBuf], places: &KeyPlaces<'_>) -> Result<Vec
     Ok(members)
 }
 
+/// The address and the script order of the wallet that the members take over. `None` if their keys are new.
+pub fn existing_wallet(members: &[Joined]) -> Result<Option<(String, Vec<String>)>> {
+    let Some(first) = members.iter().find_map(|member| member.entry.kaspawallet.as_ref()) else {
+        return Ok(None);
+    };
+    let mut order = Vec::new();
+    for Joined { entry, .. } in members {
+        let seat = entry.kaspawallet.as_ref().filter(|seat| seat.address == first.address);
+        let seat = seat.with_context(|| {
+            format!(
+                "{} has no key of {}: all members need the same wallet and --path",
+                entry.name, first.address
+            )
+        })?;
+        order.push((seat.position, entry.name.clone()));
+    }
+    order.sort();
+    Ok(Some((first.address.clone(), order.into_iter().map(|(_, name)| name).collect())))
+}
+
 /// Writes the wallet into the backups of the members that this cluster runs.
 pub fn complete_backups(
     members: &[Joined],
@@ -110,6 +130,11 @@ pub fn complete_backups(
             ));
             continue;
         };
+        ensure!(
+            backup.kaspawallet == entry.kaspawallet,
+            "the entry of {} is for another wallet than its backup",
+            entry.name
+        );
         match &backup.wallet {
             Some(known) => ensure!(
                 known.address == wallet.address,

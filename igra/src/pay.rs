@@ -13,7 +13,7 @@ use crate::{
     access::Access,
     cluster::Target,
     follow::{self, Event, SAME_ID},
-    payouts,
+    manifest, payouts,
     progress::Progress,
     request::{Source, Wallet},
     rules,
@@ -23,6 +23,8 @@ use crate::{
 pub const EXAMPLES: &str = "Examples:
   igra pay kaspa:qq… 12.5
   igra pay kaspa:qq… 12.5 --id invoice-42 --memo \"rent for May\"
+  igra pay kaspa:qq… 12.5 --id invoice-43 --manifest > invoice-43.yaml
+  igra pay --file payouts.csv --check
   igra pay --file payouts.csv
 
 The same command pays only once, however often you run it: a payment is known by its id. Without --id, the id is made from
@@ -52,9 +54,14 @@ pub struct Pay {
     memo: String,
     #[command(flatten)]
     pub from: From,
-    /// Pay a list without asking first
-    #[arg(long, requires = "file")]
-    yes: bool,
+    #[command(flatten)]
+    list: payouts::Options,
+    /// Print a signed PaymentRequest for kubectl or Git, and send nothing
+    #[arg(long, conflicts_with = "file")]
+    manifest: bool,
+    /// How long from now that PaymentRequest may be paid
+    #[arg(long, value_name = "TIME", default_value = "7d", requires = "manifest")]
+    valid_for: humantime::Duration,
     /// How long to wait until the payment is settled; 0s does not wait
     #[arg(long, value_name = "TIME", default_value = "10m")]
     timeout: humantime::Duration,
@@ -82,9 +89,16 @@ pub struct Desk {
     pub source: Source,
     pub signers: Vec<Signer>,
     pub group: String,
+    pub namespace: String,
 }
 
 impl From {
+    /// Takes the group and the source of a PaymentRequest, unless the arguments name others.
+    pub fn default_to(&mut self, spec: &igra_crds::PaymentRequestSpec) {
+        self.group.get_or_insert_with(|| spec.group_ref.name.clone());
+        self.source.get_or_insert_with(|| spec.source.clone());
+    }
+
     pub async fn open(&self) -> Result<Desk> {
         let (cluster, group) = self.target.group(self.group.as_deref()).await?;
         let wallet = Wallet::of(&group)?;
@@ -98,7 +112,7 @@ impl From {
             .with_context(|| format!("could not read the policy {policy}"))?;
         let source = Source::choose(&policy, self.source.as_deref(), access.approver()?)?;
         let signers = Signer::ready_ones(&cluster, &group, &access.token()?)?;
-        Ok(Desk { wallet, policy: policy.spec, source, signers, group: name })
+        Ok(Desk { wallet, policy: policy.spec, source, signers, group: name, namespace: cluster.namespace })
     }
 }
 
@@ -107,11 +121,14 @@ impl Pay {
         let mut desk = self.from.open().await?;
         let timeout: Duration = self.timeout.into();
         if let Some(file) = &self.file {
-            return payouts::pay(desk, file, self.yes, timeout, self.output).await;
+            return payouts::pay(desk, file, &self.list, timeout, self.output).await;
         }
         let request = self.request(&desk)?;
         if let Some(refusal) = rules::refusal(&desk.policy, &request.recipient, request.amount) {
             anyhow::bail!(refusal);
+        }
+        if self.manifest {
+            return self.print_manifest(&desk, request);
         }
         let (id, amount) = (request.id.clone(), request.amount);
         let key = event_key(desk.wallet.network, &request.source, &request.id).to_string();
@@ -147,6 +164,23 @@ impl Pay {
             deadline: None,
             memo: self.memo.clone(),
         })
+    }
+
+    fn print_manifest(&self, desk: &Desk, request: Request) -> Result<()> {
+        let Source { name, needed, without_token, .. } = &desk.source;
+        ensure!(
+            *without_token,
+            "the source {name} takes no PaymentRequests: it needs approvers and `api.withoutToken: true`"
+        );
+        let resource = manifest::new(desk, request, self.valid_for.into())?;
+        match self.output {
+            Output::Text => print!("{}", serde_yaml::to_string(&resource)?),
+            Output::Json => println!("{}", serde_json::to_string(&resource)?),
+        }
+        if *needed > 1 {
+            eprintln!("{needed} approvers must sign, and you did. The next one runs: igra approve FILE");
+        }
+        Ok(())
     }
 
     fn show(&self, event: &Event, id: &str, paid_earlier: bool) -> Result<()> {

@@ -1,43 +1,54 @@
 //! Pays a list: checks all of it first, sends it to all members of the cluster at once, and writes down what became of
 //! each line.
 
+mod batches;
+mod check;
+mod list;
+
 use std::{
-    cell::RefCell,
-    collections::{BTreeMap, VecDeque},
+    collections::BTreeSet,
     path::Path,
-    time::Duration,
+    time::{Duration, Instant},
 };
 
-use anyhow::{Context, Result, bail, ensure};
-use futures::future::try_join_all;
-use igra_core::SessionState;
-use igra_crds::ScopeName;
-use igra_group::Sompi;
-use serde::Deserialize;
+use anyhow::{Context, Result, ensure};
+use clap::Args;
 use serde_json::json;
 use tokio::time::sleep;
 
+use self::list::Payment;
 use crate::{
     Output, confirm,
-    follow::{Event, SAME_ID, is_done, open_events},
-    list::{self, Payment},
+    follow::{Event, SAME_ID},
     pay::Desk,
     progress::{Bar, Progress},
-    signer::{Refused, Signer, first_answer},
+    signer::{Refused, Signer},
 };
 
-/// Sending ends after this many rounds in a row in which no member took a payment.
-const MAX_IDLE_ROUNDS: usize = 15;
-const PAUSE: Duration = Duration::from_secs(2);
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Funds {
-    balance_sompi: String,
+#[derive(Args, Debug)]
+pub struct Options {
+    /// Only check the list and show its total
+    #[arg(long, conflicts_with = "address")]
+    check: bool,
+    /// Pay a list without asking first
+    #[arg(long, conflicts_with = "address")]
+    yes: bool,
+    /// Pay a list although some lines have the same address, amount and memo
+    #[arg(long, conflicts_with = "address")]
+    allow_doubles: bool,
+    /// Send a list although funds or volumes are not enough now. The rest waits until the source's deadline
+    #[arg(long, conflicts_with = "address")]
+    allow_waiting: bool,
 }
 
 /// Pays the list in `file`.
-pub async fn pay(mut desk: Desk, file: &Path, yes: bool, timeout: Duration, output: Output) -> Result<()> {
+pub async fn pay(
+    mut desk: Desk,
+    file: &Path,
+    options: &Options,
+    timeout: Duration,
+    output: Output,
+) -> Result<()> {
     ensure!(
         desk.source.needed <= 1,
         "the source {} needs {} approvers for each payment, so pay its payments one by one",
@@ -45,154 +56,127 @@ pub async fn pay(mut desk: Desk, file: &Path, yes: bool, timeout: Duration, outp
         desk.source.needed
     );
     let mut payments = list::read(file, &desk)?;
-    confirm(&payments, &mut desk, yes).await?;
-    let results = list::results_file(file);
+    let new = check_and_show(&mut payments, &mut desk, options).await?;
+    if options.check {
+        if output == Output::Json {
+            println!(
+                "{}",
+                json!({"payments": payments.len(), "new": new, "totalSompi": check::total(&payments).0.to_string()})
+            );
+        }
+        return Ok(());
+    }
+    confirm::ask("Pay them?", options.yes || payments.iter().all(|payment| payment.paid_earlier))?;
+
+    let (results, began) = (list::results_file(file), Instant::now());
     list::write(&payments, &results)?;
-    let sent = send_all(&mut desk, &mut payments).await;
+    let sent = send(&mut desk, &mut payments).await;
     list::write(&payments, &results)?;
     sent.context("the list was not sent to its end. The same command goes on, and pays nothing twice")?;
-    Progress::new().done(format!("{} payments sent", payments.len()));
     // The report says what is still under way when the time is over.
     let _ = tokio::time::timeout(timeout, follow(&mut desk.signers, &mut payments)).await;
     list::write(&payments, &results)?;
-    report(&payments, &results, !timeout.is_zero(), output)
+    let (waiting, refused) = report(&payments, &results, began.elapsed(), output);
+    ensure!(refused == 0 && (waiting == 0 || timeout.is_zero()), "not all payments are settled. {SAME_ID}");
+    Ok(())
 }
 
-/// Shows what would be paid, and asks.
-async fn confirm(payments: &[Payment], desk: &mut Desk, yes: bool) -> Result<()> {
-    let total = Sompi::checked_sum(payments.iter().map(|payment| payment.request.amount));
-    let total = total.context("the sum of the list is more than there is")?;
-    let funds: Funds = first_answer(&mut desk.signers, "/v1/group").await?;
-    let balance = Sompi(funds.balance_sompi.parse()?);
-    let mut addresses: Vec<&str> =
-        payments.iter().map(|payment| payment.request.recipient.as_str()).collect();
-    addresses.sort_unstable();
-    addresses.dedup();
+/// Makes the checks that need the whole list, and shows the total. Returns the number of lines that are new to the group.
+async fn check_and_show(payments: &mut [Payment], desk: &mut Desk, options: &Options) -> Result<usize> {
+    if !options.allow_doubles {
+        let double = |(line, first)| {
+            (line, format!("the same payment as on line {first}; if you mean that, add --allow-doubles"))
+        };
+        list::refuse(check::doubles(payments).into_iter().map(double).collect())?;
+    }
+    let progress = Progress::new();
+    progress.doing("asking the group which payments it has already");
+    check::find_known(payments, desk).await?;
+    let (balance, shortages) = check::shortages(payments, desk).await?;
+    drop(progress);
+
+    let addresses = BTreeSet::from_iter(payments.iter().map(|payment| &payment.request.recipient)).len();
+    let (count, total, network, group) =
+        (payments.len(), check::total(&*payments), desk.wallet.network, &desk.group);
     eprintln!(
-        "{} payments to {} addresses on {}: {total}. The group {} has {balance}.",
-        payments.len(),
-        addresses.len(),
-        desk.wallet.network,
-        desk.group
+        "{count} payments to {addresses} addresses on {network}: {total}. The group {group} has {balance}."
     );
-    let source = desk.policy.sources.iter().find(|source| source.name == desk.source.name);
-    let rest =
-        format!("Payments that have to wait expire after {}.", source.map_or("", |source| &source.deadline));
-    if total > balance {
-        eprintln!("! That is not enough, unless a part of the list is paid already. {rest}");
+    let new: Vec<&Payment> = payments.iter().filter(|payment| payment.state.is_none()).collect();
+    if new.len() < count {
+        eprintln!(
+            "The group has {} of these ids already. {} are new: {}.",
+            count - new.len(),
+            new.len(),
+            check::total(new.clone())
+        );
     }
-    for volume in desk.policy.volumes.iter().filter(|volume| volume.scope != ScopeName::Destination) {
-        if total > Sompi::from_kas(&volume.limit)? {
-            eprintln!(
-                "! The policy's volume {} allows only {} KAS in its window. {rest}",
-                volume.name, volume.limit
-            );
-        }
+    ensure!(
+        shortages.is_empty() || new.is_empty() || options.allow_waiting,
+        "nothing was sent, because the list cannot be paid now: {}. With --allow-waiting, the rest waits for that",
+        shortages.join("; ")
+    );
+    for shortage in shortages.iter().filter(|_| !new.is_empty()) {
+        Progress::new().warn(format!("{shortage}. Lines that wait beyond the source's deadline expire"));
     }
-    confirm::ask("Pay them?", yes)
+    Ok(new.len())
 }
 
-/// Sends to all members at the same time, so that the limit of each for one client matters less. In a round, each member
-/// gets payments until it fails to answer one.
-async fn send_all(desk: &mut Desk, payments: &mut [Payment]) -> Result<()> {
-    let (count, bar) = (payments.len(), Bar::new("sent", payments.len()));
-    let unsent =
-        RefCell::new(payments.iter_mut().filter(|payment| !payment.paid_earlier).collect::<VecDeque<_>>());
-    let (take, left) = (|| unsent.borrow_mut().pop_front(), || unsent.borrow().len());
-    let send = async |signer: &mut Signer| {
-        while let Some(payment) = take() {
-            match signer
-                .post::<Event>("/v1/events", &desk.source.sign(desk.wallet, payment.request.clone())?)
-                .await
-            {
-                Ok(event) => {
-                    payment.paid_earlier = is_done(event.state);
-                    note(payment, event);
-                }
-                Err(error) => match error.downcast_ref::<Refused>() {
-                    Some(refused) if refused.is_about_request() => {
-                        payment.refused = Some(format!("{}: {refused}", signer.member))
-                    }
-                    // Somebody may have halted the group because of this very list.
-                    Some(refused) if refused.code == "stopped" => return Err(error),
-                    Some(_) | None => {
-                        unsent.borrow_mut().push_front(payment);
-                        return Ok(Some(format!("{error:#}")));
-                    }
-                },
-            }
-            bar.set(count - left());
+/// Lines that are under way are sent again too, because the member that took them may be gone.
+async fn send(desk: &mut Desk, payments: &mut [Payment]) -> Result<()> {
+    let unpaid: Vec<&mut Payment> = payments.iter_mut().filter(|payment| !payment.paid_earlier).collect();
+    let bar = Bar::new("sent", unpaid.len());
+    let signed = |payment: &Payment| desk.source.sign(desk.wallet, payment.request.clone());
+    let answered = |payment: &mut Payment, answer: Result<Event, Refused>| {
+        match answer {
+            Ok(receipt) => payment.note(receipt),
+            Err(refused) => (payment.state, payment.refused) = (None, Some(refused.to_string())),
         }
-        Ok(None)
+        bar.step();
     };
-    let mut idle_rounds = 0;
-    loop {
-        let before = left();
-        let problems = try_join_all(desk.signers.iter_mut().map(&send)).await?;
-        if left() == 0 {
-            return Ok(());
-        }
-        idle_rounds = if left() == before { idle_rounds + 1 } else { 0 };
-        if idle_rounds == MAX_IDLE_ROUNDS {
-            bail!(problems.into_iter().flatten().collect::<Vec<_>>().join("; "));
-        }
-        // Otherwise the last payment would always go to the same member.
-        desk.signers.rotate_left(1);
-        sleep(PAUSE).await;
-    }
+    batches::call_for_each(&mut desk.signers, unpaid.into_iter(), "signing_event.submit", signed, answered)
+        .await
 }
 
 /// Returns when no payment is under way any more.
 async fn follow(signers: &mut [Signer], payments: &mut [Payment]) {
-    let (count, bar) = (payments.len(), Bar::new("settled", payments.len()));
-    loop {
-        let under_way = payments.iter_mut().filter(|payment| is_under_way(payment));
-        let mut unseen: BTreeMap<String, &mut Payment> =
-            under_way.map(|payment| (payment.key.clone(), payment)).collect();
-        bar.set(count - unseen.len());
-        // Pages save requests, unless the group has very many other payments. All that they miss are asked for below.
-        let _ = open_events(signers, unseen.len() / 10, |event| {
-            if let Some(payment) = unseen.remove(&event.event) {
-                note(payment, event);
-            }
-        })
-        .await;
-        for (key, payment) in unseen {
-            if let Ok(event) = first_answer(signers, &format!("/v1/events/{key}")).await {
-                note(payment, event);
-            }
+    let bar = Bar::new("settled", payments.iter().filter(|payment| payment.is_under_way()).count());
+    let known = |payment: &mut Payment, event| {
+        payment.note(event);
+        if !payment.is_under_way() {
+            bar.step();
         }
-        if !payments.iter().any(is_under_way) {
-            return;
+    };
+    while payments.iter().any(Payment::is_under_way) {
+        sleep(batches::PAUSE).await;
+        let under_way = payments.iter_mut().filter(|payment| payment.is_under_way());
+        if let Err(error) = batches::look_up(signers, under_way, known).await {
+            Progress::new().warn(format!("{error:#}"));
         }
-        sleep(PAUSE).await;
     }
 }
 
-fn note(payment: &mut Payment, event: Event) {
-    (payment.state, payment.transaction) = (Some(event.state), event.transaction);
-}
-
-/// A payment that one member denies is under way too, because the others may pay it.
-fn is_under_way(payment: &Payment) -> bool {
-    payment.state.is_some_and(|state| !is_done(state) && state != SessionState::Void)
-}
-
-fn report(payments: &[Payment], results: &Path, has_waited: bool, output: Output) -> Result<()> {
+/// Prints the sums. Returns how many payments are under way, and how many are refused or void.
+fn report(payments: &[Payment], results: &Path, took: Duration, output: Output) -> (usize, usize) {
     let count = |is: fn(&Payment) -> bool| payments.iter().filter(|payment| is(payment)).count();
-    let (earlier, waiting) = (count(|payment| payment.paid_earlier), count(is_under_way));
-    let settled = count(|payment| payment.state.is_some_and(is_done)) - earlier;
-    let refused = payments.len() - settled - earlier - waiting;
+    let (earlier, waiting) = (count(|payment| payment.paid_earlier), count(Payment::is_under_way));
+    let now = || payments.iter().filter(|payment| payment.is_settled() && !payment.paid_earlier);
+    let (settled, transactions) =
+        (now().count(), BTreeSet::from_iter(now().map(|payment| &payment.transaction)).len());
+    let (refused, seconds) = (payments.len() - settled - earlier - waiting, took.as_secs());
     match output {
         Output::Json => println!(
             "{}",
-            json!({"settled": settled, "paidEarlier": earlier, "waiting": waiting, "refused": refused, "results": results})
+            json!({
+                    "settled": settled, "paidEarlier": earlier, "waiting": waiting, "refused": refused,
+                    "transactions": transactions, "seconds": seconds, "results": results,
+            })
         ),
         Output::Text => println!(
-            "{settled} settled now, {earlier} paid earlier, {waiting} under way, {refused} refused or void. {} has each.",
+            "{settled} settled now, {earlier} paid earlier, {waiting} under way, {refused} refused or void.\n\
+             That took {} and {transactions} transactions. {} has each line.",
+            humantime::format_duration(Duration::from_secs(seconds)),
             results.display()
         ),
     }
-    ensure!(refused == 0 && (waiting == 0 || !has_waited), "not all payments are settled. {SAME_ID}");
-    Ok(())
+    (waiting, refused)
 }

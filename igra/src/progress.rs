@@ -63,12 +63,12 @@ impl Bar {
         Self { bar, printed: RefCell::new(std::time::Instant::now()) }
     }
 
-    pub fn set(&self, steps: usize) {
-        self.bar.set_position(steps as u64);
+    pub fn step(&self) {
+        self.bar.inc(1);
         let mut printed = self.printed.borrow_mut();
         if !std::io::stderr().is_terminal() && printed.elapsed() > Duration::from_secs(10) {
             let total = self.bar.length().unwrap_or_default();
-            eprintln!("  {} {steps} of {total}", self.bar.message());
+            eprintln!("  {} {} of {total}", self.bar.message(), self.bar.position());
             *printed = std::time::Instant::now();
         }
     }

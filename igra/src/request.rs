@@ -1,7 +1,7 @@
 //! Makes signed payment requests that the group's policy accepts.
 
 use anyhow::{Context, Result, bail, ensure};
-use igra_crds::{GroupPolicy, SignerGroup, SourceSpec};
+use igra_crds::{ApiSourceSpec, GroupPolicy, SignerGroup};
 use igra_events::{ApprovalJson, Request, RequestJson};
 use igra_group::{GroupId, Network};
 use igra_keys::ApproverKey;
@@ -19,6 +19,8 @@ pub struct Source {
     pub name: String,
     /// How many approvers must sign.
     pub needed: usize,
+    /// Whether it takes PaymentRequests.
+    pub without_token: bool,
     /// This person's name in the policy, and the key.
     signer: Option<(String, ApproverKey)>,
 }
@@ -44,21 +46,24 @@ impl Source {
         let public_key = key.as_ref().map(ApproverKey::public_key);
         let is_mine = |approver: &&igra_crds::ApproverSpec| Some(&approver.public_key) == public_key.as_ref();
         let me = policy.spec.approvers.iter().find(is_mine).map(|approver| approver.name.clone());
-        let fits = |source: &&SourceSpec| {
-            source.api.trust_ingress || me.as_ref().is_some_and(|me| source.api.approvers.contains(me))
+        let fits = |api: &ApiSourceSpec| {
+            api.trust_ingress || me.as_ref().is_some_and(|me| api.approvers.contains(me))
         };
-        let is_wanted = |source: &&SourceSpec| wanted.is_none_or(|name| source.name == name);
+        let sources =
+            policy.spec.sources.iter().filter(|source| wanted.is_none_or(|name| source.name == name));
+        let sources: Vec<_> = sources.filter_map(|source| Some((source, source.api.as_ref()?))).collect();
         // The same id under another source is another payment, so the source must not depend on who asks.
         ensure!(
-            wanted.is_some() || policy.spec.sources.len() <= 1,
+            sources.len() <= 1,
             "the policy has several sources, and an id is paid once under each: choose one with --source"
         );
-        let Some(source) = policy.spec.sources.iter().filter(is_wanted).find(fits) else {
+        let Some((source, api)) = sources.iter().find(|(_, api)| fits(api)) else {
             let name = policy.name_any();
             match (wanted, public_key) {
-                (Some(wanted), _) if !policy.spec.sources.iter().any(|source| source.name == wanted) => {
-                    bail!("the policy {name} has no source {wanted}")
+                (Some(wanted), _) if sources.is_empty() => {
+                    bail!("the policy {name} has no source {wanted} for requests")
                 }
+                (None, _) if sources.is_empty() => bail!("the policy {name} has no source for requests"),
                 (_, Some(key)) => bail!(
                     "the policy {name} lets nobody with your key ask for payments. To allow it, add this to its approvers, \
                      and the name to the approvers of a source: {{name: YOU, scheme: schnorr, publicKey: {key}}}"
@@ -70,8 +75,9 @@ impl Source {
         };
         Ok(Self {
             name: source.name.clone(),
-            needed: if source.api.trust_ingress { 0 } else { usize::from(source.api.approvals) },
-            signer: if source.api.trust_ingress { None } else { me.zip(key) },
+            without_token: api.without_token,
+            needed: usize::from(api.approvals),
+            signer: if api.trust_ingress { None } else { me.zip(key) },
         })
     }
 
@@ -95,8 +101,8 @@ impl Source {
         Ok(json)
     }
 
-    /// Adds this person's signature, unless it is there already. Returns whether the request has enough of them.
-    pub fn add_signature(&self, wallet: Wallet, json: &mut RequestJson) -> Result<bool> {
+    /// Adds this person's signature, unless it is there already.
+    pub fn add_signature(&self, wallet: Wallet, json: &mut RequestJson) -> Result<()> {
         if let Some((name, key)) = &self.signer
             && !json.approvals.iter().any(|approval| approval.approver == *name)
         {
@@ -104,6 +110,6 @@ impl Source {
             json.approvals
                 .push(ApprovalJson { approver: name.clone(), signature: hex::encode(key.sign(&hash)) });
         }
-        Ok(json.approvals.len() >= self.needed)
+        Ok(())
     }
 }

@@ -2,9 +2,9 @@
 
 use std::path::PathBuf;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use clap::Args;
-use igra_keys::Backup;
+use igra_keys::{Backup, read_new_password};
 
 use crate::{
     cluster::Target,
@@ -28,6 +28,9 @@ pub struct Restore {
     /// Print the Secret, with the keys in clear, instead of making it in the cluster
     #[arg(long)]
     print: bool,
+    /// Encrypt the signing key in the Secret with the password in this file, for `keyPasswordSecretRef`
+    #[arg(long, value_name = "FILE")]
+    encrypt_with: Option<PathBuf>,
     #[command(flatten)]
     passphrase: Passphrase,
     #[command(flatten)]
@@ -40,8 +43,10 @@ impl Restore {
         let secrets =
             keys::open(&backup, &self.passphrase).with_context(|| self.backup.display().to_string())?;
         let name = secret_name(&backup.group, &backup.member);
+        let password = self.encrypt_with.as_deref().map(read_new_password).transpose()?;
+        let secret = keys::secret(&name, &backup, &secrets, password.as_deref().map(String::as_str));
         if self.print {
-            print!("{}", serde_yaml::to_string(&keys::secret(&name, &backup, &secrets))?);
+            print!("{}", serde_yaml::to_string(&secret)?);
             return Ok(());
         }
         let cluster = self.target.connect(&backup.group).await?;
@@ -50,10 +55,14 @@ impl Restore {
             .await?
             .is_some_and(|found| found.public_key.as_ref() == Some(&backup.public_key))
         {
+            ensure!(
+                password.is_none(),
+                "the Secret {name} is never replaced: to encrypt its key, delete it first"
+            );
             Progress::new().done(format!("the Secret {name} has these keys already"));
             return Ok(());
         }
-        keys::create(&cluster, &name, &backup, &secrets).await?;
+        keys::create(&cluster, &secret).await?;
         Progress::new().done(format!("Secret {name} in namespace {}", cluster.namespace));
         Ok(())
     }

@@ -3,12 +3,21 @@
 
 use igra_crds::{DestinationsSpec, GroupPolicySpec};
 use igra_group::Sompi;
+use igra_tx::SMALLEST_PAYMENT;
+
+static NOBODY: DestinationsSpec = DestinationsSpec { allow: Vec::new(), anyone: false, deny: Vec::new() };
 
 /// Why the policy does not allow a payment, with what to change.
 pub fn refusal(policy: &GroupPolicySpec, recipient: &str, amount: Sompi) -> Option<String> {
-    let allowed = policy.destinations.iter().flat_map(|DestinationsSpec { allow }| allow);
-    if !allowed.into_iter().any(|address| address == recipient) {
+    let DestinationsSpec { allow, anyone, deny } = policy.destinations.as_ref().unwrap_or(&NOBODY);
+    if deny.iter().any(|address| address == recipient) {
+        return Some(format!("the policy forbids payments to {recipient} (destinations.deny)"));
+    }
+    if !anyone && !allow.iter().any(|address| address == recipient) {
         return Some(format!("the policy does not allow payments to {recipient} (destinations.allow)"));
+    }
+    if amount < SMALLEST_PAYMENT {
+        return Some(format!("{amount} is less than Kaspa can pay: at least {SMALLEST_PAYMENT}"));
     }
     let limit = |text: &Option<String>| text.as_deref().and_then(|text| Sompi::from_kas(text).ok());
     let bounds = policy.amount.as_ref();

@@ -2,7 +2,7 @@
 
 use std::{fmt, time::Duration};
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result, bail, ensure};
 use http_body_util::{BodyExt, Limited};
 use hyper::{
     Method, Request, StatusCode,
@@ -14,6 +14,7 @@ use igra_crds::SignerGroup;
 use k8s_openapi::api::core::v1::Pod;
 use kube::{Api, ResourceExt, api::Portforwarder};
 use serde::{Deserialize, de::DeserializeOwned};
+use serde_json::json;
 use tokio::{task::JoinHandle, time::timeout};
 use zeroize::Zeroizing;
 
@@ -53,7 +54,7 @@ impl Drop for Connection {
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Refused {
-    #[serde(skip)]
+    #[serde(default)]
     pub status: u16,
     pub code: String,
     pub message: String,
@@ -72,6 +73,19 @@ impl Refused {
     pub fn is_about_request(&self) -> bool {
         matches!(self.status, 400 | 409 | 413 | 422)
     }
+}
+
+/// The answer to one call of a batch.
+#[derive(Deserialize)]
+struct Reply<T> {
+    id: usize,
+    result: Option<T>,
+    error: Option<Fault>,
+}
+
+#[derive(Deserialize)]
+struct Fault {
+    data: Refused,
 }
 
 /// Asks one member after the other until one answers. That one is asked first next time.
@@ -123,6 +137,35 @@ impl Signer {
     /// Every call of ours can be repeated safely, so a broken connection is tried a second time.
     pub async fn post<T: DeserializeOwned>(&mut self, path: &str, body: &impl serde::Serialize) -> Result<T> {
         self.call(Method::POST, path, Some(serde_json::to_string(body)?)).await
+    }
+
+    /// Calls a method of JSON-RPC once for each of the parameters, in one request. The answers have the same order.
+    pub async fn batch<T: DeserializeOwned>(
+        &mut self,
+        method: &str,
+        params: &[impl serde::Serialize],
+    ) -> Result<Vec<Result<T, Refused>>> {
+        let call = |(id, params)| json!({"jsonrpc": "2.0", "id": id, "method": method, "params": params});
+        let calls: Vec<_> = params.iter().enumerate().map(call).collect();
+        let replies: Vec<Reply<T>> = match self.post("/rpc", &calls).await {
+            Err(error)
+                if error.downcast_ref().is_some_and(|refused: &Refused| refused.code == "not_found") =>
+            {
+                bail!("the signer of {} is too old for lists: upgrade the group", self.member)
+            }
+            replies => replies?,
+        };
+        ensure!(
+            replies.iter().map(|reply| reply.id).eq(0..calls.len()),
+            "{} answers other calls",
+            self.member
+        );
+        let answer = |reply: Reply<T>| reply.result.map(Ok).or(reply.error.map(|fault| Err(fault.data)));
+        replies
+            .into_iter()
+            .map(answer)
+            .collect::<Option<_>>()
+            .context("an answer has neither a result nor an error")
     }
 
     async fn call<T: DeserializeOwned>(

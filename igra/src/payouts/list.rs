@@ -7,29 +7,23 @@ use std::{
 
 use anyhow::{Context, Result, bail, ensure};
 use igra_core::SessionState;
-use igra_events::{Request, event_key};
-use igra_group::Sompi;
+use igra_events::{Request, event_key, list::Line};
 use serde::{Deserialize, Serialize};
 
-use crate::{follow::is_done, pay::Desk, rules};
+use crate::{
+    follow::{Event, is_done},
+    pay::Desk,
+    rules,
+};
 
 /// Problems that are printed one by one.
 const MAX_SHOWN: usize = 20;
 
-/// One line of the file.
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct Row {
-    id: String,
-    address: String,
-    amount: String,
-    #[serde(default)]
-    memo: String,
-}
-
 /// A payment of the list, and what is known of it.
 #[derive(Debug)]
 pub struct Payment {
+    /// Its line in the file.
+    pub line: usize,
     pub request: Request,
     pub key: String,
     /// The id of the group, and the source.
@@ -39,7 +33,7 @@ pub struct Payment {
     pub transaction: Option<String>,
     /// Whether it was settled before this run.
     pub paid_earlier: bool,
-    /// Why a member did not take it.
+    /// Why a member did not take it, or the rule that holds it.
     pub refused: Option<String>,
 }
 
@@ -57,69 +51,63 @@ struct Fate<'a> {
     problem: Option<&'a str>,
 }
 
-/// Reads and checks the whole list.
-pub fn read(file: &Path, desk: &Desk) -> Result<Vec<Payment>> {
-    let reader = csv::ReaderBuilder::new().trim(csv::Trim::All).from_path(file);
-    let mut reader = reader.with_context(|| format!("could not read {}", file.display()))?;
-    let mut lines: BTreeMap<String, u64> = BTreeMap::new();
-    let (mut payments, mut problems) = (Vec::new(), Vec::new());
-    let head = reader.headers().with_context(|| format!("could not read {}", file.display()))?.clone();
-    for needed in ["id", "address", "amount"] {
-        ensure!(
-            head.iter().any(|name| name == needed),
-            "{} has no column \"{needed}\". Its first line names the columns: id,address,amount,memo",
-            file.display()
-        );
+impl Payment {
+    fn new(line: usize, request: Request, desk: &Desk) -> Self {
+        let key = event_key(desk.wallet.network, &request.source, &request.id).to_string();
+        let payer = format!("{}/{}", desk.wallet.group, desk.source.name);
+        Self { line, request, key, payer, paid_earlier: false, state: None, transaction: None, refused: None }
     }
-    for record in reader.records() {
-        let record = record.with_context(|| format!("could not read {}", file.display()))?;
-        let line = record.position().map_or(0, csv::Position::line);
-        let checked = record.deserialize::<Row>(Some(&head)).map_err(anyhow::Error::from);
-        match checked.and_then(|row| check(row, desk)) {
-            Err(problem) => problems.push(format!("line {line}: {problem:#}")),
-            Ok(request) => {
-                if let Some(first) = lines.insert(request.id.clone(), line) {
-                    problems.push(format!("line {line}: the id {} is on line {first} too", request.id));
-                }
-                let key = event_key(desk.wallet.network, &request.source, &request.id).to_string();
-                payments.push(Payment {
-                    request,
-                    key,
-                    payer: format!("{}/{}", desk.wallet.group, desk.source.name),
-                    paid_earlier: false,
-                    state: None,
-                    transaction: None,
-                    refused: None,
-                });
-            }
+
+    /// Keeps what a member says about it.
+    pub fn note(&mut self, event: Event) {
+        (self.state, self.transaction) = (Some(event.state), event.transaction);
+        self.refused = event.denial.map(|denial| format!("{} ({})", denial.code, denial.rule));
+    }
+
+    pub fn is_settled(&self) -> bool {
+        self.state.is_some_and(is_done) && self.transaction.is_some()
+    }
+
+    /// A payment that one member denies is under way too, because the others may pay it. So is a settled one whose
+    /// transaction is not known here yet.
+    pub fn is_under_way(&self) -> bool {
+        self.state.is_some_and(|state| !self.is_settled() && state != SessionState::Void)
+    }
+}
+
+/// Reads the whole list, and the results of an earlier run.
+pub fn read(file: &Path, desk: &Desk) -> Result<Vec<Payment>> {
+    let lines = || {
+        anyhow::Ok(igra_events::list::read(&std::fs::read(file)?, &desk.source.name, desk.wallet.network)?)
+    };
+    let (mut payments, mut problems) = (Vec::new(), Vec::new());
+    for Line { number, request } in lines().with_context(|| format!("could not read {}", file.display()))? {
+        match request {
+            Ok(request) => payments.push(Payment::new(number, request, desk)),
+            Err(problem) => problems.push((number, problem)),
         }
     }
-    if !problems.is_empty() {
-        let more = problems.len().saturating_sub(MAX_SHOWN);
-        let more = if more > 0 { format!("\n… and {more} more") } else { String::new() };
-        let count = problems.len();
-        problems.truncate(MAX_SHOWN);
-        bail!("nothing was paid, because the list has {count} problems:\n{}{more}", problems.join("\n"));
-    }
-    ensure!(!payments.is_empty(), "{} has no payments", file.display());
     let results = results_file(file);
     resume(&mut payments, &results).with_context(|| format!("could not go on from {}", results.display()))?;
+    for Payment { line, request, .. } in payments.iter().filter(|payment| !payment.paid_earlier) {
+        problems
+            .extend(rules::refusal(&desk.policy, &request.recipient, request.amount).map(|why| (*line, why)));
+    }
+    refuse(problems)?;
+    ensure!(!payments.is_empty(), "{} has no payments", file.display());
     Ok(payments)
 }
 
-fn check(row: Row, desk: &Desk) -> Result<Request> {
-    let request = Request {
-        source: desk.source.name.clone(),
-        id: row.id,
-        recipient: row.address,
-        amount: Sompi::from_kas(&row.amount)?,
-        deadline: None,
-        memo: row.memo,
-    };
-    request.check(desk.wallet.network)?;
-    match rules::refusal(&desk.policy, &request.recipient, request.amount) {
-        Some(refusal) => bail!(refusal),
-        None => Ok(request),
+/// Fails if there are problems, each with the number of its line.
+pub fn refuse(mut problems: Vec<(usize, String)>) -> Result<()> {
+    problems.sort();
+    let shown: String =
+        problems.iter().take(MAX_SHOWN).map(|(line, problem)| format!("\nline {line}: {problem}")).collect();
+    match problems.len() {
+        0 => Ok(()),
+        1 => bail!("nothing was sent, because the list has a problem:{shown}"),
+        count @ ..=MAX_SHOWN => bail!("nothing was sent, because the list has {count} problems:{shown}"),
+        count => bail!("nothing was sent, because the list has {count} problems. The first ones:{shown}"),
     }
 }
 
@@ -173,11 +161,16 @@ fn resume(payments: &mut [Payment], results: &Path) -> Result<()> {
             fate.payer,
             payment.payer
         );
-        let is_same =
-            fate.address == payment.request.recipient && fate.amount == payment.request.amount.to_kas();
-        if is_same && fate.state.is_some_and(is_done) {
+        if fate.state.is_some_and(is_done) {
+            let Request { id, recipient, amount, memo, .. } = &payment.request;
+            let is_same = fate.address == recipient && fate.amount == amount.to_kas() && fate.memo == memo;
+            ensure!(
+                is_same,
+                "line {}: another payment with the id {id} was paid. A new payment needs a new id",
+                payment.line
+            );
             (payment.state, payment.transaction) = (fate.state, fate.transaction.map(str::to_owned));
-            payment.paid_earlier = true;
+            payment.paid_earlier = payment.is_settled();
         }
     }
     Ok(())
@@ -185,25 +178,33 @@ fn resume(payments: &mut [Payment], results: &Path) -> Result<()> {
 
 #[cfg(test)]
 mod tests {
+    use igra_group::Sompi;
+
     use super::*;
 
     #[test]
     fn a_list_goes_on_only_with_its_first_payer_and_keeps_what_was_settled() {
         let folder = tempfile::tempdir().unwrap();
         let results = folder.path().join("may.results.csv");
-        write(&[Payment { state: Some(SessionState::Settled), ..payment("first/desk", 5) }], &results)
-            .unwrap();
+        write(
+            &[Payment {
+                state: Some(SessionState::Settled),
+                transaction: Some("t".into()),
+                ..payment("first/desk", 5)
+            }],
+            &results,
+        )
+        .unwrap();
         let resumed = |payment| {
             let mut list = [payment];
             resume(&mut list, &results).map(|()| list[0].paid_earlier).ok()
         };
 
         assert_eq!(resumed(payment("first/desk", 5)), Some(true));
-        assert_eq!(
-            resumed(payment("first/desk", 6)),
-            Some(false),
-            "the signers have to refuse another amount"
-        );
+        assert_eq!(resumed(payment("first/desk", 6)), None);
+        let mut next_month = payment("first/desk", 5);
+        next_month.request.memo = "June".to_owned();
+        assert_eq!(resumed(next_month), None);
         assert_eq!(resumed(payment("second/desk", 5)), None);
     }
 
@@ -218,6 +219,7 @@ mod tests {
         };
         Payment {
             request,
+            line: 2,
             key: String::new(),
             payer: payer.into(),
             state: None,

@@ -1,0 +1,158 @@
+//! Compares a list with what the group knows and has, before anything is sent.
+
+use std::{
+    cell::RefCell,
+    collections::{BTreeMap, BTreeSet},
+};
+
+use anyhow::Result;
+use igra_core::SessionState;
+use igra_crds::{ScopeName, VolumeSpec};
+use igra_group::Sompi;
+use serde::Deserialize;
+
+use super::{
+    batches,
+    list::{self, Payment},
+};
+use crate::{follow::Event, pay::Desk, progress::Progress, signer::first_answer};
+
+/// Roughly the fee of one payment in a full transaction, and that of the rest of a transaction, on a quiet network.
+const FEE_OF_PAYMENT: u64 = 100_000;
+const FEE_OF_TRANSACTION: u64 = 1_000_000;
+/// A signer shows this many destinations of a volume: the fullest ones.
+const SHOWN_DESTINATIONS: usize = 100;
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Funds {
+    balance_sompi: String,
+}
+
+#[derive(Deserialize)]
+struct Budgets {
+    budgets: Vec<Budget>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Budget {
+    rule: String,
+    source: Option<String>,
+    destination: Option<String>,
+    free_sompi: String,
+}
+
+/// Learns which lines the group has already. Fails if it has one of their ids with another payment.
+pub async fn find_known(payments: &mut [Payment], desk: &mut Desk) -> Result<()> {
+    let (network, problems, uncompared) =
+        (desk.wallet.network, RefCell::new(Vec::new()), RefCell::new(BTreeSet::new()));
+    let known = |payment: &mut Payment, event: Event| {
+        let Payment { line, request, .. } = &*payment;
+        match event.payload_hash {
+            None => {
+                uncompared.borrow_mut().insert(*line);
+            }
+            Some(theirs) if request.check(network).is_ok_and(|to| request.payload_hash(&to) == theirs) => {
+                uncompared.borrow_mut().remove(line);
+            }
+            Some(_) => problems
+                .borrow_mut()
+                .push((*line, format!("the group has another payment with the id {}", request.id))),
+        }
+        payment.note(event);
+        payment.paid_earlier = payment.is_settled();
+    };
+    batches::look_up(&mut desk.signers, payments.iter_mut().filter(|payment| !payment.paid_earlier), known)
+        .await?;
+    // A member that was away knows from the chain that an id was paid, but not what it asked for.
+    for member in desk.signers.chunks_mut(1) {
+        list::refuse(problems.take())?;
+        let again = payments.iter_mut().filter(|payment| uncompared.borrow().contains(&payment.line));
+        batches::look_up(member, again, known).await?;
+    }
+    if let Some(line) = uncompared.borrow().first() {
+        Progress::new().warn(format!(
+            "the id on line {line} was used before, but no member here knows for what. It is not paid again"
+        ));
+    }
+    list::refuse(problems.take())
+}
+
+/// The lines that repeat an earlier one under another id, each with that earlier line.
+pub fn doubles(payments: &[Payment]) -> Vec<(usize, usize)> {
+    let mut lines = BTreeMap::new();
+    let doubles = payments.iter().filter_map(|Payment { line, request, .. }| {
+        Some((*line, lines.insert((&request.recipient, request.amount, &request.memo), *line)?))
+    });
+    doubles.collect()
+}
+
+/// The group's balance, and the reasons why some payments would have to wait.
+pub async fn shortages(payments: &[Payment], desk: &mut Desk) -> Result<(Sompi, Vec<String>)> {
+    let funds: Funds = first_answer(&mut desk.signers, "/v1/group").await?;
+    let Budgets { budgets } = first_answer(&mut desk.signers, "/v1/budget").await?;
+    let (balance, mut shortages) = (Sompi(funds.balance_sompi.parse()?), Vec::new());
+    let needing =
+        |needs: fn(Needs) -> bool| payments.iter().filter(move |payment| needs(Needs::of(payment.state)));
+
+    let fees = Sompi(FEE_OF_TRANSACTION + FEE_OF_PAYMENT * needing(|needs| needs.funds).count() as u64);
+    let needed = total(needing(|needs| needs.funds));
+    if needed.saturating_add(fees) > balance {
+        shortages.push(format!("it needs {needed} and about {fees} for fees, but the group has {balance}"));
+    }
+    for volume in &desk.policy.volumes {
+        let mut sums: BTreeMap<Option<&String>, Sompi> = BTreeMap::new();
+        for Payment { request, .. } in needing(|needs| needs.volume) {
+            let sum = sums
+                .entry((volume.scope == ScopeName::Destination).then_some(&request.recipient))
+                .or_default();
+            *sum = sum.saturating_add(request.amount);
+        }
+        for (to, sum) in sums {
+            let free = room(volume, to, &desk.source.name, &budgets)?;
+            if sum > free {
+                let to = to.map(|address| format!(" to {address}")).unwrap_or_default();
+                shortages
+                    .push(format!("it pays {sum}{to}, but the volume {} has room for {free}", volume.name));
+                break;
+            }
+        }
+    }
+    Ok((balance, shortages))
+}
+
+/// The room that a volume certainly has, for one destination if it counts them separately.
+fn room(volume: &VolumeSpec, to: Option<&String>, source: &str, budgets: &[Budget]) -> Result<Sompi> {
+    let is_ours = |budget: &&Budget| {
+        budget.rule == volume.name && budget.source.as_deref().is_none_or(|name| name == source)
+    };
+    let free = |budget: &Budget| anyhow::Ok(Sompi(budget.free_sompi.parse()?));
+    let mut shown = budgets.iter().filter(is_ours);
+    match shown.clone().find(|budget| budget.destination.as_ref() == to) {
+        Some(budget) => free(budget),
+        None if shown.clone().count() < SHOWN_DESTINATIONS => Ok(Sompi::from_kas(&volume.limit)?),
+        None => shown.try_fold(Sompi::ZERO, |most, budget| Ok(most.max(free(budget)?))),
+    }
+}
+
+/// Whether a line will still take something from the balance, and from the volumes.
+struct Needs {
+    funds: bool,
+    volume: bool,
+}
+
+impl Needs {
+    fn of(state: Option<SessionState>) -> Self {
+        use SessionState::*;
+        match state {
+            None | Some(Verified | Held) => Self { funds: true, volume: true },
+            Some(Approved | Signed | Assembled | Submitted) => Self { funds: true, volume: false },
+            Some(Denied | Expired | Accepted | Settled | Paid | Void) => Self { funds: false, volume: false },
+        }
+    }
+}
+
+pub fn total<'a>(payments: impl IntoIterator<Item = &'a Payment>) -> Sompi {
+    payments.into_iter().map(|payment| payment.request.amount).fold(Sompi::ZERO, Sompi::saturating_add)
+}
