@@ -200,7 +200,7 @@ pub fn igra(environment: &Environment, namespace: &str) -> Command {
     igra
 }
 
-fn home(environment: &Environment, namespace: &str) -> PathBuf {
+pub fn home(environment: &Environment, namespace: &str) -> PathBuf {
     environment.run_dir.join("access").join(namespace)
 }
 
@@ -249,7 +249,7 @@ pub fn group(environment: &Environment, wish: &Wish<'_>, members: &[PublicMember
     Ok(serde_yaml::to_string(&group)?)
 }
 
-fn sample(environment: &Environment, name: &str) -> Result<Yaml> {
+pub fn sample(environment: &Environment, name: &str) -> Result<Yaml> {
     let path = environment.samples.join(name);
     let text =
         std::fs::read_to_string(&path).with_context(|| format!("could not read {}", path.display()))?;

@@ -22,6 +22,7 @@ pub mod recipient;
 pub mod rolling;
 pub mod runbook;
 pub mod scenarios;
+pub mod sources;
 pub mod stage;
 pub mod two_clusters;
 pub mod upgrade;

@@ -102,7 +102,7 @@ fn commands(stage: &Stage) -> Result<Vec<String>> {
 }
 
 /// The text under a heading.
-fn section(stage: &Stage, page: &str, heading: &str) -> Result<String> {
+pub(crate) fn section(stage: &Stage, page: &str, heading: &str) -> Result<String> {
     let file = stage.environment.chart.join("../../docs").join(page);
     let text = fs::read_to_string(&file).with_context(|| format!("could not read {}", file.display()))?;
     let section = text.split(&format!("\n{heading}\n")).nth(1);

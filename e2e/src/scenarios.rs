@@ -13,7 +13,7 @@ use crate::{
     host::{HostProcess, Signal},
     leader, mistakes, process,
     progress::Progress,
-    rolling, runbook,
+    rolling, runbook, sources,
     stage::{GROUP, OPERATOR_NAMESPACE, Stage},
     two_clusters,
     wait::until,
@@ -31,6 +31,8 @@ pub async fn test(environment: Environment, all: bool, only: Option<&str>) -> Re
     run.short("a new installation is healthy", a_new_installation_is_healthy(stage)).await;
     run.short("an event is paid and its coin found", an_event_is_paid(stage)).await;
     run.short("a first hour with igra", first_hour::from_nothing_to_payouts(stage)).await;
+    run.short("a kaspawallet pays under each sample policy", sources::each_sample_pays(stage)).await;
+    run.long("a list of 10 000 payments", sources::a_long_list_arrives(stage)).await;
     run.short("bad requests are refused", bad_requests_are_refused(stage)).await;
     run.short("Prometheus finds the signers", watching::signers_are_scraped(stage)).await;
     run.short("the orders in the docs", runbook::orders_work(stage)).await;

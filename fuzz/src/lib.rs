@@ -1,11 +1,14 @@
-//! The checks of the fuzz targets: one function for each target, which takes any bytes. The ordinary tests of `igra-tx`
-//! and `igra-core` run the same functions over `corpus/` and `regressions/`.
+//! The checks of the fuzz targets: one function for each target, which takes any bytes. The ordinary tests of `igra-tx`,
+//! `igra-core` and `igra-events` run the same functions over `corpus/` and `regressions/`.
 
 pub mod bounds;
 pub mod keys;
 pub mod listener;
 pub mod messages;
 pub mod records;
+// The tests of `igra-core` include this file, and do not have the crates of the sources.
+#[cfg(not(test))]
+pub mod sources;
 pub mod talk;
 pub mod tx;
 pub mod world;

@@ -3,7 +3,7 @@
 use std::str;
 
 use igra_group::Network;
-use igra_tx::{Partial, Proposal, Script, SignedTransaction, kaspa, payload};
+use igra_tx::{Partial, Proposal, Script, SignedTransaction, exit, kaspa, payload};
 
 use super::bounds::{Target, reads_back};
 
@@ -34,7 +34,10 @@ pub fn proposal(bytes: &[u8]) {
 
 /// The payload of a transaction in the chain, which anybody may have written.
 pub fn link(bytes: &[u8]) {
-    reads_back(bytes, payload::read, |link| payload::encode(link.kind, &link.events, &link.tags));
+    reads_back(bytes, payload::read, |link| match exit::read(bytes) {
+        Some((_, nonce)) => exit::encode(&link.events, nonce),
+        None => payload::encode(link.kind, &link.events, &link.tags),
+    });
 }
 
 /// The address of a recipient, as an event names it, on every network.

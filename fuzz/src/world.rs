@@ -28,7 +28,6 @@ pub fn policy() -> Policy {
     let window = VolumeWindow::Rolling { seconds: 60 };
     Policy {
         internal: Default::default(),
-        requests: Default::default(),
         amount_min: Sompi(KAS),
         amount_max: Some(Sompi(7 * KAS)),
         volumes: vec![Volume { window, limit: Sompi(60 * KAS), scope: VolumeScope::Group }],
@@ -37,6 +36,7 @@ pub fn policy() -> Policy {
         fee: FeeLimits { max_sompi_per_gram: 2_000, max: Sompi(5 * KAS) },
         batch: BatchRules { most: 4, wait: Millis(500) },
         replace_after: Millis(3_000),
+        ..Policy::default()
     }
 }
 

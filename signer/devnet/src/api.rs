@@ -60,6 +60,12 @@ impl ApiClient {
         answer(self.client.post(format!("http://{}/v1/events", self.api)).json(body)).await
     }
 
+    /// One call to `POST /rpc`.
+    pub async fn call(&self, method: &str, params: &Value) -> anyhow::Result<Answer> {
+        let call = json!({"jsonrpc": "2.0", "id": 1, "method": method, "params": params});
+        answer(self.client.post(format!("{}/rpc", self.url())).json(&call)).await
+    }
+
     /// `GET /v1/events/{key}`.
     pub async fn event(&self, key: &str) -> anyhow::Result<Answer> {
         answer(self.client.get(format!("http://{}/v1/events/{key}", self.api))).await

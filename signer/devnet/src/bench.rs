@@ -223,7 +223,7 @@ async fn floor(fleet: &Fleet, node: &Node) -> anyhow::Result<Vec<(&'static str, 
     let (proposal, view, payment) = sample(&group)?;
     let limits = FeeLimits { max_sompi_per_gram: u64::MAX, max: Sompi(u64::MAX) };
     let payments = [payment];
-    let terms = Terms { payments: &payments, successor: None, limits: &limits };
+    let terms = Terms { payments: &payments, exit: None, successor: None, limits: &limits };
     let check = repeat(|| Ok(igra_tx::check(&group, &view, &proposal, &terms)?))?;
     let sign = repeat(|| {
         let signature = |hash: &SigHash| Signature(*key.sign_schnorr(Message::from_digest(hash.0)).as_ref());

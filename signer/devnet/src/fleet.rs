@@ -245,6 +245,14 @@ impl Signer {
         })
     }
 
+    /// Changes its configuration, which it reads at its next start.
+    pub fn change_config(&self, change: impl FnOnce(&mut Config)) -> anyhow::Result<Config> {
+        let mut config = Config::load_with(&self.config_file, [])?;
+        change(&mut config);
+        std::fs::write(&self.config_file, config.to_yaml())?;
+        Ok(config)
+    }
+
     /// Starts the process, which appends to its log file.
     pub fn start(&mut self) -> anyhow::Result<()> {
         let log = File::options().create(true).append(true).open(&self.log_file)?;
@@ -407,7 +415,7 @@ fn config_for(
 
 fn policy(options: &FleetOptions) -> PolicyFile {
     PolicyFile {
-        destinations: DestinationRule { allow: options.allow.clone() },
+        destinations: DestinationRule::only(options.allow.clone()),
         sources: vec![SourceRule::new(Fleet::SOURCE, ApiSource::open())],
         ..options.policy.clone()
     }

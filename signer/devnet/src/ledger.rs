@@ -25,6 +25,8 @@ pub struct Accepted {
     pub block: String,
     pub daa_score: u64,
     pub outputs: Vec<AcceptedOutput>,
+    #[serde(skip)]
+    pub payload: Vec<u8>,
 }
 
 /// One output of an accepted transaction.
@@ -49,7 +51,7 @@ impl Ledger {
             None => memory_begins(rpc).await?,
         };
         loop {
-            let level = Some(RpcDataVerbosityLevel::Low);
+            let level = Some(RpcDataVerbosityLevel::High);
             let answer = match rpc.get_virtual_chain_from_block_v2(cursor, level, None).await {
                 Ok(answer) => answer,
                 Err(error) => {
@@ -90,7 +92,12 @@ impl Ledger {
             let Some(id) = transaction.verbose_data.as_ref().and_then(|data| data.transaction_id) else {
                 continue;
             };
-            let accepted = Accepted { block: block.to_string(), daa_score, outputs: outputs(transaction) };
+            let accepted = Accepted {
+                block: block.to_string(),
+                daa_score,
+                outputs: outputs(transaction),
+                payload: transaction.payload.clone().unwrap_or_default(),
+            };
             self.by_block.entry(block).or_default().push(id);
             self.accepted.insert(id, accepted);
         }

@@ -11,9 +11,17 @@ use crate::programs::{command, logged, on_path};
 use crate::progress::say;
 use crate::signals;
 
-/// Packages for compiling the workspace: protobuf for the Kaspa node's interface, clang for RocksDB.
-const BUILD: [&str; 6] =
-    ["ca-certificates", "clang-14", "libclang-14-dev", "libprotobuf-dev", "make", "protobuf-compiler"];
+/// Packages for compiling the workspace: protobuf for the Kaspa node's interface, clang for RocksDB. Tests run the
+/// examples of the reference with curl.
+const BUILD: [&str; 7] = [
+    "ca-certificates",
+    "clang-14",
+    "curl",
+    "libclang-14-dev",
+    "libprotobuf-dev",
+    "make",
+    "protobuf-compiler",
+];
 
 /// Packages for making images.
 const IMAGES: [&str; 5] = ["binutils", "buildah", "gcc", "libc6-dev", "mmdebstrap"];
@@ -35,7 +43,7 @@ const CLUSTER: [&str; 8] = [
 ];
 
 /// Programs to look for on a machine without a Debian package database.
-const BUILD_PROGRAMS: [&str; 3] = ["clang-14", "make", "protoc"];
+const BUILD_PROGRAMS: [&str; 4] = ["clang-14", "curl", "make", "protoc"];
 const IMAGES_PROGRAMS: [&str; 4] = ["buildah", "gcc", "mmdebstrap", "strip"];
 const CLUSTER_PROGRAMS: [&str; 7] =
     ["conntrack", "containerd", "ip", "iptables", "nsenter", "openssl", "runc"];

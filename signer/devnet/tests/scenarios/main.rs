@@ -8,6 +8,8 @@ mod moving;
 mod owners;
 mod payment;
 mod restored;
+mod sources;
 mod split;
+mod takeover;
 mod void;
 mod world;

@@ -79,11 +79,16 @@ impl World {
     pub async fn start_on(node: Node, plan: Plan) -> Self {
         let coins = plan.coins.clone();
         let mut world = Self::prepare(node, plan).await;
-        world.fleet.start_signers().unwrap();
-        world.ready().await;
-        world.fund(&coins).await;
-        world.fleet.await_coins(coins.len(), PATIENCE).await.unwrap();
+        world.begin(&coins).await;
         world
+    }
+
+    /// Starts the signers of a prepared group, and then gives it coins.
+    pub async fn begin(&mut self, coins: &[Sompi]) {
+        self.fleet.start_signers().unwrap();
+        self.ready().await;
+        self.fund(coins).await;
+        self.fleet.await_coins(coins.len(), PATIENCE).await.unwrap();
     }
 
     /// A group without coins, whose signers have never run.
@@ -180,10 +185,15 @@ impl World {
 
     /// Waits until a signer's view of the event fits.
     pub async fn until(&self, id: &str, signer: usize, fits: impl Fn(&Value) -> bool) -> Value {
-        let (api, key) = (&self.fleet.signers[signer].api, Self::key(id));
+        self.until_key(&Self::key(id), signer, fits).await
+    }
+
+    /// The same for an event of any source.
+    pub async fn until_key(&self, key: &str, signer: usize, fits: impl Fn(&Value) -> bool) -> Value {
+        let api = &self.fleet.signers[signer].api;
         // A signer that was just started may not listen yet.
         self.eventually(async || {
-            let view = api.event(&key).await.map(|answer| answer.body).unwrap_or_default();
+            let view = api.event(key).await.map(|answer| answer.body).unwrap_or_default();
             if fits(&view) { Ok(view) } else { Err(view.to_string()) }
         })
         .await
@@ -239,9 +249,32 @@ impl World {
         self.coins_at(&self.fleet.address()).await
     }
 
-    async fn coins_at(&self, address: &str) -> Vec<(String, u64)> {
+    pub async fn coins_at(&self, address: &str) -> Vec<(String, u64)> {
         let coins = self.node.utxos(address).await.unwrap();
         coins.into_iter().map(|coin| (coin.transaction, coin.amount_sompi)).collect()
+    }
+
+    /// Runs commands in the fleet's folder, where `igra-signer` and `docs` can be found. Returns what they print.
+    pub async fn shell(&self, commands: &str) -> String {
+        let (folder, signer) = (self.fleet.folder(), signer_binary(None).unwrap());
+        if !folder.join("docs").exists() {
+            std::os::unix::fs::symlink(
+                concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs"),
+                folder.join("docs"),
+            )
+            .unwrap();
+        }
+        let path = format!("{}:{}", signer.parent().unwrap().display(), std::env::var("PATH").unwrap());
+        let mut shell = tokio::process::Command::new("sh");
+        shell
+            .args(["-ec", commands])
+            .current_dir(folder)
+            .env("PATH", path)
+            .env("no_proxy", "*")
+            .kill_on_drop(true);
+        let done = tokio::time::timeout(PATIENCE, shell.output()).await.expect(commands).unwrap();
+        assert!(done.status.success(), "{commands}: {done:?}");
+        String::from_utf8(done.stdout).unwrap()
     }
 
     /// The last lines of every signer's log, for error messages.
