@@ -256,7 +256,8 @@ impl Case<'_> {
                 "if it is still wanted and no other member shows an approval of it, ask again under a new id"
             }
             false => {
-                "the members void it, and when that is final, a request with a new id can take its place"
+                "the members void it (a bridge's message only if you cancel it), and when that is final, a \
+                 request with a new id can take its place"
             }
         };
         Explanation::new(
@@ -273,6 +274,10 @@ impl Case<'_> {
         let (reason, text) = match code {
             DenialCode::Cancelled => return self.cancelled(actual),
             DenialCode::DeadlinePassed => return self.expired(),
+            DenialCode::Unproven if actual == "unknown_source" => (
+                Reason::ApproversMissing,
+                "The policy no longer has its source: put the source back under the same name, or cancel the payment.".to_owned(),
+            ),
             DenialCode::Unproven => (
                 Reason::ApproversMissing,
                 format!(

@@ -68,6 +68,10 @@ impl<R: Rules> Coordinator<R> {
         if session.objection.cancelled.is_some() {
             return Some(VoidReason::Cancelled);
         }
+        // A wrong edit of the policy can be undone, but a void cannot, and a bridge's user has no second message.
+        if session.event.evidence.bytes.starts_with(Evidence::OF_BRIDGE) {
+            return None;
+        }
         if self.policy.deadline(&session.event, session.seen).is_some_and(|deadline| self.now.utc > deadline)
         {
             return Some(VoidReason::DeadlinePassed);
@@ -99,20 +103,12 @@ impl<R: Rules> Coordinator<R> {
         match self.void_reason(event) {
             Some(VoidReason::Cancelled) => true,
             Some(VoidReason::DeadlinePassed) => !self.is_certified(event, ProposalKind::Pay, |_| true),
-            // A wrong edit of the policy can be undone, but a void cannot, and a bridge's user has no second message.
-            Some(VoidReason::Unproven) if self.is_of_bridge(event) => false,
             // Members that see this do not raise the fee of the payment, so a payment that pays too little does not
             // count.
             Some(VoidReason::Unproven) => !self.is_certified(event, ProposalKind::Pay, pays_enough),
             Some(VoidReason::Contradicted) => !self.is_certified(event, ProposalKind::Pay, |_| true),
             Some(VoidReason::Denied) | None => false,
         }
-    }
-
-    fn is_of_bridge(&self, event: &EventKey) -> bool {
-        self.sessions
-            .get(event)
-            .is_some_and(|session| session.event.evidence.bytes.starts_with(Evidence::OF_BRIDGE))
     }
 
     /// Whether enough members approved a live proposal of this kind, so that it will be signed, as far as is known

@@ -199,3 +199,15 @@ fn an_event_that_was_forbidden_before_it_came_is_never_paid() {
     assert!(matches!(intake, Intake::Denied(denial) if denial.code == DenialCode::Cancelled));
     assert_eq!(signer.take_and_sign(Input::Verified { from: MemberIndex(1), event }).proposals(), []);
 }
+
+#[test]
+fn only_an_administrator_can_have_a_bridges_message_voided() {
+    let (mut signer, mut event) = (Signer::new(1, Q2), event(1));
+    event.evidence.bytes = crate::Evidence::OF_BRIDGE.to_vec();
+    signer.take(Input::Event(event.clone()));
+    after_the_deadline(&mut signer);
+    let void = void_of(&signer, &event, 10);
+
+    assert_eq!(signer.hear(0, &propose(0, &void)).refusals(), [RefusalCode::NoVoidReason]);
+    assert!(signer.take_and_sign(cancel(&event)).sent_kinds().contains(&MessageKind::Approve));
+}
