@@ -64,10 +64,12 @@ pub enum ImportError {
     #[error("the file has only public keys: use the keys.json of a cosigner")]
     WatchOnly,
     #[error(
-        "add --first-start TIME, for example 2027-01-31T12:00:00Z: when signers start with this wallet for the very first \
+        "add --first-start YYYY-MM-DDThh:mm:ssZ: when signers start with this wallet for the very first \
          time. If they have run before, it must be that earlier time, or the group may pay old events again"
     )]
     FirstStart,
+    #[error("--first-start is more than a week ahead: check the date, or take the key closer to the start")]
+    FirstStartTooLate,
     #[error("could not ask for the wallet's password: use --password-file")]
     Ask(#[source] io::Error),
     #[error("the wallet's password is wrong")]

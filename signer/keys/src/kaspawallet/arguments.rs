@@ -1,6 +1,10 @@
 //! The arguments with which `igra join` and `igra-signer keygen` take a key from a kaspawallet.
 
-use std::{fs, path::PathBuf};
+use std::{
+    fs,
+    path::PathBuf,
+    time::{Duration, SystemTime},
+};
 
 use clap::Args;
 use igra_group::Network;
@@ -8,6 +12,8 @@ use zeroize::Zeroizing;
 
 use super::{AddressPath, ImportError, Multisig, Seat};
 use crate::{MemberSecrets, Secret, read_password};
+
+const MOST_AHEAD: Duration = Duration::from_secs(7 * 86_400);
 
 #[derive(Args, Debug, Default)]
 pub struct FromKaspawallet {
@@ -17,7 +23,7 @@ pub struct FromKaspawallet {
     /// The wallet's address that the group takes over, as m/COSIGNER/CHAIN/INDEX. All members use the same path
     #[arg(long, value_name = "PATH", requires = "from_kaspawallet")]
     path: Option<AddressPath>,
-    /// When signers start with this wallet for the very first time, in UTC: 2027-01-31T12:00:00Z. Needed on mainnet and testnet
+    /// When signers start with this wallet for the very first time, in UTC: YYYY-MM-DDThh:mm:ssZ. Needed on mainnet and testnet
     #[arg(long, value_name = "TIME", requires = "from_kaspawallet")]
     first_start: Option<humantime::Timestamp>,
     /// A file with the wallet's password [default: asks for it]
@@ -49,6 +55,9 @@ impl FromKaspawallet {
         // its signer would not ask what the group has paid.
         if self.first_start.is_none() && matches!(network, Network::Mainnet | Network::Testnet10) {
             return Err(ImportError::FirstStart);
+        }
+        if self.first_start.as_ref().is_some_and(|time| **time > SystemTime::now() + MOST_AHEAD) {
+            return Err(ImportError::FirstStartTooLate);
         }
         let password = match &self.password_file {
             Some(file) => read_password(file)?,
@@ -83,6 +92,7 @@ mod tests {
             arguments.secrets(Network::Mainnet).map(|(secrets, _)| secrets.signing().born().unwrap().0)
         };
         assert!(matches!(born(None), Err(ImportError::FirstStart)));
+        assert!(matches!(born(Some("2999-01-01T00:00:00Z")), Err(ImportError::FirstStartTooLate)));
         assert_eq!(born(Some("1970-01-02T00:00:00Z")).unwrap(), 86_400);
     }
 }
