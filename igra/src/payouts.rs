@@ -134,7 +134,8 @@ async fn send(desk: &mut Desk, payments: &mut [Payment]) -> Result<()> {
         bar.step();
     };
     batches::call_for_each(&mut desk.signers, unpaid.into_iter(), "signing_event.submit", signed, answered)
-        .await
+        .await?;
+    check::find_taken(payments, desk).await
 }
 
 /// Returns when no payment is under way any more.

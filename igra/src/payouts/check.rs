@@ -15,7 +15,7 @@ use super::{
     batches,
     list::{self, Payment},
 };
-use crate::{follow::Event, pay::Desk, progress::Progress, signer::first_answer};
+use crate::{follow::Event, pay::Desk, signer::first_answer};
 
 /// Roughly the fee of one payment in a full transaction, and that of the rest of a transaction, on a quiet network.
 const FEE_OF_PAYMENT: u64 = 100_000;
@@ -71,12 +71,26 @@ pub async fn find_known(payments: &mut [Payment], desk: &mut Desk) -> Result<()>
         let again = payments.iter_mut().filter(|payment| uncompared.borrow().contains(&payment.line));
         batches::look_up(member, again, known).await?;
     }
-    if let Some(line) = uncompared.borrow().first() {
-        Progress::new().warn(format!(
-            "the id on line {line} was used before, but no member here knows for what. It is not paid again"
-        ));
-    }
+    let unknown = "its id was used before, but no member here knows for what. Look at the chain: if that was this \
+                   payment, remove the line, and if not, give it a new id";
+    problems.borrow_mut().extend(uncompared.take().into_iter().map(|line| (line, unknown.to_owned())));
     list::refuse(problems.take())
+}
+
+/// Asks each member for the refused lines. One member may have taken a line that another has refused.
+pub async fn find_taken(payments: &mut [Payment], desk: &mut Desk) -> Result<()> {
+    let network = desk.wallet.network;
+    let known = |payment: &mut Payment, event: Event| {
+        let request = &payment.request;
+        if request.check(network).is_ok_and(|to| Some(request.payload_hash(&to)) == event.payload_hash) {
+            payment.note(event);
+        }
+    };
+    for member in desk.signers.chunks_mut(1) {
+        batches::look_up(member, payments.iter_mut().filter(|payment| payment.state.is_none()), known)
+            .await?;
+    }
+    Ok(())
 }
 
 /// The lines that repeat an earlier one under another id, each with that earlier line.

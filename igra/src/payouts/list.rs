@@ -1,7 +1,7 @@
 //! Reads and checks a list of payments, and writes the file that says what became of each line.
 
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     path::{Path, PathBuf},
 };
 
@@ -116,7 +116,7 @@ pub fn results_file(file: &Path) -> PathBuf {
     file.with_extension("results.csv")
 }
 
-/// Replaces the file with the results as a whole.
+/// Replaces the file with the results as a whole. The results of lines that have left the list stay in it.
 pub fn write(payments: &[Payment], file: &Path) -> Result<()> {
     let unfinished = file.with_extension("unfinished");
     let written = || -> Result<()> {
@@ -135,6 +135,13 @@ pub fn write(payments: &[Payment], file: &Path) -> Result<()> {
                 problem: payment.refused.as_deref(),
             })?;
         }
+        if file.exists() {
+            let ids = BTreeSet::from_iter(payments.iter().map(|payment| payment.request.id.as_str()));
+            for_each_fate(
+                file,
+                |fate| if ids.contains(fate.id) { Ok(()) } else { Ok(writer.serialize(fate)?) },
+            )?;
+        }
         writer.flush()?;
         Ok(std::fs::rename(&unfinished, file)?)
     };
@@ -149,12 +156,8 @@ fn resume(payments: &mut [Payment], results: &Path) -> Result<()> {
     }
     let mut by_id: BTreeMap<String, &mut Payment> =
         payments.iter_mut().map(|payment| (payment.request.id.clone(), payment)).collect();
-    let mut reader = csv::Reader::from_path(results)?;
-    let head = reader.headers()?.clone();
-    for record in reader.records() {
-        let record = record?;
-        let fate: Fate<'_> = record.deserialize(Some(&head))?;
-        let Some(payment) = by_id.get_mut(fate.id) else { continue };
+    for_each_fate(results, |fate| {
+        let Some(payment) = by_id.get_mut(fate.id) else { return Ok(()) };
         ensure!(
             payment.payer == fate.payer,
             "this list went to {}, so {} would pay it again",
@@ -172,8 +175,14 @@ fn resume(payments: &mut [Payment], results: &Path) -> Result<()> {
             (payment.state, payment.transaction) = (fate.state, fate.transaction.map(str::to_owned));
             payment.paid_earlier = payment.is_settled();
         }
-    }
-    Ok(())
+        Ok(())
+    })
+}
+
+fn for_each_fate(results: &Path, mut take: impl FnMut(Fate<'_>) -> Result<()>) -> Result<()> {
+    let mut reader = csv::Reader::from_path(results)?;
+    let head = reader.headers()?.clone();
+    reader.records().try_for_each(|record| take(record?.deserialize(Some(&head))?))
 }
 
 #[cfg(test)]
@@ -195,6 +204,9 @@ mod tests {
             &results,
         )
         .unwrap();
+        let mut shorter_list = payment("first/desk", 7);
+        shorter_list.request.id = "another".to_owned();
+        write(&[shorter_list], &results).unwrap();
         let resumed = |payment| {
             let mut list = [payment];
             resume(&mut list, &results).map(|()| list[0].paid_earlier).ok()
