@@ -107,7 +107,9 @@ impl Approve {
         eprintln!("{} from {} to {}", request.amount, desk.group, request.recipient);
         eprintln!("source {}, id {:?}, memo {:?}", request.source, request.id, request.memo);
         if let Some(deadline) = request.deadline {
-            eprintln!("valid until {}", Timestamp::from_second(deadline.try_into()?)?);
+            let deadline = Timestamp::from_second(deadline.try_into()?)?;
+            ensure!(deadline > Timestamp::now(), "this request expired at {deadline}: ask for a new one");
+            eprintln!("valid until {deadline}");
         }
         confirm::ask("Sign this payment?", self.yes)?;
         desk.source.add_signature(desk.wallet, json)

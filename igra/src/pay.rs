@@ -60,7 +60,7 @@ pub struct Pay {
     #[arg(long, conflicts_with = "file")]
     manifest: bool,
     /// How long from now that PaymentRequest may be paid
-    #[arg(long, value_name = "TIME", default_value = "7d", requires = "manifest")]
+    #[arg(long, value_name = "TIME", default_value = "7d", requires = "manifest", conflicts_with = "file")]
     valid_for: humantime::Duration,
     /// How long to wait until the payment is settled; 0s does not wait
     #[arg(long, value_name = "TIME", default_value = "10m")]
