@@ -78,7 +78,7 @@ pub struct PaymentRequestStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub observed_generation: Option<i64>,
     /// `pending` until a member has answered, `refused` if none took it, `conflict` if its id came before with another
-    /// request, and otherwise its state in the signers' API.
+    /// request, `voiding` while a void is not final, and otherwise its state in the signers' API.
     #[serde(default)]
     pub state: String,
     /// The key of the event, once the group has one with this id.

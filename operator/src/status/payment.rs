@@ -9,10 +9,11 @@ use serde::Deserialize;
 
 use super::stamped;
 
-// Three states of the operator, and three of `SessionState` in the core, whose names are stable.
+// Four states of the operator, and three of `SessionState` in the core, whose names are stable.
 const CONFLICT: &str = "conflict";
 const PENDING: &str = "pending";
 const REFUSED: &str = "refused";
+const VOIDING: &str = "voiding";
 const SETTLED: &str = "settled";
 const PAID: &str = "paid";
 const VOID: &str = "void";
@@ -38,6 +39,7 @@ pub enum Heard {
 pub struct Event {
     event: String,
     state: String,
+    kind: Option<String>,
     transaction: Option<String>,
     denial: Option<Denial>,
     explanation: Explanation,
@@ -56,17 +58,25 @@ struct Explanation {
 pub fn status(request: &PaymentRequest, heard: Heard, now: Timestamp) -> PaymentRequestStatus {
     let (old, generation) = (request.status.clone().unwrap_or_default(), request.metadata.generation);
     let (new, message) = match heard {
-        Heard::Known(Event { event, state, transaction, denial, explanation }) => {
+        Heard::Known(Event { event, state, kind, transaction, denial, explanation }) => {
+            // A void goes through the same states as a payment, and must not look like one.
+            let is_voiding = kind.as_deref() == Some(VOID) && state != VOID;
+            let state = if is_voiding { VOIDING.to_owned() } else { state };
             let refusal = denial.map(|Denial { code }| Refusal { code, message: explanation.text.clone() });
             (
                 PaymentRequestStatus { state, event: Some(event), transaction, refusal, ..old },
                 explanation.text,
             )
         }
+        // With these, a member does not say whether the group has paid it.
+        Heard::Refused(Refusal { code, message }, _) if matches!(code.as_str(), "disputed" | "forbidden") => {
+            return status(request, Heard::Nothing(message), now);
+        }
         Heard::Refused(refusal, event) if !was_taken(request) || is_closed(&old, &refusal) => {
             let next = match event.filter(|_| now <= request.spec.deadline.0 && refusal.code != "cancelled") {
                 Some(event) => format!(
-                    "Its signatures stay valid until its deadline. To end them: igra-signer forbid {event}"
+                    "Its signatures stay valid until its deadline. To end them, at each member: \
+                     igra-signer forbid {event} --reason TEXT"
                 ),
                 None => "It is sent again only if its approvals change, or if it is created again".to_owned(),
             };
@@ -152,12 +162,21 @@ mod tests {
 
     #[test]
     fn a_request_that_the_group_may_still_pay_is_not_called_refused() {
-        assert!(!has_ended(&after(json!({"state": "verified", "event": "e"}), "forbidden")));
+        assert!(!has_ended(&after(Value::Null, "forbidden")));
+        assert!(!has_ended(&after(Value::Null, "disputed")));
+        assert!(!has_ended(&after(json!({"state": "verified", "event": "e"}), "too_few_approvals")));
         assert!(!has_ended(&after(
             json!({"state": "settled", "event": "e", "transaction": "t"}),
             "deadline_passed"
         )));
         assert!(has_ended(&after(json!({"state": "expired", "event": "e"}), "deadline_passed")));
+    }
+
+    #[test]
+    fn a_void_on_its_way_does_not_look_like_a_payment() {
+        let event = json!({"event": "e", "state": "accepted", "kind": "void", "explanation": {"text": ""}});
+        let heard = Heard::Known(serde_json::from_value(event).unwrap());
+        assert_eq!(status(&after(Value::Null, "disputed"), heard, Timestamp::UNIX_EPOCH).state, VOIDING);
     }
 
     fn after(old: Value, code: &str) -> PaymentRequest {

@@ -188,7 +188,7 @@ spec:
                 default: ''
                 description: |-
                   `pending` until a member has answered, `refused` if none took it, `conflict` if its id came before with another
-                  request, and otherwise its state in the signers' API.
+                  request, `voiding` while a void is not final, and otherwise its state in the signers' API.
                 type: string
               transaction:
                 description: The id of its transaction. It can change until the state is `settled`.
