@@ -413,6 +413,10 @@ spec:
                           maximum: 4294967295
                           minimum: 0
                           type: integer
+                          x-kubernetes-validations:
+                          - message: a lower firstNonce may pay old messages again. If the higher one was a mistake, remove the source, and then add it again
+                            reason: FieldValueForbidden
+                            rule: self >= oldSelf
                         origin:
                           description: The domain of the other chain.
                           format: int64
@@ -507,6 +511,10 @@ spec:
                           format: int64
                           minimum: 0
                           type: integer
+                          x-kubernetes-validations:
+                          - message: a lower firstNonce may pay old messages again. If the higher one was a mistake, remove the source, and then add it again
+                            reason: FieldValueForbidden
+                            rule: self >= oldSelf
                         optionalThreshold:
                           default: 0
                           description: How many optional verifiers must attest it too.
@@ -928,7 +936,7 @@ spec:
                 default: ''
                 description: |-
                   `pending` until a member has answered, `refused` if none took it, `conflict` if its id came before with another
-                  request, and otherwise its state in the signers' API.
+                  request, `voiding` while a void is not final, and otherwise its state in the signers' API.
                 type: string
               transaction:
                 description: The id of its transaction. It can change until the state is `settled`.

@@ -334,6 +334,10 @@ spec:
                           maximum: 4294967295
                           minimum: 0
                           type: integer
+                          x-kubernetes-validations:
+                          - message: a lower firstNonce may pay old messages again. If the higher one was a mistake, remove the source, and then add it again
+                            reason: FieldValueForbidden
+                            rule: self >= oldSelf
                         origin:
                           description: The domain of the other chain.
                           format: int64
@@ -428,6 +432,10 @@ spec:
                           format: int64
                           minimum: 0
                           type: integer
+                          x-kubernetes-validations:
+                          - message: a lower firstNonce may pay old messages again. If the higher one was a mistake, remove the source, and then add it again
+                            reason: FieldValueForbidden
+                            rule: self >= oldSelf
                         optionalThreshold:
                           default: 0
                           description: How many optional verifiers must attest it too.

@@ -39,6 +39,7 @@ pub struct HyperlaneSpec {
     /// The nonce of the first message that this group pays. Old proofs stay valid, so it must be above every message that
     /// somebody else has paid. 0 for a new bridge.
     #[schemars(range(max = u32::MAX))]
+    #[x_kube(validation = rules::first_nonce_never_lower())]
     pub first_nonce: u32,
     /// The validators, by their EVM addresses.
     #[schemars(length(min = 1, max = 50), inner(length(max = 42), pattern(EVM_ADDRESS)))]
@@ -96,6 +97,7 @@ pub struct LayerZeroSpec {
     #[x_kube(validation = rules::contract())]
     pub receiver: String,
     /// The nonce of the first packet that this group pays. It must be above every packet that somebody else has paid.
+    #[x_kube(validation = rules::first_nonce_never_lower())]
     pub first_nonce: u64,
     /// The token's shared decimals, usually 6.
     #[schemars(range(min = 0, max = 24))]

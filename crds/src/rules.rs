@@ -349,6 +349,14 @@ pub(crate) fn with_decoders(field: &str, decoders: &[&str]) -> Rule {
     )
 }
 
+pub(crate) fn first_nonce_never_lower() -> Rule {
+    Rule::new("self >= oldSelf")
+        .message(
+            "a lower firstNonce may pay old messages again. If the higher one was a mistake, remove the source, and then add it again",
+        )
+        .reason(Reason::FieldValueForbidden)
+}
+
 pub(crate) fn payment_immutable() -> Rule {
     let fields = ["groupRef", "source", "id", "recipient", "amount", "deadline", "memo"];
     Rule::new(fields.map(|field| format!("self.{field} == oldSelf.{field}")).join(" && "))

@@ -29,6 +29,7 @@ pub fn cases() -> Vec<(&'static str, Case)> {
         ("each_mistake_in_a_policy_is_refused_by_field", |stage| Box::pin(policy_mistakes(stage))),
         ("fields_that_the_address_depends_on_cannot_change", |stage| Box::pin(immutables(stage))),
         ("every_field_of_a_bridge_reaches_the_signers", |stage| Box::pin(bridges_reach_the_signers(stage))),
+        ("a_first_nonce_can_only_rise", |stage| Box::pin(first_nonce(stage))),
         ("default_depths_may_be_written_down_later", |stage| Box::pin(default_depths(stage))),
         ("the_api_server_and_validate_agree_on_groups", |stage| Box::pin(groups_agree(stage))),
         ("the_api_server_and_validate_agree_on_policies", |stage| Box::pin(policies_agree(stage))),
@@ -324,7 +325,9 @@ fn bridge_mistakes() -> [(Change, &'static str, &'static str); 7] {
 async fn bridges_reach_the_signers(stage: &Stage) -> Result<()> {
     let (ground, file) =
         (stage.namespace("bridges").await?, include_str!("../../../docs/examples/policy.yaml"));
-    ground.create(&changed(sample("policy.yaml")?, &[("/spec", serde_yaml::from_str(file)?)])?).await?;
+    ground
+        .create_policy(&changed(sample("policy.yaml")?, &[("/spec", serde_yaml::from_str(file)?)])?)
+        .await?;
     let policy = ground.api::<GroupPolicy>().get("treasury").await?;
     let group: SignerGroup = serde_json::from_value(sample("group.yaml")?)?;
     ensure!(
@@ -332,6 +335,16 @@ async fn bridges_reach_the_signers(stage: &Stage) -> Result<()> {
         "{:?}",
         policy.spec
     );
+    Ok(())
+}
+
+async fn first_nonce(stage: &Stage) -> Result<()> {
+    let (ground, policy) = (stage.namespace("first-nonce").await?, sample("policies/bridge.yaml")?);
+    let name = ground.create_policy(&policy).await?.metadata.name.unwrap_or_default();
+    let raised = changed(policy.clone(), &[("/spec/sources/0/hyperlane/firstNonce", json!(500))])?;
+    ground.merge::<GroupPolicy>(&name, raised).await?;
+    let lowered = ground.merge::<GroupPolicy>(&name, policy).await;
+    ensure!(format!("{lowered:?}").contains("may pay old messages again"), "{lowered:?}");
     Ok(())
 }
 
