@@ -2,8 +2,9 @@
 
 use std::{collections::BTreeSet, fs, path::Path};
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result};
 use igra_ports::free_port;
+use reqwest::Response;
 use serde_json::{Value, json};
 use tokio::process::Command;
 
@@ -30,22 +31,26 @@ pub async fn signers_are_scraped(stage: &Stage) -> Result<String> {
     let _running = process::keep(&mut command, &folder.join("prometheus.log"))?;
 
     let url = format!("http://{address}/api/v1/query?query=igra_build_info");
-    let series = until("series of all signers in Prometheus", 60, async || {
-        // It may not listen yet.
-        let Ok(answer) = http_client()?.get(&url).send().await else {
-            return Ok(Err("Prometheus does not answer".to_owned()));
+    until("series of all signers in Prometheus", 60, async || {
+        // While it starts, it does not listen at first, and then it answers 503.
+        let answer = match http_client()?.get(&url).send().await.and_then(Response::error_for_status) {
+            Ok(answer) => answer,
+            Err(error) => return Ok(Err(error.to_string())),
         };
         let answer: Value = answer.json().await.context("Prometheus did not answer in JSON")?;
-        let found = answer["data"]["result"].as_array().cloned().unwrap_or_default();
-        Ok(if found.len() >= MEMBERS.len() { Ok(found) } else { Err(answer.to_string()) })
+        Ok(if members_in(&answer) == BTreeSet::from(MEMBERS) { Ok(()) } else { Err(answer.to_string()) })
     })
     .await?;
-    let of_group = series.iter().map(|series| &series["metric"]).filter(|labels| {
+    Ok(format!("{} signers by group and member", MEMBERS.len()))
+}
+
+/// The members of our group that have a series. Signers of an earlier scenario may still run, and do not count.
+fn members_in(answer: &Value) -> BTreeSet<&str> {
+    let labels = list(&answer["data"]["result"]).iter().map(|series| &series["metric"]);
+    let of_group = labels.filter(|labels| {
         labels["job"] == "igra-signer" && labels["namespace"] == GROUP && labels["group"] == GROUP
     });
-    let members: BTreeSet<&str> = of_group.filter_map(|labels| labels["member"].as_str()).collect();
-    ensure!(members == BTreeSet::from(MEMBERS), "found {members:?} in {series:?}");
-    Ok(format!("{} signers by group and member", members.len()))
+    of_group.filter_map(|labels| labels["member"].as_str()).collect()
 }
 
 /// The configuration for a Prometheus in the cluster, with one change: a file lists the pods, because Debian's
