@@ -26,6 +26,8 @@ pub struct Environment {
     pub host_ip: IpAddr,
     /// Files and logs of this run.
     pub run_dir: PathBuf,
+    /// A run that fails writes the reason here.
+    pub failure_file: PathBuf,
 }
 
 impl Environment {
@@ -47,6 +49,7 @@ impl Environment {
             prometheus: path("IGRA_PROMETHEUS")?,
             host_ip: text("IGRA_HOST_IP")?.parse().context("IGRA_HOST_IP is not an address")?,
             run_dir: path("IGRA_RUN_DIR")?,
+            failure_file: path("IGRA_FAILURE_FILE")?,
         };
         std::fs::create_dir_all(&this.run_dir)
             .with_context(|| format!("could not create {}", this.run_dir.display()))?;

@@ -1,5 +1,7 @@
 //! The program `igra-e2e`, with the commands `demo`, `test` and `upgrade`. `cargo xtask` starts it.
 
+use std::fs;
+
 use anyhow::Result;
 use clap::Parser;
 use igra_e2e::{demo, environment::Environment, scenarios, upgrade};
@@ -37,9 +39,15 @@ async fn main() -> Result<()> {
     // reqwest uses this library. The only possible error is that one is set already.
     #[allow(deprecated, reason = "the tree has no other library for TLS")]
     let _set_already = rustls::crypto::ring::default_provider().install_default();
-    match command {
+    let failure_file = environment.failure_file.clone();
+    let done = match command {
         Command::Demo { keep, clean_up } => demo::play(environment, keep, clean_up).await,
         Command::Upgrade => upgrade::play(environment).await,
         Command::Test { all, only } => scenarios::test(environment, all, only.as_deref()).await,
+    };
+    if let Err(error) = &done {
+        // The error is printed too, so it is not lost if the disk is full.
+        let _ = fs::write(failure_file, format!("{error:#}\n"));
     }
+    done
 }

@@ -51,7 +51,7 @@ pub async fn test(environment: Environment, all: bool, only: Option<&str>) -> Re
     run.short("a member restored by the runbook", runbook::a_member_is_restored(stage)).await;
     run.short("a group without a policy is suspended", a_group_without_policy_stops(stage)).await;
     ensure!(run.count > 0, "no scenario has such a name");
-    ensure!(run.failed.is_empty(), "failed: {}", run.failed.join("; "));
+    ensure!(run.failed.is_empty(), "{}", run.failed.join("\n"));
     Ok(())
 }
 
@@ -60,7 +60,8 @@ struct Run<'a> {
     all: bool,
     only: Option<&'a str>,
     count: usize,
-    failed: Vec<&'static str>,
+    /// The name and the error of each scenario that failed.
+    failed: Vec<String>,
 }
 
 impl Run<'_> {
@@ -71,7 +72,7 @@ impl Run<'_> {
         self.count += 1;
         if let Err(error) = self.progress.step(name, Box::pin(async { Ok(((), scenario.await?)) })).await {
             println!("          {error:#}");
-            self.failed.push(name);
+            self.failed.push(format!("{error:#}"));
         }
     }
 

@@ -1,10 +1,11 @@
 //! Runs `igra-e2e`, the program with the demo and the end-to-end tests. It can only be built after setup, so xtask runs
 //! it as a separate program and passes all settings in environment variables.
 
+use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
 
-use anyhow::Result;
+use anyhow::{Result, bail};
 use clap::Args;
 
 use crate::cluster::Cluster;
@@ -64,6 +65,10 @@ impl Stage {
             earlier: None,
         })
     }
+
+    fn failure_file(&self) -> PathBuf {
+        self.folder.join("failure.txt")
+    }
 }
 
 /// Runs the program on a cluster that is there only for this run.
@@ -94,10 +99,16 @@ pub fn run_on(
     stage: &Stage,
     arguments: &[&str],
 ) -> Result<()> {
+    // The reason of an earlier failure must not be taken for that of this run.
+    let _ = fs::remove_file(stage.failure_file());
     let done = streamed_noting(&mut program(places, tools, stage, arguments)?, |pid| cluster.adopt(pid));
     if done.as_ref().is_err_and(|error| !error.is::<Interrupted>()) {
         say(format!("state of the cluster after the failure: {}", cluster.describe().display()));
         say(format!("logs of the cluster, the pods and the run: {}", cluster.logs().display()));
+        // CI often shows only the end of the output, so the reason is repeated there.
+        if let Ok(reason) = fs::read_to_string(stage.failure_file()) {
+            bail!("{}", reason.trim_end());
+        }
     }
     done
 }
@@ -122,6 +133,7 @@ fn program(places: &Places, tools: &Tools, stage: &Stage, arguments: &[&str]) ->
         .env("IGRA_DEVNET_BIN", workspace::built(places, "igra-devnet")?)
         .env("IGRA_PROMETHEUS", setup::prometheus_folder(places).join("prometheus"))
         .env("IGRA_HOST_IP", &stage.host_address)
+        .env("IGRA_FAILURE_FILE", stage.failure_file())
         .env("IGRA_RUN_DIR", &stage.folder);
     program.envs(stage.second_kubeconfig.iter().map(|file| ("IGRA_SECOND_KUBECONFIG", file)));
     if let Some(Earlier { chart, images }) = &stage.earlier {

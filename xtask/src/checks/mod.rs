@@ -16,6 +16,9 @@ use crate::setup::{self, Scope, Tools};
 use crate::signals;
 use steps::{Needs, Report, STEPS, Step};
 
+/// The table at the end shows this many characters of an error.
+const REASON_IN_TABLE: usize = 200;
+
 /// Run all checks of the project.
 #[derive(Args, Debug)]
 pub struct Test {
@@ -53,7 +56,8 @@ impl std::error::Error for ChecksFailed {}
 /// The result of a step.
 enum Outcome {
     Passed(Duration),
-    Failed(Duration),
+    /// With the beginning of the error.
+    Failed(Duration, String),
     LeftOut(&'static str),
 }
 
@@ -67,7 +71,7 @@ impl Test {
             Ok(tools) => tools,
             Err(error) => {
                 say(format!("FAILED  setup: {error:#}"));
-                return finish(&[("setup", Outcome::Failed(started.elapsed()))]);
+                return finish(&[("setup", failed(started, &error))]);
             }
         };
         let mut outcomes = vec![("setup", Outcome::Passed(started.elapsed()))];
@@ -108,7 +112,7 @@ impl Test {
             return self.no_cluster();
         }
         let broken =
-            before.iter().any(|(name, outcome)| *name == "build" && matches!(outcome, Outcome::Failed(_)));
+            before.iter().any(|(name, outcome)| *name == "build" && matches!(outcome, Outcome::Failed(..)));
         (step.needs != Needs::Nothing && broken).then_some("the build failed")
     }
 }
@@ -129,9 +133,15 @@ fn run(step: &Step, bench: &Bench) -> Result<Outcome> {
         Err(error) if error.is::<Interrupted>() => Err(error),
         Err(error) => {
             say(format!("FAILED  {} ({}): {error:#}", step.name, shown(started.elapsed())));
-            Ok(Outcome::Failed(started.elapsed()))
+            Ok(failed(started, &error))
         }
     }
+}
+
+fn failed(started: Instant, error: &anyhow::Error) -> Outcome {
+    let text = format!("{error:#}");
+    let first_line = text.lines().next().unwrap_or_default();
+    Outcome::Failed(started.elapsed(), first_line.chars().take(REASON_IN_TABLE).collect())
 }
 
 fn finish(outcomes: &[(&str, Outcome)]) -> Result<()> {
@@ -139,14 +149,16 @@ fn finish(outcomes: &[(&str, Outcome)]) -> Result<()> {
     for (name, outcome) in outcomes {
         match outcome {
             Outcome::Passed(length) => println!("  ok        {name:<12} {}", shown(*length)),
-            Outcome::Failed(length) => println!("  FAILED    {name:<12} {}", shown(*length)),
+            Outcome::Failed(length, reason) => {
+                println!("  FAILED    {name:<12} {}  {reason}", shown(*length))
+            }
             Outcome::LeftOut(reason) => println!("  skipped   {name:<12} {reason}"),
         }
     }
     let passed = outcomes.iter().filter(|(_, outcome)| matches!(outcome, Outcome::Passed(_))).count();
     let failed: Vec<_> = outcomes
         .iter()
-        .filter(|(_, outcome)| matches!(outcome, Outcome::Failed(_)))
+        .filter(|(_, outcome)| matches!(outcome, Outcome::Failed(..)))
         .map(|(name, _)| *name)
         .collect();
     // CI reads this line, so it must be the last one.
