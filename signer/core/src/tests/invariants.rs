@@ -51,14 +51,23 @@ struct Played {
     promises: u64,
     /// The approvals that other members sent: proposal and member.
     told: BTreeSet<(igra_tx::ProposalId, u8)>,
-    /// The events for which the signer approved a proposal.
+    /// The events for which the signer approved a payment.
     approved: BTreeSet<EventKey>,
+    /// The voids that the signer asked to sign. They pay nobody, so they take no volume.
+    voids: BTreeSet<igra_tx::ProposalId>,
 }
 
 impl Played {
     fn new(quorum: u8, policy: Policy) -> Self {
         let signer = Signer::with_policy(1, quorum, policy);
-        Self { signer, asked: Vec::new(), promises: 0, told: BTreeSet::new(), approved: BTreeSet::new() }
+        Self {
+            signer,
+            asked: Vec::new(),
+            promises: 0,
+            told: BTreeSet::new(),
+            approved: BTreeSet::new(),
+            voids: BTreeSet::new(),
+        }
     }
 
     fn play(&mut self, turn: &Turn) -> Step {
@@ -99,8 +108,13 @@ impl Played {
             Effect::Sign { proposal } => Some(proposal.clone()),
             _ => None,
         }));
+        self.voids.extend(
+            self.asked.iter().filter(|asked| asked.kind == igra_tx::ProposalKind::Void).map(Proposal::id),
+        );
         for (_, message) in step.sent() {
-            if let Message::Approve(approve) = message {
+            if let Message::Approve(approve) = message
+                && !self.voids.contains(&approve.proposal)
+            {
                 self.approved.extend(approve.events);
             }
         }
@@ -343,7 +357,8 @@ proptest! {
     fn invariant_19_a_wrong_clock_only_ever_makes_an_event_wait_or_expire(
         turns in turns(), skews in prop::collection::vec(prop_oneof![any::<u64>(), 999_000u64..1_002_000], 40),
     ) {
-        let mut policy = within(12);
+        // There is room for one payment. Few cases get as far as a third one.
+        let mut policy = within(7);
         policy.sources.values_mut().for_each(|rules| rules.deadline_seconds = 500);
         let mut played = Played::new(Q2, policy);
         for (turn, utc) in turns.iter().zip(skews) {
@@ -352,7 +367,7 @@ proptest! {
             let approved = played.play(turn).sent_kinds().contains(&MessageKind::Approve);
             // With any clock, no new promise exceeds the limit, and no promise is taken back.
             if approved && !matches!(turn, Turn::Restart) {
-                prop_assert!(played.promised() <= Sompi(1_200_000_000).max(before));
+                prop_assert!(played.promised() <= Sompi(700_000_000).max(before));
             }
             let sessions = (0..EVENTS).filter_map(|id| played.signer.coordinator.session(&key(&event(id.into()))));
             for session in sessions {
