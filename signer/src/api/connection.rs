@@ -3,7 +3,7 @@
 use std::{
     convert::Infallible,
     net::SocketAddr,
-    pin::{Pin, pin},
+    pin::Pin,
     sync::{Arc, Mutex, MutexGuard},
     task::{Context, Poll},
     time::Duration,
@@ -24,14 +24,19 @@ use hyper::{
 };
 use hyper_util::rt::TokioIo;
 use tokio::{
+    io::{self, AsyncReadExt, AsyncWriteExt},
     net::TcpStream,
     sync::watch,
-    time::{Instant, sleep_until},
+    time::{Instant, sleep_until, timeout},
 };
 use tower::ServiceExt;
 
 /// Largest head of a request. The library answers 431 to a larger one.
 const MAX_HEAD_BYTES: usize = 16 * 1024;
+
+/// After the last answer, the client may send this much more, for this long.
+const MAX_REST_BYTES: u64 = 4 * 1024 * 1024;
+const MAX_REST_TIME: Duration = Duration::from_secs(2);
 
 /// How long a connection lasts.
 #[derive(Clone, Copy)]
@@ -62,7 +67,7 @@ enum Doing {
 
 /// Answers the requests of one connection until it ends, or until the server stops.
 pub(super) async fn serve(
-    stream: TcpStream,
+    mut stream: TcpStream,
     peer: SocketAddr,
     routes: Router,
     limits: Limits,
@@ -73,16 +78,20 @@ pub(super) async fn serve(
     let service = service_fn(move |request| answer(request, peer, routes.clone(), limits, answering.clone()));
     let mut http = http1::Builder::new();
     http.header_read_timeout(None).max_buf_size(MAX_HEAD_BYTES).keep_alive(limits.keep_alive);
-    let mut served = pin!(http.serve_connection(TokioIo::new(stream), service));
     let serving = async {
-        tokio::select! {
+        let mut served = http.serve_connection(TokioIo::new(&mut stream), service);
+        let ended = tokio::select! {
             ended = &mut served => ended,
             // Nothing is ever sent; the error says that the server stops.
             _ = stopped.changed() => {
-                served.as_mut().graceful_shutdown();
-                served.await
+                Pin::new(&mut served).graceful_shutdown();
+                return served.await;
             }
-        }
+        };
+        drop(served);
+        activity.waits();
+        let _ = timeout(MAX_REST_TIME, discard_rest(stream)).await;
+        ended
     };
     tokio::select! {
         // In this order, so that a request that is already there is answered before the time limit counts.
@@ -94,6 +103,13 @@ pub(super) async fn serve(
         }
         () = activity.outlived(limits) => tracing::trace!("a connection was closed: it waited for its client"),
     }
+}
+
+/// A request may be refused before its body has arrived. Closing the socket then would reset the connection, and the client
+/// would see a broken pipe instead of the refusal.
+async fn discard_rest(mut stream: TcpStream) -> io::Result<u64> {
+    stream.shutdown().await?;
+    io::copy(&mut stream.take(MAX_REST_BYTES), &mut io::sink()).await
 }
 
 async fn answer(
@@ -108,7 +124,7 @@ async fn answer(
     let mut request = request.map(arriving);
     request.extensions_mut().insert(ConnectInfo(peer));
     let mut response = routes.oneshot(request).await?;
-    // A client that asks too often may have sent hundreds of requests ahead. After closing, they need not be read.
+    // A client that asks too often may have sent hundreds of requests ahead. After closing, they need no answer.
     let asks_too_often = response.status() == StatusCode::TOO_MANY_REQUESTS;
     if asks_too_often || activity.begun.elapsed() > limits.life / 2 {
         response.headers_mut().insert(CONNECTION, HeaderValue::from_static("close"));

@@ -270,6 +270,30 @@ mod tests {
         );
     }
 
+    /// Sends a request that is refused before its body is read. Like many clients, it reads only when it has sent all.
+    async fn refused_early(address: SocketAddr, bytes: usize) -> io::Result<String> {
+        let socket = TcpSocket::new_v4()?;
+        socket.set_send_buffer_size(LARGE as u32)?;
+        let mut stream = socket.connect(address).await?;
+        stream.write_all(format!("POST / HTTP/1.1\r\ncontent-length: {bytes}\r\n\r\n").as_bytes()).await?;
+        stream.write_all(&vec![0; bytes]).await?;
+        let mut answer = String::new();
+        stream.read_to_string(&mut answer).await?;
+        Ok(answer)
+    }
+
+    #[tokio::test]
+    async fn a_client_that_is_still_sending_gets_its_refusal() {
+        let (address, _server) = served(bounds(8)).await;
+        assert!(refused_early(address, 2_000_000).await.unwrap().starts_with("HTTP/1.1 405"));
+    }
+
+    #[tokio::test]
+    async fn a_refused_client_cannot_send_without_end() {
+        let (address, _server) = served(bounds(8)).await;
+        assert!(refused_early(address, 64_000_000).await.is_err());
+    }
+
     #[tokio::test]
     async fn a_request_in_hand_is_not_dropped_to_make_room() {
         let (address, _server) = served(bounds(1)).await;
