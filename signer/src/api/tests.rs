@@ -1,9 +1,12 @@
 //! Tests the API over real HTTP, with a small loop behind the handle.
 
+mod admin;
 mod budgets;
 mod folder;
 pub(crate) mod http;
+mod limits;
 mod openapi;
+mod orders;
 mod rpc;
 mod schema;
 mod without_token;
@@ -493,6 +496,17 @@ async fn tokens_open_what_their_roles_say() {
 }
 
 #[tokio::test]
+async fn while_no_tokens_can_be_read_the_api_is_closed_and_says_so() {
+    let (newest, tokens) = watch::channel(None);
+    let api = serve(Loop::default(), Access::Tokens(tokens), often()).await;
+    let answer = api.send(Method::GET, "/v1/group", Some(READ), "").await;
+    assert_eq!(answer.status, StatusCode::SERVICE_UNAVAILABLE);
+    assert_eq!(refused(&answer.json()).0, "tokens_unreadable");
+    newest.send_replace(Some(Tokens::new(&TokensFile { tokens: Vec::new() }, "alpha")));
+    assert_eq!(api.send(Method::GET, "/v1/group", Some(READ), "").await.status, StatusCode::UNAUTHORIZED);
+}
+
+#[tokio::test]
 async fn a_wrong_token_is_told_nothing_but_how_to_ask() {
     let api = serve(Loop::default(), tokens(), often()).await;
     let response = api.send(Method::POST, "/v1/events", Some("wrong-token-of-16-or-more"), "{").await;
@@ -619,58 +633,6 @@ async fn group_and_identity_are_shown() {
 }
 
 #[tokio::test]
-async fn a_client_that_asks_too_often_is_told_to_wait() {
-    let api = serve(Loop::default(), OPEN, rate(1, 3)).await;
-    let mut statuses = Vec::new();
-    for _ in 0..3 {
-        statuses.push(api.get("/v1/identity").await.0);
-    }
-    let response = api.send(Method::GET, "/v1/identity", None, "").await;
-    assert_eq!(statuses, [StatusCode::OK; 3]);
-    assert_eq!(response.status, StatusCode::TOO_MANY_REQUESTS);
-    assert!(response.headers["retry-after"].parse::<u64>().unwrap() >= 1);
-    assert_eq!(refused(&response.json()).0, "rate_limited");
-    assert!(api.metrics.text().contains("igra_rate_limited_total{where=\"api\"} 1"));
-}
-
-#[tokio::test]
-async fn behind_a_trusted_proxy_each_client_has_limits_of_its_own() {
-    let proxies = Arc::new(["127.0.0.0/8".parse().unwrap()]);
-    let api = serve(Loop::default(), OPEN, RateLimit { proxies, ..rate(1, 1) }).await;
-    let ask = async |client: &str| {
-        let headers = [("x-forwarded-for", client)];
-        http::send(api.address, Method::GET, "/v1/identity", &headers, "").await.status
-    };
-    assert_eq!(ask("198.51.100.7").await, StatusCode::OK);
-    assert_eq!(ask("198.51.100.8").await, StatusCode::OK);
-    assert_eq!(ask("198.51.100.7").await, StatusCode::TOO_MANY_REQUESTS);
-}
-
-#[tokio::test]
-async fn a_client_without_a_trusted_proxy_cannot_choose_its_address() {
-    let api = serve(Loop::default(), OPEN, rate(1, 1)).await;
-    let ask = async |client: &str| {
-        let headers = [("x-forwarded-for", client)];
-        http::send(api.address, Method::GET, "/v1/identity", &headers, "").await.status
-    };
-    assert_eq!(ask("198.51.100.7").await, StatusCode::OK);
-    assert_eq!(ask("198.51.100.8").await, StatusCode::TOO_MANY_REQUESTS);
-}
-
-#[tokio::test]
-async fn a_large_head_is_refused() {
-    let api = open().await;
-    let ask = async |bytes: usize| {
-        let padding = "x".repeat(bytes);
-        http::send(api.address, Method::GET, "/v1/identity", &[("x-padding", padding.as_str())], "")
-            .await
-            .status
-    };
-    assert_eq!(ask(12 * 1024).await, StatusCode::OK);
-    assert_eq!(ask(17 * 1024).await, StatusCode::REQUEST_HEADER_FIELDS_TOO_LARGE);
-}
-
-#[tokio::test]
 async fn a_stopped_signer_takes_nothing() {
     let api = serve(Loop { stopped: true, ..Loop::default() }, OPEN, often()).await;
     let (status, body) = api.post(event("a", json!(5)).to_string()).await;
@@ -695,221 +657,4 @@ async fn without_a_loop_the_answer_is_unavailable() {
     assert_eq!(response.status, StatusCode::SERVICE_UNAVAILABLE);
     assert_eq!(response.headers["retry-after"], "1");
     assert_eq!(refused(&response.json()).0, "stopping");
-}
-
-async fn admin(checks: Vec<Check>) -> Served {
-    let health = Health::starting();
-    health.begin(Heartbeat::new(), move || {
-        let checks = checks.clone();
-        async move { checks }
-    });
-    admin_of(health).await
-}
-
-async fn admin_of(health: Health) -> Served {
-    let metrics = Metrics::new();
-    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let address = listener.local_addr().unwrap();
-    let (stop, stopped) = oneshot::channel::<()>();
-    tokio::spawn(serve_admin(listener, health, metrics.clone(), async move { drop(stopped.await) }));
-    Served { address, metrics, _stop: stop }
-}
-
-fn check(name: &'static str, status: CheckStatus) -> Check {
-    Check { name, status, message: format!("{name} it is"), details: Default::default(), latency_ms: 3 }
-        .with("error", "silent")
-}
-
-#[tokio::test]
-async fn readiness_names_what_fails_while_the_process_lives() {
-    let admin =
-        admin(vec![check("storage", CheckStatus::Pass), check("kaspa-node", CheckStatus::Fail)]).await;
-    let (live, _) = admin.get("/health/live").await;
-    let (ready, body) = admin.get("/health/ready").await;
-    let (health, all) = admin.get("/health").await;
-    assert_eq!((live, ready), (StatusCode::OK, StatusCode::SERVICE_UNAVAILABLE));
-    assert_eq!(
-        body["failing"],
-        json!([{
-            "name": "kaspa-node", "status": "fail", "message": "kaspa-node it is",
-            "details": {"error": "silent"}, "latencyMs": 3,
-        }])
-    );
-    assert_eq!((health, &all["status"]), (StatusCode::SERVICE_UNAVAILABLE, &json!("unhealthy")));
-    assert_eq!(all["checks"].as_array().unwrap().len(), 2);
-}
-
-#[tokio::test]
-async fn a_warning_degrades_and_does_not_stop() {
-    let admin = admin(vec![check("storage", CheckStatus::Pass), check("gossip", CheckStatus::Warn)]).await;
-    assert_eq!(admin.get("/health/ready").await, (StatusCode::OK, json!({"status": "ready"})));
-    let (status, body) = admin.get("/health").await;
-    assert_eq!((status, &body["status"]), (StatusCode::OK, &json!("degraded")));
-}
-
-#[tokio::test]
-async fn metrics_are_text_and_other_paths_are_refused_in_shape() {
-    let admin = admin(vec![]).await;
-    let response = admin.send(Method::GET, "/metrics", None, "").await;
-    assert!(response.headers["content-type"].starts_with("text/plain"));
-    assert!(response.text.contains("igra_build_info{version="));
-    let (status, body) = admin.get("/nothing").await;
-    assert_eq!((status, refused(&body).0.as_str()), (StatusCode::NOT_FOUND, "not_found"));
-}
-
-#[tokio::test]
-async fn orders_need_the_role_admin_and_a_reason_and_say_when_nothing_is_to_be_done() {
-    let state = Loop { stopped: true, ..Loop::default() };
-    let api = serve(state, tokens(), often()).await;
-    let order = async |path, token, body: &str| {
-        let answer = api.send(Method::POST, path, Some(token), body).await;
-        (answer.status, answer.json())
-    };
-    let reason = json!({"reason": " the disk was replaced "}).to_string();
-    for token in [SUBMIT, READ, HALT] {
-        let (status, body) = order("/v1/halt/clear", token, &reason).await;
-        assert_eq!((status, &body["details"]["role"]), (StatusCode::FORBIDDEN, &json!("admin")));
-    }
-    let forged = json!({"reason": "x\n2026-12-17T15:21:40Z  the quarantine is over"}).to_string();
-    for bad in ["", "{}", "{\"reason\": \"  \"}", "{\"reason\": \"x\", \"more\": 1}", &forged] {
-        let (status, body) = order("/v1/halt/clear", ADMIN, bad).await;
-        let expected = ("reason_missing".to_owned(), Some("reason".to_owned()));
-        assert_eq!((status, refused(&body)), (StatusCode::BAD_REQUEST, expected), "{bad}");
-    }
-    let group = api.send(Method::GET, "/v1/group", Some(ADMIN), "").await.json();
-    assert_eq!(group["halt"], json!({"cause": "own_key", "text": "it broke", "since": 5}));
-    let stale = json!({"reason": "the disk was replaced", "halt": "something else"}).to_string();
-    for unread in [&stale, &reason] {
-        let (status, body) = order("/v1/halt/clear", ADMIN, unread).await;
-        assert_eq!((status, &body["details"]["why"]), (StatusCode::CONFLICT, &json!("other_halt")));
-    }
-    let reason = json!({"reason": " the disk was replaced ", "halt": "it broke"}).to_string();
-
-    let (status, cleared) = order("/v1/halt/clear", ADMIN, &reason).await;
-
-    assert_eq!((status, &cleared["halt"]), (StatusCode::OK, &json!(null)));
-    let reason = json!({"reason": "the disk was replaced"}).to_string();
-    for path in ["/v1/halt/clear", "/v1/quarantine/release", "/v1/predecessor/release"] {
-        let (status, body) = order(path, ADMIN, &reason).await;
-        assert_eq!((status, refused(&body).0.as_str()), (StatusCode::CONFLICT, "nothing_to_do"));
-        assert_eq!(body["details"]["why"], "nothing_to_clear");
-    }
-}
-
-#[tokio::test]
-async fn a_token_of_role_halt_halts_every_member_and_does_nothing_else() {
-    let order = json!({"reason": "the desk's laptop was stolen"}).to_string();
-    let halt = async |api: &Served, token| api.send(Method::POST, "/v1/halt", Some(token), &order).await;
-    for member in ["alpha", "beta"] {
-        let api = serve(Loop::default(), tokens_of(member), often()).await;
-        for token in [SUBMIT, READ] {
-            assert_eq!(halt(&api, token).await.status, StatusCode::FORBIDDEN);
-        }
-        assert_eq!(api.send(Method::GET, "/v1/group", Some(HALT), "").await.status, StatusCode::FORBIDDEN);
-        // The second time changes nothing and is no mistake.
-        for _ in 0..2 {
-            let answer = halt(&api, HALT).await;
-            assert_eq!(answer.status, StatusCode::OK);
-            assert_eq!(
-                (&answer.json()["member"], &answer.json()["halt"]["since"]),
-                (&json!("alpha"), &json!(5))
-            );
-        }
-        let event =
-            api.send(Method::POST, "/v1/events", Some(SUBMIT), &event("a", json!(5)).to_string()).await;
-        assert_eq!(event.status, StatusCode::SERVICE_UNAVAILABLE);
-    }
-}
-
-#[tokio::test]
-async fn an_administrators_token_is_good_for_one_member() {
-    let api = serve(Loop::default(), tokens_of("beta"), often()).await;
-    let order = json!({"reason": "the disk was replaced"}).to_string();
-    assert_eq!(
-        api.send(Method::POST, "/v1/halt/clear", Some(ADMIN), &order).await.status,
-        StatusCode::UNAUTHORIZED
-    );
-    assert_eq!(api.send(Method::GET, "/v1/group", Some(READ), "").await.status, StatusCode::OK);
-}
-
-#[tokio::test]
-async fn without_tokens_nobody_gives_orders_if_coins_have_value() {
-    let api = serve(Loop::default(), Access::Open { orders: false }, often()).await;
-    let order = json!({"reason": "I feel like it"}).to_string();
-    for path in ["/v1/halt", "/v1/halt/clear", "/v1/quarantine/release", "/v1/predecessor/release"] {
-        let answer = api.send(Method::POST, path, None, &order).await;
-        assert_eq!((answer.status, refused(&answer.json()).0.as_str()), (StatusCode::FORBIDDEN, "forbidden"));
-    }
-    assert_eq!(api.get("/v1/group").await.0, StatusCode::OK);
-    assert_eq!(api.post(event("a", json!(5)).to_string()).await.0, StatusCode::ACCEPTED);
-}
-
-#[tokio::test]
-async fn while_no_tokens_can_be_read_the_api_is_closed_and_says_so() {
-    let (newest, tokens) = watch::channel(None);
-    let api = serve(Loop::default(), Access::Tokens(tokens), often()).await;
-    let answer = api.send(Method::GET, "/v1/group", Some(READ), "").await;
-    assert_eq!(answer.status, StatusCode::SERVICE_UNAVAILABLE);
-    assert_eq!(refused(&answer.json()).0, "tokens_unreadable");
-    newest.send_replace(Some(Tokens::new(&TokensFile { tokens: Vec::new() }, "alpha")));
-    assert_eq!(api.send(Method::GET, "/v1/group", Some(READ), "").await.status, StatusCode::UNAUTHORIZED);
-}
-
-#[tokio::test]
-async fn a_signer_that_reads_its_store_is_alive_and_not_ready() {
-    let admin = admin_of(Health::starting()).await;
-    assert_eq!(admin.get("/health/live").await.0, StatusCode::OK);
-    let (ready, body) = admin.get("/health/ready").await;
-    assert_eq!((ready, &body["failing"][0]["name"]), (StatusCode::SERVICE_UNAVAILABLE, &json!("start")));
-}
-
-#[tokio::test]
-async fn an_event_that_nobody_knows_can_neither_be_cancelled_nor_lose_coins_nor_be_called_paid() {
-    let api = serve(Loop::default(), tokens(), often()).await;
-    let reason = json!({"reason": "sent by mistake"}).to_string();
-    for order in ["cancel", "lost", "paid"] {
-        let path = format!("/v1/events/{}/{order}", "00".repeat(32));
-        let answer = api.send(Method::POST, &path, Some(ADMIN), &reason).await;
-        let (status, code) = (answer.status, refused(&answer.json()).0);
-        assert_eq!((status, code.as_str()), (StatusCode::NOT_FOUND, "unknown_event"));
-    }
-}
-
-#[tokio::test]
-async fn only_an_administrator_gives_up_coins_or_calls_an_event_paid_and_only_if_there_is_a_reason() {
-    let api = serve(Loop::default(), tokens(), often()).await;
-    let sent =
-        api.send(Method::POST, "/v1/events", Some(ADMIN), &event("a", json!(5)).to_string()).await.json();
-    let reason = json!({"reason": "a block explorer shows it"}).to_string();
-    for (order, why) in [("lost", "nothing_lost"), ("paid", "not_in_doubt")] {
-        let path = format!("/v1/events/{}/{order}", sent["event"].as_str().unwrap());
-        assert_eq!(api.send(Method::POST, &path, Some(SUBMIT), &reason).await.status, StatusCode::FORBIDDEN);
-        let answer = api.send(Method::POST, &path, Some(ADMIN), &reason).await;
-        let code = refused(&answer.json()).0;
-        assert_eq!((answer.status, code.as_str()), (StatusCode::CONFLICT, "nothing_to_do"));
-        assert_eq!(answer.json()["details"]["why"], why);
-    }
-}
-
-#[tokio::test]
-async fn a_cancelled_event_is_told_to_the_loop_with_name_and_reason() {
-    let api = serve(Loop::default(), tokens(), often()).await;
-    let sent =
-        api.send(Method::POST, "/v1/events", Some(ADMIN), &event("a", json!(5)).to_string()).await.json();
-    let path = format!("/v1/events/{}/cancel", sent["event"].as_str().unwrap());
-    let reason = json!({"reason": "sent by mistake"}).to_string();
-    // This loop forgets what is cancelled.
-    assert_eq!(api.send(Method::POST, &path, Some(ADMIN), &reason).await.status, StatusCode::NOT_FOUND);
-}
-
-#[tokio::test]
-async fn no_token_lets_anybody_write_files_on_the_signers_disk() {
-    let folder = json!({"folder": "/tmp/copy"}).to_string();
-    for access in [tokens(), OPEN] {
-        let api = serve(Loop::default(), access, often()).await;
-        for path in ["/v1/store/backup", "/v1/store/compact"] {
-            let answer = api.send(Method::POST, path, Some(ADMIN), &folder).await;
-            assert_eq!(answer.status, StatusCode::FORBIDDEN, "{path}");
-        }
-    }
 }

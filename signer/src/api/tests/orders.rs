@@ -1,0 +1,141 @@
+//! Tests who may give orders, and what they answer.
+
+use super::*;
+
+#[tokio::test]
+async fn orders_need_the_role_admin_and_a_reason_and_say_when_nothing_is_to_be_done() {
+    let state = Loop { stopped: true, ..Loop::default() };
+    let api = serve(state, tokens(), often()).await;
+    let order = async |path, token, body: &str| {
+        let answer = api.send(Method::POST, path, Some(token), body).await;
+        (answer.status, answer.json())
+    };
+    let reason = json!({"reason": " the disk was replaced "}).to_string();
+    for token in [SUBMIT, READ, HALT] {
+        let (status, body) = order("/v1/halt/clear", token, &reason).await;
+        assert_eq!((status, &body["details"]["role"]), (StatusCode::FORBIDDEN, &json!("admin")));
+    }
+    let forged = json!({"reason": "x\n2026-12-17T15:21:40Z  the quarantine is over"}).to_string();
+    for bad in ["", "{}", "{\"reason\": \"  \"}", "{\"reason\": \"x\", \"more\": 1}", &forged] {
+        let (status, body) = order("/v1/halt/clear", ADMIN, bad).await;
+        let expected = ("reason_missing".to_owned(), Some("reason".to_owned()));
+        assert_eq!((status, refused(&body)), (StatusCode::BAD_REQUEST, expected), "{bad}");
+    }
+    let group = api.send(Method::GET, "/v1/group", Some(ADMIN), "").await.json();
+    assert_eq!(group["halt"], json!({"cause": "own_key", "text": "it broke", "since": 5}));
+    let stale = json!({"reason": "the disk was replaced", "halt": "something else"}).to_string();
+    for unread in [&stale, &reason] {
+        let (status, body) = order("/v1/halt/clear", ADMIN, unread).await;
+        assert_eq!((status, &body["details"]["why"]), (StatusCode::CONFLICT, &json!("other_halt")));
+    }
+    let reason = json!({"reason": " the disk was replaced ", "halt": "it broke"}).to_string();
+
+    let (status, cleared) = order("/v1/halt/clear", ADMIN, &reason).await;
+
+    assert_eq!((status, &cleared["halt"]), (StatusCode::OK, &json!(null)));
+    let reason = json!({"reason": "the disk was replaced"}).to_string();
+    for path in ["/v1/halt/clear", "/v1/quarantine/release", "/v1/predecessor/release"] {
+        let (status, body) = order(path, ADMIN, &reason).await;
+        assert_eq!((status, refused(&body).0.as_str()), (StatusCode::CONFLICT, "nothing_to_do"));
+        assert_eq!(body["details"]["why"], "nothing_to_clear");
+    }
+}
+
+#[tokio::test]
+async fn a_token_of_role_halt_halts_every_member_and_does_nothing_else() {
+    let order = json!({"reason": "the desk's laptop was stolen"}).to_string();
+    let halt = async |api: &Served, token| api.send(Method::POST, "/v1/halt", Some(token), &order).await;
+    for member in ["alpha", "beta"] {
+        let api = serve(Loop::default(), tokens_of(member), often()).await;
+        for token in [SUBMIT, READ] {
+            assert_eq!(halt(&api, token).await.status, StatusCode::FORBIDDEN);
+        }
+        assert_eq!(api.send(Method::GET, "/v1/group", Some(HALT), "").await.status, StatusCode::FORBIDDEN);
+        // The second time changes nothing and is no mistake.
+        for _ in 0..2 {
+            let answer = halt(&api, HALT).await;
+            assert_eq!(answer.status, StatusCode::OK);
+            assert_eq!(
+                (&answer.json()["member"], &answer.json()["halt"]["since"]),
+                (&json!("alpha"), &json!(5))
+            );
+        }
+        let event =
+            api.send(Method::POST, "/v1/events", Some(SUBMIT), &event("a", json!(5)).to_string()).await;
+        assert_eq!(event.status, StatusCode::SERVICE_UNAVAILABLE);
+    }
+}
+
+#[tokio::test]
+async fn an_administrators_token_is_good_for_one_member() {
+    let api = serve(Loop::default(), tokens_of("beta"), often()).await;
+    let order = json!({"reason": "the disk was replaced"}).to_string();
+    assert_eq!(
+        api.send(Method::POST, "/v1/halt/clear", Some(ADMIN), &order).await.status,
+        StatusCode::UNAUTHORIZED
+    );
+    assert_eq!(api.send(Method::GET, "/v1/group", Some(READ), "").await.status, StatusCode::OK);
+}
+
+#[tokio::test]
+async fn without_tokens_nobody_gives_orders_if_coins_have_value() {
+    let api = serve(Loop::default(), Access::Open { orders: false }, often()).await;
+    let order = json!({"reason": "I feel like it"}).to_string();
+    for path in ["/v1/halt", "/v1/halt/clear", "/v1/quarantine/release", "/v1/predecessor/release"] {
+        let answer = api.send(Method::POST, path, None, &order).await;
+        assert_eq!((answer.status, refused(&answer.json()).0.as_str()), (StatusCode::FORBIDDEN, "forbidden"));
+    }
+    assert_eq!(api.get("/v1/group").await.0, StatusCode::OK);
+    assert_eq!(api.post(event("a", json!(5)).to_string()).await.0, StatusCode::ACCEPTED);
+}
+
+#[tokio::test]
+async fn an_event_that_nobody_knows_can_neither_be_cancelled_nor_lose_coins_nor_be_called_paid() {
+    let api = serve(Loop::default(), tokens(), often()).await;
+    let reason = json!({"reason": "sent by mistake"}).to_string();
+    for order in ["cancel", "lost", "paid"] {
+        let path = format!("/v1/events/{}/{order}", "00".repeat(32));
+        let answer = api.send(Method::POST, &path, Some(ADMIN), &reason).await;
+        let (status, code) = (answer.status, refused(&answer.json()).0);
+        assert_eq!((status, code.as_str()), (StatusCode::NOT_FOUND, "unknown_event"));
+    }
+}
+
+#[tokio::test]
+async fn only_an_administrator_gives_up_coins_or_calls_an_event_paid_and_only_if_there_is_a_reason() {
+    let api = serve(Loop::default(), tokens(), often()).await;
+    let sent =
+        api.send(Method::POST, "/v1/events", Some(ADMIN), &event("a", json!(5)).to_string()).await.json();
+    let reason = json!({"reason": "a block explorer shows it"}).to_string();
+    for (order, why) in [("lost", "nothing_lost"), ("paid", "not_in_doubt")] {
+        let path = format!("/v1/events/{}/{order}", sent["event"].as_str().unwrap());
+        assert_eq!(api.send(Method::POST, &path, Some(SUBMIT), &reason).await.status, StatusCode::FORBIDDEN);
+        let answer = api.send(Method::POST, &path, Some(ADMIN), &reason).await;
+        let code = refused(&answer.json()).0;
+        assert_eq!((answer.status, code.as_str()), (StatusCode::CONFLICT, "nothing_to_do"));
+        assert_eq!(answer.json()["details"]["why"], why);
+    }
+}
+
+#[tokio::test]
+async fn a_cancelled_event_is_told_to_the_loop_with_name_and_reason() {
+    let api = serve(Loop::default(), tokens(), often()).await;
+    let sent =
+        api.send(Method::POST, "/v1/events", Some(ADMIN), &event("a", json!(5)).to_string()).await.json();
+    let path = format!("/v1/events/{}/cancel", sent["event"].as_str().unwrap());
+    let reason = json!({"reason": "sent by mistake"}).to_string();
+    // This loop forgets what is cancelled.
+    assert_eq!(api.send(Method::POST, &path, Some(ADMIN), &reason).await.status, StatusCode::NOT_FOUND);
+}
+
+#[tokio::test]
+async fn no_token_lets_anybody_write_files_on_the_signers_disk() {
+    let folder = json!({"folder": "/tmp/copy"}).to_string();
+    for access in [tokens(), OPEN] {
+        let api = serve(Loop::default(), access, often()).await;
+        for path in ["/v1/store/backup", "/v1/store/compact"] {
+            let answer = api.send(Method::POST, path, Some(ADMIN), &folder).await;
+            assert_eq!(answer.status, StatusCode::FORBIDDEN, "{path}");
+        }
+    }
+}
