@@ -7,6 +7,7 @@ pub mod api;
 pub mod audit;
 pub mod chain;
 pub mod cli;
+mod date;
 pub mod disk;
 pub mod gossip;
 pub mod log;

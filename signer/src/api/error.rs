@@ -5,12 +5,15 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use igra_config::Role;
-use igra_core::{Denial, Halt};
+use igra_core::{Denial, DenialCode, Halt, UnixSeconds};
 use igra_events::{VerifyCode, VerifyError};
 use serde_json::{Map, Value, json};
 
 use super::{MAX_BODY_BYTES, REQUEST_TIMEOUT, openapi::codes};
-use crate::node::{LOOP_TIMEOUT, NoAnswer, QUEUE};
+use crate::{
+    date,
+    node::{LOOP_TIMEOUT, NoAnswer, QUEUE},
+};
 
 /// A refusal. The frame around all routes writes its body, because only the frame knows the request's id.
 #[derive(Clone, Debug, PartialEq)]
@@ -111,7 +114,12 @@ impl From<VerifyError> for ApiError {
 impl From<Denial> for ApiError {
     fn from(denial: Denial) -> Self {
         let Denial { code, rule, actual, allowed } = denial;
-        let message = format!("denied by the policy's rule {rule}: it is {actual}, allowed is {allowed}");
+        let message = match (code, allowed.parse()) {
+            (DenialCode::DeadlinePassed, Ok(at)) => {
+                format!("its deadline passed at {}", date::time(UnixSeconds(at)))
+            }
+            _ => format!("denied by the policy's rule {rule}: it is {actual}, allowed is {allowed}"),
+        };
         Self::new(StatusCode::UNPROCESSABLE_ENTITY, code.as_str(), message)
             .with("rule", rule)
             .with("actual", actual)
@@ -145,6 +153,18 @@ impl IntoResponse for ApiError {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_passed_deadline_is_a_date_for_people_and_seconds_for_programs() {
+        let error = ApiError::from(Denial {
+            code: DenialCode::DeadlinePassed,
+            rule: "deadline".to_owned(),
+            actual: "1790000060".to_owned(),
+            allowed: "1790000000".to_owned(),
+        });
+        assert_eq!(error.message, "its deadline passed at 2026-09-21T14:13:20Z");
+        assert_eq!(error.details["allowed"], "1790000000");
+    }
 
     #[test]
     fn a_client_with_too_many_open_events_is_told_to_try_again() {

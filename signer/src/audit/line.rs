@@ -1,18 +1,19 @@
 //! An audit entry as one line of JSON: in the copies of the log, and as `igra-signer audit --output json` prints it.
 
-use std::time::{Duration, UNIX_EPOCH};
-
 use igra_core::{
     ApproverKey, AuditEntry, AuditFact, AuditHash, Consolidate, Family, FeeWindow, InternalRules, Journal,
-    Policy, RequestRules, SourceName, SourceRules, SourceSettings, UnixSeconds, Verdict, VerifiedEvent,
-    Volume, VolumeScope, VolumeWindow,
+    Policy, RequestRules, SourceName, SourceRules, SourceSettings, Verdict, VerifiedEvent, Volume,
+    VolumeScope, VolumeWindow,
 };
 use igra_group::{Network, Sompi};
 use igra_tx::{FeeLimits, Script};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
-use crate::events::Submission;
+use crate::{
+    date::{day, time},
+    events::Submission,
+};
 
 /// The format of the lines. If you change a field, raise this number. Otherwise old lines look as if somebody had
 /// changed them.
@@ -79,18 +80,6 @@ pub(super) fn page(journal: &dyn Journal, next: u64, newest: u64) -> Option<(Vec
         after = place + 1;
     }
     (!lines.is_empty()).then_some((lines, after))
-}
-
-/// A time in UTC, in the form of RFC 3339.
-pub(super) fn time(utc: UnixSeconds) -> String {
-    // The library cannot write a later time than the end of the year 9999.
-    let seconds = utc.0.min(253_402_300_799);
-    humantime::format_rfc3339_seconds(UNIX_EPOCH + Duration::from_secs(seconds)).to_string()
-}
-
-/// The day alone.
-pub(super) fn day(utc: UnixSeconds) -> String {
-    time(utc).chars().take("2026-12-17".len()).collect()
 }
 
 fn details(fact: &AuditFact<'_>) -> Map<String, Value> {

@@ -6,8 +6,10 @@ use igra_core::{AuditEntry, AuditFact, Denial, RequestRules, SourceName, Verdict
 use igra_group::MemberIndex;
 use igra_tx::{EventKey, ProposalKind};
 
-use super::line::{day, time};
-use crate::events::SignedRequest;
+use crate::{
+    date::{day, time},
+    events::SignedRequest,
+};
 
 /// Time, number and what happened. `members` has the members' names in script order. Without them, indices are shown.
 pub fn in_words(place: u64, value: &[u8], members: &[String]) -> String {

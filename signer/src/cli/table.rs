@@ -3,11 +3,9 @@
 use std::{
     fmt,
     io::{self, ErrorKind, Write},
-    time::{Duration, UNIX_EPOCH},
 };
 
 use anyhow::Context;
-use igra_core::UnixSeconds;
 use igra_group::Sompi;
 use serde::Serialize;
 
@@ -83,20 +81,6 @@ pub fn say_json(value: &impl Serialize) -> anyhow::Result<()> {
     say(format!("{}\n", serde_json::to_string_pretty(value)?))
 }
 
-/// A time in UTC, as in the logs: `2026-11-22T15:04:05Z`.
-pub fn time(at: UnixSeconds) -> String {
-    // The library cannot write a later time, and only a wrong clock shows one.
-    let at = UNIX_EPOCH + Duration::from_secs(at.0.min(LATEST));
-    humantime::format_rfc3339_seconds(at).to_string()
-}
-
-const LATEST: u64 = 253_402_300_799;
-
-/// The day alone.
-pub fn day(at: UnixSeconds) -> String {
-    time(at).chars().take(10).collect()
-}
-
 /// An amount for people. The API gives it in sompi.
 pub fn amount(sompi: &str) -> String {
     sompi.parse().map_or_else(|_| sompi.to_owned(), |sompi| Sompi(sompi).to_string())
@@ -124,12 +108,5 @@ mod tests {
         facts.add("state", "held");
         facts.add("memo", "");
         assert_eq!(facts.to_string(), "state  held\n");
-    }
-
-    #[test]
-    fn times_look_as_in_logs_even_from_a_wrong_clock() {
-        assert_eq!(time(UnixSeconds(1_790_000_000)), "2026-09-21T14:13:20Z");
-        assert_eq!(day(UnixSeconds(1_790_000_000)), "2026-09-21");
-        assert!(time(UnixSeconds(u64::MAX)).starts_with("9999-12-31"));
     }
 }

@@ -1,10 +1,10 @@
 //! Formats amounts, times and ids for people.
 
-use std::time::{Duration, UNIX_EPOCH};
-
 use igra_core::UnixSeconds;
 use igra_group::Sompi;
 use maud::{Markup, html};
+
+use crate::date;
 
 /// The end of an address or an id that is always shown, because people compare it.
 const TAIL: usize = 8;
@@ -64,17 +64,11 @@ pub(super) fn exact(at: UnixSeconds) -> Markup {
 }
 
 fn time(at: UnixSeconds, text: &str) -> Markup {
-    html! { time datetime=(rfc3339(at)) title=(for_people(at)) { (text) } }
+    html! { time datetime=(date::time(at)) title=(for_people(at)) { (text) } }
 }
 
 fn for_people(at: UnixSeconds) -> String {
-    rfc3339(at).replace('T', " ").replace('Z', " UTC")
-}
-
-/// The last second that it can write is at the end of the year 9999.
-fn rfc3339(at: UnixSeconds) -> String {
-    let last = 253_402_300_799;
-    humantime::format_rfc3339_seconds(UNIX_EPOCH + Duration::from_secs(at.0.min(last))).to_string()
+    date::time(at).replace('T', " ").replace('Z', " UTC")
 }
 
 /// The largest unit of which there are at least two.

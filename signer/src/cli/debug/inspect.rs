@@ -19,8 +19,9 @@ use crate::{
     cli::{
         Output,
         ask::{Way, wait_for},
-        table::{Facts, Table, amount, say, say_json, short, time},
+        table::{Facts, Table, amount, say, say_json, short},
     },
+    date::time,
     events::event_key,
 };
 

@@ -6,9 +6,12 @@ use igra_tx::EventKey;
 use serde_json::Value;
 
 use super::{place::Place, views::Views};
-use crate::cli::{
-    Output,
-    table::{Table, amount, say, say_json, short, time},
+use crate::{
+    cli::{
+        Output,
+        table::{Table, amount, say, say_json, short},
+    },
+    date::time,
 };
 
 /// The states in which an event may still be paid.

@@ -11,8 +11,9 @@ use super::place::Place;
 use crate::{
     cli::{
         Output,
-        table::{Table, day, say, say_json},
+        table::{Table, say, say_json},
     },
+    date::day,
     node::utc_now,
 };
 

@@ -1,0 +1,30 @@
+//! Writes dates and times for people, always in UTC.
+
+use std::time::{Duration, UNIX_EPOCH};
+
+use igra_core::UnixSeconds;
+
+/// The end of the year 9999. The library cannot write a later time.
+const LATEST: u64 = 253_402_300_799;
+
+/// A time in the form of RFC 3339, as in the logs: `2026-11-22T15:04:05Z`.
+pub fn time(at: UnixSeconds) -> String {
+    humantime::format_rfc3339_seconds(UNIX_EPOCH + Duration::from_secs(at.0.min(LATEST))).to_string()
+}
+
+/// The day alone.
+pub fn day(at: UnixSeconds) -> String {
+    time(at).chars().take("2026-11-22".len()).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn times_look_as_in_logs_even_from_a_wrong_clock() {
+        assert_eq!(time(UnixSeconds(1_790_000_000)), "2026-09-21T14:13:20Z");
+        assert_eq!(day(UnixSeconds(1_790_000_000)), "2026-09-21");
+        assert!(time(UnixSeconds(u64::MAX)).starts_with("9999-12-31"));
+    }
+}
