@@ -216,6 +216,7 @@ pub enum Reason {
     SizeReached,
     Accepted,
     PaysNothing,
+    Unlimited,
 }
 
 impl ConditionType {

@@ -24,6 +24,11 @@ pub fn policy_status(
         (None, Some(why)) => {
             (ConditionStatus::True, Reason::PaysNothing, format!("nothing can be paid: {why}"))
         }
+        (None, None) if validate::is_unlimited(&policy.spec) => {
+            let message = "anyone may be paid and nothing limits the total, so whoever can ask for a payment can empty the \
+                           wallet: add a volume with the scope group";
+            (ConditionStatus::True, Reason::Unlimited, message.to_owned())
+        }
         (None, None) => (ConditionStatus::True, Reason::Accepted, "its rules can be enforced".to_owned()),
     };
     let generation = policy.metadata.generation;

@@ -178,6 +178,24 @@ fn a_policy_that_can_pay_nothing_says_so() {
 }
 
 #[test]
+fn a_policy_that_pays_anyone_without_a_limit_says_so() {
+    for (scopes, expected) in [
+        (&[][..], "Unlimited"),
+        (&["destination"], "Unlimited"),
+        (&["destination", "source"], "Accepted"),
+        (&["group"], "Accepted"),
+    ] {
+        let volume = |scope| json!({"name": scope, "scope": scope, "limit": "5", "window": {"utcDay": true}});
+        let policy = samples::policy(|policy| {
+            policy["spec"]["destinations"] = json!({"anyone": true});
+            policy["spec"]["volumes"] = scopes.iter().map(volume).collect();
+        });
+        let status = policy_status(&policy, &[], &[], EARLIER.parse().unwrap());
+        assert_eq!(status.conditions[0].reason, expected, "{scopes:?}");
+    }
+}
+
+#[test]
 fn a_condition_that_stays_keeps_its_time() {
     let group = samples::group(|_| {});
     let first = said(&group, &[true, true, true], &[], None, EARLIER);

@@ -21,7 +21,7 @@ use self::wallet::{network, wallet_and_terms};
 use crate::SignerImages;
 
 pub use member::{Local, Place, Resources, Storage, ValidMember};
-pub use policy::pays_nothing;
+pub use policy::{is_unlimited, pays_nothing};
 
 /// The same maximum as that of `RateLimitSpec` in `crds/src/group.rs`.
 const MAX_RATE: u32 = 1_000_000;
