@@ -126,6 +126,9 @@ async fn a_treasury_pays_a_resource(shell: &Shell<'_>) -> Result<()> {
         kubectl wait -f next.yaml --for=jsonpath={{.status.state}}=conflict"
     );
     shell.run(&signed_anew).await?;
+    shell.has_events(&["Normal Settled", "Warning Refused", "Warning Conflict"]).await?;
+    let expired = "sed 's/deadline: .*/deadline: 2020-01-01T00:00:00Z/' next.yaml > old.yaml";
+    shell.refused(&format!("{expired}; igra approve old.yaml --yes"), "expired at 2020-01-01").await?;
     shell.has_coins(LISTED, 2).await.map(drop)
 }
 
@@ -236,6 +239,20 @@ impl<'a> Shell<'a> {
         let variables = format!("IGRA_HOME={home:?} PATH={programs:?}:$PATH NODE={node} no_proxy='*'");
         runbook::run(self.stage, &format!("set -e; cd {:?}; export {variables}\n{commands}", self.folder), "")
             .await
+    }
+
+    /// Waits until the PaymentRequests have Events with each of these types and reasons.
+    async fn has_events(&self, wanted: &[&str]) -> Result<()> {
+        let columns = "jsonpath='{range .items[*]}{.type} {.reason}, {end}'";
+        let list = format!(
+            "kubectl get events -n {} --field-selector involvedObject.kind=PaymentRequest -o {columns}",
+            self.group
+        );
+        until(&format!("the Events {wanted:?}"), 30, async || {
+            let events = self.run(&list).await?;
+            Ok(if wanted.iter().all(|event| events.contains(event)) { Ok(()) } else { Err(events) })
+        })
+        .await
     }
 
     /// Waits until an address has exactly so many coins. Returns their transactions.

@@ -7,7 +7,7 @@ use anyhow::Context as _;
 use hyper::Request;
 use igra_crds::{PaymentRequest, Refusal, SignerGroup};
 use k8s_openapi::{api::core::v1::Pod, jiff::Timestamp};
-use kube::runtime::controller::Action;
+use kube::{Resource, runtime::controller::Action};
 use serde_json::Value;
 use tokio::time::timeout;
 
@@ -43,8 +43,9 @@ pub(crate) async fn reconcile_payment(
     let heard = operator.carry(request).await;
     let now = Timestamp::now();
     let new = payment::status(request, heard, now);
-    if request.status.as_ref() != Some(&new) {
-        operator.write_status(cache, &found, &new).await?;
+    let old = request.status.as_ref();
+    if old != Some(&new) && operator.write_status(cache, &found, &new).await? {
+        operator.publish(request.object_ref(&()), status::payment_events(old, &new)).await;
     }
     // A request that has ended leaves the cache, and is not reconciled again.
     Ok(Action::requeue(payment::next_look(&new, now)))

@@ -4,14 +4,14 @@ use std::{collections::BTreeMap, fmt::Debug};
 
 use igra_crds::{SignerGroup, SignerGroupStatus};
 use k8s_openapi::{
-    api::core::v1::{Event, Pod},
+    api::core::v1::{Event, ObjectReference, Pod},
     jiff::Timestamp,
 };
 use kube::{
     Api, Resource, ResourceExt,
     api::{ListParams, Patch, PatchParams},
     core::NamespaceResourceScope,
-    runtime::events::Recorder,
+    runtime::events::{self, Recorder},
 };
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::json;
@@ -78,11 +78,15 @@ impl Operator {
         if !self.write_status(&self.cache.groups, group, new).await? {
             return Ok(false);
         }
+        self.publish(group.object_ref(&()), status::events(old, new)).await;
+        Ok(true)
+    }
+
+    pub async fn publish(&self, reference: ObjectReference, events: Vec<events::Event>) {
         // A recorder that lives longer would keep each Event in memory for minutes, and count a later one with the same reason
         // as a repetition although it may be about another member.
         let recorder = Recorder::new(self.client.clone(), FIELD_MANAGER.into());
-        let reference = group.object_ref(&());
-        for event in status::events(old, new) {
+        for event in events {
             // The status has the same information, so a lost Event is not an error.
             if let Err(error) =
                 request("could not publish an Event".to_owned(), recorder.publish(&event, &reference)).await
@@ -90,7 +94,6 @@ impl Operator {
                 tracing::debug!(%error);
             }
         }
-        Ok(true)
     }
 
     /// Writes nothing and returns false if the object has changed since it was read. So a group that was made again under

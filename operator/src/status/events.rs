@@ -1,7 +1,7 @@
 //! Decides which Events a new status causes. A warning means that somebody should look at the group, so a group that
 //! starts, restarts with new settings or is suspended causes none.
 
-use igra_crds::{ConditionStatus, ConditionType, Reason, SignerGroupStatus};
+use igra_crds::{ConditionStatus, ConditionType, PaymentRequestStatus, Reason, SignerGroupStatus};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use kube::runtime::events::{Event, EventType};
 
@@ -11,25 +11,42 @@ const MAX_NOTE_BYTES: usize = 1024;
 /// One Event for each condition that has changed. A new group gets only the one about `Valid`, and warnings.
 pub fn events(old: Option<&SignerGroupStatus>, new: &SignerGroupStatus) -> Vec<Event> {
     let is_news = |condition: &&Condition| match old {
-        Some(old) => !old.conditions.iter().any(|old| {
-            (&old.type_, &old.status, &old.reason) == (&condition.type_, &condition.status, &condition.reason)
-        }),
+        Some(old) => has_changed(condition, &old.conditions),
         None => condition.type_ == ConditionType::Valid.as_ref() || is_warning(condition, old, new),
-    };
-    let event = |condition: &Condition| {
-        let mut note = format!("{} is {}: {}", condition.type_, condition.status, condition.message);
-        note.truncate(note.floor_char_boundary(MAX_NOTE_BYTES));
-        Event {
-            type_: if is_warning(condition, old, new) { EventType::Warning } else { EventType::Normal },
-            reason: condition.reason.clone(),
-            note: Some(note),
-            action: condition.type_.clone(),
-            secondary: None,
-        }
     };
     // Each restart of a member makes its facts unknown for some seconds.
     let is_known = |condition: &&Condition| condition.reason != Reason::NotReported.as_ref();
-    new.conditions.iter().filter(is_news).filter(is_known).map(event).collect()
+    new.conditions
+        .iter()
+        .filter(is_news)
+        .filter(is_known)
+        .map(|condition| event(condition, is_warning(condition, old, new)))
+        .collect()
+}
+
+/// One Event for each step of a PaymentRequest. It is a warning if the request ends in another way than by its payment.
+pub fn payment_events(old: Option<&PaymentRequestStatus>, new: &PaymentRequestStatus) -> Vec<Event> {
+    let changed =
+        new.conditions.iter().filter(|paid| old.is_none_or(|old| has_changed(paid, &old.conditions)));
+    changed
+        .map(|paid| event(paid, paid.status == "False" || paid.reason == Reason::Conflict.as_ref()))
+        .collect()
+}
+
+fn has_changed(new: &Condition, old: &[Condition]) -> bool {
+    !old.iter().any(|old| (&old.type_, &old.status, &old.reason) == (&new.type_, &new.status, &new.reason))
+}
+
+fn event(condition: &Condition, is_warning: bool) -> Event {
+    let mut note = format!("{} is {}: {}", condition.type_, condition.status, condition.message);
+    note.truncate(note.floor_char_boundary(MAX_NOTE_BYTES));
+    Event {
+        type_: if is_warning { EventType::Warning } else { EventType::Normal },
+        reason: condition.reason.clone(),
+        note: Some(note),
+        action: condition.type_.clone(),
+        secondary: None,
+    }
 }
 
 fn is_warning(condition: &Condition, old: Option<&SignerGroupStatus>, new: &SignerGroupStatus) -> bool {

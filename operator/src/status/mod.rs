@@ -22,7 +22,7 @@ use kube::core::error_boundary::InvalidObject;
 use serde_json::Value;
 
 pub use self::{
-    events::events,
+    events::{events, payment_events},
     policy::{policy_status, revision},
 };
 use crate::{members::Line, rollout::Step, storage::Volume, validate::Problem};
