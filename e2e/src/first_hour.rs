@@ -1,6 +1,6 @@
 //! What a newcomer does with `igra`: a group from nothing, the first payment, a list, a lost Secret, a halt.
 
-use std::{fs, path::Path};
+use std::{fs, io, path::Path};
 
 use anyhow::{Context, Result, ensure};
 use serde_json::Value;
@@ -61,6 +61,10 @@ pub async fn from_nothing_to_payouts(stage: &Stage) -> Result<String> {
     let status = output(command(stage, &folder).args(["status", NAME, "--output", "json"])).await?;
     let status: Value = serde_json::from_str(&status)?;
     ensure!(status["funds"]["balanceSompi"].as_str().is_some_and(|sompi| sompi.len() >= 10), "{status}");
+    // The reader is gone, as in `igra status | head`.
+    let (_, closed) = io::pipe()?;
+    let ended = command(stage, &folder).args(["status", NAME]).stdout(closed).status().await?;
+    ensure!(ended.success(), "igra status into a closed pipe: {ended}");
 
     let secret = ["get", "secret", "shop-beta", "--namespace", NAME];
     let before = stage.kubectl.json(&secret).await?;

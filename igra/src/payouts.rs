@@ -11,6 +11,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use anstream::println;
 use anyhow::{Context, Result, ensure};
 use clap::Args;
 use serde_json::json;
