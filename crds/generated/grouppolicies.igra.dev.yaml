@@ -23,6 +23,9 @@ spec:
     - jsonPath: .status.conditions[?(@.type=="Accepted")].status
       name: Accepted
       type: string
+    - jsonPath: .status.conditions[?(@.type=="Accepted")].reason
+      name: Reason
+      type: string
     - description: whether all local members enforce this version
       jsonPath: .status.conditions[?(@.type=="Programmed")].status
       name: Programmed

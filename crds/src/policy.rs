@@ -35,6 +35,11 @@ use crate::{GroupPolicyStatus, HyperlaneSpec, LayerZeroSpec, rules};
         json_path = r#".status.conditions[?(@.type=="Accepted")].status"#
     ),
     printcolumn(
+        name = "Reason",
+        type_ = "string",
+        json_path = r#".status.conditions[?(@.type=="Accepted")].reason"#
+    ),
+    printcolumn(
         name = "Programmed",
         type_ = "string",
         json_path = r#".status.conditions[?(@.type=="Programmed")].status"#,

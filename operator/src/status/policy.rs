@@ -12,6 +12,9 @@ use super::{
 };
 use crate::validate::{self, Problem};
 
+const UNLIMITED: &str = "anyone may be paid and nothing limits the total, so whoever can ask for a payment can empty the \
+                         wallet. Add a volume with `scope: group`";
+
 /// Builds the status of a policy. `users` are the groups that name it.
 pub fn policy_status(
     policy: &GroupPolicy,
@@ -25,9 +28,7 @@ pub fn policy_status(
             (ConditionStatus::True, Reason::PaysNothing, format!("nothing can be paid: {why}"))
         }
         (None, None) if validate::is_unlimited(&policy.spec) => {
-            let message = "anyone may be paid and nothing limits the total, so whoever can ask for a payment can empty the \
-                           wallet: add a volume with the scope group";
-            (ConditionStatus::True, Reason::Unlimited, message.to_owned())
+            (ConditionStatus::True, Reason::Unlimited, UNLIMITED.to_owned())
         }
         (None, None) => (ConditionStatus::True, Reason::Accepted, "its rules can be enforced".to_owned()),
     };
@@ -71,11 +72,13 @@ pub(super) fn programmed(facts: &Facts<'_>) -> Verdict {
         Some(silent) => {
             (ConditionStatus::Unknown, Reason::NotReported, format!("no report from {silent} on port 9090"))
         }
-        None => (
-            ConditionStatus::True,
-            Reason::PolicyInForce,
-            format!("all running local members enforce policy {revision}"),
-        ),
+        None => {
+            let mut message = format!("all running local members enforce policy {revision}");
+            if validate::is_unlimited(&policy.spec) {
+                message = format!("{message}. Warning: {UNLIMITED}");
+            }
+            (ConditionStatus::True, Reason::PolicyInForce, message)
+        }
     }
 }
 

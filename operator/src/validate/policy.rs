@@ -100,7 +100,8 @@ pub fn pays_nothing(spec: &GroupPolicySpec) -> Option<&'static str> {
     None
 }
 
-/// Whether a thief could ask for all coins at once. A volume for each destination is no limit, because addresses cost nothing.
+/// Whether anyone may be paid and no volume limits the total. A volume for each destination does not, because new addresses
+/// cost nothing.
 pub fn is_unlimited(spec: &GroupPolicySpec) -> bool {
     spec.destinations.as_ref().is_some_and(|destinations| destinations.anyone)
         && spec.volumes.iter().all(|volume| volume.scope == ScopeName::Destination)
