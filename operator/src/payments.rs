@@ -45,7 +45,7 @@ pub(crate) async fn reconcile_payment(
     let new = payment::status(request, heard, now);
     let old = request.status.as_ref();
     if old != Some(&new) && operator.write_status(cache, &found, &new).await? {
-        operator.publish(request.object_ref(&()), status::payment_events(old, &new)).await;
+        operator.publish_events(request.object_ref(&()), status::payment_events(old, &new)).await;
     }
     // A request that has ended leaves the cache, and is not reconciled again.
     Ok(Action::requeue(payment::next_look(&new, now)))

@@ -78,11 +78,11 @@ impl Operator {
         if !self.write_status(&self.cache.groups, group, new).await? {
             return Ok(false);
         }
-        self.publish(group.object_ref(&()), status::events(old, new)).await;
+        self.publish_events(group.object_ref(&()), status::events(old, new)).await;
         Ok(true)
     }
 
-    pub async fn publish(&self, reference: ObjectReference, events: Vec<events::Event>) {
+    pub async fn publish_events(&self, reference: ObjectReference, events: Vec<events::Event>) {
         // A recorder that lives longer would keep each Event in memory for minutes, and count a later one with the same reason
         // as a repetition although it may be about another member.
         let recorder = Recorder::new(self.client.clone(), FIELD_MANAGER.into());

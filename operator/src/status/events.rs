@@ -1,9 +1,11 @@
-//! Decides which Events a new status causes. A warning means that somebody should look at the group, so a group that
-//! starts, restarts with new settings or is suspended causes none.
+//! Decides which Events a new status causes. A warning means that somebody should look at the group or the
+//! payment, so a group that starts, restarts with new settings or is suspended causes none.
 
 use igra_crds::{ConditionStatus, ConditionType, PaymentRequestStatus, Reason, SignerGroupStatus};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use kube::runtime::events::{Event, EventType};
+
+use super::payment::needs_attention;
 
 /// The API server refuses a longer note.
 const MAX_NOTE_BYTES: usize = 1024;
@@ -24,13 +26,13 @@ pub fn events(old: Option<&SignerGroupStatus>, new: &SignerGroupStatus) -> Vec<E
         .collect()
 }
 
-/// One Event for each step of a PaymentRequest. It is a warning if the request ends in another way than by its payment.
+/// A PaymentRequest gets an Event when its condition changes, and a warning for each new state that needs attention.
 pub fn payment_events(old: Option<&PaymentRequestStatus>, new: &PaymentRequestStatus) -> Vec<Event> {
-    let changed =
-        new.conditions.iter().filter(|paid| old.is_none_or(|old| has_changed(paid, &old.conditions)));
-    changed
-        .map(|paid| event(paid, paid.status == "False" || paid.reason == Reason::Conflict.as_ref()))
-        .collect()
+    let is_warning = needs_attention(new);
+    let is_news = |paid: &&Condition| {
+        old.is_none_or(|old| has_changed(paid, &old.conditions) || is_warning && old.state != new.state)
+    };
+    new.conditions.iter().filter(is_news).map(|paid| event(paid, is_warning)).collect()
 }
 
 fn has_changed(new: &Condition, old: &[Condition]) -> bool {

@@ -9,11 +9,14 @@ use serde::Deserialize;
 
 use super::stamped;
 
-// Four states of the operator, and three of `SessionState` in the core, whose names are stable.
+// Four states of the operator, and six of `SessionState` in the core, whose names are stable.
 const CONFLICT: &str = "conflict";
 const PENDING: &str = "pending";
 const REFUSED: &str = "refused";
 const VOIDING: &str = "voiding";
+const HELD: &str = "held";
+const DENIED: &str = "denied";
+const EXPIRED: &str = "expired";
 const SETTLED: &str = "settled";
 const PAID: &str = "paid";
 const VOID: &str = "void";
@@ -131,6 +134,11 @@ pub fn has_ended(request: &PaymentRequest) -> bool {
     })
 }
 
+/// Whether something keeps the request from being paid, for now or for ever.
+pub(super) fn needs_attention(status: &PaymentRequestStatus) -> bool {
+    [HELD, DENIED, EXPIRED, VOIDING, VOID, REFUSED, CONFLICT].contains(&status.state.as_str())
+}
+
 /// The longer nothing has changed, the less often the signers are asked.
 pub fn next_look(status: &PaymentRequestStatus, now: Timestamp) -> Duration {
     let since = status.conditions.first().map_or(now, |paid| paid.last_transition_time.0);
@@ -148,9 +156,11 @@ fn is_closed(old: &PaymentRequestStatus, refusal: &Refusal) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use kube::runtime::events::EventType::{Normal, Warning};
     use serde_json::{Value, json};
 
     use super::*;
+    use crate::status::payment_events;
 
     #[test]
     fn a_refusal_ends_a_request_until_its_approvals_change() {
@@ -177,6 +187,26 @@ mod tests {
         let event = json!({"event": "e", "state": "accepted", "kind": "void", "explanation": {"text": ""}});
         let heard = Heard::Known(serde_json::from_value(event).unwrap());
         assert_eq!(status(&after(Value::Null, "disputed"), heard, Timestamp::UNIX_EPOCH).state, VOIDING);
+    }
+
+    #[test]
+    fn each_trouble_of_a_request_causes_one_warning() {
+        let mut request = after(Value::Null, "disputed");
+        for (state, expected) in [
+            ("verified", &[Normal][..]),
+            ("approved", &[]),
+            ("denied", &[Warning]),
+            ("expired", &[Warning]),
+            ("expired", &[]),
+            ("void", &[Warning]),
+        ] {
+            let event = json!({"event": "e", "state": state, "explanation": {"text": ""}});
+            let new =
+                status(&request, Heard::Known(serde_json::from_value(event).unwrap()), Timestamp::UNIX_EPOCH);
+            let events = payment_events(request.status.as_ref(), &new);
+            assert_eq!(Vec::from_iter(events.iter().map(|event| event.type_)), expected, "{state}");
+            request.status = Some(new);
+        }
     }
 
     fn after(old: Value, code: &str) -> PaymentRequest {
