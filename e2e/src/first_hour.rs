@@ -62,9 +62,18 @@ pub async fn from_nothing_to_payouts(stage: &Stage) -> Result<String> {
     let status: Value = serde_json::from_str(&status)?;
     ensure!(status["funds"]["balanceSompi"].as_str().is_some_and(|sompi| sompi.len() >= 10), "{status}");
     // The reader is gone, as in `igra status | head`.
-    let (_, closed) = io::pipe()?;
-    let ended = command(stage, &folder).args(["status", NAME]).stdout(closed).status().await?;
-    ensure!(ended.success(), "igra status into a closed pipe: {ended}");
+    for arguments in
+        [&["status", NAME][..], &["pay", &shop, "1.5", "--group", NAME], &["completions", "bash"]]
+    {
+        let (_, closed) = io::pipe()?;
+        let ended = command(stage, &folder)
+            .args(arguments)
+            .stdout(closed.try_clone()?)
+            .stderr(closed)
+            .status()
+            .await?;
+        ensure!(ended.success(), "igra {arguments:?} into a closed pipe: {ended}");
+    }
 
     let secret = ["get", "secret", "shop-beta", "--namespace", NAME];
     let before = stage.kubectl.json(&secret).await?;

@@ -2,7 +2,6 @@
 
 use std::{path::PathBuf, time::Duration};
 
-use anstream::println;
 use anyhow::{Context, Result, ensure};
 use clap::Args;
 use igra_config::{HostPort, Role, TokenEntry, TokenHash};

@@ -3,6 +3,11 @@
 //! It uses the kubeconfig, and reaches the signers through the API server. Installed as `kubectl-igra`, it is also
 //! `kubectl igra`.
 
+// These two do not panic if the reader has closed the pipe, as `head` does. Keys and manifests are written with the
+// standard `print!`, because a command that has lost them must fail.
+#[macro_use(eprintln, println)]
+extern crate anstream;
+
 mod access;
 mod approve;
 mod cluster;
@@ -86,7 +91,9 @@ fn main() -> ExitCode {
         Command::Approve(approve) => block_on(approve.run()),
         Command::Halt(halt) => block_on(halt.run()),
         Command::Completions { shell } => {
-            generate(shell, &mut Cli::command(), "igra", &mut std::io::stdout());
+            let mut script = Vec::new();
+            generate(shell, &mut Cli::command(), "igra", &mut script);
+            println!("{}", String::from_utf8_lossy(&script).trim_end());
             Ok(())
         }
     };

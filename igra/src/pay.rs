@@ -175,7 +175,7 @@ impl Pay {
         let resource = manifest::new(desk, request, self.valid_for.into())?;
         match self.output {
             Output::Text => print!("{}", serde_yaml::to_string(&resource)?),
-            Output::Json => println!("{}", serde_json::to_string(&resource)?),
+            Output::Json => print!("{}", serde_json::to_string(&resource)? + "\n"),
         }
         if *needed > 1 {
             eprintln!("{needed} approvers must sign, and you did. The next one runs: igra approve FILE");

@@ -11,7 +11,6 @@ use std::{
     time::{Duration, Instant},
 };
 
-use anstream::println;
 use anyhow::{Context, Result, ensure};
 use clap::Args;
 use serde_json::json;

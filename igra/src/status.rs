@@ -1,6 +1,5 @@
 //! `igra status`: shows a group as a person wants to see it.
 
-use anstream::println;
 use anyhow::Result;
 use clap::Args;
 use igra_core::SessionState;
