@@ -27,16 +27,15 @@ use tokio::{
     io::{self, AsyncReadExt, AsyncWriteExt},
     net::TcpStream,
     sync::watch,
-    time::{Instant, sleep_until, timeout},
+    time::{Instant, sleep_until},
 };
 use tower::ServiceExt;
 
 /// Largest head of a request. The library answers 431 to a larger one.
 const MAX_HEAD_BYTES: usize = 16 * 1024;
 
-/// After the last answer, the client may send this much more, for this long.
-const MAX_REST_BYTES: u64 = 4 * 1024 * 1024;
-const MAX_REST_TIME: Duration = Duration::from_secs(2);
+/// After the last answer, the client may send this much more.
+const MAX_DISCARDED_BYTES: u64 = 4 * 1024 * 1024;
 
 /// How long a connection lasts.
 #[derive(Clone, Copy)]
@@ -90,7 +89,10 @@ pub(super) async fn serve(
         };
         drop(served);
         activity.waits();
-        let _ = timeout(MAX_REST_TIME, discard_rest(stream)).await;
+        tokio::select! {
+            _ = discard_rest(stream) => {}
+            _ = stopped.changed() => {}
+        }
         ended
     };
     tokio::select! {
@@ -109,7 +111,7 @@ pub(super) async fn serve(
 /// would see a broken pipe instead of the refusal.
 async fn discard_rest(mut stream: TcpStream) -> io::Result<u64> {
     stream.shutdown().await?;
-    io::copy(&mut stream.take(MAX_REST_BYTES), &mut io::sink()).await
+    io::copy(&mut stream.take(MAX_DISCARDED_BYTES), &mut io::sink()).await
 }
 
 async fn answer(

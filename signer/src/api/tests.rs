@@ -469,14 +469,6 @@ async fn bad_input_is_told_by_code_and_field() {
 }
 
 #[tokio::test]
-async fn large_bodies_are_refused_as_too_large() {
-    let api = open().await;
-    let (status, body) = api.post(" ".repeat(MAX_BODY_BYTES + 1)).await;
-    assert_eq!((status, refused(&body).0.as_str()), (StatusCode::PAYLOAD_TOO_LARGE, "body_too_large"));
-    assert_eq!(body["details"]["allowedBytes"], MAX_BODY_BYTES);
-}
-
-#[tokio::test]
 async fn tokens_open_what_their_roles_say() {
     let api = serve(Loop::default(), tokens(), often()).await;
     let status = async |method, path, token, body: &str| api.send(method, path, token, body).await.status;

@@ -53,3 +53,11 @@ async fn a_large_head_is_refused() {
     assert_eq!(ask(12 * 1024).await, StatusCode::OK);
     assert_eq!(ask(17 * 1024).await, StatusCode::REQUEST_HEADER_FIELDS_TOO_LARGE);
 }
+
+#[tokio::test]
+async fn large_bodies_are_refused_as_too_large() {
+    let api = open().await;
+    let (status, body) = api.post(" ".repeat(MAX_BODY_BYTES + 1)).await;
+    assert_eq!((status, refused(&body).0.as_str()), (StatusCode::PAYLOAD_TOO_LARGE, "body_too_large"));
+    assert_eq!(body["details"]["allowedBytes"], MAX_BODY_BYTES);
+}
