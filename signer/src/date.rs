@@ -1,4 +1,6 @@
-//! Writes dates and times for people, always in UTC.
+//! Writes dates and times, always in UTC.
+//!
+//! Audit lines contain these texts. If you change their form, raise `FORMAT` in `audit/line.rs`.
 
 use std::time::{Duration, UNIX_EPOCH};
 

@@ -114,9 +114,11 @@ impl From<VerifyError> for ApiError {
 impl From<Denial> for ApiError {
     fn from(denial: Denial) -> Self {
         let Denial { code, rule, actual, allowed } = denial;
-        let message = match (code, allowed.parse()) {
-            (DenialCode::DeadlinePassed, Ok(at)) => {
-                format!("its deadline passed at {}", date::time(UnixSeconds(at)))
+        // For a deadline, the policy gives both values in Unix seconds.
+        let as_date = |seconds: &str| seconds.parse().map(UnixSeconds).map(date::time);
+        let message = match (code, as_date(&allowed), as_date(&actual)) {
+            (DenialCode::DeadlinePassed, Ok(deadline), Ok(now)) => {
+                format!("its deadline passed at {deadline}; this member's clock showed {now}")
             }
             _ => format!("denied by the policy's rule {rule}: it is {actual}, allowed is {allowed}"),
         };
@@ -162,7 +164,10 @@ mod tests {
             actual: "1790000060".to_owned(),
             allowed: "1790000000".to_owned(),
         });
-        assert_eq!(error.message, "its deadline passed at 2026-09-21T14:13:20Z");
+        assert_eq!(
+            error.message,
+            "its deadline passed at 2026-09-21T14:13:20Z; this member's clock showed 2026-09-21T14:14:20Z"
+        );
         assert_eq!(error.details["allowed"], "1790000000");
     }
 
