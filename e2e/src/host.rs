@@ -38,6 +38,10 @@ impl HostProcess {
         )
     }
 
+    pub fn is_gone(self) -> bool {
+        fs::metadata(format!("/proc/{}", self.0)).is_err()
+    }
+
     /// Sends a signal.
     pub fn signal(self, signal: Signal) -> Result<()> {
         let number = match signal {

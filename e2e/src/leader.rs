@@ -32,9 +32,15 @@ async fn repair_after(stage: &Stage, signal: Signal) -> Result<Duration> {
     let leader = holder(stage).await?;
     let (pod, _) = leader.split_once('_').context("the Lease names no pod")?;
     let pod = kubectl.json(&["get", "pod", pod, "--namespace", OPERATOR_NAMESPACE]).await?;
-    HostProcess::of("igra-operator", pod["metadata"]["uid"].as_str().context("a pod without uid")?)?
-        .signal(signal)?;
+    let process =
+        HostProcess::of("igra-operator", pod["metadata"]["uid"].as_str().context("a pod without uid")?)?;
+    process.signal(signal)?;
     let began = Instant::now();
+    // Otherwise the old leader could repair the Service itself.
+    until("the leader's end", 60, async || {
+        Ok(if process.is_gone() { Ok(()) } else { Err("it runs".to_owned()) })
+    })
+    .await?;
     kubectl.run(&["delete", "service", "treasury-api", "--namespace", GROUP, "--wait=false"]).await?;
     until("the Service to be back", 60, async || {
         Ok(kubectl
