@@ -46,7 +46,10 @@ pub async fn refused(command: &mut Command, words: &str) -> Result<String> {
 
 /// The error message of a failed command.
 pub fn failure(command: &Command, done: &Output) -> String {
-    format!("{} failed ({}): {}", name(command), done.status, String::from_utf8_lossy(&done.stderr).trim())
+    let said = String::from_utf8_lossy(&done.stderr);
+    // The last words come first, because a summary shows only the first line, and a command may be a long script.
+    let (before, last) = said.trim().rsplit_once('\n').unwrap_or(("", said.trim()));
+    format!("{last} ({})\nfrom: {}\n{before}", done.status, name(command)).trim().to_owned()
 }
 
 /// Starts a command whose output goes to a file. It is killed with SIGKILL when the value is dropped.

@@ -17,7 +17,7 @@ use crate::signals;
 use steps::{Needs, Report, STEPS, Step};
 
 /// The table at the end shows this many characters of an error.
-const REASON_IN_TABLE: usize = 200;
+const MAX_REASON_CHARS: usize = 200;
 
 /// Run all checks of the project.
 #[derive(Args, Debug)]
@@ -141,7 +141,7 @@ fn run(step: &Step, bench: &Bench) -> Result<Outcome> {
 fn failed(started: Instant, error: &anyhow::Error) -> Outcome {
     let text = format!("{error:#}");
     let first_line = text.lines().next().unwrap_or_default();
-    Outcome::Failed(started.elapsed(), first_line.chars().take(REASON_IN_TABLE).collect())
+    Outcome::Failed(started.elapsed(), first_line.chars().take(MAX_REASON_CHARS).collect())
 }
 
 fn finish(outcomes: &[(&str, Outcome)]) -> Result<()> {
