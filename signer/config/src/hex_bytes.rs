@@ -40,7 +40,7 @@ impl<const N: usize> FromStr for HexBytes<N> {
     }
 }
 
-/// The hash of an address says which of its letters are capitals. An address with only one kind of letters has no checksum.
+/// The hash of an address says which of its letters are capitals. One in all lower or all upper case has no checksum.
 fn has_wrong_checksum(digits: &str) -> bool {
     let small = digits.to_ascii_lowercase();
     let has_checksum = digits != small && digits != digits.to_ascii_uppercase();

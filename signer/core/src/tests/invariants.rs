@@ -357,8 +357,9 @@ proptest! {
     fn invariant_19_a_wrong_clock_only_ever_makes_an_event_wait_or_expire(
         turns in turns(), skews in prop::collection::vec(prop_oneof![any::<u64>(), 999_000u64..1_002_000], 40),
     ) {
-        // There is room for one payment. Few cases get as far as a third one.
+        // The second payment already exceeds the limit, so many cases reach it.
         let mut policy = within(7);
+        let limit = policy.volumes[0].limit;
         policy.sources.values_mut().for_each(|rules| rules.deadline_seconds = 500);
         let mut played = Played::new(Q2, policy);
         for (turn, utc) in turns.iter().zip(skews) {
@@ -367,7 +368,7 @@ proptest! {
             let approved = played.play(turn).sent_kinds().contains(&MessageKind::Approve);
             // With any clock, no new promise exceeds the limit, and no promise is taken back.
             if approved && !matches!(turn, Turn::Restart) {
-                prop_assert!(played.promised() <= Sompi(700_000_000).max(before));
+                prop_assert!(played.promised() <= limit.max(before));
             }
             let sessions = (0..EVENTS).filter_map(|id| played.signer.coordinator.session(&key(&event(id.into()))));
             for session in sessions {
