@@ -13,7 +13,8 @@ use super::{
     Tombstone,
 };
 use crate::{
-    AuditEntry, AuditFact, BlockId, Denial, Equivocation, Halt, Intervention, RefusedEvent, UnixSeconds,
+    AuditEntry, AuditFact, BlockId, Denial, DenialCode, Equivocation, Halt, Intervention, RefusedEvent,
+    UnixSeconds,
     audit::{AuditLog, PeerLog, Refusals},
     closed::Closed,
     gaps::{Gap, Gaps, Known},
@@ -172,7 +173,11 @@ impl Recorded for Closed {
         if version > 5 {
             return borsh::from_slice(bytes).ok();
         }
-        let ClosedV5 { payload, seen, since, denial, objection } = borsh::from_slice(bytes).ok()?;
+        let ClosedV5 { payload, seen, since, mut denial, objection } = borsh::from_slice(bytes).ok()?;
+        // A code is stored as its position. Up to version 4 there was no `AmountUnpayable` among the codes.
+        if version <= 4 && denial.code >= DenialCode::AmountUnpayable {
+            denial.code = *DenialCode::ALL.get(denial.code as usize + 1)?;
+        }
         Some(Self { payload, seen, since, denial, objection, event: None })
     }
 }
