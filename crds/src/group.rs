@@ -156,6 +156,9 @@ pub struct SignerGroupSpec {
     /// the condition `Ready` has the reason `Suspended`.
     #[serde(default)]
     pub suspend: bool,
+    /// Deprecated: use the annotation `igra.dev/reconcile: disabled`, which does the same. `suspend` still stops members.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub paused: bool,
 }
 
 /// How new settings reach the members.

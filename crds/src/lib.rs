@@ -5,6 +5,7 @@
 mod bridges;
 mod group;
 mod network;
+mod old_names;
 mod payment;
 mod pod;
 mod policy;

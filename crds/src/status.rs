@@ -5,7 +5,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 use kube::KubeSchema;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use strum::AsRefStr;
+use strum::{AsRefStr, IntoStaticStr};
 
 use crate::schema::brief;
 
@@ -124,7 +124,7 @@ pub struct GroupPolicyStatus {
 }
 
 /// The types of conditions.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, AsRefStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, AsRefStr, IntoStaticStr)]
 pub enum ConditionType {
     /// The specification and the policy are valid, so the group can run.
     Valid,
@@ -152,9 +152,11 @@ pub enum ConditionType {
     Accepted,
     /// The payment of a PaymentRequest is settled.
     Paid,
+    /// The deprecated `spec.paused` is set. Only a group that was paused once has this condition.
+    Paused,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, AsRefStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, AsRefStr, IntoStaticStr)]
 pub enum ConditionStatus {
     True,
     False,
@@ -162,7 +164,7 @@ pub enum ConditionStatus {
 }
 
 /// Why a condition has its status.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, AsRefStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, AsRefStr, IntoStaticStr)]
 pub enum Reason {
     Valid,
     InvalidSpec,
@@ -217,6 +219,8 @@ pub enum Reason {
     Accepted,
     PaysNothing,
     Unlimited,
+    Paused,
+    NotPaused,
 }
 
 impl ConditionType {

@@ -20,6 +20,7 @@ mod http;
 mod images;
 pub mod members;
 mod metrics;
+mod old_names;
 mod payments;
 mod plan;
 pub mod quantity;

@@ -66,7 +66,8 @@ pub(crate) async fn reconcile_group(
     let policy_text = validate::policy_file(&object.spec, policy).map(|file| file.to_yaml());
 
     // Build and apply.
-    let is_disabled = object.annotations().get(RECONCILE).is_some_and(|value| value == "disabled");
+    let is_disabled =
+        object.spec.paused || object.annotations().get(RECONCILE).is_some_and(|value| value == "disabled");
     let managed = valid.as_ref().ok().filter(|_| !is_disabled);
     let turn = status::updating(object.status.as_ref());
     let observed = operator.observe(object, &pods);
@@ -74,6 +75,7 @@ pub(crate) async fn reconcile_group(
         Some(group) => {
             (converge::apply_all(&operator.applier(group), &observed, &pods, turn).await, Sync::UpToDate)
         }
+        None if object.spec.paused => (Outcome::default(), Sync::Paused),
         None => (Outcome::default(), if is_disabled { Sync::Disabled } else { Sync::Nothing }),
     };
     if let Some(text) = &policy_text

@@ -29,6 +29,9 @@ use crate::{
     differ,
     validate::{Storage, ValidGroup, ValidMember},
 };
+
+#[allow(deprecated, reason = "the old names are exported")]
+pub use crate::old_names::{CONFIG_HASH, claims, config_name};
 pub use config::POLICY_FILE;
 pub use names::{
     ADMIN_PORT, ADOPT, API_PORT_NAME, GROUP_LABEL, KASPA_PORTS, MANAGED_BY, MANAGED_BY_LABEL, MEMBER_LABEL,

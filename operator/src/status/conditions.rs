@@ -3,7 +3,7 @@
 use igra_config::health::PREDECESSOR;
 use igra_crds::{ConditionStatus, ConditionType, RECONCILE, Reason};
 
-use super::{Facts, Sync, Verdict, policy};
+use super::{Facts, Sync, Verdict, paused, policy};
 use crate::{
     health::Health,
     members::{Line, Suspension},
@@ -49,6 +49,7 @@ fn synced(sync: &Sync) -> Verdict {
                 "no change of the group or its policy is applied until you remove the annotation {RECONCILE}"
             ),
         ),
+        Sync::Paused => (ConditionStatus::Unknown, Reason::Paused, paused::MESSAGE.to_owned()),
         Sync::Nothing => (
             ConditionStatus::Unknown,
             Reason::NothingDeployed,
@@ -246,7 +247,7 @@ fn quarantined(facts: &Facts<'_>) -> Verdict {
 }
 
 fn storage_resizing(facts: &Facts<'_>) -> Verdict {
-    if matches!(facts.sync, Sync::Disabled | Sync::Nothing) {
+    if matches!(facts.sync, Sync::Disabled | Sync::Paused | Sync::Nothing) {
         return synced(&facts.sync);
     }
     let notes = facts.volumes.iter().filter_map(|(member, volume)| match volume {

@@ -2,6 +2,7 @@
 
 mod conditions;
 mod events;
+mod paused;
 pub mod payment;
 mod policy;
 #[cfg(test)]
@@ -25,6 +26,8 @@ pub use self::{
     events::{events, payment_events},
     policy::{policy_status, revision},
 };
+#[allow(deprecated, reason = "the old name is exported")]
+pub use crate::old_names::transitions;
 use crate::{members::Line, rollout::Step, storage::Volume, validate::Problem};
 
 /// The status, the reason and the message of a condition.
@@ -63,6 +66,8 @@ pub enum Sync {
     UpToDate,
     /// An annotation has disabled reconciling, so nothing was compared.
     Disabled,
+    /// The deprecated `spec.paused` has done the same.
+    Paused,
     /// The group is invalid, so nothing was written.
     Nothing,
     /// Somebody else has added fields to one of our objects, and an apply does not remove them.
@@ -106,7 +111,7 @@ pub fn status(facts: &Facts<'_>) -> SignerGroupStatus {
             .find_map(|line| line.health.as_ref()?.balance)
             .map(|balance| balance.to_string()),
         policy_in_force: policy::in_force(facts),
-        conditions: conditions::all(facts).into_iter().map(stamp).collect(),
+        conditions: conditions::all(facts).into_iter().chain(paused::condition(facts)).map(stamp).collect(),
         members,
     }
 }

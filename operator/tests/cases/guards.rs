@@ -64,6 +64,7 @@ async fn suspended_in_trouble(stage: &Stage) -> Result<()> {
     for (name, trouble, policy_goes) in [
         ("nopolicy", json!({}), true),
         ("disabled", json!({"metadata": {"annotations": {RECONCILE: "disabled"}}}), false),
+        ("paused", json!({"spec": {"paused": true}}), false),
         ("noimage", json!({"spec": {"image": "evil.example/signer:1"}}), false),
     ] {
         let ground = stage.namespace(&format!("suspended-{name}")).await?;

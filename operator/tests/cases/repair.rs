@@ -30,6 +30,7 @@ pub fn cases() -> Vec<(&'static str, Case)> {
         ("a_claim_that_cannot_be_written_does_not_block_a_new_policy", |stage| Box::pin(stuck_claim(stage))),
         ("only_objects_that_the_group_owns_are_deleted", |stage| Box::pin(unowned_objects(stage))),
         ("suspended_and_disabled_groups_stay_so", |stage| Box::pin(suspended_and_disabled(stage))),
+        ("a_paused_group_stays_as_it_is", |stage| Box::pin(paused(stage))),
         ("a_member_that_moves_away_leaves_its_claim", |stage| Box::pin(moved_away(stage))),
         ("a_deleted_group_leaves_its_claims", |stage| Box::pin(deleted(stage))),
     ]
@@ -325,6 +326,33 @@ async fn suspended_and_disabled(stage: &Stage) -> Result<()> {
             ground.condition("treasury", "Synced", "True", "UpToDate").await?;
             let replicas =
                 ground.api::<StatefulSet>().get("treasury-alpha").await?.spec.and_then(|spec| spec.replicas);
+            ensure!(replicas == Some(1), "{replicas:?}");
+            Ok(())
+        })
+        .await
+}
+
+async fn paused(stage: &Stage) -> Result<()> {
+    let ground = stage.namespace("paused").await?;
+    ground.create_policy(&sample("policy.yaml")?).await?;
+    let mut group = ground.group()?;
+    group["spec"]["suspend"] = json!(true);
+    ground.create(&group).await?;
+    let sets = ground.api::<StatefulSet>();
+    stage
+        .with_operator(async {
+            ground.condition("treasury", "Ready", "False", "Suspended").await?;
+            ground
+                .merge::<SignerGroup>("treasury", json!({"spec": {"paused": true, "suspend": false}}))
+                .await?;
+            ground.condition("treasury", "Paused", "True", "Paused").await?;
+            ground.condition("treasury", "Synced", "Unknown", "Paused").await?;
+            let replicas = sets.get("treasury-alpha").await?.spec.and_then(|spec| spec.replicas);
+            ensure!(replicas == Some(0), "changed while paused: {replicas:?}");
+            ground.merge::<SignerGroup>("treasury", json!({"spec": {"paused": false}})).await?;
+            ground.condition("treasury", "Paused", "False", "NotPaused").await?;
+            ground.condition("treasury", "Synced", "True", "UpToDate").await?;
+            let replicas = sets.get("treasury-alpha").await?.spec.and_then(|spec| spec.replicas);
             ensure!(replicas == Some(1), "{replicas:?}");
             Ok(())
         })

@@ -1208,6 +1208,9 @@ spec:
                       type: object
                     type: array
                 type: object
+              paused:
+                description: 'Deprecated: use the annotation `igra.dev/reconcile: disabled`, which does the same. `suspend` still stops members.'
+                type: boolean
               pod:
                 description: Settings of each local member's pod, for example on which machines it runs.
                 properties:

@@ -1,0 +1,19 @@
+//! The condition of the deprecated field `spec.paused`.
+
+use igra_crds::{ConditionStatus, ConditionType, Reason};
+
+use super::{Facts, Verdict};
+
+pub(super) const MESSAGE: &str = "no change of the group or its policy is applied until you remove spec.paused. That field \
+                                  is deprecated: the annotation igra.dev/reconcile=disabled does the same";
+
+/// A group keeps the condition once it has it, so that a script can wait for the end of a pause.
+pub(super) fn condition(facts: &Facts<'_>) -> Option<(ConditionType, Verdict)> {
+    let verdict = if facts.spec.paused {
+        (ConditionStatus::True, Reason::Paused, MESSAGE.to_owned())
+    } else {
+        ConditionType::Paused.among(&facts.old?.conditions)?;
+        (ConditionStatus::False, Reason::NotPaused, "spec.paused is not set".to_owned())
+    };
+    Some((ConditionType::Paused, verdict))
+}
