@@ -9,6 +9,7 @@ mod encryption;
 mod error;
 pub mod kaspawallet;
 mod member;
+mod old_names;
 mod protect;
 mod secret;
 mod signing;

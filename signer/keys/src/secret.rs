@@ -36,9 +36,15 @@ const LONGEST: usize = 512;
 impl Secret {
     /// Makes a secret from the operating system's randomness, born now.
     pub fn generate(network: Network) -> Self {
+        Self { network: Some(network), ..Self::generate_for_any_network() }
+    }
+
+    /// A new secret that no signer refuses because of its network. A Kaspa signature is valid on all networks, so its
+    /// owner must take care to use it on only one.
+    pub fn generate_for_any_network() -> Self {
         let mut bytes = Zeroizing::new([0; 32]);
         OsRng.fill_bytes(bytes.as_mut());
-        Self::adopt(bytes, network).born_now()
+        Self { bytes, born: None, network: None }.born_now()
     }
 
     /// Takes a secret whose past is not known.

@@ -36,8 +36,8 @@ pub struct Whom {
     /// The config.yaml of the signer that runs here, which is asked over the socket in its data folder
     #[arg(long, value_name = "FILE", default_value = CONFIG_FILE)]
     config: PathBuf,
-    /// Ask the signer whose API is at this address
-    #[arg(long, value_name = "HOST:PORT", conflicts_with = "config")]
+    /// Ask the signer whose API is at this address; --config is then not read
+    #[arg(long, value_name = "HOST:PORT")]
     api: Option<HostPort>,
     /// The token for that API: a file, or - for standard input
     #[arg(long, value_name = "FILE", requires = "api")]

@@ -1,8 +1,10 @@
 //! `igra-signer keygen`: makes the keys of a new member.
 
+mod old_flags;
+
 use std::path::PathBuf;
 
-use clap::Args;
+use clap::{ArgGroup, Args};
 use igra_group::{MemberKey, Network, Wallet};
 use igra_keys::{KeyError, MemberSecrets, kaspawallet::FromKaspawallet, read_new_password};
 use serde::Serialize;
@@ -18,13 +20,14 @@ The keys go to two files, and the member's entry for the group to stdout. Copy t
 For a group on Kubernetes, `igra init` and `igra join` make keys, backups and Secrets in one step.";
 
 #[derive(Debug, Args)]
+#[command(group(ArgGroup::new("existing").arg("from_kaspawallet").requires("network")))]
 pub struct Keygen {
     /// The member's name in the group: up to 15 lower-case letters and digits
     #[arg(long, value_name = "NAME", value_parser = member_name)]
     member: String,
-    /// The only Kaspa network that the key signs for: mainnet, testnet-10, devnet or simnet
+    /// The only Kaspa network that the key signs for: mainnet, testnet-10, devnet or simnet. Leaving it out is deprecated
     #[arg(long, value_name = "NETWORK")]
-    network: Network,
+    network: Option<Network>,
     /// Folder for the key files; files that exist are never overwritten
     #[arg(long, value_name = "DIR", default_value = ".")]
     out: PathBuf,
@@ -39,6 +42,8 @@ pub struct Keygen {
     /// How the member's entry is printed
     #[arg(long, value_enum, default_value_t)]
     output: Output,
+    #[command(flatten)]
+    secret: old_flags::AsSecret,
 }
 
 /// A member's entry in the group's specification.
@@ -70,18 +75,30 @@ struct Printed {
 
 impl Keygen {
     pub fn run(self) -> anyhow::Result<()> {
-        let wallet = self.wallet.multisig(self.network)?.map(|multisig| ExistingWallet::of(&multisig.wallet));
+        old_flags::warn(&self);
+        let multisig = self.network.map(|network| self.wallet.multisig(network)).transpose()?.flatten();
+        let wallet = multisig.map(|multisig| ExistingWallet::of(&multisig.wallet));
         let entry = (!self.public_only).then(|| self.write_keys()).transpose()?;
-        print!("{}", Printed { entry, wallet }.text(self.output)?);
+        let text = Printed { entry, wallet }.text(self.output)?;
+        match self.secret.is_wanted() {
+            true => eprint!("{text}"),
+            false => print!("{text}"),
+        }
         Ok(())
     }
 
     fn write_keys(&self) -> anyhow::Result<Entry> {
         let password = self.encrypt_with.as_deref().map(read_new_password).transpose()?;
         let password = password.as_deref().map(String::as_str);
-        let (secrets, seat) = self.wallet.secrets(self.network)?;
+        let (secrets, seat) = match self.network {
+            Some(network) => self.wallet.secrets(network)?,
+            None => (old_flags::secrets_for_any_network(), None),
+        };
         let entry = Entry::of(&self.member, &secrets)?;
-        secrets.write_with(&self.out, password)?;
+        match self.secret.is_wanted() {
+            true => self.secret.print(&entry, &secrets, password)?,
+            false => secrets.write_with(&self.out, password)?,
+        }
         if seat.is_some() {
             eprintln!("{}", FromKaspawallet::WARNING);
         }
