@@ -13,6 +13,7 @@ pub mod gossip;
 pub mod log;
 pub mod metrics;
 pub mod node;
+mod old_names;
 mod page;
 pub mod store;
 

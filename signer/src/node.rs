@@ -40,6 +40,8 @@ use igra_core::{
 };
 use tokio::time::{Instant, interval};
 
+#[allow(deprecated, reason = "the old name is exported")]
+pub use crate::old_names::Door;
 pub use clock::utc_now;
 pub use error::{
     EXIT_CONFIG, EXIT_SOFTWARE, EXIT_STORAGE, EXIT_UNAVAILABLE, PolicyError, RunError, in_one_line,

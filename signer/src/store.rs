@@ -3,6 +3,7 @@
 mod error;
 mod identity;
 mod journal;
+mod old_names;
 mod options;
 mod printed;
 mod reader;

@@ -31,6 +31,8 @@ pub struct Equivocation {
     /// When the second one came.
     pub utc: UnixSeconds,
     /// Both signed approvals in hex. The first one may be missing.
+    #[serde(flatten, serialize_with = "crate::old_names::envelope_fields")]
+    #[schemars(with = "crate::old_names::EnvelopeFields")]
     pub envelope: [Option<String>; 2],
 }
 

@@ -87,6 +87,7 @@ mod intake;
 mod internal;
 mod lost;
 pub mod messages;
+mod old_names;
 mod open;
 mod overview;
 mod own_messages;
@@ -151,6 +152,8 @@ pub use input::{
 };
 pub use intake::{Intake, MAX_EVIDENCE_BYTES};
 pub use messages::{EndedEvent, MessageKind};
+#[allow(deprecated, reason = "the old names are exported")]
+pub use old_names::{Signs, is_washed, unwashed};
 pub use open::{OpenEvents, OpenState};
 pub use overview::{Excerpt, Overview};
 pub use policy::{

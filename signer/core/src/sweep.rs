@@ -32,6 +32,8 @@ pub enum Missing {
     /// Coins that earlier promises could still spend.
     Coins {
         /// How many have not moved yet.
+        #[serde(flatten, serialize_with = "crate::old_names::unswept_fields")]
+        #[schemars(with = "crate::old_names::UnsweptFields")]
         unswept: usize,
         /// How many coins the group has.
         of: usize,

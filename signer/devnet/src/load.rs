@@ -50,6 +50,8 @@ pub struct LoadReport {
     pub event_to_submitted_ms: Percentiles,
     /// Payments that the chain accepted a second while events came.
     pub paid_per_second: f64,
+    /// Events that were taken, divided by the time until the last followed one was submitted.
+    pub submitted_per_second: f64,
     /// How late the client sent the events. Above a tenth of a second, the client itself was too slow for this rate.
     pub client_late_ms: Percentiles,
     /// Processor cores that the signers used together.
@@ -92,6 +94,7 @@ pub async fn run(
         not_submitted: followed - times.len(),
         event_to_submitted_ms: percentiles(times),
         paid_per_second: usage.paid_per_second,
+        submitted_per_second: taken as f64 / load.start.elapsed().as_secs_f64(),
         client_late_ms: percentiles(events.iter().map(|event| event.late).collect()),
         signers_cores: usage.signers_cores,
         bench_cores: usage.bench_cores,

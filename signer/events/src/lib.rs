@@ -12,6 +12,7 @@ pub mod hyperlane;
 mod json;
 pub mod layerzero;
 pub mod list;
+mod old_names;
 mod proven;
 mod request;
 pub mod rpc;

@@ -10,6 +10,7 @@ mod losses;
 pub mod mask;
 mod memo;
 pub mod model;
+mod old_names;
 mod promises;
 pub mod rules;
 pub mod search;

@@ -23,6 +23,7 @@ mod model;
 mod moving;
 mod network;
 mod nodes;
+mod old_names;
 mod omitted_rule;
 mod own;
 mod people;
@@ -42,6 +43,8 @@ mod world;
 pub use fault::Fault;
 pub use keys::Shape;
 pub use matrix::Matrix;
+#[allow(deprecated, reason = "the old name is exported")]
+pub use old_names::Sabotage;
 pub use omitted_rule::{OmittedRule, run, run_in};
 pub use phases::Phase;
 pub use recorder::Recorder;

@@ -41,6 +41,7 @@ pub enum OmittedRule {
     /// A sweep may move any coin.
     SweepTagsOff,
     /// Quarantine ends by accepted transactions, and not only by final ones.
+    #[value(alias = "wash-at-final-off")]
     SweepAtFinalOff,
     /// Quarantine ends without tombstones for the events that ended in the chain.
     TombstonesOff,

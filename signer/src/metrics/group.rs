@@ -34,6 +34,8 @@ pub struct GroupGauges {
     wallet_utxos: IntGauge,
     volume_used: IntGaugeVec,
     volume_limit: IntGaugeVec,
+    stopped: IntGauge,
+    held_events: IntGauge,
 }
 
 impl GroupGauges {
@@ -86,6 +88,8 @@ impl GroupGauges {
             wallet_utxos: plain("wallet_utxos", "The group's coins, counted."),
             volume_used: gauges(r, "volume_used_sompi", "What counts against a volume now.", &["rule"]),
             volume_limit: gauges(r, "volume_limit_sompi", "The limit of a volume.", &["rule"]),
+            stopped: plain("stopped", "Deprecated: use igra_halted."),
+            held_events: plain("held_events", "Deprecated: use igra_open_events with the state held."),
         }
     }
 
@@ -122,11 +126,13 @@ impl GroupGauges {
         self.wallet_sompi.set(number(view.balance.0));
         self.wallet_utxos.set(view.coins as i64);
         self.active_sessions.set(view.live_sessions as i64);
+        self.held_events.set(view.held_sessions as i64);
     }
 
     /// Shows halt and quarantine.
     pub fn show_standing(&self, view: &GroupView) {
         self.halted.set(view.halt.is_some().into());
+        self.stopped.set(view.halt.is_some().into());
         self.halted_since.set(view.halt.as_ref().map(|halt| halt.since.0));
         self.quarantined.set(view.quarantine.is_some().into());
         self.quarantined_since.set(view.quarantine.as_ref().map(|quarantine| quarantine.since.0));

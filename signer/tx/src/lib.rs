@@ -68,6 +68,7 @@ mod fee;
 mod ids;
 pub mod kaspa;
 mod mass;
+mod old_names;
 pub mod payload;
 mod proposal;
 mod pskt;

@@ -20,6 +20,8 @@ use borsh::{BorshDeserialize, BorshSerialize};
 use ed25519_dalek::{Signature, VerifyingKey};
 use igra_group::{Group, GroupId, MemberIndex, Network};
 
+#[allow(deprecated, reason = "the old names are exported")]
+pub use crate::old_names::{MAX_SEALED_BYTES, seal};
 pub(crate) use body::bit;
 pub use body::{
     Announce, Approve, AskHistory, Body, Certificate, Digest, Ended, EndedEvent, Entry, FinalClaim, Health,

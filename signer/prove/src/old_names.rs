@@ -1,0 +1,22 @@
+//! Names of release 8ba3da8 that have other names now.
+
+use crate::rules::{OmittedRule, Rules};
+
+/// The same as [`OmittedRule`].
+#[deprecated(note = "use `OmittedRule`")]
+pub type Bend = OmittedRule;
+
+#[allow(non_upper_case_globals, reason = "it stands for a variant")]
+impl OmittedRule {
+    /// The same as [`OmittedRule::OneCoinUnswept`].
+    #[deprecated(note = "use `OneCoinUnswept`")]
+    pub const OneCoinUnwashed: Self = Self::OneCoinUnswept;
+}
+
+impl Rules<'_> {
+    /// The same as [`Rules::omits`].
+    #[deprecated(note = "use `omits`")]
+    pub fn bends(&self, rule: OmittedRule) -> bool {
+        self.omits(rule)
+    }
+}
