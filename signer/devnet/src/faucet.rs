@@ -55,7 +55,16 @@ impl Faucet {
     /// The key is not secret and the same in every network of this program. So a node that is started again on its
     /// folder can still spend the coins that were mined there.
     pub(crate) fn new(coinbase_maturity: u64) -> Self {
-        let secret = SecretKey::from_slice(&[0x1d; 32]).expect("the bytes are below the curve's order");
+        Self::with_key([0x1d; 32], coinbase_maturity)
+    }
+
+    /// The key of strangers, who mine nothing.
+    pub(crate) fn of_strangers() -> Self {
+        Self::with_key([0x2e; 32], 0)
+    }
+
+    fn with_key(bytes: [u8; 32], coinbase_maturity: u64) -> Self {
+        let secret = SecretKey::from_slice(&bytes).expect("the bytes are below the curve's order");
         Self { key: Keypair::from_secret_key(SECP256K1, &secret), coinbase_maturity, spent: Mutex::default() }
     }
 
@@ -107,6 +116,20 @@ impl Faucet {
         Ok(self.signed(coins, outputs, vec![0; LARGE_PAYLOAD]))
     }
 
+    /// Up to `most` signed payments to the faucet itself, each of one ripe coin.
+    pub(crate) async fn small_payments(
+        &self,
+        rpc: &dyn RpcApi,
+        most: usize,
+    ) -> anyhow::Result<Vec<Transaction>> {
+        let payment = |(outpoint, coin): (TransactionOutpoint, UtxoEntry)| {
+            let rest = coin.amount.checked_sub(FEE_PER_INPUT).filter(|rest| *rest >= LEAST_CHANGE)?;
+            let outputs = vec![TransactionOutput::new(rest, coin.script_public_key.clone())];
+            Some(self.signed(vec![(outpoint, coin)], outputs, vec![]))
+        };
+        Ok(self.ripe_coins(rpc).await?.into_iter().filter_map(payment).take(most).collect())
+    }
+
     fn signed(
         &self,
         coins: Vec<(TransactionOutpoint, UtxoEntry)>,
@@ -150,20 +173,7 @@ impl Faucet {
         rpc: &dyn RpcApi,
         amount: Sompi,
     ) -> anyhow::Result<Vec<(TransactionOutpoint, UtxoEntry)>> {
-        let daa_score = rpc.get_server_info().await?.virtual_daa_score;
-        let coins = rpc
-            .get_utxos_by_addresses(vec![self.address()])
-            .await
-            .context("could not read the faucet's coins")?;
-        let entries = coins
-            .into_iter()
-            .map(|coin| (TransactionOutpoint::from(coin.outpoint), UtxoEntry::from(coin.utxo_entry)));
-        let mut ripe: Vec<_> = entries.filter(|(_, entry)| self.is_ripe(entry, daa_score)).collect();
-        let spent = self.spent().clone();
-        ripe.retain(|(outpoint, _)| !spent.contains(outpoint));
-        ripe.sort_by_key(|(outpoint, entry)| {
-            (entry.block_daa_score, outpoint.transaction_id, outpoint.index)
-        });
+        let ripe = self.ripe_coins(rpc).await?;
         let mut chosen = Vec::new();
         let mut needed = amount.0;
         for coin in ripe.into_iter().take(MAX_INPUTS) {
@@ -175,6 +185,25 @@ impl Faucet {
             }
         }
         bail!("the faucet lacks {} of {amount}; mine some more blocks", Sompi(needed))
+    }
+
+    /// The coins that can be spent, the oldest first.
+    async fn ripe_coins(&self, rpc: &dyn RpcApi) -> anyhow::Result<Vec<(TransactionOutpoint, UtxoEntry)>> {
+        let daa_score = rpc.get_server_info().await?.virtual_daa_score;
+        let coins = rpc
+            .get_utxos_by_addresses(vec![self.address()])
+            .await
+            .context("could not read the faucet's coins")?;
+        let entries = coins
+            .into_iter()
+            .map(|coin| (TransactionOutpoint::from(coin.outpoint), UtxoEntry::from(coin.utxo_entry)));
+        let mut ripe: Vec<_> = entries.filter(|(_, entry)| self.is_ripe(entry, daa_score)).collect();
+        let spent = self.spent();
+        ripe.retain(|(outpoint, _)| !spent.contains(outpoint));
+        ripe.sort_by_key(|(outpoint, entry)| {
+            (entry.block_daa_score, outpoint.transaction_id, outpoint.index)
+        });
+        Ok(ripe)
     }
 
     fn is_ripe(&self, entry: &UtxoEntry, daa_score: u64) -> bool {

@@ -10,6 +10,7 @@ pub mod bench;
 pub mod client;
 pub mod control;
 mod daemon;
+mod distance;
 mod faucet;
 mod fleet;
 mod ledger;
@@ -24,6 +25,7 @@ mod reorg;
 pub mod up;
 
 pub use api::{Answer, ApiClient, http_client};
+pub use distance::Distance;
 pub use fleet::{Fleet, FleetOptions, Signer, signer_binary};
 pub use ledger::{Accepted, AcceptedOutput};
 pub use memory::SHORTEST_MEMORY;

@@ -20,6 +20,16 @@ pub(crate) async fn mine_one(
     filling: Filling,
     time_ms: Option<u64>,
 ) -> anyhow::Result<Hash> {
+    give(rpc, make_block(rpc, reward_to, filling, time_ms).await?).await
+}
+
+/// Makes a block as [`mine_one`] does, and keeps it from the node.
+pub(crate) async fn make_block(
+    rpc: &dyn RpcApi,
+    reward_to: &Address,
+    filling: Filling,
+    time_ms: Option<u64>,
+) -> anyhow::Result<RpcRawBlock> {
     let template =
         rpc.get_block_template(reward_to.clone(), vec![]).await.context("could not get a block template")?;
     let mut block = template.block;
@@ -29,7 +39,7 @@ pub(crate) async fn mine_one(
     // Two blocks of the same content must not be the same block.
     block.header.nonce = rand::random();
     block.header.timestamp = time_ms.unwrap_or(block.header.timestamp);
-    give(rpc, block).await
+    Ok(block)
 }
 
 fn keep_the_reward_alone(block: &mut RpcRawBlock) -> anyhow::Result<()> {

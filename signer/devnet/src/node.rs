@@ -1,5 +1,6 @@
 //! A Kaspa node on simnet with a miner, a faucet and reorganisations on request.
 
+mod bustle;
 mod crowd;
 mod forget;
 mod fork;
@@ -19,6 +20,7 @@ use std::{
 use anyhow::{Context, bail};
 use igra_group::Sompi;
 use igra_ports::{free_port, free_port_on};
+use kaspa_addresses::Address;
 use kaspa_consensus_core::{Hash, tx::Transaction};
 use kaspa_rpc_core::{RpcTransaction, RpcUtxosByAddressesEntry, api::rpc::RpcApi};
 use serde::Serialize;
@@ -27,7 +29,7 @@ use tokio::{
     net::TcpStream,
     sync::{Mutex, Notify},
     task::JoinHandle,
-    time::{sleep, timeout},
+    time::{sleep, timeout_at},
 };
 
 use crate::{
@@ -39,6 +41,7 @@ use crate::{
     miner::{Filling, mine_one, simnet_address},
     reorg,
 };
+use bustle::Bustle;
 use forget::{Past, memory_of};
 
 /// How long the RPC port of a started node may take to accept connections.
@@ -131,6 +134,7 @@ struct Inner {
     blocks_are_empty: AtomicBool,
     memory: Option<Memory>,
     past: Past,
+    bustle: Bustle,
 }
 
 impl Default for NodeOptions {
@@ -180,6 +184,7 @@ impl Node {
             blocks_are_empty: AtomicBool::new(false),
             memory,
             past: Past::default(),
+            bustle: Bustle::new(),
         });
         await_port(rpc).await?;
         inner.go_to_the_past().await?;
@@ -301,13 +306,20 @@ impl Inner {
     }
 
     async fn mine_locked(&self, rpc: &dyn RpcApi, blocks: u64) -> anyhow::Result<()> {
-        let reward_to = self.faucet.address();
+        self.mine_for(rpc, &self.faucet.address(), blocks).await
+    }
+
+    async fn mine_for(&self, rpc: &dyn RpcApi, reward_to: &Address, blocks: u64) -> anyhow::Result<()> {
+        // After these blocks a rival would come too late.
+        self.bustle.rival.lock().await.take();
         for _ in 0..blocks {
-            let empty = self.blocks_are_empty.load(Ordering::Relaxed);
-            let filling = if empty { Filling::Nothing } else { Filling::Mempool };
-            mine_one(rpc, &reward_to, filling, self.past.next_ms()).await?;
+            mine_one(rpc, reward_to, self.filling(), self.past.next_ms()).await?;
         }
         Ok(())
+    }
+
+    fn filling(&self) -> Filling {
+        if self.blocks_are_empty.load(Ordering::Relaxed) { Filling::Nothing } else { Filling::Mempool }
     }
 
     async fn fund(&self, address: &str, amount: Sompi) -> anyhow::Result<String> {
@@ -363,11 +375,14 @@ impl Inner {
 }
 
 async fn tick(inner: Arc<Inner>, interval: Duration) {
+    // The time for making a block is a part of the interval.
+    let mut due = Instant::now();
     loop {
-        if timeout(interval, inner.stopping.notified()).await.is_ok() {
+        due = (due + interval).max(Instant::now());
+        if timeout_at(due.into(), inner.stopping.notified()).await.is_ok() {
             return;
         }
-        if let Err(error) = inner.mine(1).await {
+        if let Err(error) = inner.mine_in_time().await {
             tracing::warn!(error = %format!("{error:#}"), "no block was made");
         }
     }

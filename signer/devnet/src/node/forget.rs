@@ -62,6 +62,20 @@ impl Node {
         Ok(())
     }
 
+    /// Gives a node from [`Node::start_in_the_past`] a history: this many blocks, `apart` from each other, of which the
+    /// last one has the present time. All together must be shorter than two days.
+    pub async fn mine_history(&self, blocks: u32, apart: Duration) -> anyhow::Result<()> {
+        let (_chain, rpc) = (self.inner.chain.lock().await, self.rpc().await?);
+        let ago_ms = &self.inner.past.ago_ms;
+        let length_ms = (apart * blocks).as_millis() as u64;
+        ensure!(length_ms <= ago_ms.load(Ordering::Relaxed), "the chain is past the history's beginning");
+        for left in (0..blocks).rev() {
+            ago_ms.store((apart * left).as_millis() as u64, Ordering::Relaxed);
+            self.inner.mine_locked(rpc.as_ref(), 1).await?;
+        }
+        Ok(())
+    }
+
     /// Whether the node still can tell what came after a block.
     pub async fn remembers(&self, block: &str) -> anyhow::Result<bool> {
         Ok(remembers(&*self.rpc().await?, block.parse()?).await)
