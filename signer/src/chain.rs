@@ -10,13 +10,16 @@
 //! that fails, the loop keeps the coins that it has.
 
 mod accepted;
+mod birthday;
 mod breaker;
 mod clock;
 mod coins;
 mod concern;
 mod error;
 mod history;
+mod lagging;
 mod metrics;
+mod pages;
 mod rpc;
 mod submit;
 mod trial;
@@ -31,6 +34,7 @@ use tokio::{
     task::JoinSet,
 };
 
+pub use birthday::CLOCKS_DIFFER;
 pub use breaker::{Breaker, BreakerSettings, BreakerState, Permit};
 pub use clock::{CLOCK_TOLERANCE, shows_time};
 pub use error::{NodeError, Refusal};
@@ -38,7 +42,6 @@ pub use metrics::{ChainMetrics, HealthReader, NodeHealth};
 pub use rpc::Node;
 pub use submit::{Submission, Submitter};
 pub use trial::{Trial, try_node};
-pub use watch::CLOCKS_DIFFER;
 pub use watched::WatchedCoins;
 
 use metrics::HealthWriter;
@@ -81,6 +84,20 @@ impl Chain {
         Self::spawn_with(BreakerSettings::default(), endpoints, group, beginning, inputs, metrics)
     }
 
+    /// As [`Chain::spawn`], for a signer that also knows the DAA score of its cursor. Only that shows whether a node
+    /// which does not know the cursor is merely behind.
+    pub fn resume(
+        endpoints: &[String],
+        group: &Group,
+        beginning: Beginning,
+        cursor_daa: Option<u64>,
+        inputs: mpsc::Sender<Input>,
+        metrics: ChainMetrics,
+    ) -> Self {
+        let node = Node::new(endpoints, BreakerSettings::default(), metrics.clone());
+        Self::start(node, group, beginning, cursor_daa, inputs, metrics)
+    }
+
     /// As [`Chain::spawn`], with other breakers.
     pub fn spawn_with(
         breaker: BreakerSettings,
@@ -91,9 +108,20 @@ impl Chain {
         metrics: ChainMetrics,
     ) -> Self {
         let node = Node::new(endpoints, breaker, metrics.clone());
+        Self::start(node, group, beginning, None, inputs, metrics)
+    }
+
+    fn start(
+        node: Node,
+        group: &Group,
+        beginning: Beginning,
+        cursor_daa: Option<u64>,
+        inputs: mpsc::Sender<Input>,
+        metrics: ChainMetrics,
+    ) -> Self {
         let (writer, health) = HealthWriter::new(metrics);
         let mut watch = JoinSet::new();
-        watch.spawn(Watch::new(node.clone(), group, beginning, inputs, writer).run());
+        watch.spawn(Watch::new(node.clone(), group, beginning, cursor_daa, inputs, writer).run());
         Self { node, health, watch }
     }
 

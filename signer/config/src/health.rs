@@ -1,6 +1,8 @@
 //! The names in a signer's `/health` that the operator reads. Operators of other versions read them too, so they must not
 //! change.
 
+use std::fmt;
+
 /// The check of the Kaspa node.
 pub const KASPA_NODE: &str = "kaspa-node";
 /// A detail of that check: the group's coins.
@@ -25,3 +27,38 @@ pub const QUARANTINE: &str = "quarantine";
 pub const PREDECESSOR: &str = "predecessor";
 /// The beginning of a warning about the tokens.
 pub const TOKENS_REFUSED: &str = "the new tokens are refused, and the last good ones are in force";
+/// A part of the message of [`KASPA_NODE`] while the signer catches up. A colon and a [`ChainRead`] may follow.
+pub const BEING_READ: &str = "the chain it knows is being read";
+
+/// How much a signer that catches up has read of the chain. It is shown as `42.5%`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct ChainRead {
+    thousandths: u16,
+}
+
+impl ChainRead {
+    /// The share of `done` in `all`. It stays below 100%, because a signer that has read everything does not show it.
+    pub fn of(done: u64, all: u64) -> Self {
+        Self { thousandths: (done.saturating_mul(1_000) / all.max(1)).min(999) as u16 }
+    }
+
+    /// Finds it in a check's message, or in a member's line of a group's status.
+    pub fn in_message(message: &str) -> Option<Self> {
+        let (_, rest) = message.split_once(BEING_READ)?;
+        let (percent, _) = rest.strip_prefix(": ")?.split_once('%')?;
+        let (whole, tenths) = percent.split_once('.')?;
+        let (whole, tenths): (u8, u8) = (whole.parse().ok()?, tenths.parse().ok()?);
+        Some(Self::of(u64::from(whole) * 10 + u64::from(tenths), 1_000))
+    }
+
+    /// In whole percent, rounded down.
+    pub fn percent(self) -> u16 {
+        self.thousandths / 10
+    }
+}
+
+impl fmt::Display for ChainRead {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}.{}%", self.percent(), self.thousandths % 10)
+    }
+}

@@ -2,6 +2,7 @@
 
 use std::{collections::BTreeSet, time::Duration};
 
+use futures::{StreamExt, TryStreamExt, stream};
 use igra_core::{AcceptedBlock, AcceptedTransaction, BlockId, UnixSeconds};
 use igra_tx::{Outpoint, kaspa};
 use kaspa_consensus_core::{
@@ -15,18 +16,18 @@ use kaspa_rpc_core::{
     RpcOptionalTransactionInput, RpcTransaction, api::rpc::RpcApi,
 };
 
-use super::{NodeError, concern::Concern, error::Refusal, rpc::Line};
+use super::{NodeError, concern::Concern, rpc::Line};
 
 const METHOD: &str = "get_virtual_chain_from_block_v2";
 
-/// An answer has up to some hundred blocks with their transactions.
-const LIMIT: Duration = Duration::from_secs(15);
+/// An answer has up to some thousand blocks with their transactions.
+pub(super) const LIMIT: Duration = Duration::from_secs(15);
 
-/// How far after the cursor an answer ends, in blue score. On the main network that is 25 seconds. Answers contain the
-/// transactions of strangers too, about 1 MB for each full block, and the signer holds a whole answer in memory.
-///
-/// A block of the virtual chain merges at most 248 blocks. So within this reach there is at least one more such block.
-const REACH: u64 = 250;
+/// How many blocks of the virtual chain are asked for at once, if they have to be read one by one. With one at a time,
+/// a node that is 100 ms away would make blocks faster than they are read.
+const AT_ONCE: usize = 32;
+/// The same for the blocks that each of them merges.
+const MERGED_AT_ONCE: usize = 4;
 
 /// The changes between one place on the virtual chain and a later one.
 pub(super) struct Advance {
@@ -50,42 +51,9 @@ pub(super) struct Place {
     pub made: UnixSeconds,
 }
 
-/// Reads a limited part of what comes after `cursor`. Call it again until nothing is added. `virtual_daa` says how far
-/// the node is.
-pub(super) async fn advance(
-    line: &Line,
-    cursor: Place,
-    virtual_daa: u64,
-    concern: &Concern,
-) -> Result<Advance, NodeError> {
-    let start = hash(&cursor.block);
-    if virtual_daa.saturating_sub(cursor.daa_score) <= REACH {
-        return advance_to(line, start, None, concern).await;
-    }
-    let mut reach = REACH;
-    loop {
-        let call = |client: GrpcClient| async move { client.get_sink_blue_score().await };
-        let sink = line.ask("get_sink_blue_score", LIMIT, call).await?;
-        let least = least_confirmations(sink, cursor.blue_score, reach);
-        let advance = advance_to(line, start, least, concern).await?;
-        // Only an answer without a limit shows that the chain ends here. With a limit, the node's last block may have
-        // changed between the two calls.
-        if advance.last.is_some() || least.is_none() {
-            return Ok(advance);
-        }
-        reach *= 2;
-    }
-}
-
-/// The `min_confirmation_count` with which an answer ends at most `reach` after the cursor. None if the chain ends there
-/// anyway. All numbers are blue scores: the node leaves out each block whose blue score is not smaller than that of its
-/// last block by more than this count.
-fn least_confirmations(sink: u64, cursor: u64, reach: u64) -> Option<u64> {
-    // For the node, 0 means the same as no count.
-    sink.checked_sub(cursor + reach + 1).filter(|least| *least > 0)
-}
-
-async fn advance_to(
+/// Reads what comes after `start` in one call. The node leaves out the blocks that have no more than
+/// `least_confirmations`.
+pub(super) async fn in_one_call(
     line: &Line,
     start: Hash,
     least_confirmations: Option<u64>,
@@ -95,17 +63,7 @@ async fn advance_to(
     let call = |client: GrpcClient| async move {
         client.get_virtual_chain_from_block_v2(start, level, least_confirmations).await
     };
-    match line.ask(METHOD, LIMIT, call).await {
-        Ok(answer) => read(&answer, concern),
-        // This call fails if any accepted transaction has a script without an address. Any miner can add such a
-        // transaction, and must not stop the group with it. So the blocks are then read one by one. The same happens if
-        // the answer is too large to come in time.
-        Err(error) if error.refusal() == Some(Refusal::Unprintable) => {
-            walk(line, start, least_confirmations, concern).await
-        }
-        Err(NodeError::Silent { .. }) => walk(line, start, least_confirmations, concern).await,
-        Err(error) => Err(error),
-    }
+    read(&line.ask(METHOD, LIMIT, call).await?, concern)
 }
 
 fn read(answer: &GetVirtualChainFromBlockV2Response, concern: &Concern) -> Result<Advance, NodeError> {
@@ -192,7 +150,7 @@ fn spent_by(input: &RpcOptionalTransactionInput) -> Option<UtxoEntry> {
 
 /// Gets the same answer from calls that show no addresses: first the ids of each chain block, then the bodies from the
 /// merged blocks.
-async fn walk(
+pub(super) async fn walk(
     line: &Line,
     start: Hash,
     least_confirmations: Option<u64>,
@@ -208,8 +166,10 @@ async fn walk(
         last: None,
         blocks: answer.accepted_transaction_ids.len(),
     };
-    for accepted in &answer.accepted_transaction_ids {
-        let (last, transactions) = walk_block(line, accepted, concern).await?;
+    let blocks: Vec<_> =
+        answer.accepted_transaction_ids.iter().map(|accepted| walk_block(line, accepted, concern)).collect();
+    let mut blocks = stream::iter(blocks).buffered(AT_ONCE);
+    while let Some((last, transactions)) = blocks.try_next().await? {
         let Place { block, daa_score, .. } = last;
         if !transactions.is_empty() {
             advance.added.push(AcceptedBlock { block, daa_score, transactions });
@@ -226,23 +186,33 @@ async fn walk_block(
 ) -> Result<(Place, Vec<AcceptedTransaction>), NodeError> {
     let ids: BTreeSet<Hash> = accepted.accepted_transaction_ids.iter().copied().collect();
     let hash = accepted.accepting_block_hash;
-    let chain_block = block(line, hash).await?;
+    let chain_block = header(line, hash).await?;
     let data = chain_block.verbose_data.as_ref().ok_or_else(|| lacks("merged blocks"))?;
-    let mut transactions = Vec::new();
-    for merged in data.merge_set_blues_hashes.iter().chain(&data.merge_set_reds_hashes) {
-        let bodies = block(line, *merged).await?.transactions;
-        transactions.extend(bodies.iter().filter_map(|body| walk_transaction(body, &ids, concern)));
-    }
+    let merged = data.merge_set_blues_hashes.iter().chain(&data.merge_set_reds_hashes);
+    let merged: Vec<_> = merged.map(|merged| walk_merged(line, *merged, &ids, concern)).collect();
+    let mut transactions: Vec<AcceptedTransaction> =
+        stream::iter(merged).buffered(MERGED_AT_ONCE).try_concat().await?;
     // A transaction may be in several merged blocks.
     let mut seen = BTreeSet::new();
     transactions.retain(|transaction: &AcceptedTransaction| seen.insert(transaction.id));
     Ok((place_in(hash, &chain_block), transactions))
 }
 
+/// The transactions with these ids in one merged block, as far as they concern the group.
+async fn walk_merged(
+    line: &Line,
+    hash: Hash,
+    ids: &BTreeSet<Hash>,
+    concern: &Concern,
+) -> Result<Vec<AcceptedTransaction>, NodeError> {
+    let call = |client: GrpcClient| async move { client.get_block(hash, true).await };
+    let bodies = line.ask("get_block", LIMIT, call).await?.transactions;
+    Ok(bodies.iter().filter_map(|body| walk_transaction(body, ids, concern)).collect())
+}
+
 /// The place of a block that the node knows.
 pub(super) async fn place_of(line: &Line, hash: Hash) -> Result<Place, NodeError> {
-    let call = |client: GrpcClient| async move { client.get_block(hash, false).await };
-    Ok(place_in(hash, &line.ask("get_block", LIMIT, call).await?))
+    Ok(place_in(hash, &header(line, hash).await?))
 }
 
 fn place_in(hash: Hash, block: &RpcBlock) -> Place {
@@ -250,8 +220,10 @@ fn place_in(hash: Hash, block: &RpcBlock) -> Place {
     Place { block: block_id(&hash), daa_score, blue_score, made: made(timestamp) }
 }
 
-async fn block(line: &Line, hash: Hash) -> Result<RpcBlock, NodeError> {
-    line.ask("get_block", LIMIT, |client: GrpcClient| async move { client.get_block(hash, true).await }).await
+/// A block without its transactions.
+async fn header(line: &Line, hash: Hash) -> Result<RpcBlock, NodeError> {
+    line.ask("get_block", LIMIT, |client: GrpcClient| async move { client.get_block(hash, false).await })
+        .await
 }
 
 /// These calls do not show the coins that an input spends, so the signers stay unknown.
@@ -284,24 +256,4 @@ pub(super) fn hash(block: &BlockId) -> Hash {
 
 fn lacks(field: &'static str) -> NodeError {
     NodeError::Incomplete { method: METHOD, field }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_answer_ends_within_reach_of_the_cursor_and_has_no_limit_if_the_chain_ends_there() {
-        let last_in_the_answer = |sink: u64, cursor: u64| {
-            let least = least_confirmations(sink, cursor, REACH).unwrap_or(0);
-            // The node removes blocks from the end of its answer until one is deep enough.
-            (cursor + 1..=sink).rev().find(|block| least == 0 || sink - block > least).unwrap()
-        };
-        assert_eq!(last_in_the_answer(1_080_000, 1_000), 1_000 + REACH);
-        assert_eq!(last_in_the_answer(1_000 + REACH + 2, 1_000), 1_000 + REACH);
-        for sink in [1_001, 1_000 + REACH] {
-            assert_eq!(last_in_the_answer(sink, 1_000), sink);
-        }
-        assert_eq!(least_confirmations(900, 1_000, REACH), None, "the node is behind the cursor");
-    }
 }

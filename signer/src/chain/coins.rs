@@ -22,7 +22,8 @@ use super::{
 /// How often coins are read again even if the chain has not moved.
 const AGAIN: Duration = Duration::from_secs(1);
 
-/// Reading coins may take at most one tenth of the time, so that a wallet of many coins does not keep the node busy.
+/// Reading coins may take at most one tenth of the node's time, so that a wallet of many coins does not keep it busy.
+/// The way to the node and back does not count.
 const SHARE: u32 = 10;
 
 /// The chain waits this long for the coins, because most wallets are read quickly.
@@ -60,7 +61,7 @@ struct Wallet {
 
 struct Reading {
     /// One task.
-    task: JoinSet<Result<WalletUpdate, NodeError>>,
+    task: JoinSet<Result<(WalletUpdate, Duration), NodeError>>,
     since: Instant,
     /// The node's score when the read began.
     virtual_daa: u64,
@@ -70,7 +71,8 @@ struct Reading {
 struct Read {
     virtual_daa: u64,
     at: Instant,
-    took: Duration,
+    /// How long it kept the node busy.
+    work: Duration,
 }
 
 struct Failure {
@@ -94,6 +96,11 @@ impl Coins {
     /// Whether any were read since [`Coins::forget`].
     pub(super) fn are_known(&self) -> bool {
         self.last.is_some()
+    }
+
+    /// Asks the node whether it shows no coin at all.
+    pub(super) async fn are_none(&self, line: &Line) -> Result<bool, NodeError> {
+        Ok(wallet::coins(&line.for_purpose(Purpose::Coins), &self.wallet.addresses).await?.is_empty())
     }
 
     /// Why the last try failed, if it did.
@@ -137,8 +144,8 @@ impl Coins {
         let Reading { since, virtual_daa, .. } = self.under_way.take()?;
         let (at, took) = (Instant::now(), since.elapsed());
         match ended {
-            Ok(Ok(update)) => {
-                self.last = Some(Read { virtual_daa, at, took });
+            Ok(Ok((update, work))) => {
+                self.last = Some(Read { virtual_daa, at, work });
                 self.changed_by.undone = false;
                 if self.failed.take().is_some() {
                     tracing::info!("the group's coins can be read again");
@@ -180,22 +187,27 @@ impl Reading {
 }
 
 impl Wallet {
-    async fn read(&self, line: &Line) -> Result<WalletUpdate, NodeError> {
+    /// Returns the coins, and how much longer they took than a short answer.
+    async fn read(&self, line: &Line) -> Result<(WalletUpdate, Duration), NodeError> {
+        // This comes first, so that the time for connecting does not count.
+        let fee_rate = wallet::fee_rate(line).await?;
+        let asked = Instant::now();
         let coins = wallet::coins(line, &self.addresses).await?;
         let (coins, predecessor) = coins.into_iter().partition(|coin| coin.script == self.script);
-        let fee_rate = wallet::fee_rate(line).await?;
+        let answered = Instant::now();
         // The DAA score is read after the coins, so that it is never older than they are. Otherwise the core could
         // believe that it already knows the chain up to these coins.
         let state = server_state(line, self.network).await?;
         let (virtual_daa, synced) = (state.virtual_daa, state.is_of_use());
-        Ok(WalletUpdate { virtual_daa, coins, predecessor, fee_rate, synced })
+        let work = (answered - asked).saturating_sub(answered.elapsed());
+        Ok((WalletUpdate { virtual_daa, coins, predecessor, fee_rate, synced }, work))
     }
 }
 
 impl Read {
     fn is_fresh(&self, virtual_daa: u64) -> bool {
         let age = self.at.elapsed();
-        age < self.took * SHARE || (self.virtual_daa == virtual_daa && age < AGAIN)
+        age < self.work * SHARE || (self.virtual_daa == virtual_daa && age < AGAIN)
     }
 }
 

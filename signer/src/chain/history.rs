@@ -1,47 +1,40 @@
-//! Counts how much of the chain has been read since the start, and reports it in the log.
+//! Counts how much of the chain has been read while the signer catches up, and reports it in the log.
 
 use std::time::{Duration, Instant};
 
-use igra_core::BlockId;
+use igra_config::health::ChainRead;
 
-/// How often the log tells how far history is read. On the main network that takes minutes, for about 30 hours.
-const HISTORY_TOLD_EVERY: Duration = Duration::from_secs(10);
+/// How often the log tells how far the chain is read.
+const TOLD_EVERY: Duration = Duration::from_secs(10);
 
-/// How much has been read of the chain that the node remembers.
-#[derive(Default)]
+/// A read of many pages, from its first one until the node's last block is reached.
 pub(super) struct History {
-    /// All of it has been read, up to its last block.
-    pub is_read: bool,
-    /// The block with which the node's memory begins, as the node said.
-    pub begins: Option<BlockId>,
+    /// The DAA score at which it began.
+    from: u64,
+    pub read: ChainRead,
     blocks: usize,
-    since: Option<Instant>,
-    told: Option<Instant>,
+    since: Instant,
+    told: Instant,
 }
 
 impl History {
-    /// Nothing has been read yet, and the node's memory begins with this block.
-    pub fn from_the_beginning(block: BlockId) -> Self {
-        Self { begins: Some(block), ..Self::default() }
+    pub fn after(daa_score: u64) -> Self {
+        let now = Instant::now();
+        Self { from: daa_score, read: ChainRead::of(0, 1), blocks: 0, since: now, told: now }
     }
 
-    pub fn add(&mut self, blocks: usize) {
-        if self.is_read {
-            return;
-        }
+    /// Notes that so many more blocks were read. The read is at `daa_score` now, and the node at `virtual_daa`.
+    pub fn add(&mut self, blocks: usize, daa_score: u64, virtual_daa: u64) {
         self.blocks += blocks;
-        self.since.get_or_insert_with(Instant::now);
-        let told = self.told.get_or_insert_with(Instant::now);
-        if told.elapsed() > HISTORY_TOLD_EVERY {
-            *told = Instant::now();
-            tracing::info!(blocks = self.blocks, "still reading the chain that the node remembers");
+        self.read = ChainRead::of(daa_score.saturating_sub(self.from), virtual_daa.saturating_sub(self.from));
+        if self.told.elapsed() > TOLD_EVERY {
+            self.told = Instant::now();
+            tracing::info!(blocks = self.blocks, read = %self.read, "still reading the chain that the node remembers");
         }
     }
 
-    pub fn end(&mut self) {
-        if !std::mem::replace(&mut self.is_read, true) {
-            let seconds = self.since.map_or(0, |since| since.elapsed().as_secs());
-            tracing::info!(blocks = self.blocks, seconds, "the chain is read up to its last block");
-        }
+    pub fn end(self, blocks: usize) {
+        let (blocks, seconds) = (self.blocks + blocks, self.since.elapsed().as_secs());
+        tracing::info!(blocks, seconds, "the chain is read up to its last block");
     }
 }

@@ -5,6 +5,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use igra_config::health::{BEING_READ, ChainRead};
 use igra_core::UnixSeconds;
 use prometheus::{HistogramOpts, HistogramVec, IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry};
 use tokio::sync::watch;
@@ -57,7 +58,10 @@ pub struct NodeHealth {
 
 /// Reads the latest [`NodeHealth`].
 #[derive(Clone)]
-pub struct HealthReader(pub(super) watch::Receiver<NodeHealth>);
+pub struct HealthReader {
+    node: watch::Receiver<NodeHealth>,
+    read: watch::Receiver<Option<ChainRead>>,
+}
 
 /// How a call went, as a label.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -178,9 +182,7 @@ impl NodeHealth {
             (true, false, _, _) => format!("{endpoint} is on another network"),
             (true, true, false, _) => format!("{endpoint} runs without --utxoindex"),
             (true, true, true, false) => format!("{endpoint} is not synced"),
-            (true, true, true, true) if !self.is_read => {
-                format!("{endpoint} is synced, and the chain it knows is being read")
-            }
+            (true, true, true, true) if !self.is_read => format!("{endpoint} is synced, and {BEING_READ}"),
             (true, true, true, true) => format!("{endpoint} is synced at DAA score {}", self.virtual_daa),
         }
     }
@@ -189,7 +191,16 @@ impl NodeHealth {
 impl HealthReader {
     /// The latest view.
     pub fn get(&self) -> NodeHealth {
-        self.0.borrow().clone()
+        self.node.borrow().clone()
+    }
+
+    /// The latest view in words, as in [`NodeHealth::message`]. While the signer catches up, it says how far that is.
+    pub fn message(&self) -> String {
+        let message = self.get().message();
+        match *self.read.borrow() {
+            Some(read) if message.ends_with(BEING_READ) => format!("{message}: {read}"),
+            Some(_) | None => message,
+        }
     }
 }
 
@@ -217,12 +228,19 @@ impl CallOutcome {
 pub(super) struct HealthWriter {
     metrics: ChainMetrics,
     latest: Arc<watch::Sender<NodeHealth>>,
+    read: watch::Sender<Option<ChainRead>>,
 }
 
 impl HealthWriter {
     pub(super) fn new(metrics: ChainMetrics) -> (Self, HealthReader) {
-        let (latest, reader) = watch::channel(NodeHealth::unknown());
-        (Self { metrics, latest: Arc::new(latest) }, HealthReader(reader))
+        let (latest, read) = (watch::Sender::new(NodeHealth::unknown()), watch::Sender::new(None));
+        let reader = HealthReader { node: latest.subscribe(), read: read.subscribe() };
+        (Self { metrics, latest: Arc::new(latest), read }, reader)
+    }
+
+    /// Says how much of the chain is read. None if the signer does not catch up.
+    pub(super) fn set_read(&self, read: Option<ChainRead>) {
+        self.read.send_replace(read);
     }
 
     pub(super) fn set(&self, health: NodeHealth) {

@@ -222,9 +222,10 @@ impl Connection {
         F: Future<Output = RpcResult<T>>,
     {
         let refused = |text: String| NodeError::Refused { method, refusal: Refusal::of_text(&text), text };
-        let work = async { call(self.client(url).await?).await.map_err(|error| refused(error.to_string())) };
         let silent = |_| NodeError::Silent { endpoint: url.to_owned(), method, limit };
-        timeout(limit, work).await.map_err(silent)?
+        // Connecting takes several round trips, so it has the same time again.
+        let client = timeout(limit, self.client(url)).await.map_err(silent)??;
+        timeout(limit, call(client)).await.map_err(silent)?.map_err(|error| refused(error.to_string()))
     }
 
     async fn client(&self, url: &str) -> Result<GrpcClient, NodeError> {

@@ -1,6 +1,8 @@
-//! Watches this member's Kaspa node. Each round reads what the virtual chain accepted and undid, and beside that the
-//! group's coins are read. Only the virtual chain proves what happened. The coins are there for proposers to choose
-//! from.
+//! Watches this member's Kaspa node. Each round reads one page of what the virtual chain accepted and undid, and
+//! beside that the group's coins are read. Only the virtual chain proves what happened. The coins are there for
+//! proposers to choose from.
+//!
+//! A round never waits for an answer without a new block, because blocks may come faster than answers.
 
 use std::time::{Duration, Instant, UNIX_EPOCH};
 
@@ -9,18 +11,21 @@ use igra_core::{BlockId, ChainUpdate, Input, UnixSeconds};
 use igra_group::{Group, Network};
 use igra_tx::kaspa;
 use kaspa_grpc_client::GrpcClient;
-use kaspa_rpc_core::{GetServerInfoResponse, api::rpc::RpcApi};
+use kaspa_rpc_core::{GetBlockDagInfoResponse, GetServerInfoResponse, api::rpc::RpcApi};
 use tokio::{sync::mpsc, time::sleep};
 
 use super::{
     Beginning, Node, NodeError, NodeHealth,
     accepted::{self, Advance, Place},
+    birthday::{self, Skipped},
     clock::{ClockCheck, shows_time},
     coins::Coins,
     concern::Concern,
     error::Refusal,
     history::History,
+    lagging::Known,
     metrics::HealthWriter,
+    pages::{Page, Pages},
     rpc::{Line, Purpose},
     watched::Watched,
 };
@@ -30,40 +35,49 @@ const POLL: Duration = Duration::from_millis(200);
 
 const LIMIT: Duration = Duration::from_secs(5);
 
-/// How long history is read before the node's state is checked again.
-const HISTORY_BITE: Duration = Duration::from_secs(2);
-
-/// How far the clock that dated the key may be ahead of the network's, in seconds.
-pub const CLOCKS_DIFFER: u64 = 3_600;
-
-/// How long a node may not know our place on the chain before we take a new one. After a change to another node, that
-/// node may only be a little behind.
+/// How long nodes may be past our place on the chain without knowing it, before we take a new one. Meanwhile the other
+/// nodes are asked, which may remember more.
 const UNKNOWN_FOR: Duration = Duration::from_secs(10);
+
+/// A busy network replaces its last few blocks all the time. If this many leave the virtual chain, that is a warning.
+const DEEP_REORGANISATION: usize = 30;
 
 /// One per signer; it owns the place on the chain.
 pub(super) struct Watch {
-    pub node: Node,
-    pub network: Network,
-    pub concern: Concern,
+    node: Node,
+    network: Network,
+    concern: Concern,
     /// The last block of the virtual chain that the loop was told of.
-    pub cursor: Option<BlockId>,
+    cursor: Option<BlockId>,
+    /// Its DAA score, if that is known.
+    cursor_daa: Option<u64>,
     /// When the member's signing key was made.
-    pub born: Option<UnixSeconds>,
-    pub inputs: mpsc::Sender<Input>,
-    pub health: HealthWriter,
-    pub unknown_since: Option<Instant>,
-    pub coins: Coins,
-    pub history: History,
+    born: Option<UnixSeconds>,
+    has_predecessor: bool,
+    inputs: mpsc::Sender<Input>,
+    health: HealthWriter,
+    unknown_since: Option<Instant>,
+    coins: Coins,
+    pages: Pages,
+    /// Set while the signer catches up.
+    history: Option<History>,
+    /// The block after which this process last began to read anew.
+    began_at: Option<BlockId>,
+    /// How far a first start has come, while it skips blocks that are older than the key.
+    skipped: Option<Place>,
     /// The cursor, as a node showed it.
-    pub place: Option<Place>,
-    pub clock: ClockCheck,
+    place: Option<Place>,
+    clock: ClockCheck,
 }
 
 /// When the next round begins.
 enum Next {
     /// The node has more to tell.
     Now,
+    /// The chain is read as far as the node knew it when the round began.
     Later,
+    /// Reading cannot begin before the node is synced.
+    WhenSynced,
 }
 
 /// Why a round ended early.
@@ -78,6 +92,7 @@ impl Watch {
         node: Node,
         group: &Group,
         beginning: Beginning,
+        cursor_daa: Option<u64>,
         inputs: mpsc::Sender<Input>,
         health: HealthWriter,
     ) -> Self {
@@ -88,12 +103,17 @@ impl Watch {
             network: group.network(),
             concern: Concern::of(group, watched),
             cursor,
+            cursor_daa,
             born,
+            has_predecessor: group.predecessor().is_some(),
             inputs,
             health,
             unknown_since: None,
             coins: Coins::of(group),
-            history: History::default(),
+            pages: Pages::default(),
+            history: None,
+            began_at: None,
+            skipped: None,
             place: None,
             clock: ClockCheck::default(),
         }
@@ -110,7 +130,7 @@ impl Watch {
                     patience.reset();
                     match next {
                         Next::Now => continue,
-                        Next::Later => POLL,
+                        Next::Later | Next::WhenSynced => POLL,
                     }
                 }
                 Err(Stop::LoopGone) => return,
@@ -157,18 +177,20 @@ impl Watch {
             return Err(NodeError::NotReady("it runs without --utxoindex").into());
         }
         let next = self.follow(&line, &health).await?;
-        if self.history.is_read {
-            if let Some(update) = self.coins.next(&line, &health).await {
-                self.tell(Input::Wallet(update)).await?;
-            }
-            self.show(&health);
+        // The loop is told of coins only when it knows the chain that led to them.
+        if matches!(next, Next::Later)
+            && let Some(update) = self.coins.next(&line, &health).await
+        {
+            self.tell(Input::Wallet(update)).await?;
         }
+        self.show(&health);
         Ok(next)
     }
 
     /// The node is ready only when the loop has been told of the chain and of the coins.
     fn show(&mut self, health: &NodeHealth) {
-        let is_read = self.history.is_read && self.coins.are_known();
+        self.health.set_read(self.history.as_ref().map(|history| history.read));
+        let is_read = self.coins.are_known();
         let coins_error = self.coins.error().map(str::to_owned);
         let (last_block, latency_ms) = (self.place.map(|place| place.made), self.node.latency_ms());
         let mut health = NodeHealth { is_read, coins_error, last_block, latency_ms, ..health.clone() };
@@ -179,129 +201,150 @@ impl Watch {
         self.health.set(health);
     }
 
-    /// Tells the loop what joined and left the virtual chain since the cursor. Reading all that a node remembers takes
-    /// longer than a round may take, so at first this returns before the end.
+    /// Tells the loop of the next page of what joined and left the virtual chain since the cursor.
     async fn follow(&mut self, line: &Line, health: &NodeHealth) -> Result<Next, Stop> {
-        let start = Instant::now();
-        let Some(mut cursor) = self.cursor else {
-            return self.take_place(line, health, false).await;
+        let Some(cursor) = self.cursor else {
+            return self.first_start(line, health).await;
         };
-        loop {
-            let advance = match self.advance(line, cursor, health).await {
-                Ok(advance) => advance,
-                Err(error) if error.refusal() == Some(Refusal::UnknownBlock) => {
-                    return self.lost_place(line, health, error).await;
-                }
-                Err(error) => return Err(error.into()),
-            };
-            self.unknown_since = None;
-            let Some(last) = advance.last else {
-                behind(line, &advance)?;
-                self.history.end();
-                return Ok(Next::Later);
-            };
-            self.place = Some(last);
-            self.history.add(advance.blocks);
-            self.concern.watched.remember(&advance.added, last.daa_score);
-            let (removed, added) = (advance.removed, advance.added);
-            self.coins.chain_moved(&removed, &added, last.daa_score);
-            self.tell_chain(ChainUpdate {
-                removed,
-                added,
-                cursor: last.block,
-                cursor_daa: last.daa_score,
-                virtual_daa: health.virtual_daa,
-                restarted: false,
-                gapless: true,
-                since_birthday: true,
-            })
-            .await?;
-            cursor = last.block;
-            if !self.history.is_read && start.elapsed() > HISTORY_BITE {
-                return Ok(Next::Now);
+        let Page { advance, is_last } = match self.next_page(line, cursor, health).await {
+            Ok(page) => page,
+            Err(error) if error.refusal() == Some(Refusal::UnknownBlock) => {
+                return self.lost_place(line, health, error).await;
             }
+            Err(error) => return Err(error.into()),
+        };
+        self.unknown_since = None;
+        let Advance { removed, added, last, blocks } = advance;
+        let Some(last) = last else {
+            // Only removed blocks mean that the node's last block is before our cursor.
+            if !removed.is_empty() {
+                return Err(behind(line));
+            }
+            return Ok(self.caught_up(0));
+        };
+        if removed.len() >= DEEP_REORGANISATION {
+            tracing::warn!(blocks = removed.len(), "a deep reorganisation took blocks back");
         }
+        self.concern.watched.remember(&added, last.daa_score);
+        self.coins.chain_moved(&removed, &added, last.daa_score);
+        // The core takes an update that is later than its coins as a sign that it knows all that happened to them. So
+        // while it has coins, a page that ends early is only as late as its last block.
+        let virtual_daa =
+            if is_last || !self.coins.are_known() { health.virtual_daa } else { last.daa_score };
+        let from = self.place.map_or(last.daa_score, |place| place.daa_score);
+        self.tell_chain(last, ChainUpdate { removed, added, ..update_at(last, virtual_daa) }).await?;
+        if is_last {
+            return Ok(self.caught_up(blocks));
+        }
+        self.history.get_or_insert_with(|| History::after(from)).add(
+            blocks,
+            last.daa_score,
+            health.virtual_daa,
+        );
+        Ok(Next::Now)
     }
 
-    async fn advance(
+    async fn next_page(
         &mut self,
         line: &Line,
         cursor: BlockId,
         health: &NodeHealth,
-    ) -> Result<Advance, NodeError> {
+    ) -> Result<Page, NodeError> {
         let place = match self.place {
             Some(place) => place,
-            // The store keeps only the id of the block.
+            // The store does not keep all that a place has.
             None => *self.place.insert(accepted::place_of(line, accepted::hash(&cursor)).await?),
         };
-        accepted::advance(line, place, health.virtual_daa, &self.concern).await
+        self.cursor_daa = Some(place.daa_score);
+        self.pages.next(line, place, health.virtual_daa, &self.concern).await
     }
 
-    /// The node does not know the cursor: it was pruned, or was never on this node's chain.
-    async fn lost_place(&mut self, line: &Line, health: &NodeHealth, error: NodeError) -> Result<Next, Stop> {
-        line.fits(false);
-        let since = *self.unknown_since.get_or_insert_with(Instant::now);
-        if since.elapsed() < UNKNOWN_FOR {
-            return Err(error.into());
+    fn caught_up(&mut self, blocks: usize) -> Next {
+        if let Some(history) = self.history.take() {
+            history.end(blocks);
         }
-        tracing::warn!(%error, "the place on the chain is unknown to the node; starting again from what it remembers");
-        self.take_place(line, health, true).await
+        Next::Later
     }
 
     /// Begins where the node's memory begins, once the node is synced. So the loop hears all that the node knows about
-    /// the group. If the group has spent a coin before, an empty store has forgotten something.
-    ///
-    /// If the node remembers the chain from its first block on, there is no gap. Otherwise earlier blocks are missing.
-    /// If the signer had a place before, it says `restarted`, and the core must learn from its peers what is missing.
-    async fn take_place(&mut self, line: &Line, health: &NodeHealth, restarted: bool) -> Result<Next, Stop> {
+    /// the group. If the group has spent a coin before, an empty store has forgotten something. Only a new group skips
+    /// blocks: see [`birthday`].
+    async fn first_start(&mut self, line: &Line, health: &NodeHealth) -> Result<Next, Stop> {
         if !health.synced {
-            return Ok(Next::Later);
+            return Ok(Next::WhenSynced);
         }
-        let (place, gapless) = self.beginning(line).await?;
-        let Place { block: cursor, daa_score: cursor_daa, made, .. } = place;
-        let is_older = |born: UnixSeconds| made.0.saturating_add(CLOCKS_DIFFER) <= born.0;
-        self.place = Some(place);
-        let since_birthday = gapless || self.born.is_some_and(is_older);
-        let virtual_daa = health.virtual_daa;
-        tracing::info!(block = %cursor, gapless, since_birthday, virtual_daa, "reading the chain from where the node's memory begins");
-        self.unknown_since = None;
-        self.history = History::from_the_beginning(cursor);
+        let Some((from, born)) = self.skipped.zip(self.born) else {
+            let place = accepted::place_of(line, dag_info(line).await?.pruning_point_hash).await?;
+            let may_skip = !self.has_predecessor && self.is_before_birthday(&place);
+            let skips = may_skip && self.coins.are_none(line).await?;
+            self.history = Some(History::after(place.daa_score));
+            if !skips {
+                return self.take_place(place, health, false).await;
+            }
+            self.skipped = Some(place);
+            return Ok(Next::Now);
+        };
+        let skipped = birthday::skip(line, from, born).await.inspect_err(|error| {
+            // The node has pruned the block meanwhile, or it is another node.
+            self.skipped.take_if(|_| error.refusal() == Some(Refusal::UnknownBlock));
+        })?;
+        let (Skipped::Partly(place) | Skipped::All(place)) = skipped;
+        self.skipped = Some(place);
+        if let Some(history) = &mut self.history {
+            history.add(0, place.daa_score, health.virtual_daa);
+        }
+        match skipped {
+            Skipped::Partly(_) => Ok(Next::Now),
+            Skipped::All(_) => self.take_place(place, health, false).await,
+        }
+    }
+
+    /// The node does not know the cursor. Either it is behind, or it has pruned the block, or the block was never on
+    /// its chain. In the last two cases, reading begins anew where the node's memory begins.
+    async fn lost_place(&mut self, line: &Line, health: &NodeHealth, error: NodeError) -> Result<Next, Stop> {
+        line.fits(false);
+        let info = dag_info(line).await?;
+        let mut place = accepted::place_of(line, info.pruning_point_hash).await?;
+        let known = Known { from: place.daa_score, to: health.virtual_daa, synced: health.synced };
+        if self.cursor_daa.is_some_and(|cursor| known.lags_behind(cursor)) && self.cursor != Some(place.block)
+        {
+            return Err(behind(line));
+        }
+        let since = *self.unknown_since.get_or_insert_with(Instant::now);
+        if since.elapsed() < UNKNOWN_FOR || !health.synced {
+            return Err(error.into());
+        }
+        tracing::warn!(%error, "the place on the chain is unknown to the node; starting again from what it remembers");
+        // If the node cannot tell what came after the beginning of its memory, its last block is taken instead.
+        if self.began_at == Some(place.block) && self.cursor == Some(place.block) {
+            place = accepted::place_of(line, info.sink).await?;
+        }
+        self.history = Some(History::after(place.daa_score));
+        self.take_place(place, health, true).await
+    }
+
+    /// Tells the loop that reading begins after this block. Unless it is the chain's first one, earlier blocks are
+    /// missing. If the signer had a place before, it says `restarted`, and the core must learn from its peers what is
+    /// missing.
+    async fn take_place(&mut self, place: Place, health: &NodeHealth, restarted: bool) -> Result<Next, Stop> {
+        let gapless = accepted::hash(&place.block) == kaspa::params(self.network).genesis.hash;
+        let since_birthday = gapless || self.is_before_birthday(&place);
+        let (daa_score, virtual_daa) = (place.daa_score, health.virtual_daa);
+        tracing::info!(block = %place.block, daa_score, gapless, since_birthday, virtual_daa, "beginning to read the chain");
+        (self.unknown_since, self.began_at, self.pages) = (None, Some(place.block), Pages::default());
         self.coins.forget();
-        let (removed, added) = (vec![], vec![]);
-        self.tell_chain(ChainUpdate {
-            removed,
-            added,
-            cursor,
-            cursor_daa,
-            virtual_daa,
-            restarted,
-            gapless,
-            since_birthday,
-        })
-        .await?;
+        let update = ChainUpdate { restarted, gapless, since_birthday, ..update_at(place, virtual_daa) };
+        self.tell_chain(place, update).await?;
         Ok(Next::Now)
     }
 
-    /// Returns where the node's memory begins, and whether that is the chain's first block. If the node cannot tell
-    /// what came after that place, its last block is taken instead.
-    async fn beginning(&self, line: &Line) -> Result<(Place, bool), NodeError> {
-        let info = line
-            .ask("get_block_dag_info", LIMIT, |client: GrpcClient| async move {
-                client.get_block_dag_info().await
-            })
-            .await?;
-        let pruned = accepted::block_id(&info.pruning_point_hash);
-        if self.history.begins == Some(pruned) && self.cursor == Some(pruned) {
-            return Ok((accepted::place_of(line, info.sink).await?, false));
-        }
-        let place = accepted::place_of(line, info.pruning_point_hash).await?;
-        Ok((place, info.pruning_point_hash == kaspa::params(self.network).genesis.hash))
+    fn is_before_birthday(&self, place: &Place) -> bool {
+        self.born.is_some_and(|born| birthday::is_before(place, born))
     }
 
-    async fn tell_chain(&mut self, update: ChainUpdate) -> Result<(), Stop> {
-        let cursor = update.cursor;
+    async fn tell_chain(&mut self, place: Place, update: ChainUpdate) -> Result<(), Stop> {
         self.tell(Input::Chain(update)).await?;
-        self.cursor = Some(cursor);
+        (self.cursor, self.cursor_daa, self.place) = (Some(place.block), Some(place.daa_score), Some(place));
         Ok(())
     }
 
@@ -310,13 +353,29 @@ impl Watch {
     }
 }
 
-/// Fails if the node's last block is before our cursor. Then the node has nothing new to tell yet.
-fn behind(line: &Line, advance: &Advance) -> Result<(), Stop> {
-    if advance.removed.is_empty() {
-        return Ok(());
+/// An update that only moves the cursor, without a gap.
+fn update_at(place: Place, virtual_daa: u64) -> ChainUpdate {
+    ChainUpdate {
+        removed: vec![],
+        added: vec![],
+        cursor: place.block,
+        cursor_daa: place.daa_score,
+        virtual_daa,
+        restarted: false,
+        gapless: true,
+        since_birthday: true,
     }
+}
+
+/// The node has nothing new to tell yet, so another one is asked next.
+fn behind(line: &Line) -> Stop {
     line.fits(false);
-    Err(NodeError::NotReady("it is behind the chain that this signer already knows").into())
+    NodeError::NotReady("it is behind the chain that this signer already knows").into()
+}
+
+async fn dag_info(line: &Line) -> Result<GetBlockDagInfoResponse, NodeError> {
+    let call = |client: GrpcClient| async move { client.get_block_dag_info().await };
+    line.ask("get_block_dag_info", LIMIT, call).await
 }
 
 pub(super) async fn server_state(line: &Line, network: Network) -> Result<NodeHealth, NodeError> {

@@ -148,7 +148,7 @@ impl Checks {
             true => CheckStatus::Pass,
             false => CheckStatus::Fail,
         };
-        let check = Check::timed(KASPA_NODE, async { (status, health.message()) }).await;
+        let check = Check::timed(KASPA_NODE, async { (status, self.chain.message()) }).await;
         let mut check = check.with("endpoint", health.endpoint).with("virtualDaa", health.virtual_daa);
         if let Some(made) = health.last_block.filter(|_| shows_time(self.group.network())) {
             let now = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();

@@ -73,7 +73,8 @@ pub fn log(note: &Note) {
             tracing::info!(events = %List(events), %transaction, daa_score, "a transaction was accepted");
         }
         Note::Reorganised { events, transaction } => {
-            tracing::warn!(events = %List(events), %transaction, "a reorganisation took a transaction back");
+            // The last blocks are replaced all the time. The chain edge warns of a deep reorganisation.
+            tracing::info!(events = %List(events), %transaction, "a reorganisation took a transaction back");
         }
         Note::Settled { events, transaction } => {
             tracing::info!(events = %List(events), %transaction, "a transaction is settled");

@@ -117,7 +117,8 @@ async fn start_edges(
     let (watching, watched_coins) = watch::channel(Arc::new(records.watched()));
     let born = signing_key.born().and_then(|born| birthday(born, utc_now()));
     let beginning = Beginning { cursor: records.cursor(), born, watched: watched_coins };
-    let chain = Chain::spawn(endpoints, &group, beginning, senders.chain, chain_metrics);
+    let cursor_daa = records.cursor_daa();
+    let chain = Chain::resume(endpoints, &group, beginning, cursor_daa, senders.chain, chain_metrics);
     let (submitting, work_off) = submitting(chain.submitter(), senders.outcomes);
     tasks.spawn("the queue of transactions to submit", work_off);
 

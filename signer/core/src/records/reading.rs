@@ -88,6 +88,11 @@ impl Records {
         self.cursor.map(|cursor| cursor.block)
     }
 
+    /// The DAA score of that block. An older store may lack it.
+    pub fn cursor_daa(&self) -> Option<u64> {
+        self.cursor.and_then(|cursor| cursor.daa_score)
+    }
+
     pub(super) fn take(&mut self, family: Family, key: &[u8], value: &[u8]) -> Result<(), RecordError> {
         let row = Stored { family, key, value };
         match family {

@@ -6,17 +6,21 @@ use igra_devnet::{Node, NodeOptions};
 
 use crate::{FUNDS, edge::Edge, owners::Owners};
 
-/// As in the signer's `chain/accepted.rs`. On a chain without forks, each block counts as one.
+/// As in the signer's `chain/pages.rs`. On a chain without forks, each block counts as one.
 const REACH: u64 = 250;
+
+/// More transactions than a longer page may have.
+const TOO_MANY: usize = 5_100;
 
 /// Blocks that are made while the edge reads.
 const MEANWHILE: u64 = 100;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_long_history_is_read_in_parts_also_while_the_chain_grows() {
+async fn a_long_and_busy_history_is_read_in_parts_also_while_the_chain_grows() {
     let node = Node::start(NodeOptions::default()).await.unwrap();
     let owners = Owners::new();
     node.fund(&owners.address(), FUNDS).await.unwrap();
+    node.mine_full_blocks(TOO_MANY).await.unwrap();
     node.mine(4 * REACH).await.unwrap();
 
     let mut edge = Edge::watch(&node, &owners, None);
@@ -34,7 +38,7 @@ async fn a_long_history_is_read_in_parts_also_while_the_chain_grows() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_long_branch_that_replaced_the_cursor_is_read_in_parts() {
+async fn a_long_and_busy_branch_that_replaced_the_cursor_is_read_in_parts() {
     let node = Node::start(NodeOptions::default()).await.unwrap();
     let owners = Owners::new();
     let end = daa_score(&node).await;
@@ -42,6 +46,7 @@ async fn a_long_branch_that_replaced_the_cursor_is_read_in_parts() {
     let last = first.chain_update(|update| update.cursor_daa == end).await;
     first.chain.shutdown().await;
     node.reorg(3, &[]).await.unwrap();
+    node.mine_full_blocks(TOO_MANY).await.unwrap();
     node.mine(3 * REACH).await.unwrap();
 
     let mut second = Edge::watch(&node, &owners, Some(last.cursor));

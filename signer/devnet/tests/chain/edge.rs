@@ -4,6 +4,7 @@ use std::time::{Duration, Instant};
 
 use igra_core::{AcceptedTransaction, BlockId, ChainUpdate, Input, WalletUpdate};
 use igra_devnet::Node;
+use igra_group::Group;
 use igra_signer::chain::{Beginning, BreakerSettings, Chain, ChainMetrics};
 use igra_tx::SignedTransaction;
 use tokio::{sync::mpsc, time::timeout};
@@ -29,11 +30,15 @@ impl Edge {
     }
 
     pub fn watch_endpoints(endpoints: &[String], owners: &Owners, cursor: Option<BlockId>) -> Self {
+        Self::begin(endpoints, &owners.group, Beginning::at(cursor))
+    }
+
+    pub fn begin(endpoints: &[String], group: &Group, beginning: Beginning) -> Self {
+        let cursor = beginning.cursor;
         let (sender, inputs) = mpsc::channel(64);
         let breaker = BreakerSettings { open_for: Duration::from_millis(200), ..BreakerSettings::default() };
         let metrics = ChainMetrics::default();
-        let chain =
-            Chain::spawn_with(breaker, endpoints, &owners.group, Beginning::at(cursor), sender, metrics);
+        let chain = Chain::spawn_with(breaker, endpoints, group, beginning, sender, metrics);
         Self { chain, inputs, cursor, told: vec![], was_down: false }
     }
 

@@ -1,6 +1,7 @@
 //! Tests of the signer's chain edge with a real Kaspa node: what it reports of accepted and undone transactions, of
 //! coins, and of a node that goes away.
 
+mod birthday;
 mod catching_up;
 mod edge;
 mod owners;

@@ -1,6 +1,7 @@
 //! Tests of whole groups of signer processes with a real node: what happens to an event, from its request to the coins.
 
 mod batch;
+mod far;
 mod fees;
 mod forgotten;
 mod looking;

@@ -1,0 +1,113 @@
+//! Tests of groups whose node is far away, lags, or has a long history, on a chain of ten blocks a second.
+
+use std::time::{Duration, Instant};
+
+use igra_devnet::{Distance, Node, NodeOptions, Signer};
+
+use crate::world::{Plan, World};
+
+/// Longer than a signer waits before it gives up a place that the node does not know, and than its longest pause.
+const GIVES_UP_AFTER: Duration = Duration::from_secs(17);
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_group_pays_although_its_node_is_a_second_away_and_warns_of_no_change_of_the_tip() {
+    let node = World::node().await;
+    let way = Distance::to(&node, Duration::from_secs(1)).await.unwrap();
+    let own_nodes = ["alpha", "beta", "gamma"].map(|name| (name.to_owned(), way.rpc_url())).into();
+    let world = World::start_on(node, Plan { own_nodes, ..Plan::default() }).await;
+    world.node.let_miners_compete(true);
+
+    let paid = world.pay("one", 0).await;
+
+    world.paid_once(&[paid]).await;
+    for signer in &world.fleet.signers {
+        assert_eq!(warnings(signer, "reorganisation"), Vec::<String>::new());
+    }
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn only_a_deep_reorganisation_is_a_warning() {
+    let world = World::start_on(Node::start(NodeOptions::default()).await.unwrap(), Plan::default()).await;
+    let signer = &world.fleet.signers[0];
+    let logs = async |text: &str| {
+        let has = || std::fs::read_to_string(&signer.log_file).unwrap().contains(text);
+        world.eventually(async || if has() { Ok(()) } else { Err(format!("no {text}")) }).await;
+    };
+    world.node.mine(2).await.unwrap();
+    world.post("one", 0).await;
+    world.until("one", 0, |view| view["state"] == "submitted").await;
+    while world.until("one", 0, |_| true).await["state"] == "submitted" {
+        world.node.mine(1).await.unwrap();
+        let tip = world.node.state().await.unwrap().virtual_daa_score;
+        world.fleet.await_daa_score(tip, Duration::from_secs(120)).await.unwrap();
+    }
+
+    world.node.reorg(2, &[]).await.unwrap();
+    logs("a reorganisation took a transaction back").await;
+    assert_eq!(warnings(signer, "reorganisation"), Vec::<String>::new());
+
+    world.node.mine(30).await.unwrap();
+    world.paid_at("one", 0).await;
+    world.node.reorg(30, &[]).await.unwrap();
+    logs("a deep reorganisation").await;
+    assert_eq!(warnings(signer, "reorganisation").len(), 1);
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_that_lags_is_waited_for_and_the_chain_is_not_read_again() {
+    let mut world = World::start(Plan::default()).await;
+    let lagging = world.node.fork().await.unwrap();
+    world.node.mine(100).await.unwrap();
+    let tip = world.node.state().await.unwrap().virtual_daa_score;
+    world.fleet.await_daa_score(tip + 10, Duration::from_secs(120)).await.unwrap();
+
+    let gamma = &mut world.fleet.signers[2];
+    gamma.stop().await.unwrap();
+    gamma.change_config(|config| config.kaspa_node.endpoints = vec![lagging.rpc_url()]).unwrap();
+    gamma.start().unwrap();
+    tokio::time::sleep(GIVES_UP_AFTER).await;
+    lagging.connect(&world.node).await.unwrap();
+    world.ready().await;
+
+    assert_eq!(warnings(&world.fleet.signers[2], "starting again"), Vec::<String>::new());
+    world.fleet.signers[1].stop().await.unwrap();
+    let paid = world.pay("one", 2).await;
+    world.paid_once(&[paid]).await;
+    lagging.stop().await.unwrap();
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes many minutes; cargo xtask test --all runs it"]
+async fn a_new_group_reads_only_the_last_hour_of_100_000_blocks() {
+    const APART: Duration = Duration::from_millis(100);
+    const HOUR: u64 = 36_000;
+    let options =
+        NodeOptions { block_interval: Some(APART), memory: Some(1_080_000), ..NodeOptions::default() };
+    let node = Node::start_in_the_past(options).await.unwrap();
+    node.mine_history(100_000, APART).await.unwrap();
+    let tip = node.state().await.unwrap().virtual_daa_score;
+    let environment = vec![("NO_COLOR", "1")];
+    let mut world = World::prepare(node, Plan { environment, ..Plan::default() }).await;
+
+    let start = Instant::now();
+    world.fleet.start_signers().unwrap();
+    world.ready().await;
+    println!("ready after {:.1} s", start.elapsed().as_secs_f64());
+
+    for signer in &world.fleet.signers {
+        let log = std::fs::read_to_string(&signer.log_file).unwrap();
+        let began = log.lines().find(|line| line.contains("beginning to read the chain")).unwrap();
+        let daa_score = began.split_whitespace().find_map(|field| field.strip_prefix("daa_score="));
+        assert!(daa_score.unwrap().parse::<u64>().unwrap() + HOUR + 2 >= tip, "{began}");
+    }
+    world.stop().await;
+}
+
+/// The warnings in a signer's log that contain a text.
+pub fn warnings(signer: &Signer, text: &str) -> Vec<String> {
+    let log = std::fs::read_to_string(&signer.log_file).unwrap();
+    log.lines().filter(|line| line.contains("WARN") && line.contains(text)).map(str::to_owned).collect()
+}

@@ -1,0 +1,82 @@
+//! Skips the part of the chain that is older than the member's key, at the first start of a new group.
+//!
+//! The key signed nothing there, so the core needs nothing from it. But only the key's file says so, and a wrong date
+//! must not hide a payment that the node still shows. So nothing is skipped if the wallet has coins. A group with a
+//! predecessor skips nothing either, because it must know what the predecessor paid.
+
+use std::time::{Duration, Instant};
+
+use futures::join;
+use igra_core::UnixSeconds;
+use kaspa_consensus_core::Hash;
+use kaspa_grpc_client::GrpcClient;
+use kaspa_rpc_core::api::rpc::RpcApi;
+
+use super::{
+    NodeError,
+    accepted::{self, LIMIT, Place},
+    rpc::Line,
+};
+
+/// How far the clock that dated the key may be ahead of the network's, in seconds.
+pub const CLOCKS_DIFFER: u64 = 3_600;
+
+/// How long blocks are skipped before the node's state is checked again.
+const BITE: Duration = Duration::from_secs(2);
+
+/// How far the skipping has come. Both have a block that is older than the key.
+#[derive(Clone, Copy)]
+pub(super) enum Skipped {
+    /// The next blocks may be older too.
+    Partly(Place),
+    /// Reading begins after this block.
+    All(Place),
+}
+
+/// Whether a block was made before the key, even if the clocks differ.
+pub(super) fn is_before(place: &Place, born: UnixSeconds) -> bool {
+    place.made.0.saturating_add(CLOCKS_DIFFER) <= born.0
+}
+
+/// Moves on from a block that is older than the key. It asks only for hashes, and for one header of each batch of them.
+pub(super) async fn skip(line: &Line, mut place: Place, born: UnixSeconds) -> Result<Skipped, NodeError> {
+    let start = Instant::now();
+    let mut batch = hashes_after(line, accepted::hash(&place.block)).await?;
+    loop {
+        let Some((last, earlier)) = batch.split_last() else { return Ok(Skipped::All(place)) };
+        let (end, next) = join!(accepted::place_of(line, *last), hashes_after(line, *last));
+        let end = end?;
+        if !is_before(&end, born) {
+            return Ok(Skipped::All(last_before(line, earlier, born).await?.unwrap_or(place)));
+        }
+        if start.elapsed() > BITE {
+            return Ok(Skipped::Partly(end));
+        }
+        (place, batch) = (end, next?);
+    }
+}
+
+async fn hashes_after(line: &Line, start: Hash) -> Result<Vec<Hash>, NodeError> {
+    let call =
+        |client: GrpcClient| async move { client.get_virtual_chain_from_block(start, false, None).await };
+    Ok(line.ask("get_virtual_chain_from_block", LIMIT, call).await?.added_chain_block_hashes)
+}
+
+/// Finds the last block that is older than the key, by halving. The times of blocks are only roughly in order, so it
+/// may find an earlier one.
+async fn last_before(
+    line: &Line,
+    mut blocks: &[Hash],
+    born: UnixSeconds,
+) -> Result<Option<Place>, NodeError> {
+    let mut found = None;
+    while !blocks.is_empty() {
+        let middle = blocks.len() / 2;
+        let place = accepted::place_of(line, blocks[middle]).await?;
+        match is_before(&place, born) {
+            true => (found, blocks) = (Some(place), &blocks[middle + 1..]),
+            false => blocks = &blocks[..middle],
+        }
+    }
+    Ok(found)
+}
