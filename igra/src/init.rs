@@ -80,7 +80,7 @@ pub struct Init {
     expose: Option<String>,
     #[command(flatten)]
     target: Target,
-    /// How long to wait until the group is ready; 0s does not wait
+    /// How long to wait until the group is ready, counted anew while members advance in reading the chain; 0s does not wait
     #[arg(long, value_name = "TIME", default_value = "10m")]
     timeout: humantime::Duration,
     #[arg(long, value_enum, default_value_t)]

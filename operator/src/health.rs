@@ -5,7 +5,7 @@ use std::{net::SocketAddr, time::Duration};
 use anyhow::Context as _;
 use hyper::Request;
 use igra_config::health::{
-    ABLE, BALANCE, GOSSIP, KASPA_NODE, LAG, POLICY, POLICY_HASH, REACHED, TOKENS_REFUSED,
+    ABLE, BALANCE, ChainRead, GOSSIP, KASPA_NODE, LAG, POLICY, POLICY_HASH, REACHED, TOKENS_REFUSED,
 };
 use igra_group::Sompi;
 use serde::Deserialize;
@@ -135,10 +135,14 @@ fn stands_for(old: &[Check], new: &[Check]) -> Duration {
         let words = checks.iter().flat_map(|check| check.message.split_whitespace());
         words.filter(|word| !is_number(word)).map(str::to_owned).collect()
     };
+    let read = |checks: &[Check]| checks.iter().find_map(|check| ChainRead::in_message(&check.message));
     if old == new {
         Duration::MAX
     } else if verdicts(old) != verdicts(new) {
         Duration::ZERO
+    } else if read(old) != read(new) {
+        // People watch this number, and `igra init` waits only while it grows.
+        Duration::from_secs(10)
     } else if words(old) != words(new) {
         Duration::from_secs(60)
     } else {
@@ -192,5 +196,17 @@ mod tests {
         // Digits inside a word count: two addresses may differ only in them.
         let address = |text| [check("successor", "warn", text)];
         assert_eq!(stands_for(&address("kaspa:q1"), &address("kaspa:q2")).as_secs(), 60);
+    }
+
+    #[test]
+    fn the_share_of_the_chain_that_is_read_reaches_the_status_within_seconds() {
+        let read = |share| {
+            [check(
+                "kaspa-node",
+                "fail",
+                &format!("it is synced, and the chain it knows is being read: {share}"),
+            )]
+        };
+        assert_eq!(stands_for(&read("41.9%"), &read("42.0%")).as_secs(), 10);
     }
 }
