@@ -1,6 +1,6 @@
 //! Measures the coordinator with many live sessions: the time for one input and the memory of one session.
 
-use std::{fs, hint::black_box, time::Instant};
+use std::{fs, time::Instant};
 
 use igra_core::{
     BatchRules, BlockId, ChainUpdate, Coordinator, Input, InternalRules, Millis, Now, Policy, Records,
@@ -43,6 +43,7 @@ fn many_sessions(keyed: &Keyed) {
     for number in 0..SESSIONS {
         coordinator.handle(now, Input::Event(event(number)));
     }
+    assert_eq!(coordinator.open_count() as u64, SESSIONS);
     let after = resident_kib();
     let each = (after.saturating_sub(before) * 1024) / SESSIONS;
     println!("{SESSIONS} live sessions: {each} bytes each, {after} KiB resident");
@@ -54,8 +55,9 @@ fn many_sessions(keyed: &Keyed) {
             now.monotonic.0 += 1;
             let input = input(number);
             let start = Instant::now();
-            black_box(coordinator.handle(now, input));
+            let step = coordinator.handle(now, input);
             times.push(start.elapsed());
+            assert_eq!(step.ignored, None, "{name}");
         }
         report(&format!("handle {name}, {SESSIONS} sessions"), times);
     };

@@ -35,12 +35,13 @@ pub fn benches() {
     let folder = env::temp_dir().join(format!("igra-bench-{}", std::process::id()));
     // Another process makes the payments, so that the memory of this one holds only what a start loads.
     let paid = env::current_exe().and_then(|own| Command::new(own).arg(PAY_INTO).arg(&folder).status());
-    match paid {
-        Ok(status) if status.success() => measure(&folder),
-        failed => println!("the store with {PAYMENTS} payments could not be made: {failed:?}"),
+    let is_made = paid.as_ref().is_ok_and(|status| status.success());
+    if is_made {
+        measure(&folder);
     }
     // If this fails, the store stays in the folder for temporary files.
     let _ = std::fs::remove_dir_all(folder);
+    assert!(is_made, "the store with {PAYMENTS} payments could not be made: {paid:?}");
 }
 
 /// Pays a million events, one transaction after another, in a group of one.
@@ -74,14 +75,17 @@ fn measure(folder: &Path) {
         let (input, start) = (Input::Event(event(number)), Instant::now());
         let step = life.coordinator.handle(life.now, input);
         times.push(start.elapsed());
+        assert_eq!(step.ignored, None);
         life.rows.extend(step.writes);
         life.write();
     }
     report(&format!("handle a new event, {PAYMENTS} ended"), times);
     let ended = (0..MEASURED).map(|number| {
         let (input, start) = (Input::Event(event(number * PAYMENTS / MEASURED)), Instant::now());
-        life.coordinator.handle(life.now, input);
-        start.elapsed()
+        let step = life.coordinator.handle(life.now, input);
+        let took = start.elapsed();
+        assert_eq!(step.ignored, Some(igra_core::Ignored::FinalEvent));
+        took
     });
     let times = ended.collect();
     report("handle an event that ended", times);

@@ -24,11 +24,9 @@ pub fn bench<T>(name: &str, mut run: impl FnMut() -> T) {
 
 /// Prints the percentiles of times that were taken elsewhere.
 pub fn report(name: &str, mut times: Vec<Duration>) {
+    assert!(!times.is_empty(), "nothing was measured for: {name}");
     times.sort();
-    let at = |percent: usize| {
-        let place = (times.len() * percent / 100).min(times.len().saturating_sub(1));
-        times.get(place).map_or(0.0, |time| time.as_secs_f64() * 1e6)
-    };
+    let at = |percent: usize| times[times.len() * percent / 100].as_secs_f64() * 1e6;
     println!("{name:<48}{:>12.1}{:>12.1}{:>12.1} µs  ({} runs)", at(50), at(95), at(99), times.len());
 }
 

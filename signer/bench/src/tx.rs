@@ -31,16 +31,24 @@ fn one_size(keyed: &Keyed, name: &str, inputs: usize) {
     let (payment, proposal) = keyed.proposal(&view);
     let (payments, group) = ([payment], &keyed.group);
     let draft = Draft::new(Purpose::Pay(&payments), &LIMITS);
-    bench(&format!("draft, {name}"), || igra_tx::draft(group, &view, &draft));
+    bench(&format!("draft, {name}"), || igra_tx::draft(group, &view, &draft).expect("the coins are enough"));
     let encoded = || borsh::to_vec(&proposal).expect("a vector takes all bytes");
-    bench(&format!("encode and decode, {name}"), || Proposal::decode(&encoded()));
+    bench(&format!("encode and decode, {name}"), || {
+        Proposal::decode(&encoded()).expect("it was just encoded")
+    });
     let terms = Terms { payments: &payments, exit: None, successor: None, limits: &LIMITS };
-    bench(&format!("check, {name}"), || igra_tx::check(group, &view, &proposal, &terms));
+    bench(&format!("check, {name}"), || {
+        igra_tx::check(group, &view, &proposal, &terms).expect("a draft passes")
+    });
     bench(&format!("sighashes, {name}"), || igra_tx::sighashes(group, &proposal));
     bench(&format!("sign, {name}"), || keyed.sign(&proposal, 0));
     let partials = keyed.enough_partials(&proposal);
     bench(&format!("verify m partials, {name}"), || {
-        partials.values().filter(|partial| igra_tx::verify_partial(group, &proposal, partial).is_ok()).count()
+        for partial in partials.values() {
+            igra_tx::verify_partial(group, &proposal, partial).expect("a member made it");
+        }
     });
-    bench(&format!("combine, {name}"), || igra_tx::combine(group, &proposal, &partials));
+    bench(&format!("combine, {name}"), || {
+        igra_tx::combine(group, &proposal, &partials).expect("m partials are enough")
+    });
 }

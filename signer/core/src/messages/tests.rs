@@ -96,12 +96,23 @@ proptest! {
         prop_assert!(open(&group(3, 2, None), &bytes).is_err());
     }
 
+    /// Random bytes are hardly ever a body, so this changes some bytes of the body that has only zeros.
     #[test]
-    fn invariant_16_a_body_that_reads_writes_the_same_bytes(kind in 0usize..12, bytes: Vec<u8>) {
-        let kind = MessageKind::ALL[kind];
-        if let Some(message) = Message::decode(kind, &bytes) {
-            prop_assert_eq!(message.kind(), kind);
-            prop_assert_eq!(message.encode(), bytes);
+    fn invariant_16_a_body_that_reads_writes_the_same_bytes(
+        kind in prop::sample::select(MessageKind::ALL.to_vec()),
+        changes in prop::collection::vec((any::<prop::sample::Index>(), prop_oneof![Just(1), any::<u8>()]), 0..4),
+    ) {
+        let mut bytes = vec![0; 400];
+        let shortest = (1..bytes.len()).find(|length| Message::decode(kind, &bytes[..*length]).is_some());
+        prop_assert!(shortest.is_some(), "no body of {:?} has only zeros", kind);
+        for (at, byte) in changes {
+            bytes[at.index(shortest.unwrap())] = byte;
+        }
+        for body in (0..bytes.len()).map(|length| &bytes[..length]) {
+            if let Some(message) = Message::decode(kind, body) {
+                prop_assert_eq!(message.kind(), kind);
+                prop_assert_eq!(message.encode(), body);
+            }
         }
     }
 

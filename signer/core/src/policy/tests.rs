@@ -246,9 +246,16 @@ proptest! {
     }
 
     #[test]
-    fn invariant_8_no_sum_overflows(amounts in prop::collection::vec(any::<u64>(), 1..5)) {
+    fn invariant_8_no_sum_overflows(
+        amounts in prop::collection::vec(prop_oneof![any::<u64>(), 0..u64::MAX / 4, u64::MAX - 9..=u64::MAX], 1..5),
+        asked in SMALLEST_PAYMENT.0..=ALL_MONEY.0,
+    ) {
         let policy = Policy { volumes: vec![daily(u64::MAX)], amount_max: None, ..policy() };
-        let volumes = paid(amounts.iter().enumerate().map(|(id, amount)| (event(id as u64, *amount), VolumeState::Reserved)));
-        let _: Verdict = verdict(&policy, &event(99, u64::MAX), &volumes);
+        let volumes = paid((0..).zip(&amounts).map(|(id, amount)| (event_of(id, *amount), VolumeState::Reserved)));
+        let sum: u128 = amounts.iter().chain([&asked]).map(|amount| u128::from(*amount)).sum();
+
+        let verdict = verdict(&policy, &event_of(99, asked), &volumes);
+
+        prop_assert_eq!(code(verdict), (sum > u128::from(u64::MAX)).then_some(DenialCode::VolumeExceeded));
     }
 }

@@ -126,19 +126,36 @@ proptest! {
 
     #[test]
     fn invariant_16_a_payload_link_reads_back(
-        head in any::<bool>(), kind in 0u8..6, count in 0u8..4, rest in proptest::collection::vec(any::<u8>(), 0..100),
+        events in proptest::collection::btree_set(any::<[u8; 32]>(), 1..4), at: prop::sample::Index, byte: u8,
     ) {
-        let head = if head { [&b"IGRA\x01"[..], &[kind, count]].concat() } else { vec![] };
-        let bytes = [head, rest].concat();
+        let events: Vec<EventKey> = events.into_iter().map(EventKey::from_bytes).collect();
+        let mut bytes = payload::encode(ProposalKind::Pay, &events, &tags([1, 2]));
+        prop_assert_eq!(payload::read(&bytes), Some(Link { kind: ProposalKind::Pay, events, tags: tags([1, 2]) }));
+
+        // The first byte decides whether it is an exit, which has another encoding.
+        let at = 1 + at.index(bytes.len() - 1);
+        bytes[at] = byte;
         if let Some(link) = payload::read(&bytes) {
             prop_assert_eq!(payload::encode(link.kind, &link.events, &link.tags), bytes);
         }
     }
 
     #[test]
-    fn an_address_of_any_text_is_an_error_or_reads_back(text in "(kaspasim:|kaspa:|)[a-z0-9:]{0,80}|.{0,30}") {
-        if let Ok(script) = Script::of_address(Network::Simnet, &text) {
-            prop_assert_eq!(script.to_address(Network::Simnet), Some(text));
-        }
+    fn an_address_reads_back_and_one_with_another_character_is_an_error(
+        key: [u8; 32], at: prop::sample::Index, other: char,
+    ) {
+        let script = Script { version: 0, bytes: [&[0x20], key.as_slice(), &[0xac]].concat() };
+        let mut text = script.to_address(Network::Simnet).unwrap();
+        prop_assert_eq!(Script::of_address(Network::Simnet, &text), Ok(script));
+
+        let at = at.index(text.len());
+        prop_assume!(!text[at..].starts_with(other));
+        text.replace_range(at..=at, &other.to_string());
+        prop_assert!(Script::of_address(Network::Simnet, &text).is_err(), "{}", text);
+    }
+
+    #[test]
+    fn a_text_without_a_checksum_is_no_address(text in "(kaspasim:|kaspa:|)[a-z0-9:]{0,80}|.{0,30}") {
+        prop_assert!(Script::of_address(Network::Simnet, &text).is_err());
     }
 }

@@ -121,7 +121,7 @@ proptest! {
     #[test]
     fn invariant_5_only_the_group_is_paid_where_no_event_is(
         kind in prop::sample::select(vec![ProposalKind::Void, ProposalKind::Consolidate, ProposalKind::Sweep]),
-        outputs in proptest::collection::vec((any::<bool>(), 1u64..20 * KAS), 0..3),
+        owners in proptest::collection::vec(any::<bool>(), 0..4),
     ) {
         let (keyed, view) = (keyed(2, 3), keyed(2, 3).view(&[KAS; 9]));
         let all: BTreeSet<Outpoint> = view.coins.keys().copied().collect();
@@ -133,12 +133,12 @@ proptest! {
         let mut proposal = drafted(&keyed, &view, purpose).unwrap();
         let home = Script::of_wallet(keyed.group.wallet());
         let script = |own: bool| if own { home.clone() } else { recipient(3) };
-        proposal.outputs =
-            outputs.iter().map(|(own, amount)| Output { script: script(*own), amount: Sompi(*amount) }).collect();
-        if checked(&keyed, &view, &proposal).is_ok() {
-            prop_assert!(proposal.outputs.len() == 1 || kind != ProposalKind::Void);
-            prop_assert!(proposal.outputs.iter().all(|output| output.script == home));
-            prop_assert!(proposal.fee().unwrap() <= LIMITS.max);
-        }
+        // The fee is enough for more outputs and within the limits, so only the outputs decide.
+        let part = Sompi((proposal.outputs[0].amount.0 - 200_000) / owners.len().max(1) as u64);
+        proposal.outputs = owners.iter().map(|own| Output { script: script(*own), amount: part }).collect();
+
+        let fits = if kind == ProposalKind::Void { owners.len() == 1 } else { !owners.is_empty() };
+        let checked = checked(&keyed, &view, &proposal);
+        prop_assert_eq!(checked.is_ok(), fits && !owners.contains(&false), "{:?}", checked);
     }
 }

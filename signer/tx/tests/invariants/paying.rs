@@ -82,10 +82,27 @@ proptest! {
         let mut view = keyed.view(&amounts);
         view.fee_rate = FeeRate::new(rate);
 
-        if let Ok(proposal) = draft(&keyed.group, &view, &payments, &limits, &BTreeSet::new(), &[]) {
-            prop_assert_eq!(check(&keyed.group, &view, &proposal, &payments, &limits), Ok(()));
-            assert_pays_exactly(&keyed, &view, &payments, &limits, &proposal);
-        }
+        // Cases without a draft do not count, and too many of them fail the test.
+        let proposal = draft(&keyed.group, &view, &payments, &limits, &BTreeSet::new(), &[]);
+        prop_assume!(proposal.is_ok());
+        let proposal = proposal.unwrap();
+
+        prop_assert_eq!(check(&keyed.group, &view, &proposal, &payments, &limits), Ok(()));
+        assert_pays_exactly(&keyed, &view, &payments, &limits, &proposal);
+    }
+
+    #[test]
+    fn ordinary_payments_that_the_coins_cover_are_always_drafted(
+        amounts in amounts(), due in proptest::collection::vec(KAS / 5..20 * KAS, 1..6), rate in 1u64..3_000,
+    ) {
+        let keyed = keyed(2, 3);
+        let payments: Vec<Payment> = (0..).zip(&due).map(|(number, amount)| payment(number, *amount)).collect();
+        let mut view = keyed.view(&[amounts, vec![due.iter().sum::<u64>() + KAS]].concat());
+        view.fee_rate = FeeRate::new(rate);
+
+        let proposal = draft(&keyed.group, &view, &payments, &LIMITS, &BTreeSet::new(), &[]);
+
+        prop_assert_eq!(check(&keyed.group, &view, &proposal?, &payments, &LIMITS), Ok(()));
     }
 
     #[test]
