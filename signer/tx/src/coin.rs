@@ -102,7 +102,7 @@ impl ChainView {
         })
     }
 
-    fn is_deep_enough(&self, group: &Group, coin: &Coin) -> bool {
+    pub(crate) fn is_deep_enough(&self, group: &Group, coin: &Coin) -> bool {
         let (depths, depth) = (group.depths(), self.depth(coin));
         // Most coins are deep enough for both cases, so it does not matter who made them.
         let is_old = !coin.coinbase && depth >= depths.coin.max(depths.deposit);

@@ -13,11 +13,15 @@ use igra_group::{Group, Sompi};
 use crate::{
     ChainView, Coin, EventKey, FeeLimits, FeeRate, LEAST_CONSOLIDATED, MAX_INPUTS, MAX_PAYMENTS,
     MINIMUM_SOMPI_PER_GRAM, Masses, Outpoint, Output, Payment, Proposal, ProposalKind, Script, Tag, exit,
-    fee::{refuse_over_limits, settle},
+    fee::{refuse_over_limits, settle, wanted_fee},
+    funds::Costs,
     payload,
 };
 
 pub use error::{DraftError, TOO_MANY_COINS};
+
+// If a batch breaks a limit, at most so many coins are added to it. Beyond that, two transactions are cheaper.
+const MAX_EXTRA_COINS: usize = 2;
 
 /// The purpose of a draft.
 #[derive(Clone, Copy, Debug)]
@@ -35,6 +39,9 @@ pub enum Purpose<'a> {
     Sweep(&'a BTreeSet<Outpoint>),
     /// Move all coins, as many as fit, to the script of the successor.
     Migrate(&'a Script),
+    /// Combine coins so that the next transaction can pay as much more as possible. It is a consolidation of the coins
+    /// that come after those which that transaction spends anyway.
+    Merge,
 }
 
 /// An order for a draft, with its limits.
@@ -72,7 +79,8 @@ impl<'a> Draft<'a> {
 /// know of each other's drafts take the same coin for the same events, and mostly different coins for different events.
 ///
 /// Otherwise the largest coins are added until payments and fee are covered. Equal coins are taken in the order of
-/// their outpoints. The rest goes back to the group, or into the fee if it would be dust and the limits allow it.
+/// their outpoints. The rest goes back to the group. It goes into the fee only if that is then at most dust above what
+/// the rate asks for. If neither is possible, another coin is added, and without one there is no draft.
 ///
 /// A draft for the group itself spends as many coins as fit into one transaction.
 pub fn draft(group: &Group, view: &ChainView, draft: &Draft<'_>) -> Result<Proposal, DraftError> {
@@ -172,11 +180,14 @@ fn largest(coin: &Coin) -> (Reverse<Sompi>, Outpoint) {
 
 /// The first coins in an order: as many as one transaction can spend, and one more that shows that there are others. A
 /// group may hold a hundred thousand coins, so the others are not sorted.
-fn first_by<K: Ord>(mut coins: Vec<&Coin>, order: impl Fn(&Coin) -> K) -> Vec<&Coin> {
-    const MOST: usize = MAX_INPUTS + 1;
-    if coins.len() > MOST {
-        coins.select_nth_unstable_by_key(MOST, |coin| order(coin));
-        coins.truncate(MOST);
+fn first_by<K: Ord>(coins: Vec<&Coin>, order: impl Fn(&Coin) -> K) -> Vec<&Coin> {
+    at_most(MAX_INPUTS + 1, coins, order)
+}
+
+fn at_most<K: Ord>(most: usize, mut coins: Vec<&Coin>, order: impl Fn(&Coin) -> K) -> Vec<&Coin> {
+    if coins.len() > most {
+        coins.select_nth_unstable_by_key(most, |coin| order(coin));
+        coins.truncate(most);
     }
     coins.sort_by_key(|coin| order(coin));
     coins
@@ -218,7 +229,7 @@ impl<'a> Order<'a> {
                 (ProposalKind::Pay, payments, events, home)
             }
             Purpose::Void(events) => (ProposalKind::Void, none(), events_in_order(events)?, home),
-            Purpose::Consolidate => (ProposalKind::Consolidate, none(), Vec::new(), home),
+            Purpose::Consolidate | Purpose::Merge => (ProposalKind::Consolidate, none(), Vec::new(), home),
             Purpose::Sweep(_) => (ProposalKind::Sweep, none(), Vec::new(), home),
             Purpose::Migrate(successor) => (ProposalKind::Migrate, none(), Vec::new(), successor.clone()),
         };
@@ -235,6 +246,11 @@ impl<'a> Order<'a> {
             Purpose::Consolidate => {
                 let smallest = |coin: &Coin| (coin.amount, coin.outpoint);
                 self.gather(&first_by(free().collect(), smallest), LEAST_CONSOLIDATED)
+            }
+            Purpose::Merge => {
+                let fit = Costs::of(self.group).most_inputs;
+                let coins = at_most(2 * fit - 1, free().collect(), largest);
+                self.gather(&coins[coins.len().saturating_sub(fit)..], LEAST_CONSOLIDATED)
             }
             Purpose::Sweep(chosen) => {
                 let (coins, others): (Vec<&Coin>, Vec<&Coin>) =
@@ -266,12 +282,19 @@ impl<'a> Order<'a> {
             return Ok(proposal);
         }
         let mut more = first_by(more, largest).into_iter();
+        let mut extra = 0;
         loop {
             // Without inputs this fails, even if nothing is to be paid, because nodes take no such transaction.
             let refused = match self.pay_from(&inputs) {
                 Ok(proposal) => return Ok(proposal),
                 Err(refused) => refused,
             };
+            extra += usize::from(!matches!(refused, DraftError::NotEnoughFunds { .. }));
+            let is_too_long =
+                matches!(refused, DraftError::MassOverLimit { which: "compute" | "transient", .. });
+            if is_too_long || extra > MAX_EXTRA_COINS && self.payments.len() > 1 {
+                return Err(refused);
+            }
             match more.next() {
                 Some(coin) if inputs.len() < MAX_INPUTS => inputs.insert(coin.outpoint, coin),
                 Some(_) => return Err(refused.with_coins_left()),
@@ -325,19 +348,21 @@ impl<'a> Order<'a> {
         if self.kind != ProposalKind::Pay {
             return Err(refused);
         }
-        self.without_change(inputs, available, total).map_err(|whole| match refused {
-            DraftError::NotEnoughFunds { .. } => whole,
-            other => other,
-        })
+        match (self.without_change(inputs, available, total), refused) {
+            (Ok(Some(proposal)), _) => Ok(proposal),
+            (Err(whole), DraftError::NotEnoughFunds { .. }) => Err(whole),
+            (Ok(None) | Err(_), refused) => Err(refused),
+        }
     }
 
-    /// The transaction that leaves the rest to the fee.
+    /// The transaction that leaves the rest to the fee. None if the miner would get more than dust beyond the fee that
+    /// the rate asks for.
     fn without_change(
         &self,
         inputs: &BTreeMap<Outpoint, &Coin>,
         available: Sompi,
         total: Sompi,
-    ) -> Result<Proposal, DraftError> {
+    ) -> Result<Option<Proposal>, DraftError> {
         let proposal = self.proposal(inputs, None);
         let masses = Masses::of(self.group, &proposal).ok_or(DraftError::Overflow)?;
         let needed = total.checked_add(masses.minimum_fee()).ok_or(DraftError::Overflow)?;
@@ -345,8 +370,11 @@ impl<'a> Order<'a> {
             return Err(DraftError::NotEnoughFunds { needed, available });
         }
         let fee = proposal.fee().ok_or(DraftError::Overflow)?;
+        if fee > wanted_fee(self.rate, self.limits, &masses).saturating_add(self.group.dust()) {
+            return Ok(None);
+        }
         refuse_over_limits(self.group, self.limits, &masses, fee)?;
-        Ok(proposal)
+        Ok(Some(proposal))
     }
 
     fn proposal(&self, inputs: &BTreeMap<Outpoint, &Coin>, change: Option<Output>) -> Proposal {

@@ -59,7 +59,7 @@ pub(crate) fn settle(
 }
 
 /// The fee at a rate, within what nodes relay at all and what the limits allow.
-fn wanted_fee(rate: FeeRate, limits: &FeeLimits, masses: &Masses) -> Sompi {
+pub(crate) fn wanted_fee(rate: FeeRate, limits: &FeeLimits, masses: &Masses) -> Sompi {
     let mass = if rate.is_busy() { masses.largest() } else { masses.relay_mass() };
     let wanted = Sompi(mass.saturating_mul(rate.get()));
     wanted.min(limits.most(masses)).max(masses.minimum_fee())

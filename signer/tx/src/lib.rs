@@ -65,6 +65,7 @@ mod divide;
 mod draft;
 pub mod exit;
 mod fee;
+mod funds;
 mod ids;
 pub mod kaspa;
 mod mass;
@@ -83,6 +84,7 @@ pub use combine::{CombineError, SignedTransaction, combine};
 pub use divide::divide_change;
 pub use draft::{Draft, DraftError, Purpose, TOO_MANY_COINS, draft};
 pub use fee::fee_rate;
+pub use funds::{AtOnce, Funds, Young};
 pub use ids::{EventKey, PayloadHash, ProposalId, Tag, TransactionId};
 pub use mass::{ALL_MONEY, FeeLimits, MINIMUM_SOMPI_PER_GRAM, Masses, SMALLEST_PAYMENT};
 pub use proposal::{

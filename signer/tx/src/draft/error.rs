@@ -93,6 +93,29 @@ impl DraftError {
         }
     }
 
+    /// If the coins were not enough: the sum that was needed, and the sum of those that the draft could spend.
+    pub fn lack(&self) -> Option<(Sompi, Sompi)> {
+        match self {
+            Self::NotEnoughFunds { needed, available } | Self::TooManyCoins { needed, available } => {
+                Some((*needed, *available))
+            }
+            _ => None,
+        }
+    }
+
+    /// The same error for a draft of a payment of this amount, if these coins cannot cover that either.
+    pub fn also_for(&self, amount: Sompi) -> Option<Self> {
+        match *self {
+            Self::NotEnoughFunds { available, .. } if amount >= available => {
+                Some(Self::NotEnoughFunds { needed: amount, available })
+            }
+            Self::TooManyCoins { available, .. } if amount >= available => {
+                Some(Self::TooManyCoins { needed: amount, available })
+            }
+            _ => None,
+        }
+    }
+
     /// Turns a lack of funds into too many coins, if the group holds more coins than one transaction can spend.
     pub(super) fn with_coins_left(self) -> Self {
         match self {
