@@ -9,7 +9,8 @@
 
 use std::collections::BTreeSet;
 
-use igra_tx::{DraftError, EventKey, Outpoint, Proposal, ProposalId};
+use igra_group::Sompi;
+use igra_tx::{DraftError, EventKey, Outpoint, Proposal, ProposalId, ProposalKind};
 
 use crate::{Coordinator, Millis, rules::Rules, tracked::TrackedProposal, volume::VolumeEntry};
 
@@ -61,12 +62,12 @@ impl<R: Rules> Coordinator<R> {
     }
 
     /// Groups the fresh events that are proposed now into batches, the oldest first. An event that members refused by
-    /// name gets a batch of its own, and exits are kept apart from other events.
+    /// name or hold another payment of gets a batch of its own, and exits are kept apart from other events.
     pub(crate) fn batches(&mut self, fresh: Vec<EventKey>) -> Vec<Vec<EventKey>> {
         self.under_way = self.under_way.filter(|_| self.waits_behind_until().is_some());
         let most = usize::from(self.policy.batch.most).max(1);
         let (alone, mut together): (Vec<EventKey>, Vec<EventKey>) =
-            fresh.into_iter().partition(|event| self.was_refused(event));
+            fresh.into_iter().partition(|event| self.was_refused(event) || self.is_contested(event));
         // `batch_candidates` has chosen the oldest ones by the same time.
         together.sort_by_key(|event| (self.exit_prefix(event), self.batch_ready_at(event), *event));
         let kinds = together.chunk_by(|a, b| self.exit_prefix(a) == self.exit_prefix(b));
@@ -129,8 +130,26 @@ impl<R: Rules> Coordinator<R> {
             if fits || tried.len() <= 1 {
                 return (tried, drafted.map(|draft| self.mined(draft)));
             }
-            tried.truncate(tried.len() / 2);
+            let fewer = match drafted.err().and_then(|error| error.lack()) {
+                Some((needed, available)) => self.within_lack(&tried, needed, available),
+                None => tried.len() / 2,
+            };
+            tried.truncate(fewer.clamp(1, tried.len() - 1));
         }
+    }
+
+    /// How many of the events are left if the last ones are dropped until they need no more than is available.
+    fn within_lack(&self, events: &[EventKey], mut needed: Sompi, available: Sompi) -> usize {
+        let mut kept = events.len();
+        while needed >= available && kept > 0 {
+            kept -= 1;
+            needed = needed.checked_sub(self.amount_of(&events[kept])).unwrap_or(Sompi::ZERO);
+        }
+        kept
+    }
+
+    pub(crate) fn amount_of(&self, event: &EventKey) -> Sompi {
+        self.sessions.get(event).map_or(Sompi::ZERO, |session| session.event.payment.amount)
     }
 
     /// The event and all events that contend with it for coins. Also returns the live approved proposals with which a
@@ -165,6 +184,8 @@ impl<R: Rules> Coordinator<R> {
     }
 
     fn may_join(&self, event: &EventKey) -> bool {
-        self.waiting.contains(event) && self.judge_payment(event, &[]).is_ok()
+        self.waiting.contains(event)
+            && self.has_quorum_in_reach(event, ProposalKind::Pay)
+            && self.judge_payment(event, &[]).is_ok()
     }
 }

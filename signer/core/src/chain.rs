@@ -5,7 +5,7 @@ mod reread;
 use std::collections::{BTreeMap, BTreeSet};
 
 use igra_group::{Group, Sompi};
-use igra_tx::{ChainView, Coin, EventKey, FeeRate, Outpoint, Tag, TransactionId};
+use igra_tx::{ChainView, Coin, EventKey, FeeRate, Funds, Outpoint, Tag, TransactionId};
 
 use crate::{BlockId, WalletUpdate, records::ChainRecord};
 
@@ -54,6 +54,8 @@ pub(crate) struct Chain {
     pub balance: Sompi,
     /// The sum of all coins that are deep enough to be spent, including those in `leaving`. Computed on demand.
     fit: Option<Sompi>,
+    /// How much these coins can pay. Computed on demand.
+    funds: Option<Funds>,
     /// The sum that can be spent now, and how much of it signed transactions spend. Computed on demand.
     available: Option<Sompi>,
     pub on_its_way: Option<Sompi>,
@@ -91,6 +93,7 @@ impl Chain {
             leaving: BTreeSet::new(),
             balance: Sompi::ZERO,
             fit: None,
+            funds: None,
             available: None,
             on_its_way: None,
             predecessor: BTreeMap::new(),
@@ -112,7 +115,7 @@ impl Chain {
         (self.synced, self.moved_back) = (update.synced, false);
         self.leaving = keys_of_both(&self.view.coins, &self.spent).into_iter().collect();
         self.balance = sum(self.view.coins.values());
-        self.fit = None;
+        (self.fit, self.funds) = (None, None);
         self.count_again();
     }
 
@@ -156,7 +159,7 @@ impl Chain {
     fn judge_coins_of(&mut self, transaction: &TransactionId) {
         let coin = |index| Outpoint { transaction: *transaction, index };
         if self.view.coins.range(coin(0)..=coin(u32::MAX)).next().is_some() {
-            self.fit = None;
+            (self.fit, self.funds) = (None, None);
         }
     }
 
@@ -284,6 +287,16 @@ impl Chain {
         let available = fit.checked_sub(leaving).unwrap_or(Sompi::ZERO);
         (self.fit, self.available) = (Some(fit), Some(available));
         available
+    }
+
+    /// How much the coins that the wallet shows can pay.
+    pub(crate) fn funds_now(&self, group: &Group) -> Funds {
+        self.funds.unwrap_or_else(|| Funds::of(group, &self.view))
+    }
+
+    /// The same, and it remembers the answer.
+    pub(crate) fn funds(&mut self, group: &Group) -> Funds {
+        *self.funds.get_or_insert_with(|| Funds::of(group, &self.view))
     }
 
     /// The sum of the coins that can be spent now.

@@ -83,7 +83,8 @@ impl<R: Rules> Coordinator<R> {
         let tied: BTreeSet<MemberIndex> =
             self.tied_elsewhere(body).into_iter().chain(self.refusing(tracked)).collect();
         let free = usize::from(self.group.threshold().members()) - tied.len();
-        free >= needed && self.validate(body).is_ok()
+        let is_in_reach = |event: &EventKey| self.has_quorum_in_reach(event, body.kind);
+        free >= needed && body.events.iter().all(is_in_reach) && self.validate(body).is_ok()
     }
 
     /// Members that refused it within the last round of views.

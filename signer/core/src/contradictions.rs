@@ -1,8 +1,8 @@
 //! Handles an event for which members were told different payments.
 //!
 //! Each member keeps the payment that it verified first, and sends its evidence to members that hold another one. If no
-//! payment can get a quorum, the event cannot be paid any more. It then does not hold up other events, and members void
-//! it if anything was approved for it.
+//! payment can get a quorum, the event cannot be paid any more. Members then void it if an approval of it
+//! holds a coin. `aside.rs` keeps it from holding up other events.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -68,16 +68,31 @@ impl<R: Rules> Coordinator<R> {
 
     /// Whether members hold different payments for the event, so that none of these can get a quorum.
     pub(crate) fn is_split(&self, event: &EventKey) -> bool {
-        let Some(session) = self.sessions.get(event).filter(|session| !session.held_payments.is_empty())
-        else {
-            return false;
-        };
-        let others = session.held_payments.iter().map(|(member, other)| (*member, other.payload));
-        let held: BTreeMap<MemberIndex, PayloadHash> =
-            others.chain([(self.me, session.event.payment.payload)]).collect();
+        let Some(held) = self.payments_by_member(event) else { return false };
         let spare = usize::from(self.group.threshold().members() - self.group.quorum().get());
         let payloads: BTreeSet<&PayloadHash> = held.values().collect();
         payloads.into_iter().all(|payload| held.values().filter(|other| *other != payload).count() > spare)
+    }
+
+    /// The payment that each member is known to hold, this signer included. None if no other member has shown one.
+    pub(crate) fn payments_by_member(&self, event: &EventKey) -> Option<BTreeMap<MemberIndex, PayloadHash>> {
+        let session = self.sessions.get(event).filter(|session| !session.held_payments.is_empty())?;
+        let others = session.held_payments.iter().map(|(member, other)| (*member, other.payload));
+        Some(others.chain([(self.me, session.event.payment.payload)]).collect())
+    }
+
+    /// The members that are known to hold another payment than this signer.
+    pub(crate) fn told_otherwise(&self, event: &EventKey) -> impl Iterator<Item = MemberIndex> {
+        self.sessions.get(event).into_iter().flat_map(|session| {
+            let differs =
+                |(_, other): &(&MemberIndex, &HeldPayment)| other.payload != session.event.payment.payload;
+            session.held_payments.iter().filter(differs).map(|(member, _)| *member)
+        })
+    }
+
+    /// Whether some member is known to hold another payment than this signer.
+    pub(crate) fn is_contested(&self, event: &EventKey) -> bool {
+        self.told_otherwise(event).next().is_some()
     }
 
     /// Sends this signer's evidence to members whose payment is not known here. Members with another payment answer

@@ -22,6 +22,7 @@ use crate::{
     history::Histories,
     intake::Verifying,
     internal::Internal,
+    merge::Merging,
     messages::{DuplicateFilter, Message, Propose, Status},
     overview::Ended,
     own_messages::Sent,
@@ -105,6 +106,7 @@ pub struct Coordinator<R: Rules = Strict> {
     pub(crate) proposals: TrackedProposals,
     /// The group's own transactions, which name no event.
     pub(crate) internal: Internal,
+    pub(crate) merging: Merging,
     pub(crate) signing: BTreeMap<ProposalId, Signing>,
     pub(crate) outbox: BTreeMap<TransactionId, Submission>,
     /// When to submit which transaction of the outbox. Accepted ones are not in it.
@@ -149,7 +151,7 @@ pub struct Coordinator<R: Rules = Strict> {
     pub(crate) held: BTreeSet<EventKey>,
     /// When the next fresh event has waited long enough for company.
     pub(crate) ripening: Option<Millis>,
-    /// Set if no coins were left for fresh events. They are tried again at this time, or as soon as the node shows
+    /// Set if a draft for fresh events failed. They are tried again at this time, or as soon as the node shows
     /// other coins.
     pub(crate) lacks_coins_until: Option<Millis>,
     /// The payment behind which fresh events wait.
@@ -210,6 +212,7 @@ impl<R: Rules> Coordinator<R> {
             reopened: Reopened::default(),
             proposals: TrackedProposals::default(),
             internal: Internal::default(),
+            merging: Merging::default(),
             signing: BTreeMap::new(),
             outbox: BTreeMap::new(),
             submissions: BTreeSet::new(),
@@ -300,6 +303,7 @@ impl<R: Rules> Coordinator<R> {
             Input::Policy(policy) => {
                 self.policy_digest = policy.digest();
                 self.policy = policy;
+                self.lacks_coins_until = None;
                 self.check_confirmed_successor(step);
                 self.proofs.policy_changed(self.now.monotonic);
                 self.recall_spent();

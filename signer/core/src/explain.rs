@@ -3,17 +3,19 @@
 //! The API, the commands and the web page show the same sentence. It says what one member knows. Another member may
 //! know more, and the sentence names it where that helps.
 
+mod funds;
 mod members;
 
 use std::fmt;
 
-use igra_group::Sompi;
 use igra_tx::{ProposalKind, TransactionId};
 use members::list;
 use schemars::JsonSchema;
 use serde::Serialize;
 
 use crate::{Denial, DenialCode, GroupView, MemberView, SessionState, SessionView, UnixSeconds};
+
+pub(crate) use funds::with_remedy;
 
 /// Why a payment is where it is.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
@@ -381,36 +383,6 @@ impl Case<'_> {
         let view = self.group;
         let waits = view.predecessor.as_ref().is_some_and(|from| from.begun.is_none());
         self.now.is_some() && view.node_synced && !view.stopped && view.quarantine.is_none() && !waits
-    }
-
-    fn without_transaction(&self, blocked: &str) -> Explanation {
-        let GroupView { balance, spendable, address, .. } = self.group;
-        let amount = self.event.amount.unwrap_or(Sompi::ZERO);
-        if let Some(missing) = amount.checked_sub(*balance).filter(|missing| *missing > Sompi::ZERO) {
-            return Explanation::new(
-                Reason::FundsMissing,
-                format!(
-                    "The group has {balance} and the payment needs {amount}: pay {missing} and a little for the fee to \
-                     {address}, and it goes on by itself."
-                ),
-            );
-        }
-        if amount > *spendable || self.event.funds_under_way {
-            return Explanation::new(
-                Reason::FundsUnderWay,
-                format!(
-                    "The payment needs {amount}, and transactions under way hold too much of the group's {balance}: it goes on \
-                     by itself when they are deep enough in the chain."
-                ),
-            );
-        }
-        Explanation::new(
-            Reason::NoTransaction,
-            format!(
-                "No transaction can be made for it now ({blocked}): members try again whenever the group's coins or the \
-                 policy change, and if the fee stands in the way, `fee` in the policy has to allow more."
-            ),
-        )
     }
 
     fn signer_down(&self, known: &str) -> Explanation {

@@ -14,7 +14,6 @@ use crate::{
     messages::{Message, Propose},
     records::ApprovalRecord,
     rules::Rules,
-    session::Session,
     tracked::TrackedProposal,
     validate::Refusal,
 };
@@ -48,10 +47,10 @@ pub(crate) struct Internal {
 }
 
 /// The proposal that this signer would propose now.
-enum Wanted {
+pub(crate) enum Wanted {
     /// None is needed, or a signed transaction already does what is needed.
     Nothing,
-    /// One is needed, but proposals for events hold its coins and still make progress.
+    /// One is needed, but it is proposed already, or proposals for events hold its coins and still make progress.
     Later,
     Draft(Result<Proposal, DraftError>),
 }
@@ -109,7 +108,7 @@ impl<R: Rules> Coordinator<R> {
     }
 
     /// Whether a proposal is not fully signed yet, but can still succeed.
-    fn is_under_way(&self, id: &ProposalId) -> bool {
+    pub(crate) fn is_under_way(&self, id: &ProposalId) -> bool {
         self.proposals.get(id).is_some_and(|tracked| {
             tracked.is_live() && tracked.assembled.is_none() && !self.is_outspent(tracked)
         })
@@ -186,7 +185,7 @@ impl<R: Rules> Coordinator<R> {
 
     /// Drafts the proposal that is needed now and that this signer may approve: a sweep, a migration, or a
     /// consolidation if neither is needed. If there is a successor, every other round of views is for sweeps.
-    fn draft_internal(&self) -> Wanted {
+    fn draft_internal(&mut self) -> Wanted {
         if !self.chain.synced {
             return Wanted::Nothing;
         }
@@ -207,7 +206,11 @@ impl<R: Rules> Coordinator<R> {
             return sweep;
         }
         // Coins that cannot be swept do not hold up anything else.
-        match self.draft_move_or_consolidation(successor) {
+        let other = match successor.is_none() && free(ProposalKind::Consolidate) && self.needs_merge() {
+            true => self.draft_merge(),
+            false => self.draft_move_or_consolidation(successor),
+        };
+        match other {
             Wanted::Nothing => sweep,
             other => other,
         }
@@ -247,7 +250,11 @@ impl<R: Rules> Coordinator<R> {
     /// Drafts a proposal without the coins that proposals for events hold. All but exits carry the tags too. After a
     /// whole round of views without success, only signed transactions keep their coins. `all_in` says whether a set has
     /// all coins that the purpose is about.
-    fn draft_from(&self, all_in: impl Fn(&BTreeSet<Outpoint>) -> bool, purpose: &Purpose<'_>) -> Wanted {
+    pub(crate) fn draft_from(
+        &self,
+        all_in: impl Fn(&BTreeSet<Outpoint>) -> bool,
+        purpose: &Purpose<'_>,
+    ) -> Wanted {
         // A signed transaction that pays too low a fee by now may be drafted again.
         let on_its_way = |tracked: &TrackedProposal| {
             tracked.is_live()
@@ -255,7 +262,8 @@ impl<R: Rules> Coordinator<R> {
         };
         let taken = |tracked: &TrackedProposal| on_its_way(tracked) && self.may_be_taken(tracked);
         let held = |tracked: &TrackedProposal| {
-            !tracked.events.is_empty() && tracked.has_approvals() || on_its_way(tracked)
+            !tracked.events.is_empty() && tracked.has_approvals() && !self.is_stalled(tracked)
+                || on_its_way(tracked)
         };
         let members = u32::from(self.group.threshold().members());
         let nothing = BTreeSet::new();
@@ -273,13 +281,18 @@ impl<R: Rules> Coordinator<R> {
         let limits = &self.policy.fee;
         let order = Draft { purpose: *purpose, tags: &tags, limits, avoid: &avoid, must_share: &[] };
         let drafted = draft(&self.group, &self.chain.view, &order);
-        Wanted::Draft(drafted.map(|proposal| self.with_enough_coins(proposal)))
+        // A merge is there to make a coin as large as possible.
+        let divides = !matches!(purpose, Purpose::Merge);
+        Wanted::Draft(
+            drafted.map(|proposal| if divides { self.with_enough_coins(proposal) } else { proposal }),
+        )
     }
 
     /// Judges the purpose and the fee of a proposal that names no event.
     pub(crate) fn judge_internal(&self, proposal: &Proposal) -> Result<(), Refusal> {
         match proposal.kind {
             ProposalKind::Sweep => self.judge_sweep(proposal)?,
+            ProposalKind::Consolidate if self.needs_merge() => {}
             ProposalKind::Consolidate => self.may_consolidate()?,
             // The check of the transaction looks at the address that it pays.
             ProposalKind::Migrate => {}
@@ -303,11 +316,8 @@ impl<R: Rules> Coordinator<R> {
         if self.chain.view.fee_rate.get() > rules.max_sompi_per_gram {
             return refused("consolidate.max_sompi_per_gram");
         }
-        // A payment that the largest coins together cannot cover waits for a consolidation, so it does not forbid one.
-        let needs_larger_coins =
-            |event: &EventKey| self.sessions.get(event).is_some_and(Session::needs_larger_coins);
         let allowed = |event: &EventKey| self.verdict_on(event) == Some(crate::Verdict::Allow);
-        match self.waiting.iter().any(|event| !needs_larger_coins(event) && allowed(event)) {
+        match self.waiting.iter().any(allowed) {
             true => refused("consolidate.idle"),
             false => Ok(()),
         }
@@ -315,7 +325,7 @@ impl<R: Rules> Coordinator<R> {
 
     /// Checks that the fees that this signer approved within the window stay within the cap, including this one. A
     /// proposal that shares an input with this one does not count, because the chain accepts only one of the two.
-    fn judge_internal_fee(&self, proposal: &Proposal) -> Result<(), Refusal> {
+    pub(crate) fn judge_internal_fee(&self, proposal: &Proposal) -> Result<(), Refusal> {
         let rules = &self.policy.internal.fees;
         let fee = self.capped_fee(proposal);
         if fee == Sompi::ZERO {

@@ -4,11 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use igra_tx::{EventKey, TransactionId};
 
-use crate::{
-    Coordinator, UnixSeconds, Verdict,
-    rules::Rules,
-    session::{Session, Shortage},
-};
+use crate::{Coordinator, UnixSeconds, Verdict, rules::Rules, session::Session};
 
 /// In seconds since the event became payable. A payment without an obstacle takes only a few seconds.
 const STUCK_AFTER: u64 = 600;
@@ -115,8 +111,8 @@ impl<R: Rules> Coordinator<R> {
         match (&session.verdict, &session.shortage) {
             (Some(Verdict::Hold { .. }), _) => OpenState::Held,
             (Some(Verdict::Deny { .. }), _) => OpenState::Refused,
-            (Some(Verdict::Allow) | None, Some(Shortage::Missing(_))) => OpenState::LacksFunds,
-            (Some(Verdict::Allow) | None, Some(Shortage::UnderWay(_))) => OpenState::FundsUnderWay,
+            (Some(Verdict::Allow) | None, Some(shortage)) if shortage.passes() => OpenState::FundsUnderWay,
+            (Some(Verdict::Allow) | None, Some(_)) => OpenState::LacksFunds,
             // Without its node, this signer does not see which events the others have paid.
             (Some(Verdict::Allow) | None, None) if self.chain.synced && session.is_overdue(now) => {
                 OpenState::Stuck

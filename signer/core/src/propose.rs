@@ -1,6 +1,9 @@
 //! Decides what to do for each waiting event: answer a proposal, propose one, or wait.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    cell::OnceCell,
+    collections::{BTreeMap, BTreeSet},
+};
 
 use igra_group::{MemberIndex, Sompi};
 use igra_tx::{DraftError, EventKey, Outpoint, Proposal, ProposalId, ProposalKind};
@@ -8,10 +11,10 @@ use igra_tx::{DraftError, EventKey, Outpoint, Proposal, ProposalId, ProposalKind
 use crate::{
     Coordinator, DenialCode, Millis, Note, Step, To, Verdict,
     chain::keys_of_both,
+    explain::with_remedy,
     messages::{Message, Propose, Refuse},
     recheck::SLICE,
     rules::Rules,
-    session::Shortage,
     tracked::TrackedProposal,
     validate::Refusal,
 };
@@ -19,6 +22,8 @@ use crate::{
 // If payments under way hold the group's coins, a draft for fresh events fails. It is tried again after this time, and
 // not with each new event.
 const COINS_AGAIN: Millis = Millis(100);
+// So many characters of the cause of a refusal are kept.
+const MAX_DETAIL: usize = 100;
 
 impl<R: Rules> Coordinator<R> {
     /// Looks at the waiting events that something changed for. Answers the proposals for them, and makes
@@ -34,11 +39,12 @@ impl<R: Rules> Coordinator<R> {
         self.chain.on_its_way = Some(on_its_way);
         let free = available.checked_sub(on_its_way).unwrap_or(Sompi::ZERO);
         let (mut open, mut proposed_ids) = (BTreeSet::new(), Vec::new());
+        let voids_in_turn = OnceCell::new();
         for event in self.next_slice(goes_on) {
             // A payment of an event with live approvals shares a coin with them, so it may spend coins of signed
             // transactions.
             let available = if self.is_fresh(&event) { free } else { available };
-            let wanted = self.is_wanted_now(&event, available, step);
+            let wanted = self.is_wanted_now(&event, available, &voids_in_turn, step);
             if let Some(session) = self.sessions.get_mut(&event) {
                 session.note_payable(self.now.utc);
             }
@@ -136,9 +142,18 @@ impl<R: Rules> Coordinator<R> {
         }
         self.lacks_coins_until = None;
         let to_sweep = self.coins_left_to_sweep(&batches);
+        // The coins only get fewer here. So if they do not cover one payment, no draft is needed for one as large.
+        let mut lack: Option<DraftError> = None;
         for mut batch in batches {
             let yields = !to_sweep.is_empty() && self.exit_prefix_of_all(&batch).is_some();
-            while !batch.is_empty() {
+            loop {
+                batch.retain(|event| {
+                    let error = lack.as_ref().and_then(|lack| lack.also_for(self.amount_of(event)));
+                    error.inspect(|error| self.cannot_draft(event, error, step)).is_none()
+                });
+                if batch.is_empty() {
+                    break;
+                }
                 let mut avoid = self.coins_of_others(&BTreeSet::new());
                 if yields {
                     avoid.extend(&to_sweep);
@@ -146,11 +161,13 @@ impl<R: Rules> Coordinator<R> {
                 let (tried, drafted) = self.draft_batch(&batch, &avoid);
                 match &drafted {
                     Ok(proposal) => self.wait_behind(proposal.id()),
-                    Err(DraftError::NotEnoughFunds { .. }) => {
+                    Err(error) => {
                         self.lacks_coins_until =
                             Some(Millis(self.now.monotonic.0.saturating_add(COINS_AGAIN.0)));
+                        if !yields && error.lack().is_some() {
+                            lack = Some(error.clone());
+                        }
                     }
-                    Err(_) => {}
                 }
                 let waits_for_sweep = yields && drafted.is_err();
                 self.propose_or_say_why(&tried, drafted, step);
@@ -173,8 +190,15 @@ impl<R: Rules> Coordinator<R> {
     }
 
     /// Whether this signer could do something for the event now.
-    fn is_wanted_now(&mut self, event: &EventKey, available: Sompi, step: &mut Step) -> bool {
+    fn is_wanted_now(
+        &mut self,
+        event: &EventKey,
+        available: Sompi,
+        voids_in_turn: &OnceCell<BTreeSet<EventKey>>,
+        step: &mut Step,
+    ) -> bool {
         self.take_verdict(event, step);
+        self.merging.events.remove(event);
         let Some(session) = self.sessions.get(event) else { return false };
         let spare = usize::from(self.group.quorum().tolerates_stopped(self.group.threshold()));
         let allowed = session.verdict == Some(Verdict::Allow);
@@ -185,7 +209,10 @@ impl<R: Rules> Coordinator<R> {
             return false;
         }
         if self.needs_void(event) {
-            return available > Sompi::ZERO;
+            let is_in_turn = || voids_in_turn.get_or_init(|| self.voids_in_turn()).contains(event);
+            return available > Sompi::ZERO
+                && self.has_quorum_in_reach(event, ProposalKind::Void)
+                && (!self.void_takes_turns(event) || is_in_turn());
         }
         if self.is_split(event) {
             self.cannot_pay(
@@ -194,7 +221,20 @@ impl<R: Rules> Coordinator<R> {
             );
             return false;
         }
-        allowed && !self.awaits_proof(event) && !self.is_complete(event) && self.has_funds(event, available)
+        if !allowed || self.awaits_proof(event) || self.is_complete(event) {
+            return false;
+        }
+        if !self.has_quorum_in_reach(event, ProposalKind::Pay) {
+            let why = (!self.bound_to_spent_coins(event).is_empty()).then_some(
+                "members that are needed approved a transaction for it whose coins another one has spent: it goes on \
+                 when that one is final, or when enough other members can be reached",
+            );
+            if let Some(session) = self.sessions.get_mut(event) {
+                (session.blocked, session.shortage) = (why.map(str::to_owned), None);
+            }
+            return false;
+        }
+        self.has_funds(event, available)
     }
 
     /// Asks the policy for a new verdict, and reports it if it differs from the last one.
@@ -242,23 +282,6 @@ impl<R: Rules> Coordinator<R> {
         body.inputs.iter().filter_map(|coin| spender(&coin.outpoint)).any(|by| Some(by) != tracked.assembled)
     }
 
-    fn has_funds(&mut self, event: &EventKey, available: Sompi) -> bool {
-        let balance = self.chain.balance;
-        let Some(session) = self.sessions.get_mut(event) else { return false };
-        let needed = session.event.payment.amount;
-        let enough = available >= needed && available > Sompi::ZERO;
-        session.shortage = match enough {
-            true => None,
-            false if balance < needed || balance == Sompi::ZERO => {
-                Some(Shortage::Missing(format!("the payment needs {needed}, the group has {balance}")))
-            }
-            false => Some(Shortage::UnderWay(format!(
-                "the payment needs {needed}, and of the group's {balance} only {available} can be spent now"
-            ))),
-        };
-        enough
-    }
-
     /// Judges a proposal: approves it, or says once why not.
     pub(crate) fn answer(&mut self, id: ProposalId, view: u64, step: &mut Step) {
         let Some(tracked) = self.proposals.get(&id) else { return };
@@ -299,10 +322,13 @@ impl<R: Rules> Coordinator<R> {
     pub(crate) fn take_refusal(&mut self, from: MemberIndex, refuse: &Refuse) {
         let Some(tracked) = self.proposals.get_mut(&refuse.proposal) else { return };
         tracked.refusals.insert(from, refuse.view);
+        // People read this text of a peer in terminals and pages.
+        let is_plain = |letter: &char| letter.is_ascii_graphic() || *letter == ' ';
+        let detail: String = refuse.detail.chars().filter(is_plain).take(MAX_DETAIL).collect();
         let named = |event: &&EventKey| refuse.events.is_empty() || refuse.events.contains(event);
         for event in tracked.events.iter().filter(named) {
             let Some(session) = self.sessions.get_mut(event) else { continue };
-            session.refusals.insert(from, refuse.code);
+            session.refusals.insert(from, (refuse.code, detail.clone()));
             if !refuse.events.is_empty() {
                 session.refused_by_name.insert(from, refuse.view);
             }
@@ -360,7 +386,7 @@ impl<R: Rules> Coordinator<R> {
     }
 
     fn cannot_draft(&mut self, event: &EventKey, error: &DraftError, step: &mut Step) {
-        self.cannot_pay(event, error);
+        self.cannot_pay(event, with_remedy(error));
         let Some(session) = self.sessions.get_mut(event) else { return };
         // The amounts in the text change with each attempt, so each kind of error is reported only once.
         if session.told_faults.insert(error.code()) {
@@ -381,7 +407,9 @@ impl<R: Rules> Coordinator<R> {
     pub(crate) fn coins_of_others(&self, events: &BTreeSet<EventKey>) -> BTreeSet<Outpoint> {
         let may_lie = self.group.quorum().tolerates_lying(self.group.threshold());
         let stuck = self.views.failures >= u32::from(self.group.threshold().members());
-        let holds = |tracked: &TrackedProposal| tracked.is_backed(may_lie) || self.is_proposed_now(tracked);
+        let holds = |tracked: &TrackedProposal| {
+            (tracked.is_backed(may_lie) || self.is_proposed_now(tracked)) && !self.is_stalled(tracked)
+        };
         self.coins_to_avoid(events, |tracked| holds(tracked) && (!stuck || self.may_be_taken(tracked)))
     }
 

@@ -144,6 +144,7 @@ impl<R: Rules> Coordinator<R> {
             self.waiting.remove(&event, &session.event.source);
         }
         self.held.remove(&event);
+        self.merging.events.remove(&event);
         self.wanted.set(event, None);
         self.unproposed.set(event, None);
     }

@@ -8,7 +8,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Millis, RefusalCode, UnixSeconds, Verdict, VerifiedEvent, contradictions::HeldPayment,
+    Millis, RefusalCode, Shortage, UnixSeconds, Verdict, VerifiedEvent, contradictions::HeldPayment,
     records::EventRecord, void::Objection,
 };
 
@@ -67,8 +67,8 @@ pub(crate) struct Session {
     pub told_faults: BTreeSet<&'static str>,
     /// The last verdict of the policy.
     pub verdict: Option<Verdict>,
-    /// The last refusals by members.
-    pub refusals: BTreeMap<MemberIndex, RefusalCode>,
+    /// The last refusals by members, each with its detail.
+    pub refusals: BTreeMap<MemberIndex, (RefusalCode, String)>,
     /// Members that named it as the reason of a refusal, with the view of the refusal.
     pub refused_by_name: BTreeMap<MemberIndex, u64>,
     /// This signer's own objections to paying it.
@@ -81,29 +81,7 @@ pub(crate) struct Session {
     pub held_payments: BTreeMap<MemberIndex, HeldPayment>,
 }
 
-/// Why the group has too little money for an event now, in words.
-#[derive(Clone, Debug)]
-pub(crate) enum Shortage {
-    /// All its coins together are not enough.
-    Missing(String),
-    /// Its coins are enough, and some of them cannot be spent yet.
-    UnderWay(String),
-}
-
-impl Shortage {
-    pub(crate) fn text(&self) -> &str {
-        match self {
-            Self::Missing(text) | Self::UnderWay(text) => text,
-        }
-    }
-}
-
 impl Session {
-    /// Whether a draft failed because it needed more coins than one transaction can spend.
-    pub(crate) fn needs_larger_coins(&self) -> bool {
-        self.told_faults.contains(igra_tx::TOO_MANY_COINS)
-    }
-
     pub(crate) fn new(record: EventRecord, since: Millis) -> Self {
         Self {
             event: record.event,

@@ -1,6 +1,7 @@
 //! Groups, events and signers for tests. The keys are real; there is no disk, network or Kaspa node.
 
 mod disk;
+mod trio;
 
 use std::sync::Arc;
 
@@ -23,6 +24,8 @@ use crate::{
     messages::{self, EndedEvent, Header, Hello, Message, Standing},
     session::Session,
 };
+
+pub(crate) use trio::{HOP_MS, Trio};
 
 pub(crate) const DEPTHS: Depths = Depths { coin: 2, deposit: 5, settled: 10, final_: 30 };
 pub(crate) const TIMING: Timing = Timing {

@@ -1,6 +1,6 @@
 //! Checks a proposal before this signer approves it. This is the whole check, except for the sender.
 
-use igra_tx::{EventKey, Outpoint, Payment, Proposal, ProposalKind, Terms, check, check_again};
+use igra_tx::{CheckError, EventKey, Outpoint, Payment, Proposal, ProposalKind, Terms, check, check_again};
 
 use crate::{
     Coordinator, DenialCode, RefusalCode, Verdict, VerifiedEvent,
@@ -176,6 +176,7 @@ impl<R: Rules> Coordinator<R> {
         let terms = self.terms(proposal, &payments);
         check(&self.group, &self.chain.view, proposal, &terms).map_err(|error| Refusal {
             outpoints: error.outpoints(),
+            events: paid_otherwise(proposal, &payments, &error),
             ..Refusal::new(RefusalCode::Check, error.code())
         })?;
         let outpoints = proposal.inputs.iter().map(|coin| coin.outpoint);
@@ -229,6 +230,7 @@ impl<R: Rules> Coordinator<R> {
                     && apart(tracked)
                     && tracked.is_live()
                     && !self.is_outspent(tracked)
+                    && !self.is_stalled(tracked)
             })
         };
         let reserved: Vec<Outpoint> = proposal.outpoints().into_iter().filter(reserved).collect();
@@ -266,4 +268,16 @@ impl<R: Rules> Coordinator<R> {
         let told: &VerifiedEvent = &session.event;
         Some(self.policy.verdict(told, session.seen, approved, &self.volumes, beside, self.now.utc))
     }
+}
+
+/// If a check failed because of a payment: all events that the proposal pays otherwise than they were verified here.
+fn paid_otherwise(proposal: &Proposal, payments: &[Payment], error: &CheckError) -> Vec<EventKey> {
+    if !matches!(error, CheckError::Amount { .. } | CheckError::Recipient(_)) {
+        return Vec::new();
+    }
+    // The check came so far, so there is one payment for each event, in the order of the outputs.
+    let pairs = payments.iter().zip(&proposal.outputs);
+    let differing =
+        pairs.filter(|(due, output)| (&due.recipient, due.amount) != (&output.script, output.amount));
+    differing.map(|(due, _)| due.event).collect()
 }

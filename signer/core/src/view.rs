@@ -8,12 +8,8 @@ use serde::Serialize;
 
 use crate::{
     AuditHead, Coordinator, Denial, Equivocation, Family, Halt, Intervention, MemberHealth, PolicyDigest,
-    PredecessorView, QuarantineView, RefusalCode, SessionState, SourceName, SuccessorView, UnixSeconds,
-    Verdict,
-    closed::Closed,
-    records::Tombstone,
-    rules::Rules,
-    session::{Session, Shortage},
+    PredecessorView, QuarantineView, RefusalCode, SessionState, Shortage, SourceName, SuccessorView,
+    TransactionFee, UnixSeconds, Verdict, closed::Closed, records::Tombstone, rules::Rules, session::Session,
     tracked::TrackedProposal,
 };
 
@@ -45,6 +41,10 @@ pub struct SessionView {
     pub blocked: Option<String>,
     /// Whether the group has the money for it, and waits until it can spend it.
     pub funds_under_way: bool,
+    /// Why the group's coins cannot pay it now.
+    pub shortage: Option<Shortage>,
+    /// Members that are known to hold another payment under its id.
+    pub told_otherwise: Vec<MemberIndex>,
     /// Whether members hold different payments of it, and none of these can get a quorum.
     pub contradicted: bool,
     /// Whether the transaction pays the event or makes sure that it is never paid.
@@ -53,6 +53,8 @@ pub struct SessionView {
     pub proposal: Option<ProposalId>,
     /// The transaction of that proposal, or the one in the chain.
     pub transaction: Option<TransactionId>,
+    /// The fee of that transaction, if this signer approved it or saw it signed.
+    pub fee: Option<TransactionFee>,
     /// Members known to have approved the proposal.
     pub approvals: Vec<MemberIndex>,
     /// Members whose partials this signer has.
@@ -61,6 +63,8 @@ pub struct SessionView {
     pub own_approvals: Vec<ProposalId>,
     /// The code of each member's last refusal.
     pub refusals: Vec<(MemberIndex, RefusalCode)>,
+    /// The cause that each of these members gave, in at most 100 printable ASCII characters.
+    pub refusal_details: Vec<(MemberIndex, String)>,
     /// Coins that live approvals need and that this member's node does not show. No accepted transaction is known to
     /// have spent them.
     pub missing_coins: Vec<Outpoint>,
@@ -296,6 +300,9 @@ impl<R: Rules> Coordinator<R> {
             denial: None,
             blocked: None,
             funds_under_way: false,
+            shortage: None,
+            told_otherwise: Vec::new(),
+            fee: None,
             contradicted: false,
             kind: None,
             proposal: None,
@@ -304,6 +311,7 @@ impl<R: Rules> Coordinator<R> {
             partials: Vec::new(),
             own_approvals: Vec::new(),
             refusals: Vec::new(),
+            refusal_details: Vec::new(),
             missing_for: None,
             maybe_paid_by: unseen.as_ref().map(|unseen| unseen.transaction),
             missing_coins: unseen.map_or(Vec::new(), |unseen| unseen.coins),
@@ -320,6 +328,7 @@ impl<R: Rules> Coordinator<R> {
             payload: payment.map(|payment| payment.payload),
             kind: Some(tombstone.kind),
             transaction: Some(tombstone.transaction),
+            fee: self.fee_of(event, &tombstone.transaction),
             accepted_daa: Some(tombstone.daa_score),
             depth: Some(self.chain.tip_daa.saturating_sub(tombstone.daa_score)),
             maybe_paid_by: None,
@@ -350,14 +359,18 @@ impl<R: Rules> Coordinator<R> {
             first_seen: Some(session.seen),
             deadline: self.policy.deadline(told, session.seen),
             denial: self.denial_of(event),
-            blocked: match &session.shortage {
-                Some(shortage) => Some(shortage.text().to_owned()),
-                None => session.blocked.clone(),
-            },
-            funds_under_way: matches!(session.shortage, Some(Shortage::UnderWay(_))),
+            blocked: session.shortage.as_ref().map(Shortage::to_string).or_else(|| session.blocked.clone()),
+            funds_under_way: session.shortage.as_ref().is_some_and(Shortage::passes),
+            shortage: session.shortage.clone(),
+            told_otherwise: self.told_otherwise(event).collect(),
             contradicted: self.is_split(event),
             own_approvals: self.own_live_approvals(event).collect(),
-            refusals: session.refusals.iter().map(|(member, code)| (*member, *code)).collect(),
+            refusals: session.refusals.iter().map(|(member, (code, _))| (*member, *code)).collect(),
+            refusal_details: session
+                .refusals
+                .iter()
+                .map(|(member, (_, why))| (*member, why.clone()))
+                .collect(),
             missing_coins: missing.collect::<BTreeSet<Outpoint>>().into_iter().collect(),
             missing_for: self.missing_for(&lost),
             ..blank
@@ -394,6 +407,7 @@ impl<R: Rules> Coordinator<R> {
             proposal: Some(*id),
             kind: tracked.body.as_ref().map(|body| body.kind),
             transaction: tracked.transaction,
+            fee: tracked.transaction.and_then(|transaction| self.fee_of(&view.event, &transaction)),
             approvals: tracked.approvers(self.me).into_iter().collect(),
             partials: tracked.partials.keys().copied().collect(),
             ..view
@@ -405,6 +419,7 @@ impl<R: Rules> Coordinator<R> {
         SessionView {
             kind: record.link.as_ref().map(|link| link.kind),
             transaction: Some(transaction),
+            fee: self.fee_of(&view.event, &transaction),
             accepted_daa: Some(record.daa_score),
             depth: (!record.unseen).then(|| self.chain.depth(record)),
             ..view

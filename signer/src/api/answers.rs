@@ -94,6 +94,10 @@ pub struct EventAnswer {
     kind: Option<ProposalKind>,
     proposal: Option<ProposalId>,
     transaction: Option<TransactionId>,
+    /// The fee of that whole transaction. Null if this member neither approved it nor saw it signed.
+    fee_sompi: Option<String>,
+    /// The number of events that share this fee.
+    fee_shared_by: Option<u32>,
     approvals: Vec<String>,
     partials: Vec<String>,
     own_approvals: Vec<ProposalId>,
@@ -114,6 +118,8 @@ pub struct EventAnswer {
 struct RefusalAnswer {
     member: String,
     code: RefusalCode,
+    /// The cause, as that member gave it.
+    detail: String,
 }
 
 /// The answer to an order to halt.
@@ -199,8 +205,12 @@ impl EventAnswer {
             deadline,
             denial,
             blocked,
-            // The explanation says it.
+            // The explanation says these.
             funds_under_way: _,
+            shortage: _,
+            told_otherwise: _,
+            fee,
+            refusal_details,
             contradicted,
             kind,
             proposal,
@@ -215,7 +225,11 @@ impl EventAnswer {
             accepted_daa,
             depth,
         } = view;
-        let refusal = |(member, code)| RefusalAnswer { member: identity.name(member), code };
+        let refusal = |(member, code)| {
+            let detail =
+                refusal_details.iter().find(|(of, _)| *of == member).map(|(_, detail)| detail.clone());
+            RefusalAnswer { member: identity.name(member), code, detail: detail.unwrap_or_default() }
+        };
         Self {
             event,
             state,
@@ -232,6 +246,8 @@ impl EventAnswer {
             kind,
             proposal,
             transaction,
+            fee_sompi: fee.map(|fee| sompi(fee.amount)),
+            fee_shared_by: fee.map(|fee| fee.events),
             approvals: identity.names(&approvals),
             partials: identity.names(&partials),
             own_approvals,

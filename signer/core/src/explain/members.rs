@@ -1,5 +1,7 @@
 //! Finds out which members a payment waits for, and what keeps each of them from approving or signing it.
 
+use igra_tx::ProposalKind;
+
 use super::{Case, Explanation, Reason};
 use crate::{MemberView, RefusalCode};
 
@@ -17,7 +19,9 @@ enum Obstacle {
     Away,
     OtherConfiguration,
     OtherPolicy,
-    Refuses(RefusalCode),
+    OtherPayment,
+    /// With the cause in words.
+    Refuses(String),
     /// It has not answered, and no reason is known.
     Silent,
 }
@@ -76,6 +80,9 @@ impl Case<'_> {
         if member.config.is_some_and(|config| config != self.group.config) {
             return Some(Obstacle::OtherConfiguration);
         }
+        if self.event.told_otherwise.contains(&member.index) && self.event.kind != Some(ProposalKind::Void) {
+            return Some(Obstacle::OtherPayment);
+        }
         if member.quarantined {
             return Some(Obstacle::Quarantined);
         }
@@ -127,7 +134,10 @@ impl Case<'_> {
             | RefusalCode::Final
             | RefusalCode::Accepted
             | RefusalCode::NoVoidReason
-            | RefusalCode::Moved => Some(Obstacle::Refuses(code)),
+            | RefusalCode::Moved => {
+                let detail = self.event.refusal_details.iter().find(|(of, _)| *of == member.index);
+                Some(Obstacle::Refuses(cause(code, detail.map_or("", |(_, detail)| detail))))
+            }
             RefusalCode::UnknownEvent | RefusalCode::Starting | RefusalCode::Tags | RefusalCode::Reserved => {
                 None
             }
@@ -156,7 +166,7 @@ impl Obstacle {
             Self::Away => Reason::MemberAway,
             Self::OtherConfiguration => Reason::ConfigurationDiffers,
             Self::OtherPolicy => Reason::PolicyDiffers,
-            Self::Refuses(_) => Reason::Refused,
+            Self::OtherPayment | Self::Refuses(_) => Reason::Refused,
             Self::Silent => Reason::WaitsForMembers,
         }
     }
@@ -172,7 +182,8 @@ impl Obstacle {
             Self::Away => format!("{name} cannot be reached"),
             Self::OtherConfiguration => format!("{name} has another configuration of the group"),
             Self::OtherPolicy => format!("{name} has another policy and refuses"),
-            Self::Refuses(code) => format!("{name} refuses ({})", code.as_str()),
+            Self::OtherPayment => format!("{name} was told another payment under this id"),
+            Self::Refuses(cause) => format!("{name} refuses ({cause})"),
             Self::Silent => format!("no answer has come from {name}"),
         }
     }
@@ -191,9 +202,28 @@ impl Obstacle {
             Self::Away => format!("start {name} (or repair the network to it)"),
             Self::OtherConfiguration => format!("give {name} the members, quorum and depths of the others"),
             Self::OtherPolicy => format!("give {name} the policy of the others"),
+            Self::OtherPayment => {
+                format!("compare the request with the one at {name} and cancel it if it is wrong")
+            }
             Self::Refuses(_) | Self::Silent => format!("look up the payment at {name}"),
         }
     }
+}
+
+/// The code of a refusal and its cause. The detail of a failed check is a code too, so the usual ones get words.
+fn cause(code: RefusalCode, detail: &str) -> String {
+    let words = match (code, detail) {
+        (_, "") => return code.as_str().to_owned(),
+        (RefusalCode::Check, "amount") => "it was told another amount under this id",
+        (RefusalCode::Check, "recipient") => "it was told another recipient under this id",
+        (RefusalCode::Check, "unknown-coin") => "its Kaspa node does not show a coin of the transaction",
+        (RefusalCode::Check, "coin-differs") => "its Kaspa node shows a coin of the transaction otherwise",
+        (RefusalCode::Check, "too-young") => "a coin of the transaction is too young on its Kaspa node",
+        (RefusalCode::Check, "fee-too-high") => "the fee is higher than its policy allows",
+        (RefusalCode::Check, "fee-too-low") => "the fee is lower than nodes relay",
+        (_, detail) => detail,
+    };
+    format!("{}: {words}", code.as_str())
 }
 
 fn because(known: &str, kept: &[(String, Obstacle)]) -> Explanation {

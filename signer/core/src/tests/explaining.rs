@@ -159,6 +159,23 @@ fn a_member_that_refuses_under_another_policy_is_named() {
 }
 
 #[test]
+fn a_refusal_is_shown_with_its_cause_and_without_control_characters() {
+    for (detail, shown) in [
+        ("unknown-coin", "refuses (check: its Kaspa node does not show a coin of the transaction)"),
+        ("pay\u{1b}\u{202e}load", "refuses (check: payload)"),
+    ] {
+        let (signer, event, proposal) = approved(Q3);
+        let mut signer = in_company(signer);
+        let (proposal, code, detail) = (proposal.id(), RefusalCode::Check, detail.to_owned());
+        let refuse = Refuse { proposal, view: 0, code, detail, outpoints: Vec::new(), events: Vec::new() };
+
+        signer.hear(2, &Message::Refuse(refuse));
+
+        assert!(explained(&signer, &event).text.contains(shown), "{}", explained(&signer, &event));
+    }
+}
+
+#[test]
 fn the_signer_waits_for_members_that_can_approve_and_names_them_after_a_minute() {
     let (signer, event, _) = approved(Q2);
     let mut signer = in_company(signer);
