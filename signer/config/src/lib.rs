@@ -47,6 +47,7 @@ mod hex_bytes;
 mod host_port;
 mod load;
 mod policy;
+pub mod text;
 mod tokens;
 
 pub use builder::{GroupConfig, GroupConfigBuilder};

@@ -12,7 +12,7 @@ use figment::{
 use igra_group::{GroupError, ThresholdError, WalletError};
 use serde::de::DeserializeOwned;
 
-use crate::{Auth, Config, ConfigError, HostPort, Problem, error::join};
+use crate::{Auth, Config, ConfigError, HostPort, Problem, error::join, text};
 
 const PREFIX: &str = "IGRA_";
 
@@ -46,8 +46,9 @@ const TOP_KEYS: [&str; 24] = [
 
 /// Reads a strict YAML file. Environment variables do not change it.
 pub(crate) fn yaml<T: DeserializeOwned>(file: &Path, content: &[u8]) -> Result<T, ConfigError> {
+    let content = text::decode(content);
     // The reader's error would quote such a text. It may be a key file: the operator chooses the paths, and reads the error.
-    if let Ok(serde_yaml::Value::String(_) | serde_yaml::Value::Number(_)) = serde_yaml::from_slice(content) {
+    if let Ok(serde_yaml::Value::String(_) | serde_yaml::Value::Number(_)) = serde_yaml::from_str(&content) {
         return Err(Problem::at(
             file,
             "",
@@ -55,7 +56,7 @@ pub(crate) fn yaml<T: DeserializeOwned>(file: &Path, content: &[u8]) -> Result<T
         )
         .into());
     }
-    Ok(serde_yaml::from_slice(content).map_err(|error| Problem::from_yaml(file, &error))?)
+    Ok(serde_yaml::from_str(&content).map_err(|error| Problem::from_yaml(file, &error))?)
 }
 
 pub(crate) fn bytes(file: &Path) -> Result<Vec<u8>, ConfigError> {
@@ -84,7 +85,7 @@ pub(crate) fn config(
 }
 
 fn read(file: &Path) -> Result<String, ConfigError> {
-    fs::read_to_string(file).map_err(|source| ConfigError::Read { file: file.to_owned(), source })
+    Ok(text::decode(&bytes(file)?).into_owned())
 }
 
 fn problem(file: &Path, text: &str, error: FigmentError) -> Problem {

@@ -1,6 +1,7 @@
 //! Defines `policy.yaml`: what the group may pay, and who may ask for payments. Amounts are integers in sompi. Times
 //! are integers in seconds, or in milliseconds if the key ends with `Ms`.
 
+mod blank;
 pub(crate) mod hyperlane;
 pub(crate) mod layerzero;
 pub(crate) mod source;
@@ -225,6 +226,7 @@ impl PolicyFile {
     /// Checks the content of the file. The path is only for errors.
     pub fn parse(path: &Path, content: &[u8]) -> Result<Self, ConfigError> {
         let policy: Self = load::yaml(path, content)?;
+        blank::check(path, content)?;
         policy.check().map_err(|problem| Problem { file: path.to_owned(), ..problem })?;
         Ok(policy)
     }

@@ -80,7 +80,8 @@ impl TokensFile {
 
     /// Checks the content of the file. The path is only for errors, which never hold a token.
     pub fn parse(path: &Path, content: &[u8]) -> Result<Self, ConfigError> {
-        let file: Written = serde_yaml::from_slice(content).map_err(|error| unreadable(path, &error))?;
+        let file: Written =
+            serde_yaml::from_str(&crate::text::decode(content)).map_err(|error| unreadable(path, &error))?;
         let mut tokens: Vec<TokenEntry> = Vec::new();
         for (at, written) in file.tokens.into_iter().enumerate() {
             let fail = |key: &str, what: &str| Problem::at(path, format!("tokens.{at}.{key}"), what);

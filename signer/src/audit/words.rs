@@ -2,6 +2,7 @@
 
 use std::fmt::Display;
 
+pub use igra_config::text::visible;
 use igra_core::{AuditEntry, AuditFact, Denial, RequestRules, SourceName, Verdict, VerifiedEvent};
 use igra_group::MemberIndex;
 use igra_tx::{EventKey, ProposalKind};
@@ -19,18 +20,6 @@ pub fn in_words(place: u64, value: &[u8], members: &[String]) -> String {
         }
         None => format!("{:20}  {place:>6}  cannot be read", "?"),
     }
-}
-
-/// Shows control characters by their codes. Texts of people may have some, and could forge lines with them.
-pub fn visible(text: &str) -> String {
-    let mut shown = String::with_capacity(text.len());
-    for letter in text.chars() {
-        match letter.is_control() {
-            true => shown.extend(letter.escape_debug()),
-            false => shown.push(letter),
-        }
-    }
-    shown
 }
 
 fn told(fact: &AuditFact<'_>, members: &[String]) -> String {

@@ -1,6 +1,7 @@
 //! Shows the payments: those that wait and why, those under way and who has signed them, and the last ones paid and
 //! refused.
 
+use igra_config::text::visible;
 use igra_core::{
     Denial, DenialCode, Excerpt, Explanation, GroupView, Overview, Reason, RefusedEvent, SessionState,
     SessionView, UnixSeconds,
@@ -222,7 +223,7 @@ fn payment(view: &SessionView) -> Markup {
                 None => (words::id(&view.event.to_string())),
             }
             @if let Some(recipient) = &view.recipient { small { span.spoken { "to " } (words::id(recipient)) } }
-            @if let Some(memo) = view.memo.as_ref().filter(|memo| !memo.is_empty()) {
+            @if let Some(memo) = view.memo.as_ref().filter(|memo| !memo.is_empty()).map(|memo| visible(memo)) {
                 small.memo title=(memo) { bdi { (memo) } }
             }
         }
@@ -273,7 +274,7 @@ pub(super) fn refused(
 }
 
 fn sentence(denial: &Denial, network: Network, recipient: Option<&str>) -> Markup {
-    let (actual, allowed) = (words::regrouped(&denial.actual), words::regrouped(&denial.allowed));
+    let (actual, allowed) = (words::regrouped(&visible(&denial.actual)), words::regrouped(&denial.allowed));
     html! {
         @match denial.code {
             DenialCode::SourceUnknown => { "The policy has no source " bdi { (actual) } "." },

@@ -181,6 +181,14 @@ async fn a_text_from_a_client_cannot_add_markup_to_the_page() {
 }
 
 #[tokio::test]
+async fn a_memo_cannot_reverse_text_on_the_page() {
+    let mut trio = empty();
+    trio.ask("payroll", 2, "5", "refund \u{202e}001");
+    let page = serve(trio, OPEN).await.page().await;
+    assert!(page.contains(r"refund \u{202e}001") && !page.contains('\u{202e}'), "{page}");
+}
+
+#[tokio::test]
 async fn all_payments_that_wait_are_counted_and_a_stuck_one_comes_before_held_ones() {
     let mut trio = Trio::new(HOUR);
     trio.deposit(200_000);

@@ -1,5 +1,6 @@
 //! Formats amounts, times and ids for people.
 
+use igra_config::text::visible;
 use igra_core::UnixSeconds;
 use igra_group::Sompi;
 use maud::{Markup, html};
@@ -91,7 +92,7 @@ pub(super) fn id(text: &str) -> Markup {
 /// A sentence of the core. Commands in it are between backticks.
 pub(super) fn prose(text: &str) -> Markup {
     html! {
-        @for (place, part) in regrouped(text).split('`').enumerate() {
+        @for (place, part) in regrouped(&visible(text)).split('`').enumerate() {
             @if place % 2 == 0 { (part) } @else { code { (part) } }
         }
     }
