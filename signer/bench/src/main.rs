@@ -5,6 +5,7 @@
 mod coins;
 mod core;
 mod kit;
+mod list;
 mod pair;
 mod past;
 mod rewards;
@@ -13,12 +14,13 @@ mod timing;
 mod tx;
 
 /// All parts, with the names by which one of them can be asked for.
-const PARTS: [(&str, fn()); 6] = [
+const PARTS: [(&str, fn()); 7] = [
     ("tx", tx::benches),
     ("core", core::benches),
     ("coins", coins::benches),
     ("rewards", rewards::benches),
     ("past", past::benches),
+    ("list", list::report),
     ("simulator", simulator::report),
 ];
 

@@ -1,8 +1,9 @@
 //! The JSON form of a signed request: what clients send, and what `igra-signer approve` reads and writes.
 
+use igra_config::text;
 use igra_group::{GroupId, Network, Sompi};
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use serde::{Deserialize, Deserializer, Serialize, de::DeserializeOwned};
 use serde_json::{Value, error::Category};
 
 use crate::{Approval, Request, SignedRequest, VerifyCode, VerifyError, limits};
@@ -25,9 +26,9 @@ pub struct RequestJson {
     pub amount_sompi: Value,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deadline: Option<u64>,
-    #[serde(default, skip_serializing_if = "String::is_empty")]
+    #[serde(default, deserialize_with = "empty_if_null", skip_serializing_if = "String::is_empty")]
     pub memo: String,
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, deserialize_with = "empty_if_null", skip_serializing_if = "Vec::is_empty")]
     pub approvals: Vec<ApprovalJson>,
 }
 
@@ -44,6 +45,10 @@ pub fn parse_object<T: DeserializeOwned>(body: &[u8]) -> Result<T, VerifyError> 
     if body.len() > limits::EVIDENCE_BYTES {
         return Err(super::request::too_large(body.len()));
     }
+    let text = text::unicode(body).ok_or_else(|| {
+        VerifyError::new(VerifyCode::MalformedJson, "the text is neither UTF-8 nor UTF-16: save it as UTF-8")
+    })?;
+    let body = text.as_bytes();
     // serde would also read a list of the fields' values.
     if body.trim_ascii_start().starts_with(b"[") {
         return Err(VerifyError::new(VerifyCode::MalformedRequest, "a request is an object, not a list"));
@@ -157,6 +162,11 @@ impl ApprovalJson {
     }
 }
 
+/// Many programs write `null` for a field that they have no value for.
+fn empty_if_null<'de, D: Deserializer<'de>, T: Default + Deserialize<'de>>(json: D) -> Result<T, D::Error> {
+    Option::deserialize(json).map(Option::unwrap_or_default)
+}
+
 fn amount(value: &Value) -> Result<Sompi, VerifyError> {
     let sompi = match value {
         Value::Number(number) => number.as_u64(),
@@ -227,6 +237,19 @@ mod tests {
     fn refused(body: &Value) -> (VerifyCode, Option<String>) {
         let error = read(body).unwrap_err();
         (error.code, error.field)
+    }
+
+    #[test]
+    fn a_request_from_windows_or_with_nulls_reads_like_the_clean_one() {
+        let clean = r#"{"source":"desk","id":"a","recipient":"to","amountSompi":"5"}"#;
+        let marked = format!("\u{feff}{clean}");
+        let wide = Vec::from_iter(marked.encode_utf16().flat_map(u16::to_le_bytes));
+        let nulls = clean.replace('}', r#","memo":null,"deadline":null,"approvals":null}"#);
+        let expected = RequestJson::parse(clean.as_bytes()).unwrap();
+        for body in [marked.as_bytes(), &wide, nulls.as_bytes()] {
+            assert_eq!(RequestJson::parse(body).as_ref(), Ok(&expected));
+        }
+        assert!(RequestJson::parse(b"{\"memo\":\"M\xfcller\"}").unwrap_err().message.contains("UTF-8"));
     }
 
     #[test]

@@ -1,14 +1,52 @@
-//! Reads a list of payments in CSV, as programs and spreadsheets write it.
+//! Reads a list of payments in CSV, as programs and spreadsheets write it. If a file can mean two things, the reader
+//! names both and takes neither.
 
-use std::collections::BTreeMap;
+mod address;
+mod amount;
+mod head;
+pub mod table;
+#[cfg(test)]
+mod tests;
 
-use csv::{ReaderBuilder, StringRecord, Trim};
-use igra_group::{Network, Sompi};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
+use igra_config::text;
+use igra_group::{Network, Sompi, tagged_hash};
+
+pub use self::{
+    address::address,
+    amount::{Amount, DecimalMark},
+};
+use self::{
+    head::{Columns, Head},
+    table::Row,
+};
 use crate::Request;
 
-const COLUMNS: [&str; 4] = ["id", "address", "amount", "memo"];
-const HEAD: &str = "the first line names the columns: id,address,amount,memo";
+/// The most lines of a file. A spreadsheet has as many rows.
+pub const MAX_LINES: usize = 1 << 20;
+/// The size of the largest file.
+pub const MAX_BYTES: usize = 256 << 20;
+
+const HEAD: &str = "a line above the payments names the columns: id,address,amount,memo";
+
+/// What the user says about a list.
+#[derive(Clone, Debug, Default)]
+pub struct Options {
+    /// The name of a list without ids. Its ids are made from the name and the addresses.
+    pub name: Option<String>,
+    pub decimal_mark: Option<DecimalMark>,
+}
+
+/// All that a file has.
+#[derive(Debug, Default)]
+pub struct List {
+    pub lines: Vec<Line>,
+    /// The names of the columns that were not read.
+    pub ignored: Vec<String>,
+    /// What else was left out or assumed, for the user.
+    pub notes: Vec<String>,
+}
 
 /// One line of a list.
 #[derive(Debug, PartialEq, Eq)]
@@ -22,120 +60,242 @@ pub struct Line {
 /// Why no line of a list can be read.
 #[derive(Debug, thiserror::Error)]
 pub enum ListError {
-    #[error("it is not a text in UTF-8: save it as \"CSV UTF-8\"")]
+    #[error("it is a workbook or another file that is not text: save it as \"CSV UTF-8\"")]
     Encoding,
     #[error("it has no column {0:?}; {HEAD}")]
     MissingColumn(&'static str),
-    #[error("the column {0:?} is unknown, or is there twice; {HEAD}")]
+    #[error("the column {0:?} says the same as another one: remove or rename the one that does not count")]
     StrangeColumn(String),
     #[error(transparent)]
     Csv(#[from] csv::Error),
+    #[error("it is empty")]
+    Empty,
+    #[error("a list has at most {MAX_LINES} lines and {} MiB: split it", MAX_BYTES >> 20)]
+    TooLong,
+    #[error(
+        "it has no column \"id\", and only an id keeps a payment from being paid twice. Add that column, or give the \
+         list a name under which it is paid once, for example --name prizes-may"
+    )]
+    NoIds,
+    #[error("it has ids of its own, so leave --name out")]
+    NeedlessName,
+    #[error("line {0} has an address, but is above the names of the columns: move it or remove it")]
+    AboveHead(usize),
 }
 
 /// Reads all lines as requests of one source. Empty lines are left out.
 pub fn read(content: &[u8], source: &str, network: Network) -> Result<Vec<Line>, ListError> {
-    let text =
-        str::from_utf8(content).map_err(|_| ListError::Encoding)?.replace("\r\n", "\n").replace('\r', "\n");
-    let delimiter = text.bytes().find(|byte| b",;\t".contains(byte)).unwrap_or(b',');
-    let reader = ReaderBuilder::new()
-        .delimiter(delimiter)
-        .has_headers(false)
-        .flexible(true)
-        .trim(Trim::All)
-        .from_reader(text.as_bytes());
-    let mut rows =
-        reader.into_records().filter(|row| !row.as_ref().is_ok_and(|row| row.iter().all(str::is_empty)));
-    let columns = columns(&rows.next().transpose()?.unwrap_or_default())?;
-    let (mut lines, mut ids) = (Vec::new(), BTreeMap::new());
-    for row in rows {
-        let row = row?;
-        let number = line_number(&row, &text);
-        let request = request(&row, &columns, source, network).and_then(|request| {
-            match ids.insert(request.id.clone(), number) {
-                Some(other) => Err(format!("the id {} is on line {other} too", request.id)),
-                None => Ok(request),
-            }
-        });
-        lines.push(Line { number, request });
-    }
-    Ok(lines)
+    read_with(content, source, network, &Options::default()).map(|list| list.lines)
 }
 
-fn columns(head: &StringRecord) -> Result<Vec<String>, ListError> {
-    let names: Vec<String> = head.iter().map(str::to_lowercase).collect();
-    let count = |name: &str| names.iter().filter(|other| *other == name).count();
-    if let Some(missing) = COLUMNS.into_iter().find(|name| *name != "memo" && count(name) == 0) {
-        return Err(ListError::MissingColumn(missing));
-    }
-    // Spreadsheets add empty columns.
-    match names.iter().find(|name| !name.is_empty() && (!COLUMNS.contains(&name.as_str()) || count(name) > 1))
-    {
-        Some(strange) => Err(ListError::StrangeColumn(strange.clone())),
-        None => Ok(names),
-    }
-}
-
-/// The reader counts empty lines as a part of the row that follows them.
-fn line_number(row: &StringRecord, text: &str) -> usize {
-    let Some(start) = row.position() else { return 0 };
-    start.line() as usize + text.bytes().skip(start.byte() as usize).take_while(|byte| *byte == b'\n').count()
-}
-
-fn request(
-    row: &StringRecord,
-    columns: &[String],
+/// The same with the user's options. It also tells what it has left out.
+pub fn read_with(
+    content: &[u8],
     source: &str,
     network: Network,
-) -> Result<Request, String> {
-    let fields = || columns.iter().zip(row);
-    if row.len() != columns.len() || fields().any(|(column, value)| column.is_empty() && !value.is_empty()) {
-        return Err(
-            "its fields do not fit the columns: is one missing, or is there a comma in an amount or a memo?"
-                .to_owned(),
-        );
+    options: &Options,
+) -> Result<List, ListError> {
+    if content.len() > MAX_BYTES {
+        return Err(ListError::TooLong);
     }
-    let field =
-        |name: &str| fields().find(|(column, _)| *column == name).map_or("", |(_, value)| value).to_owned();
-    let request = Request {
-        source: source.to_owned(),
-        id: field("id"),
-        recipient: field("address"),
-        amount: Sompi::from_kas(&field("amount")).map_err(|error| error.to_string())?,
-        deadline: None,
-        memo: field("memo"),
-    };
-    request.check(network).map_err(|error| error.message)?;
-    Ok(request)
+    if content.starts_with(b"PK\x03\x04")
+        || content.starts_with(b"\xd0\xcf\x11\xe0")
+        || content.starts_with(b"\xff\xfe\0\0")
+    {
+        return Err(ListError::Encoding);
+    }
+    let mut notes = Vec::new();
+    let text = text::unicode(content).unwrap_or_else(|| {
+        notes.push("the file is not Unicode, so it is read as Windows-1252".to_owned());
+        text::windows(content)
+    });
+    let text = table::with_plain_line_ends(text);
+    if text.lines().nth(MAX_LINES).is_some() {
+        return Err(ListError::TooLong);
+    }
+    let Head { columns, rows, ignored, titles } = head::find(&text)?;
+    match (columns.id, &options.name) {
+        (None, None) => return Err(ListError::NoIds),
+        (Some(_), Some(_)) => return Err(ListError::NeedlessName),
+        (_, _) => {}
+    }
+    if titles > 0 {
+        notes.push(format!("the text above the names of the columns is ignored, up to line {titles}"));
+    }
+    let mut reader = Reader::new(columns, source, network, options);
+    let (mut lines, mut last) = (Vec::new(), None);
+    for row in rows {
+        let row = row?;
+        lines.push(Line { number: row.number, request: reader.request(&row) });
+        last = Some(row);
+    }
+    reader.refuse_doubtful(&mut lines);
+    notes.extend(last.and_then(|row| reader.take_total(&row, &mut lines)));
+    refuse_repeated_ids(&mut lines);
+    Ok(List { lines, ignored, notes })
 }
 
-#[cfg(test)]
-mod tests {
-    use igra_keys::test_keys::address;
+/// Turns rows into requests.
+struct Reader<'a> {
+    columns: Columns,
+    source: &'a str,
+    network: Network,
+    options: &'a Options,
+    /// The decimal marks of the amounts that have only one reading.
+    marks: BTreeSet<DecimalMark>,
+    /// The amounts like 1.250, by line. Their mark may separate thousands.
+    doubtful: BTreeMap<usize, (DecimalMark, Sompi)>,
+    /// How often each address came in a list without ids.
+    addresses: HashMap<[u8; 32], usize>,
+}
 
-    use super::*;
-
-    fn lines(text: &str) -> Vec<Line> {
-        read(text.replace('@', &address(Network::Simnet, 3)).as_bytes(), "desk", Network::Simnet).unwrap()
+impl<'a> Reader<'a> {
+    fn new(columns: Columns, source: &'a str, network: Network, options: &'a Options) -> Self {
+        let (marks, doubtful, addresses) = Default::default();
+        Self { columns, source, network, options, marks, doubtful, addresses }
     }
 
-    #[test]
-    fn lists_from_spreadsheets_read_like_plain_ones() {
-        let plain = lines("id,address,amount\na,@,1.5\n");
-        assert_eq!(plain[0].request.as_ref().unwrap().amount, Sompi(150_000_000));
-        for text in
-            ["\u{feff}ID;Address;Amount\r\na;@;1.50\r\n;;\r\n", "amount\tid\taddress\t\r 1.5 \t\"a\"\t@\t"]
+    fn request(&mut self, row: &Row<'_>) -> Result<Request, String> {
+        self.check_shape(row)?;
+        let recipient = address(row.field(self.columns.address), self.network)?;
+        let amount = self.amount(row)?;
+        let id = match self.columns.id {
+            Some(id) => row.field(id).trim_matches(text::is_invisible).to_owned(),
+            None => self.id_for(&recipient),
+        };
+        let memo = self.columns.memo.map_or("", |memo| row.field(memo)).to_owned();
+        let request = Request { source: self.source.to_owned(), id, recipient, amount, deadline: None, memo };
+        request.check_all_but_recipient().map_err(|error| match error.field.as_deref() {
+            Some("id") => format!("{} is not an id: {error}", quoted(&request.id)),
+            Some("memo") => format!("{} is not a memo: {error}", quoted(&request.memo)),
+            _ => error.message,
+        })?;
+        Ok(request)
+    }
+
+    fn check_shape(&self, row: &Row<'_>) -> Result<(), String> {
+        let Columns { id, address, amount, memo, width, .. } = self.columns;
+        // A note may have several lines. But an open quote must not hide the payments that follow it.
+        let is_open = |(at, field): (usize, &str)| {
+            field.contains('\n')
+                && ([id, Some(address), Some(amount), memo].contains(&Some(at)) || address::is_in(field))
+        };
+        if row.fields().enumerate().any(is_open) {
+            return Err("a quote (\") opens in this line and does not close in it. Close it, or remove the line break".to_owned());
+        }
+        let count = row.fields().count();
+        if row.fields().skip(width).any(|field| !field.is_empty()) {
+            return Err(
+                "it has more fields than there are named columns: is there a comma in an amount or a memo?"
+                    .to_owned(),
+            );
+        }
+        if row.is_unfinished && count == amount + 1 && count < width {
+            return Err(
+                "the file ends in this amount, so it may be cut off. If it is complete, add a line end"
+                    .to_owned(),
+            );
+        }
+        Ok(())
+    }
+
+    fn amount(&mut self, row: &Row<'_>) -> Result<Sompi, String> {
+        let text = row.field(self.columns.amount);
+        if let Some(unit) = self.columns.unit.map(|unit| row.field(unit)).filter(|unit| !amount::is_kas(unit))
         {
-            assert_eq!(lines(text), plain, "{text:?}");
+            return Err(format!("its currency is {}, but amounts are KAS", quoted(unit)));
+        }
+        if let Some(next) = self.torn_off(row) {
+            return Err(format!(
+                "{text},{next} is ambiguous: one amount, or {text} KAS and another field. Write the amount with a \
+                 decimal point and without commas. If it is {text} KAS, you can also add --decimal-mark point"
+            ));
+        }
+        let Amount { sompi, mark, is_doubtful } = Amount::read(text, self.options.decimal_mark)?;
+        match mark {
+            // Spreadsheets put commas between fields only in countries that have a decimal point.
+            Some(DecimalMark::Point) if row.delimiter == b',' => drop(self.marks.insert(DecimalMark::Point)),
+            Some(mark) if is_doubtful => drop(self.doubtful.insert(row.number, (mark, sompi))),
+            mark => self.marks.extend(mark),
+        }
+        Ok(sompi)
+    }
+
+    /// The field after the amount, if it may be the amount's own digits after a comma.
+    fn torn_off<'r>(&self, row: &'r Row<'_>) -> Option<&'r str> {
+        let Columns { id, address, amount, .. } = self.columns;
+        let (whole, next) = (row.field(amount), row.field(amount + 1));
+        let number = amount::without_unit(next);
+        // A torn amount would also move the address, or take the place of the id.
+        let is_possible = row.delimiter == b','
+            && self.options.decimal_mark != Some(DecimalMark::Point)
+            && address < amount
+            && (id != Some(amount + 1) || !row.field(amount + 2).is_empty());
+        let looks_torn = amount::is_digits(whole) && number.splitn(2, '.').all(amount::is_digits);
+        (is_possible && looks_torn && row.text.contains(&format!("{whole},{next}"))).then_some(next)
+    }
+
+    /// The id depends neither on the line's place nor on its amount, so a sorted or corrected list pays nobody again.
+    fn id_for(&mut self, recipient: &str) -> String {
+        let hash = tagged_hash("igra.dev 2026 id of a line", recipient.as_bytes());
+        let count = self.addresses.entry(hash).or_default();
+        *count += 1;
+        format!("{}-{}-{count}", self.options.name.as_deref().unwrap_or_default(), hex::encode(&hash[..8]))
+    }
+
+    /// 1.250 is 1.25 KAS only if other amounts of the file show that the point is its decimal mark.
+    fn refuse_doubtful(&self, lines: &mut [Line]) {
+        for line in lines.iter_mut().filter(|line| line.request.is_ok()) {
+            let Some((mark, small)) = self.doubtful.get(&line.number) else { continue };
+            if !self.marks.iter().eq([mark]) {
+                line.request = Err(format!(
+                    "the amount is ambiguous: {small} with --decimal-mark {}, or {} with --decimal-mark {}",
+                    mark.name(),
+                    Sompi(small.0 * 1000),
+                    mark.other().name()
+                ));
+            }
         }
     }
 
-    #[test]
-    fn every_wrong_line_is_found_with_its_number() {
-        let foreign = address(Network::Mainnet, 3);
-        let text = format!(
-            "id,address,amount,memo\r\na,@,1,\r\n\r\na,@,2,\r\nb,@,1,500,\r\nc,@,\"1,5\",\r\nd,{foreign},1,\r\ne,@,0,\r\nf,@,1"
-        );
-        let wrong = lines(&text).into_iter().filter(|line| line.request.is_err()).map(|line| line.number);
-        assert_eq!(Vec::from_iter(wrong), [4, 5, 6, 7, 8, 9]);
+    /// Removes the last line if it is the sum of the others, and returns a note about it.
+    fn take_total(&self, row: &Row<'_>, lines: &mut Vec<Line>) -> Option<String> {
+        let is_label = |field: &str| {
+            ["total", "sum", "grand total"].iter().any(|word| field.to_lowercase().starts_with(word))
+        };
+        let (last, others) = lines.split_last_mut()?;
+        if last.request.is_ok() || address::is_in(row.text) || !row.fields().any(is_label) {
+            return None;
+        }
+        let amounts = others.iter().map(|line| Some(line.request.as_ref().ok()?.amount));
+        let sum = Sompi::checked_sum(amounts.collect::<Option<Vec<_>>>()?)?;
+        let text = row.field(self.columns.amount);
+        let is_sum = |mark| Amount::read(text, Some(mark)).is_ok_and(|total| total.sompi == sum);
+        if !self
+            .options
+            .decimal_mark
+            .map_or_else(|| is_sum(DecimalMark::Point) || is_sum(DecimalMark::Comma), is_sum)
+        {
+            last.request = Err(format!("the total is {}, but the lines add up to {sum}", quoted(text)));
+            return None;
+        }
+        lines.pop().map(|line| format!("line {} is the total of the others, and is not paid", line.number))
     }
+}
+
+fn refuse_repeated_ids(lines: &mut [Line]) {
+    let mut first = HashMap::with_capacity(lines.len());
+    let repeats = lines.iter().enumerate().filter_map(|(at, line)| {
+        let id = line.request.as_ref().ok()?.id.as_str();
+        Some((at, format!("the id {id} is on line {} too", first.insert(id, line.number)?)))
+    });
+    for (at, problem) in Vec::from_iter(repeats) {
+        lines[at].request = Err(problem);
+    }
+}
+
+/// A text of the file for a message: short, and without side effects.
+fn quoted(text: &str) -> String {
+    let start: String = text.chars().take(100).collect();
+    format!("\"{}{}\"", text::visible(&start), if start.len() < text.len() { "…" } else { "" })
 }

@@ -71,13 +71,18 @@ impl Request {
 
     /// Checks the fields, and returns the recipient's script.
     pub fn check(&self, network: Network) -> Result<Script, VerifyError> {
+        self.check_all_but_recipient()?;
+        script_of(network, &self.recipient)
+    }
+
+    pub(crate) fn check_all_but_recipient(&self) -> Result<(), VerifyError> {
         check_source(&self.source)?;
         check_id(&self.id)?;
         check_memo(&self.memo)?;
         if self.amount == Sompi::ZERO {
             return Err(VerifyError::at(VerifyCode::AmountZero, "amountSompi", "the amount is 0"));
         }
-        script_of(network, &self.recipient)
+        Ok(())
     }
 }
 

@@ -154,7 +154,9 @@ async fn read(file: &Path) -> io::Result<Vec<u8>> {
         .take(MAX_FILE_BYTES as u64 + 1)
         .read_to_end(&mut content)
         .await?;
-    Ok(content)
+    // A file that is too large stays so, because only its beginning was read.
+    let text = igra_config::text::unicode(&content).filter(|_| content.len() <= MAX_FILE_BYTES);
+    Ok(text.map(|text| text.into_owned().into_bytes()).unwrap_or(content))
 }
 
 /// Others write into the folder. A link there could lead to the signer's key, and a pipe would block.
