@@ -69,6 +69,11 @@ impl Join {
                 seat.position, seat.address
             ));
             progress.warn(FromKaspawallet::WARNING);
+            if let Some(warning) =
+                self.existing.multisig(self.network)?.and_then(|wallet| wallet.other_addresses())
+            {
+                progress.warn(warning);
+            }
         }
         let addresses = self.address.iter().map(ToString::to_string).collect();
         print!("{}", serde_yaml::to_string(&Entry { addresses, ..entry })?);

@@ -6,6 +6,7 @@ mod tests;
 
 use std::{io, path::PathBuf, str::FromStr};
 
+use igra_config::text;
 use igra_group::{MemberKey, Network, SignatureScheme, Wallet, WalletError};
 use kaspa_bip32::{
     DerivationPath, ExtendedKey, ExtendedPrivateKey, ExtendedPublicKey, Language, Mnemonic, Prefix,
@@ -74,9 +75,7 @@ pub enum ImportError {
     Ask(#[source] io::Error),
     #[error("the wallet's password is wrong")]
     WrongPassword,
-    #[error(
-        "the password is wrong, or numThreads in this old file is: sign once with kaspawallet, which corrects it"
-    )]
+    #[error("the wallet's password is wrong: it opens this old file with no number of threads")]
     WrongPasswordOrThreads,
     #[error("a mnemonic in the file has not 12 or 24 words, or belongs to none of the file's public keys")]
     StrangeMnemonic,
@@ -84,6 +83,10 @@ pub enum ImportError {
     Position(Vec<usize>),
     #[error(transparent)]
     Key(#[from] KeyError),
+    #[error(
+        "the wallet has no such path: in m/COSIGNER/CHAIN/INDEX, COSIGNER is from 0 to {last_cosigner}, and CHAIN is 0 or 1"
+    )]
+    NoSuchPath { last_cosigner: usize },
 }
 
 #[derive(Deserialize)]
@@ -97,13 +100,20 @@ struct KeysFile {
     minimum_signatures: u8,
     #[serde(default)]
     ecdsa: bool,
+    #[serde(default)]
+    cosigner_index: u32,
+    #[serde(default)]
+    last_used_external_index: u32,
+    #[serde(default)]
+    last_used_internal_index: u32,
 }
 
 impl Multisig {
     /// Reads the public part of the file, which needs no password.
     pub fn parse(json: &[u8], network: Network, path: AddressPath) -> Result<Self, ImportError> {
+        let json = text::decode(json);
         // kaspawallet overwrites its file without cutting it, so the rest of a longer one may follow.
-        let first = serde_json::Deserializer::from_slice(json).into_iter::<KeysFile>().next();
+        let first = serde_json::Deserializer::from_str(&json).into_iter::<KeysFile>().next();
         let mut file =
             first.and_then(Result::ok).filter(|file| file.version <= 1).ok_or(ImportError::Shape)?;
         if file.ecdsa {
@@ -118,7 +128,32 @@ impl Multisig {
             file.public_keys.iter().map(|key| derive(key, network, &path)).collect::<Result<_, _>>()?;
         let wallet = Wallet::new(network, SignatureScheme::Schnorr, file.minimum_signatures, keys.clone())?
             .in_order(keys)?;
+        let [cosigner, chain, _] = path.steps();
+        if cosigner as usize >= file.public_keys.len() || chain > 1 {
+            return Err(ImportError::NoSuchPath { last_cosigner: file.public_keys.len() - 1 });
+        }
         Ok(Self { wallet, file, path })
+    }
+
+    /// A warning if this cosigner has used other addresses of the wallet. The file says nothing about the other cosigners.
+    pub fn other_addresses(&self) -> Option<String> {
+        let KeysFile {
+            cosigner_index,
+            last_used_external_index: external,
+            last_used_internal_index: change,
+            ..
+        } = self.file;
+        let is_among_them = match self.path.steps() {
+            [cosigner, 0, index] => cosigner == cosigner_index && (1..=external).contains(&index),
+            [cosigner, _, index] => cosigner == cosigner_index && (1..=change).contains(&index),
+        };
+        (u64::from(external) + u64::from(change) > u64::from(is_among_them)).then(|| {
+            format!(
+                "This wallet has used other addresses: {external} to receive and {change} for change. Their coins stay \
+                 outside the group. Send them to {} with kaspawallet before the signers start.",
+                self.wallet.address()
+            )
+        })
     }
 
     /// Decrypts the cosigner's key for this address. A file with several keys needs the position of one.
@@ -138,8 +173,9 @@ impl Multisig {
     /// The order of the mnemonics says nothing, so each derived key is looked up in the script.
     fn key_of(&self, mnemonic: &EncryptedSecret, password: &str) -> Result<(Secret, Seat), ImportError> {
         let phrase = match self.file.version {
-            0 => mnemonic
-                .decrypt(password, self.file.num_threads.unwrap_or(LANES))
+            0 => self
+                .thread_counts()
+                .find_map(|threads| mnemonic.decrypt(password, threads))
                 .ok_or(ImportError::WrongPasswordOrThreads)?,
             _ => mnemonic.decrypt(password, LANES).ok_or(ImportError::WrongPassword)?,
         };
@@ -149,6 +185,19 @@ impl Multisig {
         let index =
             self.wallet.keys().iter().position(|other| *other == key).ok_or(ImportError::StrangeMnemonic)?;
         Ok((secret, Seat { address: self.wallet.address().to_string(), position: index + 1 }))
+    }
+
+    /// A file of version 0 was encrypted with as many threads as its machine had processors, and may not say how many.
+    fn thread_counts(&self) -> impl Iterator<Item = u8> {
+        let likely = self.file.num_threads.unwrap_or(LANES);
+        std::iter::once(likely).chain((1..=u8::MAX).filter(move |threads| *threads != likely))
+    }
+}
+
+impl AddressPath {
+    fn steps(&self) -> [u32; 3] {
+        let steps = Vec::from_iter(self.0.iter().map(|step| step.index()));
+        steps.try_into().expect("a path was parsed with three steps")
     }
 }
 

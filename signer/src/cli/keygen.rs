@@ -77,6 +77,9 @@ impl Keygen {
     pub fn run(self) -> anyhow::Result<()> {
         old_flags::warn(&self);
         let multisig = self.network.map(|network| self.wallet.multisig(network)).transpose()?.flatten();
+        if let Some(warning) = multisig.as_ref().and_then(|multisig| multisig.other_addresses()) {
+            eprintln!("{warning}");
+        }
         let wallet = multisig.map(|multisig| ExistingWallet::of(&multisig.wallet));
         let entry = (!self.public_only).then(|| self.write_keys()).transpose()?;
         let text = Printed { entry, wallet }.text(self.output)?;

@@ -65,6 +65,11 @@ impl FromKaspawallet {
                 rpassword::prompt_password("The wallet's password: ").map_err(ImportError::Ask)?,
             ),
         };
+        if multisig.file.version == 0 {
+            eprintln!(
+                "This is an old wallet file. If the password is wrong, it takes a minute to find that out."
+            );
+        }
         let (mut signing, seat) = multisig.open(&password, self.position)?;
         if let Some(time) = &self.first_start {
             signing = signing.born_at(**time);

@@ -38,6 +38,28 @@ fn an_old_file_with_the_rest_of_a_longer_one_is_read() {
 }
 
 #[test]
+fn an_old_file_opens_whatever_it_says_of_its_threads() {
+    let old = A.replace(r#""version": 1"#, r#""version": 0, "numThreads": 2"#);
+    let (_, seat) = parse(&format!("\u{feff}{old}"), "m/1/0/0").unwrap().open("", Some(2)).unwrap();
+    assert_eq!(seat.address, "kaspa:pqvgkyjeuxmd8k70egrrzpdz5rqj0acmr6y94mwsltxfp6nc50742295c3998");
+}
+
+#[test]
+fn other_used_addresses_are_named_and_a_path_outside_the_wallet_is_refused() {
+    let warning = |external: u32, change: u32, path| {
+        let counters =
+            format!(r#""lastUsedExternalIndex": {external}, "lastUsedInternalIndex": {change}, "ecdsa""#);
+        parse(&B.replace(r#""ecdsa""#, &counters), path).unwrap().other_addresses()
+    };
+    assert!(warning(40, 300, "m/0/0/1").unwrap().contains("40 to receive and 300 for change"));
+    assert!(warning(1, 0, "m/1/0/1").is_some());
+    assert_eq!((warning(1, 0, "m/0/0/1"), warning(0, 0, "m/0/0/1")), (None, None));
+    for path in ["m/3/0/1", "m/0/2/1"] {
+        assert!(matches!(parse(B, path), Err(ImportError::NoSuchPath { last_cosigner: 2 })));
+    }
+}
+
+#[test]
 fn each_mistake_is_named() {
     let opened = |json: &str, password, position| parse(json, "m/0/0/1")?.open(password, position).map(drop);
     assert!(matches!(opened(A, "wrong", Some(2)), Err(ImportError::WrongPassword)));
