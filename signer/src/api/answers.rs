@@ -13,6 +13,8 @@ use igra_tx::{EventKey, Outpoint, PayloadHash, ProposalId, ProposalKind, Tag, Tr
 use schemars::JsonSchema;
 use serde::Serialize;
 
+use super::SourceNames;
+
 /// The identity of this signer.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
@@ -25,6 +27,9 @@ pub struct Identity {
     /// The address at which the group can be paid.
     pub address: String,
     pub version: &'static str,
+    /// The sources of requests that this member's policy has or ever had. An id is paid once under each of them.
+    #[schemars(with = "Vec<String>")]
+    pub sources: SourceNames,
     /// Names of the members in script order.
     #[serde(skip)]
     names: Vec<String>,
@@ -42,6 +47,7 @@ impl Identity {
             group: group.id(),
             address: group.wallet().address().to_string(),
             version: env!("CARGO_PKG_VERSION"),
+            sources: SourceNames::default(),
             names: group.members().iter().map(|member| member.name.clone()).collect(),
         })
     }
