@@ -52,6 +52,12 @@ impl Access {
         self.read(TOKEN, "submit,read")
     }
 
+    /// The same for a group whose API may be open. Fails if the folder has neither a token nor a key.
+    pub fn token_if_there(&self) -> Result<Option<Zeroizing<String>>> {
+        let has = |name| self.folder.join(name).exists();
+        (has(TOKEN) || !has(APPROVER_KEY)).then(|| self.token()).transpose()
+    }
+
     /// The token that halts signers, and does nothing else.
     pub fn halt_token(&self) -> Result<Zeroizing<String>> {
         self.read(HALT_TOKEN, "halt")
@@ -68,8 +74,8 @@ impl Access {
 
     fn read(&self, name: &str, roles: &str) -> Result<Zeroizing<String>> {
         let file = self.folder.join(name);
-        match fs::read_to_string(&file) {
-            Ok(text) => Ok(Zeroizing::new(text.trim().to_owned())),
+        match fs::read(&file).map(Zeroizing::new) {
+            Ok(bytes) => Ok(Zeroizing::new(igra_config::text::decode(&bytes).trim().to_owned())),
             Err(error) if error.kind() == ErrorKind::NotFound => bail!(
                 "you have no token for this group on this machine: {} is not there. Whoever runs the group can make one \
                  with `igra-signer token --name YOU --role {roles}`, and add its entry to the Secret with the tokens",

@@ -5,14 +5,15 @@ use std::{fs, path::PathBuf, time::Duration};
 use anyhow::{Context, Result, ensure};
 use clap::Args;
 use igra_crds::PaymentRequest;
-use igra_events::{RequestJson, event_key};
+use igra_events::RequestJson;
 use k8s_openapi::jiff::Timestamp;
 
 use crate::{
-    confirm, follow, manifest,
-    pay::{Desk, From, send},
+    confirm,
+    desk::{Desk, From},
+    earlier, follow, manifest,
+    pay::{check_for_manifest, send},
     progress::Progress,
-    rules,
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -39,27 +40,26 @@ pub struct Approve {
 impl Approve {
     pub async fn run(self) -> Result<()> {
         let file = self.request.display().to_string();
-        let text = fs::read(&self.request).with_context(|| format!("could not read {file}"))?;
+        let content = fs::read(&self.request).with_context(|| format!("could not read {file}"))?;
+        let text = igra_config::text::decode(&content);
         let is_resource =
-            serde_yaml::from_slice(&text).is_ok_and(|yaml: serde_yaml::Value| yaml["kind"].is_string());
+            serde_yaml::from_str(&text).is_ok_and(|yaml: serde_yaml::Value| yaml["kind"].is_string());
         match is_resource {
-            true => self.resource(serde_yaml::from_slice(&text).context(file)?).await,
-            false => self.plain(RequestJson::parse(&text).context(file)?).await,
+            true => self.resource(serde_yaml::from_str(&text).context(file)?).await,
+            false => self.plain(RequestJson::parse(&content).context(file)?).await,
         }
     }
 
     async fn resource(mut self, mut resource: PaymentRequest) -> Result<()> {
         self.from.default_to(&resource.spec);
-        let desk = self.from.open().await?;
+        let mut desk = self.from.open().await?;
+        let namespace =
+            desk.namespace.as_ref().context("a PaymentRequest needs Kubernetes: leave --url out")?;
         let is_same = resource.spec.group_ref.name == desk.group
-            && resource.metadata.namespace.as_ref().is_none_or(|namespace| *namespace == desk.namespace);
-        ensure!(
-            is_same,
-            "this is a request to another group than {} in namespace {}",
-            desk.group,
-            desk.namespace
-        );
+            && resource.metadata.namespace.as_ref().is_none_or(|its| its == namespace);
+        ensure!(is_same, "this is a request to another group than {} in namespace {namespace}", desk.group);
         let mut json = manifest::request(&resource)?;
+        check_for_manifest(&mut desk, &json.request()?).await?;
         self.sign(&desk, &mut json)?;
         resource.spec.approvals = manifest::approvals(&json);
         if self.save(&serde_yaml::to_string(&resource)?, &json, &desk)? {
@@ -76,6 +76,8 @@ impl Approve {
             "this is a request to another group than {}",
             desk.group
         );
+        let request = json.request()?;
+        earlier::find(&mut desk, &request).await?;
         self.sign(&desk, &mut json)?;
         if !self.save(&(serde_json::to_string_pretty(&json)? + "\n"), &json, &desk)? {
             return Ok(());
@@ -85,8 +87,10 @@ impl Approve {
         progress.done("sent to the group");
         let timeout: Duration = self.timeout.into();
         if !timeout.is_zero() {
-            let key = event_key(network, &json.source, &json.id).to_string();
-            let event = follow::until_settled(&mut desk.signers, &key, timeout, &progress).await?;
+            let event =
+                follow::until_settled(&mut desk.signers, request.event_key(network), timeout, &progress)
+                    .await?;
+            let event = earlier::confirm(&mut desk, &request, event).await?;
             println!("settled, transaction {}", event.transaction.unwrap_or_default());
         }
         Ok(())
@@ -101,7 +105,7 @@ impl Approve {
         );
         let request = json.request()?;
         request.check(desk.wallet.network)?;
-        if let Some(refusal) = rules::refusal(&desk.policy, &request.recipient, request.amount) {
+        if let Some(refusal) = desk.rules.refusal(&request.recipient, request.amount) {
             anyhow::bail!(refusal);
         }
         eprintln!("{} from {} to {}", request.amount, desk.group, request.recipient);

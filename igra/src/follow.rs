@@ -4,7 +4,9 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Result, bail};
 use igra_core::SessionState;
-use igra_tx::PayloadHash;
+use igra_events::Request;
+use igra_group::{Network, Sompi};
+use igra_tx::{EventKey, PayloadHash};
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -20,7 +22,7 @@ const EVERY: Duration = Duration::from_millis(500);
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Event {
-    pub event: String,
+    pub event: EventKey,
     pub state: SessionState,
     #[serde(default)]
     pub transaction: Option<String>,
@@ -36,6 +38,23 @@ pub struct Event {
     pub denial: Option<Denial>,
     #[serde(default)]
     pub explanation: Option<Explanation>,
+    /// The fee of the whole transaction.
+    #[serde(default)]
+    pub fee_sompi: Option<String>,
+    /// The number of payments in that transaction.
+    #[serde(default)]
+    pub fee_shared_by: Option<u32>,
+}
+
+/// How a member's event compares with a request of the same id. A later variant outweighs an earlier one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Likeness {
+    /// The member knows only the id.
+    Unknown,
+    /// The member knows from the chain that the same amount went to the same address.
+    SameMoney,
+    Same,
+    Other,
 }
 
 #[derive(Clone, Debug, Deserialize, Serialize)]
@@ -49,16 +68,58 @@ pub struct Explanation {
     pub text: String,
 }
 
+/// A page of events, in the order of their keys.
 #[derive(Deserialize)]
-struct Page {
-    events: Vec<Event>,
-    next: Option<String>,
+pub struct Page {
+    pub events: Vec<Event>,
+    pub next: Option<EventKey>,
 }
 
 impl Event {
     /// Why the payment is where it is.
     pub fn why(&self) -> &str {
         self.explanation.as_ref().map_or("", |explanation| &explanation.text)
+    }
+
+    pub fn fee(&self) -> Option<Sompi> {
+        self.fee_sompi.as_ref()?.parse().ok().map(Sompi)
+    }
+
+    pub fn likeness(&self, request: &Request, network: Network) -> Likeness {
+        let is_ours = |theirs| request.check(network).is_ok_and(|to| request.payload_hash(&to) == theirs);
+        match (self.payload_hash.map(is_ours), self.moves_same_money(request)) {
+            (Some(false), _) | (_, Some(false)) => Likeness::Other,
+            (Some(true), _) => Likeness::Same,
+            (None, Some(true)) => Likeness::SameMoney,
+            (None, None) => Likeness::Unknown,
+        }
+    }
+
+    /// Whether it has the request's address and amount, if the member knows them.
+    pub fn moves_same_money(&self, request: &Request) -> Option<bool> {
+        let (recipient, amount) = self.recipient.as_ref().zip(self.amount_sompi.as_ref())?;
+        Some(*recipient == request.recipient && amount.parse() == Ok(request.amount.0))
+    }
+}
+
+impl Likeness {
+    /// Why a paid id does not show that the request is paid.
+    pub fn doubt(self, id: &str, transaction: Option<&str>) -> Option<String> {
+        let paid = || {
+            format!("the id {id} was paid by the transaction {}", transaction.unwrap_or("of another member"))
+        };
+        match self {
+            Self::Same | Self::SameMoney => None,
+            Self::Other => Some(format!(
+                "{}, but a member has another payment under it. A new payment needs a new id",
+                paid()
+            )),
+            Self::Unknown => Some(format!(
+                "{}, but its amount and address are not known to any member here. Look at the chain: only if that was \
+                 another payment, give this one a new id",
+                paid()
+            )),
+        }
     }
 }
 
@@ -71,7 +132,7 @@ pub fn is_done(state: SessionState) -> bool {
 /// member may deny it while the others pay.
 pub async fn until_settled(
     signers: &mut [Signer],
-    key: &str,
+    key: EventKey,
     timeout: Duration,
     progress: &Progress,
 ) -> Result<Event> {
@@ -84,7 +145,7 @@ pub async fn until_settled(
             Err(error) => format!("{error:#}"),
         };
         if began.elapsed() > timeout {
-            bail!("it is not settled yet: {why}\n{SAME_ID}");
+            bail!("it is not known yet whether it is paid: {why}\n{SAME_ID}");
         }
         progress.doing(why);
         tokio::time::sleep(EVERY).await;

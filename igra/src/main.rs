@@ -1,7 +1,7 @@
 //! `igra`: the command with which people make a group of signers on Kubernetes, look at it, and pay from it.
 //!
 //! It uses the kubeconfig, and reaches the signers through the API server. Installed as `kubectl-igra`, it is also
-//! `kubectl igra`.
+//! `kubectl igra`. It can also pay from signers that run without Kubernetes.
 
 // These two do not panic if the reader has closed the pipe, as `head` does. Keys and manifests are written with the
 // standard `print!`, because a command that has lost them must fail.
@@ -12,6 +12,8 @@ mod access;
 mod approve;
 mod cluster;
 mod confirm;
+mod desk;
+mod earlier;
 mod follow;
 mod halt;
 mod init;
@@ -100,7 +102,7 @@ fn main() -> ExitCode {
     match done {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
-            eprintln!("error: {}", in_words(&error));
+            eprintln!("error: {}", progress::lines_as_text(&in_words(&error)));
             ExitCode::FAILURE
         }
     }

@@ -8,7 +8,7 @@ use igra_events::{ApprovalJson, Request, RequestJson};
 use igra_group::tagged_hash;
 use k8s_openapi::{apimachinery::pkg::apis::meta::v1::Time, jiff::Timestamp};
 
-use crate::pay::Desk;
+use crate::desk::Desk;
 
 /// Signs the request with a deadline, and returns the resource.
 pub fn new(desk: &Desk, request: Request, valid_for: Duration) -> Result<PaymentRequest> {
@@ -27,7 +27,7 @@ pub fn new(desk: &Desk, request: Request, valid_for: Duration) -> Result<Payment
         memo: signed.memo,
     };
     let mut resource = PaymentRequest::new(&name_of(&signed.id), spec);
-    resource.metadata.namespace = Some(desk.namespace.clone());
+    resource.metadata.namespace.clone_from(&desk.namespace);
     Ok(resource)
 }
 

@@ -2,21 +2,21 @@
 
 use std::{path::PathBuf, time::Duration};
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
-use igra_events::{Request, RequestJson, event_key};
+use igra_core::SessionState;
+use igra_events::{Request, RequestJson, list};
 use igra_group::Sompi;
 use serde_json::json;
 
 use crate::{
     Output,
-    access::Access,
-    cluster::Target,
-    follow::{self, Event, SAME_ID},
+    desk::{Desk, From},
+    earlier::{self, Renamed},
+    follow::{self, Event, SAME_ID, is_done},
     manifest, payouts,
     progress::Progress,
-    request::{Source, Wallet},
-    rules,
+    request::Source,
     signer::{Refused, Signer},
 };
 
@@ -26,9 +26,10 @@ pub const EXAMPLES: &str = "Examples:
   igra pay kaspa:qq… 12.5 --id invoice-43 --manifest > invoice-43.yaml
   igra pay --file payouts.csv --check
   igra pay --file payouts.csv
+  igra pay --file payouts.csv --url http://alpha:8080 --url http://beta:8080 --policy policy.yaml --access anna
 
 The same command pays only once, however often you run it: a payment is known by its id. Without --id, the id is made from
-address, amount and memo.
+address, amount and memo, and a second equal payment fails.
 
 A list has a head and one payment in each line:
   id,address,amount,memo
@@ -57,7 +58,7 @@ pub struct Pay {
     #[command(flatten)]
     list: payouts::Options,
     /// Print a signed PaymentRequest for kubectl or Git, and send nothing
-    #[arg(long, conflicts_with = "file")]
+    #[arg(long, conflicts_with_all = ["file", "url"])]
     manifest: bool,
     /// How long from now that PaymentRequest may be paid
     #[arg(long, value_name = "TIME", default_value = "7d", requires = "manifest", conflicts_with = "file")]
@@ -69,53 +70,6 @@ pub struct Pay {
     output: Output,
 }
 
-/// Which wallet pays, and by which rule.
-#[derive(Args, Debug)]
-pub struct From {
-    /// The group that pays [default: the only one]
-    #[arg(long, value_name = "NAME")]
-    group: Option<String>,
-    /// The source of the policy under which you ask [default: the only one]
-    #[arg(long, value_name = "NAME")]
-    source: Option<String>,
-    #[command(flatten)]
-    target: Target,
-}
-
-/// Everything that is needed to ask a group for payments.
-pub struct Desk {
-    pub wallet: Wallet,
-    pub policy: igra_crds::GroupPolicySpec,
-    pub source: Source,
-    pub signers: Vec<Signer>,
-    pub group: String,
-    pub namespace: String,
-}
-
-impl From {
-    /// Takes the group and the source of a PaymentRequest, unless the arguments name others.
-    pub fn default_to(&mut self, spec: &igra_crds::PaymentRequestSpec) {
-        self.group.get_or_insert_with(|| spec.group_ref.name.clone());
-        self.source.get_or_insert_with(|| spec.source.clone());
-    }
-
-    pub async fn open(&self) -> Result<Desk> {
-        let (cluster, group) = self.target.group(self.group.as_deref()).await?;
-        let wallet = Wallet::of(&group)?;
-        let name = group.metadata.name.clone().unwrap_or_default();
-        let access = Access::to(&name, wallet.group)?;
-        let policy = &group.spec.policy_ref.name;
-        let policy = cluster
-            .policies()
-            .get(policy)
-            .await
-            .with_context(|| format!("could not read the policy {policy}"))?;
-        let source = Source::choose(&policy, self.source.as_deref(), access.approver()?)?;
-        let signers = Signer::ready_ones(&cluster, &group, &access.token()?)?;
-        Ok(Desk { wallet, policy: policy.spec, source, signers, group: name, namespace: cluster.namespace })
-    }
-}
-
 impl Pay {
     pub async fn run(self) -> Result<()> {
         let mut desk = self.from.open().await?;
@@ -124,42 +78,74 @@ impl Pay {
             return payouts::pay(desk, file, &self.list, timeout, self.output).await;
         }
         let request = self.request(&desk)?;
-        if let Some(refusal) = rules::refusal(&desk.policy, &request.recipient, request.amount) {
-            anyhow::bail!(refusal);
+        if let Some(refusal) = desk.rules.refusal(&request.recipient, request.amount) {
+            bail!(refusal);
         }
         if self.manifest {
+            check_for_manifest(&mut desk, &request).await?;
             return self.print_manifest(&desk, request);
         }
-        let (id, amount) = (request.id.clone(), request.amount);
-        let key = event_key(desk.wallet.network, &request.source, &request.id).to_string();
-        let signed = desk.source.sign(desk.wallet, request)?;
-        if signed.approvals.len() < desk.source.needed {
-            return save(&signed, &id, desk.source.needed);
-        }
-        let progress = Progress::new();
-        let sent = send(&mut desk.signers, &signed).await?;
-        let paid_earlier = follow::is_done(sent.state);
-        match paid_earlier {
-            true => progress.warn(format!("{id} was paid earlier, so nothing is paid now")),
-            false => progress.done(format!("{amount} asked for, as {id}")),
-        }
-        let event = match timeout.is_zero() {
-            true => sent,
-            false => follow::until_settled(&mut desk.signers, &key, timeout, &progress).await?,
+        let signed = desk.source.sign(desk.wallet, request.clone())?;
+        let (id, progress) = (&request.id, Progress::new());
+        let known = match earlier::find(&mut desk, &request).await {
+            Err(error) if Refused::is(&error, "forbidden") && timeout.is_zero() => {
+                progress.warn("your token may not read, so earlier payments are not looked for");
+                Vec::new()
+            }
+            known => known?,
         };
-        self.show(&event, &id, paid_earlier)
+        self.refuse_unnamed_repeat(id, &known)?;
+        if known.iter().any(|event| is_done(event.state)) {
+            let event = earlier::confirmed(&desk, &request, known)?;
+            progress.warn(format!("{id} was paid earlier, so nothing is paid now"));
+            return self.show(&event, id, true);
+        }
+        if signed.approvals.len() < desk.source.needed {
+            return save(&signed, id, desk.source.needed);
+        }
+        let mut event = send(&mut desk.signers, &signed).await?;
+        let paid_earlier = is_done(event.state);
+        if paid_earlier {
+            self.refuse_unnamed_repeat(id, std::slice::from_ref(&event))?;
+            progress.warn(format!("{id} was paid earlier, so nothing is paid now"));
+        } else {
+            progress.done(format!("{} asked for, as {id}", request.amount));
+        }
+        if !timeout.is_zero() {
+            event = follow::until_settled(&mut desk.signers, event.event, timeout, &progress).await?;
+            event = earlier::confirm(&mut desk, &request, event).await?;
+        }
+        self.show(&event, id, paid_earlier)
+    }
+
+    /// Without an id, nobody can tell a repeated command from next month's payment. A success would hide that the second
+    /// one is not paid.
+    fn refuse_unnamed_repeat(&self, id: &str, known: &[Event]) -> Result<()> {
+        use SessionState::{Denied, Expired, Void};
+        let taken =
+            known.iter().filter(|event| self.id.is_none() && !matches!(event.state, Denied | Expired | Void));
+        let Some(event) = taken.max_by_key(|event| is_done(event.state)) else { return Ok(()) };
+        let fate = match event.transaction.as_ref().filter(|_| is_done(event.state)) {
+            Some(transaction) => format!("was paid earlier, by the transaction {transaction}"),
+            None => "was asked for earlier, and may still be paid".to_owned(),
+        };
+        bail!(
+            "nothing is paid now: an equal payment {fate}.\nTo pay once more, give this payment a name: --id NAME. To \
+             follow the earlier one: --id {id}"
+        )
     }
 
     fn request(&self, desk: &Desk) -> Result<Request> {
         let (Some(recipient), Some(amount)) = (&self.address, &self.amount) else {
-            anyhow::bail!("name an address and an amount, or --file");
+            bail!("name an address and an amount, or --file");
         };
         let amount = Sompi::from_kas(amount)?;
-        let id = self.id.clone().unwrap_or_else(|| id_of(recipient, amount, &self.memo));
+        let recipient = list::address(recipient, desk.wallet.network).map_err(anyhow::Error::msg)?;
+        let id = self.id.clone().unwrap_or_else(|| id_of(&recipient, amount, &self.memo));
         Ok(Request {
             source: desk.source.name.clone(),
             id,
-            recipient: recipient.clone(),
+            recipient,
             amount,
             deadline: None,
             memo: self.memo.clone(),
@@ -189,19 +175,34 @@ impl Pay {
         match self.output {
             Output::Json => println!(
                 "{}",
-                json!({"id": id, "event": event.event, "state": state, "transaction": event.transaction, "paidEarlier": paid_earlier})
+                json!({
+                    "id": id, "event": event.event, "state": state, "transaction": event.transaction,
+                    "paidEarlier": paid_earlier, "feeSompi": event.fee_sompi, "feeSharedBy": event.fee_shared_by,
+                })
             ),
             Output::Text => {
                 println!("{}, transaction {transaction}", state.as_str().unwrap_or_default());
-                if self.id.is_none() {
-                    eprintln!(
-                        "To pay the same amount to the same address again, give that payment a name: --id NAME"
-                    );
+                match (event.fee(), event.fee_shared_by) {
+                    (Some(fee), Some(count @ 2..)) => println!("fee {fee}, shared by {count} payments"),
+                    (Some(fee), _) => println!("fee {fee}"),
+                    (None, _) => {}
                 }
             }
         }
         Ok(())
     }
+}
+
+/// Fails if a PaymentRequest would pay an id of a former source again. Its author need not be able to reach the signers.
+pub async fn check_for_manifest(desk: &mut Desk, request: &Request) -> Result<()> {
+    match earlier::find(desk, request).await {
+        Err(error) if error.is::<Renamed>() => return Err(error),
+        Err(error) => Progress::new().warn(format!(
+            "could not ask whether this id was paid under an earlier name of the source: {error:#}"
+        )),
+        Ok(_) => {}
+    }
+    Ok(())
 }
 
 /// Sends a request to the first member that takes it.
@@ -210,14 +211,19 @@ pub async fn send(signers: &mut [Signer], request: &RequestJson) -> Result<Event
     for signer in signers {
         match signer.post::<Event>("/v1/events", request).await {
             Ok(event) => return Ok(event),
+            // This member knows only that the id was paid. Another one may know more.
+            Err(error) if Refused::is(&error, "payment_unknown") => last = Some(error),
             // Another member may have taken it already, or may have another policy.
             Err(error) if error.downcast_ref().is_some_and(Refused::is_about_request) => {
-                anyhow::bail!("{} refuses it: {error}\n{SAME_ID}", signer.member)
+                bail!(
+                    "{} refuses it: {error}\nIt is not known whether another member has taken it. {SAME_ID}",
+                    signer.member
+                )
             }
             Err(error) => last = Some(error),
         }
     }
-    anyhow::bail!("{:#}\n{SAME_ID}", last.context("the group has no members here")?)
+    bail!("{:#}\n{SAME_ID}", last.context("the group has no members here")?)
 }
 
 /// Somebody else has to sign too, so the request goes into a file.

@@ -1,9 +1,14 @@
-//! Pays a list: checks all of it first, sends it to all members of the cluster at once, and writes down what became of
+//! Pays a list: checks all of it first, sends it to all members at once, and writes down what became of
 //! each line.
 
 mod batches;
 mod check;
+mod known;
 mod list;
+mod lock;
+mod repeats;
+mod report;
+mod results;
 
 use std::{
     collections::BTreeSet,
@@ -11,18 +16,20 @@ use std::{
     time::{Duration, Instant},
 };
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
+use igra_core::SessionState;
+use igra_events::list::DecimalMark;
 use serde_json::json;
 use tokio::time::sleep;
 
-use self::list::Payment;
+use self::{list::Payment, lock::Lock, report::Report, results::Results};
 use crate::{
     Output, confirm,
+    desk::Desk,
     follow::{Event, SAME_ID},
-    pay::Desk,
     progress::{Bar, Progress},
-    signer::{Refused, Signer},
+    signer::{Refused, first_answer},
 };
 
 #[derive(Args, Debug)]
@@ -39,6 +46,15 @@ pub struct Options {
     /// Send a list although funds or volumes are not enough now. The rest waits until the source's deadline
     #[arg(long, conflicts_with = "address")]
     allow_waiting: bool,
+    /// Pay lines with new ids although they repeat payments that an earlier run has sent
+    #[arg(long, conflicts_with = "address")]
+    allow_repeats: bool,
+    /// The name of a list that has no ids. Under one name, it is paid once
+    #[arg(long, value_name = "NAME", conflicts_with = "address")]
+    name: Option<String>,
+    /// The mark before the decimals in a list, if an amount such as 1.250 leaves a doubt: point or comma
+    #[arg(long, value_name = "MARK", conflicts_with = "address")]
+    decimal_mark: Option<DecimalMark>,
 }
 
 /// Pays the list in `file`.
@@ -55,8 +71,17 @@ pub async fn pay(
         desk.source.name,
         desk.source.needed
     );
-    let mut payments = list::read(file, &desk)?;
-    let new = check_and_show(&mut payments, &mut desk, options).await?;
+    let form = igra_events::list::Options { name: options.name.clone(), decimal_mark: options.decimal_mark };
+    let (mut payments, mut problems) = list::read(file, &desk, &form)?;
+    let _lock = (!options.check).then(|| Lock::take(&results::file_for(file))).transpose()?;
+    let results = Results::resume(results::file_for(file), &mut payments, desk.wallet, |name| {
+        desk.rules.has_source(name)
+    })?;
+    for Payment { line, request, .. } in payments.iter().filter(|payment| !payment.paid_earlier) {
+        problems.extend(desk.rules.refusal(&request.recipient, request.amount).map(|why| (*line, why)));
+    }
+    list::refuse(problems)?;
+    let new = check_and_show(&mut payments, &results, &mut desk, options).await?;
     if options.check {
         if output == Output::Json {
             println!(
@@ -66,23 +91,35 @@ pub async fn pay(
         }
         return Ok(());
     }
-    confirm::ask("Pay them?", options.yes || payments.iter().all(|payment| payment.paid_earlier))?;
+    confirm::ask("Pay them?", options.yes || payments.iter().all(Payment::has_paid_id))?;
 
-    let (results, began) = (list::results_file(file), Instant::now());
-    list::write(&payments, &results)?;
+    let began = Instant::now();
+    results.write(&payments)?;
     let sent = send(&mut desk, &mut payments).await;
-    list::write(&payments, &results)?;
+    results.write(&payments)?;
     sent.context("the list was not sent to its end. The same command goes on, and pays nothing twice")?;
     // The report says what is still under way when the time is over.
-    let _ = tokio::time::timeout(timeout, follow(&mut desk.signers, &mut payments)).await;
-    list::write(&payments, &results)?;
-    let (waiting, refused) = report(&payments, &results, began.elapsed(), output);
-    ensure!(refused == 0 && (waiting == 0 || timeout.is_zero()), "not all payments are settled. {SAME_ID}");
-    Ok(())
+    let _ = tokio::time::timeout(timeout, follow(&mut desk, &mut payments)).await;
+    known::confirm(&mut payments, &mut desk).await;
+    results.write(&payments)?;
+    let report = Report::of(&payments);
+    report.print(&results.file, began.elapsed(), output);
+    if report.is_success(!timeout.is_zero()) {
+        return Ok(());
+    }
+    let open =
+        payments.iter().filter(|payment| !payment.is_settled()).min_by_key(|payment| payment.is_under_way());
+    let why = why(&mut desk, open.expect("a list that failed has a line that is not settled")).await;
+    bail!("not all payments are settled. {SAME_ID}\n{why}")
 }
 
 /// Makes the checks that need the whole list, and shows the total. Returns the number of lines that are new to the group.
-async fn check_and_show(payments: &mut [Payment], desk: &mut Desk, options: &Options) -> Result<usize> {
+async fn check_and_show(
+    payments: &mut [Payment],
+    results: &Results,
+    desk: &mut Desk,
+    options: &Options,
+) -> Result<usize> {
     if !options.allow_doubles {
         let double = |(line, first)| {
             (line, format!("the same payment as on line {first}; if you mean that, add --allow-doubles"))
@@ -91,7 +128,12 @@ async fn check_and_show(payments: &mut [Payment], desk: &mut Desk, options: &Opt
     }
     let progress = Progress::new();
     progress.doing("asking the group which payments it has already");
-    check::find_known(payments, desk).await?;
+    let former_sources = &desk.former_sources().await? | &results.former_sources;
+    known::find(payments, desk, &former_sources).await?;
+    if !options.allow_repeats {
+        list::refuse(repeats::in_results(payments, &results.left))?;
+        list::refuse(repeats::in_group(payments, desk).await?)?;
+    }
     let (balance, shortages) = check::shortages(payments, desk).await?;
     drop(progress);
 
@@ -123,61 +165,61 @@ async fn check_and_show(payments: &mut [Payment], desk: &mut Desk, options: &Opt
 
 /// Lines that are under way are sent again too, because the member that took them may be gone.
 async fn send(desk: &mut Desk, payments: &mut [Payment]) -> Result<()> {
-    let unpaid: Vec<&mut Payment> = payments.iter_mut().filter(|payment| !payment.paid_earlier).collect();
+    let unpaid: Vec<&mut Payment> = payments.iter_mut().filter(|payment| !payment.has_paid_id()).collect();
     let bar = Bar::new("sent", unpaid.len());
-    let signed = |payment: &Payment| desk.source.sign(desk.wallet, payment.request.clone());
+    let signed = |payment: &&mut Payment| desk.source.sign(desk.wallet, payment.request.clone());
     let answered = |payment: &mut Payment, answer: Result<Event, Refused>| {
         match answer {
-            Ok(receipt) => payment.note(receipt),
-            Err(refused) => (payment.state, payment.refused) = (None, Some(refused.to_string())),
+            Ok(receipt) => payment.note(receipt, desk.wallet.network),
+            Err(refused) => {
+                let why = format!(
+                    "a member refuses it, and it is not known whether another one pays it: {refused}"
+                );
+                (payment.state, payment.refused) = (None, Some(why));
+            }
         }
         bar.step();
     };
-    batches::call_for_each(&mut desk.signers, unpaid.into_iter(), "signing_event.submit", signed, answered)
-        .await?;
-    check::find_taken(payments, desk).await
+    batches::call_for_each(&mut desk.signers, unpaid, "signing_event.submit", signed, answered).await?;
+    known::find_taken(payments, desk).await;
+    Ok(())
 }
 
-/// Returns when no payment is under way any more.
-async fn follow(signers: &mut [Signer], payments: &mut [Payment]) {
+/// Returns when no payment is under way any more. It tells at once why the first held line waits, because a person may
+/// have to act.
+async fn follow(desk: &mut Desk, payments: &mut [Payment]) {
     let bar = Bar::new("settled", payments.iter().filter(|payment| payment.is_under_way()).count());
-    let known = |payment: &mut Payment, event| {
-        payment.note(event);
-        if !payment.is_under_way() {
-            bar.step();
-        }
-    };
+    let (network, mut has_told) = (desk.wallet.network, false);
     while payments.iter().any(Payment::is_under_way) {
+        let is_stopped =
+            |state| matches!(state, SessionState::Held | SessionState::Denied | SessionState::Expired);
+        if let Some(stopped) =
+            payments.iter().find(|payment| !has_told && payment.state.is_some_and(is_stopped))
+        {
+            Progress::new().warn(why(desk, stopped).await);
+            has_told = true;
+        }
         sleep(batches::PAUSE).await;
-        let under_way = payments.iter_mut().filter(|payment| payment.is_under_way());
-        if let Err(error) = batches::look_up(signers, under_way, known).await {
+        let asked = known::keys(payments, Payment::is_under_way);
+        let known = |at: usize, event| {
+            payments[at].note(event, network);
+            if !payments[at].is_under_way() {
+                bar.step();
+            }
+        };
+        if let Err(error) = batches::look_up(&mut desk.signers, asked, known).await {
             Progress::new().warn(format!("{error:#}"));
         }
     }
 }
 
-/// Prints the sums. Returns how many payments are under way, and how many are refused or void.
-fn report(payments: &[Payment], results: &Path, took: Duration, output: Output) -> (usize, usize) {
-    let count = |is: fn(&Payment) -> bool| payments.iter().filter(|payment| is(payment)).count();
-    let (earlier, waiting) = (count(|payment| payment.paid_earlier), count(Payment::is_under_way));
-    let now = || payments.iter().filter(|payment| payment.is_settled() && !payment.paid_earlier);
-    let (settled, transactions) =
-        (now().count(), BTreeSet::from_iter(now().map(|payment| &payment.transaction)).len());
-    let (refused, seconds) = (payments.len() - settled - earlier - waiting, took.as_secs());
-    match output {
-        Output::Json => println!(
-            "{}",
-            json!({
-                    "settled": settled, "paidEarlier": earlier, "waiting": waiting, "refused": refused,
-                    "transactions": transactions, "seconds": seconds, "results": results,
-            })
-        ),
-        Output::Text => println!(
-            "{settled} settled now, {earlier} paid earlier, {waiting} under way, {refused} refused or void.\n\
-             That took {} and {transactions} transactions. {} has each line.",
-            humantime::format_duration(Duration::from_secs(seconds)),
-            results.display()
-        ),
-    }
-    (waiting, refused)
+/// Says why a line is not settled.
+async fn why(desk: &mut Desk, payment: &Payment) -> String {
+    let why = match payment.doubt().or_else(|| payment.refused.clone().filter(|_| payment.state.is_none())) {
+        Some(why) => why,
+        None => first_answer(&mut desk.signers, &format!("/v1/events/{}", payment.key))
+            .await
+            .map_or_else(|error| format!("{error:#}"), |event: Event| event.why().to_owned()),
+    };
+    format!("line {}: {why}", payment.line)
 }

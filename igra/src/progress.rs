@@ -2,6 +2,7 @@
 
 use std::{cell::RefCell, io::IsTerminal, time::Duration};
 
+use igra_config::text::visible;
 use indicatif::{ProgressBar, ProgressStyle};
 
 /// The steps of a command.
@@ -22,7 +23,7 @@ impl Progress {
 
     /// Says what is done now. Without a terminal, a text in which only numbers have changed is not printed again.
     pub fn doing(&self, text: impl Into<String>) {
-        let text = text.into();
+        let text = lines_as_text(&text.into());
         if std::io::stderr().is_terminal() {
             self.line.enable_steady_tick(Duration::from_millis(120));
             self.line.set_message(text);
@@ -34,12 +35,12 @@ impl Progress {
 
     /// Keeps a line that says what was done.
     pub fn done(&self, text: impl AsRef<str>) {
-        self.line.suspend(|| eprintln!("✓ {}", text.as_ref()));
+        self.line.suspend(|| eprintln!("✓ {}", lines_as_text(text.as_ref())));
     }
 
     /// Keeps a line that the user should read.
     pub fn warn(&self, text: impl AsRef<str>) {
-        self.line.suspend(|| eprintln!("! {}", text.as_ref()));
+        self.line.suspend(|| eprintln!("! {}", lines_as_text(text.as_ref())));
     }
 }
 
@@ -78,4 +79,9 @@ impl Drop for Bar {
     fn drop(&mut self) {
         self.bar.finish_and_clear();
     }
+}
+
+/// Messages quote files and signers, whose texts must not steer the terminal.
+pub fn lines_as_text(text: &str) -> String {
+    Vec::from_iter(text.split('\n').map(visible)).join("\n")
 }

@@ -1,11 +1,14 @@
 //! Makes signed payment requests that the group's policy accepts.
 
 use anyhow::{Context, Result, bail, ensure};
-use igra_crds::{ApiSourceSpec, GroupPolicy, SignerGroup};
+use igra_config::ApiSource;
+use igra_crds::SignerGroup;
 use igra_events::{ApprovalJson, Request, RequestJson};
 use igra_group::{GroupId, Network};
 use igra_keys::ApproverKey;
 use kube::ResourceExt;
+
+use crate::rules::Rules;
 
 /// The wallet for which a request is signed.
 #[derive(Clone, Copy, Debug)]
@@ -42,23 +45,25 @@ impl Wallet {
 
 impl Source {
     /// Finds the source by its name, or takes the only one. This person must be allowed to sign for it.
-    pub fn choose(policy: &GroupPolicy, wanted: Option<&str>, key: Option<ApproverKey>) -> Result<Self> {
+    pub fn choose(rules: &Rules, wanted: Option<&str>, key: Option<ApproverKey>) -> Result<Self> {
         let public_key = key.as_ref().map(ApproverKey::public_key);
-        let is_mine = |approver: &&igra_crds::ApproverSpec| Some(&approver.public_key) == public_key.as_ref();
-        let me = policy.spec.approvers.iter().find(is_mine).map(|approver| approver.name.clone());
-        let fits = |api: &ApiSourceSpec| {
-            api.trust_ingress || me.as_ref().is_some_and(|me| api.approvers.contains(me))
-        };
-        let sources =
-            policy.spec.sources.iter().filter(|source| wanted.is_none_or(|name| source.name == name));
-        let sources: Vec<_> = sources.filter_map(|source| Some((source, source.api.as_ref()?))).collect();
+        let me = rules
+            .approvers
+            .iter()
+            .find(|(_, key)| Some(key) == public_key.as_ref())
+            .map(|(name, _)| name.clone());
+        let fits =
+            |api: &ApiSource| api.trust_ingress || me.as_ref().is_some_and(|me| api.approvers.contains(me));
+        let sources = Vec::from_iter(
+            rules.sources.iter().filter(|(name, _)| wanted.is_none_or(|wanted| name == wanted)),
+        );
         // The same id under another source is another payment, so the source must not depend on who asks.
         ensure!(
             sources.len() <= 1,
             "the policy has several sources, and an id is paid once under each: choose one with --source"
         );
         let Some((source, api)) = sources.iter().find(|(_, api)| fits(api)) else {
-            let name = policy.name_any();
+            let name = &rules.name;
             match (wanted, public_key) {
                 (Some(wanted), _) if sources.is_empty() => {
                     bail!("the policy {name} has no source {wanted} for requests")
@@ -74,7 +79,7 @@ impl Source {
             }
         };
         Ok(Self {
-            name: source.name.clone(),
+            name: source.clone(),
             without_token: api.without_token,
             needed: usize::from(api.approvals),
             signer: if api.trust_ingress { None } else { me.zip(key) },

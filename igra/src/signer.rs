@@ -1,11 +1,11 @@
-//! Calls the API of a signer through the API server of its cluster, as `kubectl port-forward` does.
+//! Calls the API of a signer: through the API server of its cluster, as `kubectl port-forward` does, or at its URL.
 
-use std::{fmt, time::Duration};
+use std::{fmt, str::FromStr, time::Duration};
 
 use anyhow::{Context, Result, bail, ensure};
 use http_body_util::{BodyExt, Limited};
 use hyper::{
-    Method, Request, StatusCode,
+    Method, Request, StatusCode, Uri,
     client::conn::http1::{self, SendRequest},
     header::{AUTHORIZATION, CONTENT_TYPE, HOST},
 };
@@ -15,7 +15,12 @@ use k8s_openapi::api::core::v1::Pod;
 use kube::{Api, ResourceExt, api::Portforwarder};
 use serde::{Deserialize, de::DeserializeOwned};
 use serde_json::json;
-use tokio::{task::JoinHandle, time::timeout};
+use tokio::{
+    io::{AsyncRead, AsyncWrite},
+    net::TcpStream,
+    task::JoinHandle,
+    time::timeout,
+};
 use zeroize::Zeroizing;
 
 use crate::cluster::Cluster;
@@ -29,24 +34,57 @@ const MAX_ANSWER_BYTES: usize = 8 * 1024 * 1024;
 /// The signer of one member.
 pub struct Signer {
     pub member: String,
-    pods: Api<Pod>,
-    pod: String,
-    port: u16,
-    token: Zeroizing<String>,
+    route: Route,
+    token: Option<Zeroizing<String>>,
     connection: Option<Connection>,
+}
+
+/// The host and the port of a signer's API.
+#[derive(Clone, Debug)]
+pub struct Url(String);
+
+enum Route {
+    Pod { pods: Box<Api<Pod>>, pod: String, port: u16 },
+    Direct(Url),
 }
 
 /// It ends when the value is dropped.
 struct Connection {
     sender: SendRequest<String>,
     driver: JoinHandle<()>,
-    forward: Portforwarder,
+    forward: Option<Portforwarder>,
 }
 
 impl Drop for Connection {
     fn drop(&mut self) {
         self.driver.abort();
-        self.forward.abort();
+        self.forward.iter().for_each(Portforwarder::abort);
+    }
+}
+
+impl Connection {
+    async fn over(
+        stream: impl AsyncRead + AsyncWrite + Send + Unpin + 'static,
+        forward: Option<Portforwarder>,
+    ) -> Result<Self> {
+        let (sender, driver) = http1::handshake(TokioIo::new(stream)).await?;
+        let driver = tokio::spawn(async move {
+            // An error shows in the call that needs the connection.
+            let _ = driver.await;
+        });
+        Ok(Self { sender, driver, forward })
+    }
+}
+
+impl FromStr for Url {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let is_plain =
+            |uri: &Uri| uri.scheme_str() == Some("http") && uri.path() == "/" && !text.contains(['@', '?']);
+        let uri = text.parse().ok().filter(is_plain);
+        let place = uri.and_then(|uri| Some(format!("{}:{}", uri.host()?, uri.port_u16().unwrap_or(80))));
+        place.map(Self).ok_or("it is http://HOST:PORT. Signers have no TLS, so use a tunnel to reach one over a foreign network")
     }
 }
 
@@ -69,6 +107,11 @@ impl fmt::Display for Refused {
 impl std::error::Error for Refused {}
 
 impl Refused {
+    /// Whether an error is a signer's refusal with this code.
+    pub fn is(error: &anyhow::Error, code: &str) -> bool {
+        error.downcast_ref().is_some_and(|refused: &Self| refused.code == code)
+    }
+
     /// Whether the refusal is about the request itself, so that sending it again now is of no use.
     pub fn is_about_request(&self) -> bool {
         matches!(self.status, 400 | 409 | 413 | 422)
@@ -120,14 +163,14 @@ impl Signer {
     }
 
     pub fn of(cluster: &Cluster, group: &SignerGroup, member: &str, token: &Zeroizing<String>) -> Self {
-        Self {
-            member: member.to_owned(),
-            pods: cluster.api(),
-            pod: format!("{}-{member}-0", group.name_any()),
-            port: group.spec.api.port,
-            token: token.clone(),
-            connection: None,
-        }
+        let (pods, pod) = (Box::new(cluster.api()), format!("{}-{member}-0", group.name_any()));
+        let route = Route::Pod { pods, pod, port: group.spec.api.port };
+        Self { member: member.to_owned(), route, token: Some(token.clone()), connection: None }
+    }
+
+    /// It is called by its URL until it has told its name.
+    pub fn at(url: &Url, token: Option<Zeroizing<String>>) -> Self {
+        Self { member: url.0.clone(), route: Route::Direct(url.clone()), token, connection: None }
     }
 
     pub async fn get<T: DeserializeOwned>(&mut self, path: &str) -> Result<T> {
@@ -148,9 +191,7 @@ impl Signer {
         let call = |(id, params)| json!({"jsonrpc": "2.0", "id": id, "method": method, "params": params});
         let calls: Vec<_> = params.iter().enumerate().map(call).collect();
         let replies: Vec<Reply<T>> = match self.post("/rpc", &calls).await {
-            Err(error)
-                if error.downcast_ref().is_some_and(|refused: &Refused| refused.code == "not_found") =>
-            {
+            Err(error) if Refused::is(&error, "not_found") => {
                 bail!("the signer of {} is too old for lists: upgrade the group", self.member)
             }
             replies => replies?,
@@ -209,13 +250,19 @@ impl Signer {
                 Some(connection) => connection,
                 None => self.connect().await?,
             };
-            let request = Request::builder()
+            let host = match &self.route {
+                Route::Pod { .. } => "signer",
+                Route::Direct(Url(place)) => place,
+            };
+            let mut request = Request::builder()
                 .method(method)
                 .uri(path)
-                .header(HOST, "signer")
-                .header(AUTHORIZATION, format!("Bearer {}", *self.token))
-                .header(CONTENT_TYPE, "application/json")
-                .body(body.unwrap_or_default())?;
+                .header(HOST, host)
+                .header(CONTENT_TYPE, "application/json");
+            if let Some(token) = &self.token {
+                request = request.header(AUTHORIZATION, format!("Bearer {}", **token));
+            }
+            let request = request.body(body.unwrap_or_default())?;
             connection.sender.ready().await?;
             let answer = connection.sender.send_request(request).await?;
             let status = answer.status();
@@ -229,13 +276,17 @@ impl Signer {
     }
 
     async fn connect(&self) -> Result<Connection> {
-        let mut forward = self.pods.portforward(&self.pod, &[self.port]).await?;
-        let stream = forward.take_stream(self.port).context("the port was not forwarded")?;
-        let (sender, driver) = http1::handshake(TokioIo::new(stream)).await?;
-        let driver = tokio::spawn(async move {
-            // An error shows in the call that needs the connection.
-            let _ = driver.await;
-        });
-        Ok(Connection { sender, driver, forward })
+        match &self.route {
+            Route::Pod { pods, pod, port } => {
+                let mut forward = pods.portforward(pod, &[*port]).await?;
+                let stream = forward.take_stream(*port).context("the port was not forwarded")?;
+                Connection::over(stream, Some(forward)).await
+            }
+            Route::Direct(Url(place)) => {
+                let stream = TcpStream::connect(place).await?;
+                stream.set_nodelay(true)?;
+                Connection::over(stream, None).await
+            }
+        }
     }
 }

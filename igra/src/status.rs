@@ -2,6 +2,7 @@
 
 use anyhow::Result;
 use clap::Args;
+use igra_config::text::visible;
 use igra_core::SessionState;
 use igra_crds::{MemberStatus, SettingsState, SignerGroup, SignerGroupStatus};
 use igra_group::Sompi;
@@ -205,8 +206,12 @@ fn print_payments(Inside { waiting, more, .. }: &Inside) {
         let amount =
             event.amount_sompi.as_deref().and_then(|text| text.parse().ok()).map(Sompi).unwrap_or_default();
         let memo = event.memo.as_deref().filter(|memo| !memo.is_empty());
-        let memo = memo.map(|memo| format!(" ({memo})")).unwrap_or_default();
-        println!("- {amount} to {}{memo}\n  {}", event.recipient.as_deref().unwrap_or("?"), event.why());
+        let memo = memo.map(|memo| format!(" ({})", visible(memo))).unwrap_or_default();
+        println!(
+            "- {amount} to {}{memo}\n  {}",
+            event.recipient.as_deref().unwrap_or("?"),
+            visible(event.why())
+        );
     }
     if *more {
         println!("There may be more than these: the group's web page counts all.");

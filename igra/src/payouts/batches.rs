@@ -7,14 +7,14 @@ use std::{
 };
 
 use anyhow::{Result, bail};
-use futures::future::try_join_all;
+use futures::future::{join_all, try_join_all};
 use igra_events::limits::MAX_SUBMISSIONS;
+use igra_tx::EventKey;
 use serde::Serialize;
 use tokio::time::sleep;
 
-use super::list::Payment;
 use crate::{
-    follow::Event,
+    follow::{Event, Page},
     progress::Progress,
     signer::{Refused, Signer},
 };
@@ -23,25 +23,27 @@ use crate::{
 const PATIENCE: Duration = Duration::from_secs(30);
 /// The same while the group has too many waiting payments. It may have to raise its fees first.
 const PATIENCE_WHILE_FULL: Duration = Duration::from_secs(600);
+/// With more keys than a member's rate limit takes in batches at once, pages of its events are tried first.
+const MANY_KEYS: usize = 20 * MAX_SUBMISSIONS;
 pub const PAUSE: Duration = Duration::from_secs(2);
 
 /// Calls a method for each payment, at all members at the same time, and gives each answer to `answered`. In a round, each
 /// member gets batches until it leaves a call open.
-pub async fn call_for_each<'a, P: Serialize>(
+pub async fn call_for_each<T, P: Serialize>(
     signers: &mut [Signer],
-    payments: impl Iterator<Item = &'a mut Payment>,
+    payments: Vec<T>,
     method: &str,
-    params: impl Fn(&Payment) -> Result<P>,
-    answered: impl Fn(&mut Payment, Result<Event, Refused>),
+    params: impl Fn(&T) -> Result<P>,
+    answered: impl Fn(T, Result<Event, Refused>),
 ) -> Result<()> {
-    let open = RefCell::new(VecDeque::from_iter(payments));
+    let open = RefCell::new(VecDeque::from(payments));
     let is_full = Cell::new(false);
     let left = || open.borrow().len();
     let work = async |signer: &mut Signer| {
         let mut trouble = None;
         while left() > 0 && trouble.is_none() {
             let batch: Vec<_> = (0..MAX_SUBMISSIONS).map_while(|_| open.borrow_mut().pop_front()).collect();
-            let params: Vec<P> = batch.iter().map(|payment| params(payment)).collect::<Result<_>>()?;
+            let params: Vec<P> = batch.iter().map(&params).collect::<Result<_>>()?;
             let answers =
                 signer.batch(method, &params).await.inspect_err(|error| trouble = Some(format!("{error:#}")));
             let mut answers = answers.into_iter().flatten();
@@ -86,17 +88,56 @@ pub async fn call_for_each<'a, P: Serialize>(
     }
 }
 
-/// Asks for the state of each payment. `known` is called for those that the asked member knows.
-pub async fn look_up<'a>(
+/// Asks for the event of each key. `known` gets those that the asked member knows, each with the number beside its key.
+pub async fn look_up(
     signers: &mut [Signer],
-    payments: impl Iterator<Item = &'a mut Payment>,
-    known: impl Fn(&mut Payment, Event),
+    mut keys: Vec<(EventKey, usize)>,
+    known: impl FnMut(usize, Event),
 ) -> Result<()> {
-    let params = |payment: &Payment| Ok(serde_json::json!({"event": payment.key}));
-    let answered = |payment: &mut Payment, answer| {
+    let known = RefCell::new(known);
+    let known = |at, event| known.borrow_mut()(at, event);
+    if keys.len() > MANY_KEYS {
+        keys.sort_unstable();
+        let shares = keys.chunks(keys.len().div_ceil(signers.len()));
+        let starts = [None].into_iter().chain(shares.clone().map(|share| share.last().map(|(key, _)| *key)));
+        let readers = signers.iter_mut().zip(shares).zip(starts);
+        let rests =
+            join_all(readers.map(|((signer, share), after)| read_pages(signer, share, after, &known))).await;
+        keys = rests.concat();
+    }
+    let params = |(key, _): &(EventKey, usize)| Ok(serde_json::json!({"event": key}));
+    let answered = |(_, at): (EventKey, usize), answer: Result<Event, Refused>| {
         if let Ok(event) = answer {
-            known(payment, event);
+            known(at, event);
         }
     };
-    call_for_each(signers, payments, "events.status", params, answered).await
+    call_for_each(signers, keys, "events.status", params, answered).await
+}
+
+/// Looks for sorted keys in a member's pages of events, as long as a page answers for more keys than a batch would. One
+/// page also shows that the keys between its events are unknown. Returns the keys that are left.
+async fn read_pages<'a>(
+    signer: &mut Signer,
+    mut keys: &'a [(EventKey, usize)],
+    mut after: Option<EventKey>,
+    known: impl Fn(usize, Event),
+) -> &'a [(EventKey, usize)] {
+    while !keys.is_empty() {
+        let start = after.map(|key| format!("&after={key}")).unwrap_or_default();
+        let Ok(Page { events, next }) = signer.get(&format!("/v1/events?limit=500{start}")).await else {
+            break;
+        };
+        let (answered, rest) =
+            keys.split_at(keys.partition_point(|(key, _)| next.is_none_or(|next| *key <= next)));
+        for event in events {
+            if let Ok(place) = answered.binary_search_by_key(&event.event, |(key, _)| *key) {
+                known(answered[place].1, event);
+            }
+        }
+        (keys, after) = (rest, next);
+        if answered.len() < MAX_SUBMISSIONS {
+            break;
+        }
+    }
+    keys
 }

@@ -1,21 +1,14 @@
-//! Compares a list with what the group knows and has, before anything is sent.
+//! Compares a list with the group's money and volumes, before anything is sent.
 
-use std::{
-    cell::RefCell,
-    collections::{BTreeMap, BTreeSet},
-};
+use std::collections::BTreeMap;
 
 use anyhow::Result;
 use igra_core::SessionState;
-use igra_crds::{ScopeName, VolumeSpec};
 use igra_group::Sompi;
 use serde::Deserialize;
 
-use super::{
-    batches,
-    list::{self, Payment},
-};
-use crate::{follow::Event, pay::Desk, signer::first_answer};
+use super::list::Payment;
+use crate::{desk::Desk, rules::Volume, signer::first_answer};
 
 /// Roughly the fee of one payment in a full transaction, and that of the rest of a transaction, on a quiet network.
 const FEE_OF_PAYMENT: u64 = 100_000;
@@ -43,56 +36,6 @@ struct Budget {
     free_sompi: String,
 }
 
-/// Learns which lines the group has already. Fails if it has one of their ids with another payment.
-pub async fn find_known(payments: &mut [Payment], desk: &mut Desk) -> Result<()> {
-    let (network, problems, uncompared) =
-        (desk.wallet.network, RefCell::new(Vec::new()), RefCell::new(BTreeSet::new()));
-    let known = |payment: &mut Payment, event: Event| {
-        let Payment { line, request, .. } = &*payment;
-        match event.payload_hash {
-            None => {
-                uncompared.borrow_mut().insert(*line);
-            }
-            Some(theirs) if request.check(network).is_ok_and(|to| request.payload_hash(&to) == theirs) => {
-                uncompared.borrow_mut().remove(line);
-            }
-            Some(_) => problems
-                .borrow_mut()
-                .push((*line, format!("the group has another payment with the id {}", request.id))),
-        }
-        payment.note(event);
-        payment.paid_earlier = payment.is_settled();
-    };
-    batches::look_up(&mut desk.signers, payments.iter_mut().filter(|payment| !payment.paid_earlier), known)
-        .await?;
-    // A member that was away knows from the chain that an id was paid, but not what it asked for.
-    for member in desk.signers.chunks_mut(1) {
-        list::refuse(problems.take())?;
-        let again = payments.iter_mut().filter(|payment| uncompared.borrow().contains(&payment.line));
-        batches::look_up(member, again, known).await?;
-    }
-    let unknown = "its id was used before, but no member here knows for what. Look at the chain: if that was this \
-                   payment, remove the line, and if not, give it a new id";
-    problems.borrow_mut().extend(uncompared.take().into_iter().map(|line| (line, unknown.to_owned())));
-    list::refuse(problems.take())
-}
-
-/// Asks each member for the refused lines. One member may have taken a line that another has refused.
-pub async fn find_taken(payments: &mut [Payment], desk: &mut Desk) -> Result<()> {
-    let network = desk.wallet.network;
-    let known = |payment: &mut Payment, event: Event| {
-        let request = &payment.request;
-        if request.check(network).is_ok_and(|to| Some(request.payload_hash(&to)) == event.payload_hash) {
-            payment.note(event);
-        }
-    };
-    for member in desk.signers.chunks_mut(1) {
-        batches::look_up(member, payments.iter_mut().filter(|payment| payment.state.is_none()), known)
-            .await?;
-    }
-    Ok(())
-}
-
 /// The lines that repeat an earlier one under another id, each with that earlier line.
 pub fn doubles(payments: &[Payment]) -> Vec<(usize, usize)> {
     let mut lines = BTreeMap::new();
@@ -115,12 +58,10 @@ pub async fn shortages(payments: &[Payment], desk: &mut Desk) -> Result<(Sompi, 
     if needed.saturating_add(fees) > balance {
         shortages.push(format!("it needs {needed} and about {fees} for fees, but the group has {balance}"));
     }
-    for volume in &desk.policy.volumes {
+    for volume in &desk.rules.volumes {
         let mut sums: BTreeMap<Option<&String>, Sompi> = BTreeMap::new();
         for Payment { request, .. } in needing(|needs| needs.volume) {
-            let sum = sums
-                .entry((volume.scope == ScopeName::Destination).then_some(&request.recipient))
-                .or_default();
+            let sum = sums.entry(volume.is_per_destination.then_some(&request.recipient)).or_default();
             *sum = sum.saturating_add(request.amount);
         }
         for (to, sum) in sums {
@@ -137,7 +78,7 @@ pub async fn shortages(payments: &[Payment], desk: &mut Desk) -> Result<(Sompi, 
 }
 
 /// The room that a volume certainly has, for one destination if it counts them separately.
-fn room(volume: &VolumeSpec, to: Option<&String>, source: &str, budgets: &[Budget]) -> Result<Sompi> {
+fn room(volume: &Volume, to: Option<&String>, source: &str, budgets: &[Budget]) -> Result<Sompi> {
     let is_ours = |budget: &&Budget| {
         budget.rule == volume.name && budget.source.as_deref().is_none_or(|name| name == source)
     };
@@ -145,7 +86,7 @@ fn room(volume: &VolumeSpec, to: Option<&String>, source: &str, budgets: &[Budge
     let mut shown = budgets.iter().filter(is_ours);
     match shown.clone().find(|budget| budget.destination.as_ref() == to) {
         Some(budget) => free(budget),
-        None if shown.clone().count() < SHOWN_DESTINATIONS => Ok(Sompi::from_kas(&volume.limit)?),
+        None if shown.clone().count() < SHOWN_DESTINATIONS => Ok(volume.limit),
         None => shown.try_fold(Sompi::ZERO, |most, budget| Ok(most.max(free(budget)?))),
     }
 }

@@ -1,23 +1,28 @@
-//! Reads and checks a list of payments, and writes the file that says what became of each line.
+//! Reads a list of payments, and keeps what is known of each line.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    path::{Path, PathBuf},
-};
+use std::{fs::File, io::Read, path::Path};
 
 use anyhow::{Context, Result, bail, ensure};
+use igra_config::text::visible;
 use igra_core::SessionState;
-use igra_events::{Request, event_key, list::Line};
-use serde::{Deserialize, Serialize};
+use igra_events::{
+    Request,
+    list::{self, Line, List, ListError, MAX_BYTES},
+};
+use igra_group::{Network, Sompi};
+use igra_tx::EventKey;
 
 use crate::{
-    follow::{Event, is_done},
-    pay::Desk,
-    rules,
+    desk::Desk,
+    follow::{Event, Likeness, is_done},
+    progress::Progress,
 };
 
 /// Problems that are printed one by one.
 const MAX_SHOWN: usize = 20;
+
+/// What is wrong with a line, after its number.
+pub type Problem = (usize, String);
 
 /// A payment of the list, and what is known of it.
 #[derive(Debug)]
@@ -25,84 +30,111 @@ pub struct Payment {
     /// Its line in the file.
     pub line: usize,
     pub request: Request,
-    pub key: String,
-    /// The id of the group, and the source.
-    payer: String,
-    /// `None` until a member has taken it.
+    pub key: EventKey,
+    /// The state of its id. `None` until a member has it.
     pub state: Option<SessionState>,
+    /// Whether the payment under that id is this one.
+    pub likeness: Likeness,
     pub transaction: Option<String>,
+    /// The fee of that whole transaction.
+    pub fee: Option<Sompi>,
     /// Whether it was settled before this run.
     pub paid_earlier: bool,
+    pub recorded: Recorded,
     /// Why a member did not take it, or the rule that holds it.
     pub refused: Option<String>,
 }
 
-/// One line of the file with the results.
-#[derive(Deserialize, Serialize)]
-struct Fate<'a> {
-    id: &'a str,
-    address: &'a str,
-    amount: String,
-    memo: &'a str,
-    state: Option<SessionState>,
-    transaction: Option<&'a str>,
-    earlier: bool,
-    payer: &'a str,
-    problem: Option<&'a str>,
+/// What the results of earlier runs say of a line's id.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Recorded {
+    Nothing,
+    /// It was in the list before.
+    Seen,
+    /// It was paid, with another address, amount or memo.
+    OtherPayment,
 }
 
 impl Payment {
-    fn new(line: usize, request: Request, desk: &Desk) -> Self {
-        let key = event_key(desk.wallet.network, &request.source, &request.id).to_string();
-        let payer = format!("{}/{}", desk.wallet.group, desk.source.name);
-        Self { line, request, key, payer, paid_earlier: false, state: None, transaction: None, refused: None }
+    pub fn new(line: usize, request: Request, network: Network) -> Self {
+        Self {
+            line,
+            key: request.event_key(network),
+            request,
+            state: None,
+            likeness: Likeness::Unknown,
+            transaction: None,
+            fee: None,
+            paid_earlier: false,
+            recorded: Recorded::Nothing,
+            refused: None,
+        }
     }
 
-    /// Keeps what a member says about it.
-    pub fn note(&mut self, event: Event) {
-        (self.state, self.transaction) = (Some(event.state), event.transaction);
+    /// Keeps what a member says about it, unless another member knew more.
+    pub fn note(&mut self, event: Event, network: Network) {
+        let likeness = event.likeness(&self.request, network);
+        if self.has_paid_id() && (!is_done(event.state) || likeness < self.likeness) {
+            return;
+        }
+        let known_fee = self.fee.filter(|_| self.transaction == event.transaction);
+        (self.state, self.likeness, self.fee) = (Some(event.state), likeness, event.fee().or(known_fee));
+        self.transaction = event.transaction;
         self.refused = event.denial.map(|denial| format!("{} ({})", denial.code, denial.rule));
     }
 
-    pub fn is_settled(&self) -> bool {
+    /// Whether its id is paid, with this payment or with another one.
+    pub fn has_paid_id(&self) -> bool {
         self.state.is_some_and(is_done) && self.transaction.is_some()
+    }
+
+    pub fn is_settled(&self) -> bool {
+        self.has_paid_id() && self.doubt().is_none()
+    }
+
+    /// Why its paid id does not show that it is paid.
+    pub fn doubt(&self) -> Option<String> {
+        self.has_paid_id().then(|| self.likeness.doubt(&self.request.id, self.transaction.as_deref()))?
     }
 
     /// A payment that one member denies is under way too, because the others may pay it. So is a settled one whose
     /// transaction is not known here yet.
     pub fn is_under_way(&self) -> bool {
-        self.state.is_some_and(|state| !self.is_settled() && state != SessionState::Void)
+        self.state.is_some_and(|state| !self.has_paid_id() && state != SessionState::Void)
     }
 }
 
-/// Reads the whole list, and the results of an earlier run.
-pub fn read(file: &Path, desk: &Desk) -> Result<Vec<Payment>> {
-    let lines = || {
-        anyhow::Ok(igra_events::list::read(&std::fs::read(file)?, &desk.source.name, desk.wallet.network)?)
-    };
-    let (mut payments, mut problems) = (Vec::new(), Vec::new());
-    for Line { number, request } in lines().with_context(|| format!("could not read {}", file.display()))? {
+/// Reads the whole list. Returns its good lines, and the problems of the others.
+pub fn read(file: &Path, desk: &Desk, options: &list::Options) -> Result<(Vec<Payment>, Vec<Problem>)> {
+    let network = desk.wallet.network;
+    let list =
+        content(file).and_then(|content| Ok(list::read_with(&content, &desk.source.name, network, options)?));
+    let List { lines, ignored, notes } =
+        list.with_context(|| format!("could not read {}", file.display()))?;
+    let is_results = ["payer", "transaction"].iter().all(|name| ignored.iter().any(|column| column == name));
+    ensure!(!is_results, "{} has the results of a list: name the list itself", file.display());
+    let progress = Progress::new();
+    if !ignored.is_empty() {
+        progress.warn(format!("these columns are ignored: {}", visible(&ignored.join(", "))));
+    }
+    notes.iter().for_each(|note| progress.warn(note));
+    ensure!(!lines.is_empty(), "{} has no payments", file.display());
+    let (mut payments, mut problems) = (Vec::with_capacity(lines.len()), Vec::new());
+    for Line { number, request } in lines {
         match request {
-            Ok(request) => payments.push(Payment::new(number, request, desk)),
+            Ok(request) => payments.push(Payment::new(number, request, network)),
             Err(problem) => problems.push((number, problem)),
         }
     }
-    let results = results_file(file);
-    resume(&mut payments, &results).with_context(|| format!("could not go on from {}", results.display()))?;
-    for Payment { line, request, .. } in payments.iter().filter(|payment| !payment.paid_earlier) {
-        problems
-            .extend(rules::refusal(&desk.policy, &request.recipient, request.amount).map(|why| (*line, why)));
-    }
-    refuse(problems)?;
-    ensure!(!payments.is_empty(), "{} has no payments", file.display());
-    Ok(payments)
+    Ok((payments, problems))
 }
 
-/// Fails if there are problems, each with the number of its line.
-pub fn refuse(mut problems: Vec<(usize, String)>) -> Result<()> {
+/// Fails if there are problems.
+pub fn refuse(mut problems: Vec<Problem>) -> Result<()> {
     problems.sort();
-    let shown: String =
-        problems.iter().take(MAX_SHOWN).map(|(line, problem)| format!("\nline {line}: {problem}")).collect();
+    problems.dedup_by_key(|(line, _)| *line);
+    let show = |(line, problem): &Problem| format!("\nline {line}: {}", visible(problem));
+    let shown: String = problems.iter().take(MAX_SHOWN).map(show).collect();
     match problems.len() {
         0 => Ok(()),
         1 => bail!("nothing was sent, because the list has a problem:{shown}"),
@@ -111,133 +143,12 @@ pub fn refuse(mut problems: Vec<(usize, String)>) -> Result<()> {
     }
 }
 
-/// `payouts.csv` gets its results in `payouts.results.csv`.
-pub fn results_file(file: &Path) -> PathBuf {
-    file.with_extension("results.csv")
-}
-
-/// Replaces the file with the results as a whole. The results of lines that have left the list stay in it.
-pub fn write(payments: &[Payment], file: &Path) -> Result<()> {
-    let unfinished = file.with_extension("unfinished");
-    let written = || -> Result<()> {
-        let mut writer = csv::Writer::from_path(&unfinished)?;
-        for payment in payments {
-            let Request { id, recipient, amount, memo, .. } = &payment.request;
-            writer.serialize(Fate {
-                id,
-                address: recipient,
-                amount: amount.to_kas(),
-                memo,
-                state: payment.state,
-                transaction: payment.transaction.as_deref(),
-                earlier: payment.paid_earlier,
-                payer: &payment.payer,
-                problem: payment.refused.as_deref(),
-            })?;
-        }
-        if file.exists() {
-            let ids = BTreeSet::from_iter(payments.iter().map(|payment| payment.request.id.as_str()));
-            for_each_fate(
-                file,
-                |fate| if ids.contains(fate.id) { Ok(()) } else { Ok(writer.serialize(fate)?) },
-            )?;
-        }
-        writer.flush()?;
-        Ok(std::fs::rename(&unfinished, file)?)
-    };
-    written().with_context(|| format!("could not write {}", file.display()))
-}
-
-/// Reads the results of an earlier run. A list has to go on with the same group and source, because its ids are new to any
-/// other. Settled lines are not sent again, so the record of them stays even if the group has lost its own.
-fn resume(payments: &mut [Payment], results: &Path) -> Result<()> {
-    if !results.exists() {
-        return Ok(());
-    }
-    let mut by_id: BTreeMap<String, &mut Payment> =
-        payments.iter_mut().map(|payment| (payment.request.id.clone(), payment)).collect();
-    for_each_fate(results, |fate| {
-        let Some(payment) = by_id.get_mut(fate.id) else { return Ok(()) };
-        ensure!(
-            payment.payer == fate.payer,
-            "this list went to {}, so {} would pay it again",
-            fate.payer,
-            payment.payer
-        );
-        if fate.state.is_some_and(is_done) {
-            let Request { id, recipient, amount, memo, .. } = &payment.request;
-            let is_same = fate.address == recipient && fate.amount == amount.to_kas() && fate.memo == memo;
-            ensure!(
-                is_same,
-                "line {}: another payment with the id {id} was paid. A new payment needs a new id",
-                payment.line
-            );
-            (payment.state, payment.transaction) = (fate.state, fate.transaction.map(str::to_owned));
-            payment.paid_earlier = payment.is_settled();
-        }
-        Ok(())
-    })
-}
-
-fn for_each_fate(results: &Path, mut take: impl FnMut(Fate<'_>) -> Result<()>) -> Result<()> {
-    let mut reader = csv::Reader::from_path(results)?;
-    let head = reader.headers()?.clone();
-    reader.records().try_for_each(|record| take(record?.deserialize(Some(&head))?))
-}
-
-#[cfg(test)]
-mod tests {
-    use igra_group::Sompi;
-
-    use super::*;
-
-    #[test]
-    fn a_list_goes_on_only_with_its_first_payer_and_keeps_what_was_settled() {
-        let folder = tempfile::tempdir().unwrap();
-        let results = folder.path().join("may.results.csv");
-        write(
-            &[Payment {
-                state: Some(SessionState::Settled),
-                transaction: Some("t".into()),
-                ..payment("first/desk", 5)
-            }],
-            &results,
-        )
-        .unwrap();
-        let mut shorter_list = payment("first/desk", 7);
-        shorter_list.request.id = "another".to_owned();
-        write(&[shorter_list], &results).unwrap();
-        let resumed = |payment| {
-            let mut list = [payment];
-            resume(&mut list, &results).map(|()| list[0].paid_earlier).ok()
-        };
-
-        assert_eq!(resumed(payment("first/desk", 5)), Some(true));
-        assert_eq!(resumed(payment("first/desk", 6)), None);
-        let mut next_month = payment("first/desk", 5);
-        next_month.request.memo = "June".to_owned();
-        assert_eq!(resumed(next_month), None);
-        assert_eq!(resumed(payment("second/desk", 5)), None);
-    }
-
-    fn payment(payer: &str, sompi: u64) -> Payment {
-        let request = Request {
-            source: "desk".into(),
-            id: "may".into(),
-            recipient: "anna".into(),
-            amount: Sompi(sompi),
-            deadline: None,
-            memo: String::new(),
-        };
-        Payment {
-            request,
-            line: 2,
-            key: String::new(),
-            payer: payer.into(),
-            state: None,
-            transaction: None,
-            paid_earlier: false,
-            refused: None,
-        }
-    }
+/// A file that is too large is refused before it is read. A pipe does not tell its size.
+fn content(file: &Path) -> Result<Vec<u8>> {
+    let opened = File::open(file)?;
+    let size = opened.metadata()?.len();
+    ensure!(size <= MAX_BYTES as u64, ListError::TooLong);
+    let mut content = Vec::with_capacity(size as usize);
+    opened.take(MAX_BYTES as u64 + 1).read_to_end(&mut content)?;
+    Ok(content)
 }

@@ -4,6 +4,7 @@ mod batch;
 mod far;
 mod fees;
 mod forgotten;
+mod lists;
 mod looking;
 mod moving;
 mod owners;

@@ -1,0 +1,145 @@
+//! Finds all that is needed to ask a group for payments: on Kubernetes, or at the URLs of signers that run elsewhere.
+
+use std::{collections::BTreeSet, path::PathBuf};
+
+use anyhow::{Context, Result, ensure};
+use clap::Args;
+use futures::future::join_all;
+use igra_config::PolicyFile;
+use igra_group::{GroupId, Network};
+use serde::Deserialize;
+
+use crate::{
+    access::Access,
+    cluster::Target,
+    progress::Progress,
+    request::{Source, Wallet},
+    rules::Rules,
+    signer::{Signer, Url},
+};
+
+/// Which wallet pays, and by which rule.
+#[derive(Args, Debug)]
+pub struct From {
+    /// The group that pays [default: the only one]
+    #[arg(long, value_name = "NAME")]
+    group: Option<String>,
+    /// The source of the policy under which you ask [default: the only one]
+    #[arg(long, value_name = "NAME")]
+    source: Option<String>,
+    #[command(flatten)]
+    target: Target,
+    /// Without Kubernetes: the API of a member, as http://HOST:PORT. Repeat it for each member
+    #[arg(long, value_name = "URL", requires = "policy", conflicts_with_all = ["namespace", "context"])]
+    url: Vec<Url>,
+    /// Without Kubernetes: the signers' policy.yaml
+    #[arg(long, value_name = "FILE", requires = "url")]
+    policy: Option<PathBuf>,
+    /// Without Kubernetes: the folder with your api.token and approver.key, if the group needs them
+    #[arg(long, value_name = "FOLDER", requires = "url")]
+    access: Option<PathBuf>,
+}
+
+/// Everything that is needed to ask a group for payments.
+pub struct Desk {
+    pub wallet: Wallet,
+    pub rules: Rules,
+    pub source: Source,
+    pub signers: Vec<Signer>,
+    pub group: String,
+    /// `None` without Kubernetes.
+    pub namespace: Option<String>,
+}
+
+/// What a member says of itself.
+#[derive(Deserialize)]
+struct Identity {
+    member: String,
+    network: Network,
+    group: GroupId,
+    /// Older signers do not tell them.
+    #[serde(default)]
+    sources: BTreeSet<String>,
+}
+
+impl From {
+    /// Takes the group and the source of a PaymentRequest, unless the arguments name others.
+    pub fn default_to(&mut self, spec: &igra_crds::PaymentRequestSpec) {
+        self.group.get_or_insert_with(|| spec.group_ref.name.clone());
+        self.source.get_or_insert_with(|| spec.source.clone());
+    }
+
+    pub async fn open(&self) -> Result<Desk> {
+        match &self.policy {
+            None => self.on_kubernetes().await,
+            Some(file) => self.at_urls(Rules::of_file(file, PolicyFile::load(file)?)).await,
+        }
+    }
+
+    async fn on_kubernetes(&self) -> Result<Desk> {
+        let (cluster, group) = self.target.group(self.group.as_deref()).await?;
+        let wallet = Wallet::of(&group)?;
+        let name = group.metadata.name.clone().unwrap_or_default();
+        let access = Access::to(&name, wallet.group)?;
+        let policy = &group.spec.policy_ref.name;
+        let resource = cluster
+            .policies()
+            .get(policy)
+            .await
+            .with_context(|| format!("could not read the policy {policy}"))?;
+        let rules = Rules::of_resource(policy, resource.spec)?;
+        let source = Source::choose(&rules, self.source.as_deref(), access.approver()?)?;
+        let signers = Signer::ready_ones(&cluster, &group, &access.token()?)?;
+        Ok(Desk { wallet, rules, source, signers, group: name, namespace: Some(cluster.namespace) })
+    }
+
+    async fn at_urls(&self, rules: Rules) -> Result<Desk> {
+        let access = self.access.clone().map(|folder| Access { folder });
+        let (token, key) = match access {
+            Some(access) => (access.token_if_there()?, access.approver()?),
+            None => (None, None),
+        };
+        let source = Source::choose(&rules, self.source.as_deref(), key)?;
+        let mut signers = self.url.iter().map(|url| Signer::at(url, token.clone())).collect();
+        let identities = identities(&mut signers).await.context(match token {
+            Some(_) => "no --url answers",
+            None => "no --url answers without a token (--access names a folder with one)",
+        })?;
+        let Identity { network, group, .. } = identities[0];
+        let first = signers[0].member.clone();
+        for (signer, identity) in signers.iter_mut().zip(identities) {
+            ensure!(identity.group == group, "{first} and {} are members of different groups", signer.member);
+            signer.member = identity.member;
+        }
+        let name = self.group.clone().unwrap_or_else(|| group.to_string()[..8].to_owned());
+        Ok(Desk { wallet: Wallet { network, group }, rules, source, signers, group: name, namespace: None })
+    }
+}
+
+impl Desk {
+    /// The sources that the members remember and the policy has no more. The present source may be one of them under a new
+    /// name, and then the signers would pay its ids again.
+    pub async fn former_sources(&mut self) -> Result<BTreeSet<String>> {
+        let known = identities(&mut self.signers).await?.into_iter().flat_map(|identity| identity.sources);
+        Ok(known.filter(|name| !self.rules.has_source(name)).collect())
+    }
+}
+
+/// Asks all members, and goes on without those that do not answer. Fails if none does.
+async fn identities(signers: &mut Vec<Signer>) -> Result<Vec<Identity>> {
+    let mut answers = join_all(signers.iter_mut().map(|signer| signer.get::<Identity>("/v1/identity"))).await;
+    if answers.iter().all(Result::is_err) {
+        return Err(answers.pop().and_then(Result::err).context("the group has no members here")?);
+    }
+    let mut identities = Vec::new();
+    for (signer, answer) in std::mem::take(signers).into_iter().zip(answers) {
+        match answer {
+            Ok(identity) => {
+                identities.push(identity);
+                signers.push(signer);
+            }
+            Err(error) => Progress::new().warn(format!("going on without {}: {error:#}", signer.member)),
+        }
+    }
+    Ok(identities)
+}

@@ -1,0 +1,114 @@
+//! Tests that `igra pay` pays each line once and says what happened, with signers that run without Kubernetes.
+
+use std::fs;
+
+use igra_devnet::signer_binary;
+use igra_group::Sompi;
+use serde_json::{Value, json};
+use tokio::process::Command;
+
+use crate::world::{Plan, World};
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_list_is_paid_once_after_a_spreadsheet_saved_it_and_after_its_source_was_renamed() {
+    let mut world = World::start(Plan::default()).await;
+    let list = "id,address,amount\n001,@,5\n002,@,6\n";
+    let report = pay_list(&world, "may.csv", list, "").await.unwrap();
+    assert_eq!((&report["settled"], &report["refused"]), (&json!(2), &json!(0)));
+    world.fleet.signers[0].kill().await.unwrap();
+
+    for file in ["may.csv", "copy.csv"] {
+        let refusal = pay_list(&world, file, &list.replace("00", ""), "").await.unwrap_err();
+        assert!(
+            refusal.contains("line 2: the id 1 is new, but the line repeats the payment 001"),
+            "{refusal}"
+        );
+    }
+    rename_source(&world).await;
+    for file in ["may.csv", "copy.csv"] {
+        assert_eq!(pay_list(&world, file, list, "").await.unwrap()["paidEarlier"], 2);
+    }
+    let refusal = pay(&world, "@ 5 --id 001").await.unwrap_err();
+    assert!(refusal.contains("was paid under the source devnet"), "{refusal}");
+    assert_eq!(received(&world).await, ["5", "6"]);
+
+    let report = pay_list(&world, "may.csv", &list.replace("002", "003"), "--allow-repeats").await.unwrap();
+    assert_eq!((&report["settled"], &report["paidEarlier"]), (&json!(1), &json!(1)));
+    assert_eq!(received(&world).await, ["5", "6", "6"]);
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_payment_succeeds_only_if_it_is_the_one_that_was_paid() {
+    let mut world = World::start(Plan::default()).await;
+    world.fleet.signers[0].kill().await.unwrap();
+    let first = pay(&world, "@ 5").await.unwrap();
+    let id = first["id"].as_str().unwrap();
+    // The member that is asked first knows the payment only from the chain.
+    world.fleet.signers[0].start().unwrap();
+    world.paid_at(id, 0).await;
+
+    assert!(pay(&world, "@ 5").await.unwrap_err().contains("an equal payment was paid earlier"));
+    assert!(pay(&world, &format!("@ 70 --id {id}")).await.unwrap_err().contains("another payment"));
+    let again = pay(&world, &format!("@ 5 --id {id}")).await.unwrap();
+
+    assert_eq!((&again["paidEarlier"], &again["transaction"]), (&json!(true), &first["transaction"]));
+    assert_eq!(received(&world).await, ["5"]);
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_long_list_without_ids_is_known_again_by_its_name() {
+    let world = World::start(Plan::default()).await;
+    let lines = |count| String::from_iter((0..count).map(|number| format!("@, 2.{number:04}\n")));
+    assert!(pay_list(&world, "prizes.txt", &lines(9), "").await.unwrap_err().contains("--name"));
+    assert_eq!(pay_list(&world, "prizes.txt", &lines(9), "--name may").await.unwrap()["settled"], 9);
+
+    // So many ids are looked for in the members' pages of events.
+    let checked =
+        pay_list(&world, "more.txt", &lines(2000), "--name may --check --allow-waiting").await.unwrap();
+
+    assert_eq!((&checked["payments"], &checked["new"]), (&json!(2000), &json!(1991)));
+    assert_eq!(received(&world).await.len(), 9);
+    world.stop().await;
+}
+
+/// Saves a list, in which `@` stands for the recipient, and pays it.
+async fn pay_list(world: &World, file: &str, text: &str, flags: &str) -> Result<Value, String> {
+    fs::write(world.fleet.folder().join(file), text.replace('@', world.recipient())).unwrap();
+    pay(world, &format!("--file {file} --yes {flags}")).await
+}
+
+/// Returns the command's JSON, or its standard error if it fails.
+async fn pay(world: &World, arguments: &str) -> Result<Value, String> {
+    let mut igra = Command::new(signer_binary(None).unwrap().with_file_name("igra"));
+    igra.arg("pay").args(arguments.replace('@', world.recipient()).split_whitespace());
+    igra.args(["--policy", "alpha/policy.yaml", "--output", "json", "--timeout", "2m"]);
+    for signer in &world.fleet.signers {
+        igra.arg("--url").arg(signer.api.url());
+    }
+    let done = igra.current_dir(world.fleet.folder()).kill_on_drop(true).output().await.unwrap();
+    match done.status.success() {
+        true => Ok(serde_json::from_slice(&done.stdout).unwrap()),
+        false => Err(String::from_utf8(done.stderr).unwrap()),
+    }
+}
+
+/// Returns when both running members have the new policy.
+async fn rename_source(world: &World) {
+    let old = world.until_group(1, |group| group["policyDigest"].is_string()).await["policyDigest"].take();
+    world.fleet.change_policy(|policy| policy.sources[0].name = "counter".to_owned()).unwrap();
+    for signer in [1, 2] {
+        world
+            .until_group(signer, |group| group["policyDigest"].is_string() && group["policyDigest"] != old)
+            .await;
+    }
+}
+
+/// The amounts of all payments that the chain shows, in KAS.
+async fn received(world: &World) -> Vec<String> {
+    let mut coins =
+        Vec::from_iter(world.coins_of_recipient().await.into_iter().map(|(_, sompi)| Sompi(sompi)));
+    coins.sort();
+    coins.into_iter().map(Sompi::to_kas).collect()
+}
