@@ -56,7 +56,20 @@ pub(crate) fn yaml<T: DeserializeOwned>(file: &Path, content: &[u8]) -> Result<T
         )
         .into());
     }
-    Ok(serde_yaml::from_str(&content).map_err(|error| Problem::from_yaml(file, &error))?)
+    Ok(serde_yaml::from_str(&content).map_err(|error| unreadable(file, &content, &error))?)
+}
+
+/// The reader's own words do not name what copying from a web page does to a file, and an editor does not show it.
+fn unreadable(file: &Path, text: &str, error: &serde_yaml::Error) -> Problem {
+    let problem = Problem::from_yaml(file, error);
+    let line = problem.place.and_then(|(line, _)| text.lines().nth(line.checked_sub(1)?));
+    let what = match line.unwrap_or_default().trim_start_matches(' ') {
+        line if line.starts_with("```") => "this line is the fence around code in a page: remove it",
+        line if line.starts_with('\t') => "this line is indented with a tab: use spaces",
+        line if line.contains('\u{a0}') => "this line has a no-break space: type its spaces again",
+        _ => return problem,
+    };
+    Problem { what: what.to_owned(), ..problem }
 }
 
 pub(crate) fn bytes(file: &Path) -> Result<Vec<u8>, ConfigError> {
@@ -70,7 +83,7 @@ pub(crate) fn config(
 ) -> Result<Config, ConfigError> {
     let text = read(file)?;
     // Figment keeps no positions, so the YAML reader reports a text that is not YAML at all.
-    serde_yaml::from_str::<serde_yaml::Value>(&text).map_err(|error| Problem::from_yaml(file, &error))?;
+    serde_yaml::from_str::<serde_yaml::Value>(&text).map_err(|error| unreadable(file, &text, &error))?;
     let layers = environment
         .into_iter()
         .filter_map(Variable::new)

@@ -82,4 +82,15 @@ mod tests {
             assert_eq!(parse(content).unwrap().amount.max_sompi, Some(Sompi(5)));
         }
     }
+
+    #[test]
+    fn what_copying_has_done_to_a_policy_is_named() {
+        for (text, words) in [
+            ("```yaml\namount: {}\n```\n", "fence"),
+            ("amount:\n\tmaxSompi: 5\n", "a tab"),
+            ("amount:\n  maxSompi:\u{a0}5\n", "no-break space"),
+        ] {
+            assert!(parse(text.as_bytes()).unwrap_err().contains(words), "{text}");
+        }
+    }
 }
