@@ -13,7 +13,7 @@ use crate::{
     Output,
     desk::{Desk, From},
     earlier::{self, Renamed},
-    follow::{self, Event, SAME_ID, is_done},
+    follow::{self, Event, Likeness, SAME_ID, is_done},
     manifest, payouts,
     progress::Progress,
     request::Source,
@@ -100,6 +100,9 @@ impl Pay {
             progress.warn(format!("{id} was paid earlier, so nothing is paid now"));
             return self.show(&event, id, true);
         }
+        // Another member would take it, and then the members would contradict each other.
+        let is_other = |event: &Event| event.likeness(&request, desk.wallet.network) == Likeness::Other;
+        ensure!(!known.iter().any(is_other), "the group has another payment with the id {id}.\n{SAME_ID}");
         if signed.approvals.len() < desk.source.needed {
             return save(&signed, id, desk.source.needed);
         }
