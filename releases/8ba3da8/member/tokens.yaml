@@ -1,0 +1,11 @@
+{
+  "tokens": [
+    {
+      "name": "anna",
+      "token": "a-token-that-guards-nothing",
+      "roles": [
+        "admin"
+      ]
+    }
+  ]
+}

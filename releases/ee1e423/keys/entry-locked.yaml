@@ -1,0 +1,4 @@
+name: locked
+network: simnet
+publicKey: bde90d191db662579fe6aa6fafc285337550876e93d0462eb819ca257857bd0d
+transportId: 0d87a2024938fb6ad79a8b5255223f0c83658dded27a29c88113407214bae14a

@@ -1,0 +1,60 @@
+//! Finds the frozen files and today's programs.
+
+use std::{
+    env, fs,
+    path::{Path, PathBuf},
+    process::{Command, Stdio},
+};
+
+use serde_json::Value;
+
+/// The folders that have this file. There is at least one.
+pub fn having(file: &str) -> Vec<PathBuf> {
+    let all = fs::read_dir(env!("CARGO_MANIFEST_DIR")).unwrap().map(|entry| entry.unwrap().path());
+    let mut found: Vec<PathBuf> = all.filter(|folder| folder.join(file).exists()).collect();
+    assert!(!found.is_empty(), "no release has {file}");
+    found.sort();
+    found
+}
+
+/// A file of today, by its path in the repository.
+pub fn today(file: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(file)
+}
+
+pub fn text(file: &Path) -> String {
+    fs::read_to_string(file).unwrap_or_else(|error| panic!("{}: {error}", file.display()))
+}
+
+/// Reads JSON or YAML.
+pub fn value(file: &Path) -> Value {
+    serde_yaml::from_str(&text(file)).unwrap()
+}
+
+pub fn program(name: &str) -> Command {
+    let file = env::current_exe().unwrap().parent().unwrap().with_file_name(name);
+    assert!(file.exists(), "{} is missing: run `cargo build --workspace`", file.display());
+    let mut command = Command::new(file);
+    command.stdin(Stdio::null());
+    command
+}
+
+/// The standard output of a command that must succeed.
+pub fn output(command: &mut Command) -> String {
+    let done = command.output().unwrap_or_else(|error| panic!("{command:?}: {error}"));
+    assert!(done.status.success(), "{command:?}: {}", String::from_utf8_lossy(&done.stderr));
+    String::from_utf8(done.stdout).unwrap()
+}
+
+/// Fails unless every field of the old value is in the new one, with the same content. The new one may have more.
+pub fn assert_kept(old: &Value, new: &Value, place: &str) {
+    match (old, new) {
+        (Value::Object(old), Value::Object(_)) => {
+            old.iter().for_each(|(key, old)| assert_kept(old, &new[key], &format!("{place}.{key}")));
+        }
+        (Value::Array(old), Value::Array(new)) if old.len() == new.len() => {
+            old.iter().zip(new).for_each(|(old, new)| assert_kept(old, new, &format!("{place}[]")));
+        }
+        _ => assert_eq!(new, old, "{place}: today (left) and in the release (right)"),
+    }
+}

@@ -1,0 +1,356 @@
+//! Names each public type, function and constant of the releases, so that none can be removed or moved.
+#![allow(unused_imports, deprecated, reason = "the names are only resolved")]
+
+mod config {
+    use igra_config::{
+        AdminConfig, AmountRule, ApiConfig, ApiSource, Approver, ApproverScheme, AuditConfig, Auth,
+        BatchRule, Cidr, CidrError, Config, ConfigError, ConsolidateRule, Decoder, DestinationRule,
+        EventsConfig, ExitRule, FeeRule, GossipConfig, GroupConfig, GroupConfigBuilder, HexBytes, HexError,
+        HostPort, HostPortError, HyperlaneSource, InternalFees, KaspaNodeConfig, KeysConfig, LayerZeroSource,
+        LogConfig, LogFormat, MAX_VALIDATORS, MemberConfig, PolicyFile, PredecessorConfig, Problem, Role,
+        Scope, SourceKind, SourceRule, TimingConfig, TokenEntry, TokenHash, TokenHashError, TokensFile,
+        VerifierRule, VolumeRule, Window,
+    };
+}
+
+mod config_defaults {
+    use igra_config::defaults::{
+        ADMIN_PORT, API_PORT, CATCH_UP_INTERVAL_MS, CONFIG_FILE, DEADLINE_SECONDS, GOSSIP_PORT, MAX_WAITING,
+        RANK_DELAY_MS, RATE_LIMIT_BURST, RATE_LIMIT_PER_SECOND, VIEW_TIMEOUT_CAP_MS, VIEW_TIMEOUT_MS,
+    };
+}
+
+mod config_health {
+    use igra_config::health::{
+        ABLE, ALARM, BALANCE, GOSSIP, KASPA_NODE, LAG, POLICY, POLICY_HASH, PREDECESSOR, QUARANTINE, REACHED,
+        TOKENS_REFUSED,
+    };
+}
+
+mod core {
+    use igra_core::{
+        AcceptedBlock, AcceptedTransaction, Alarm, AnchorConflict, ApproverKey, AuditCheck, AuditEntry,
+        AuditFact, AuditFlaw, AuditHash, AuditHead, Awaited, BatchRules, BlockId, BudgetOf, BudgetView,
+        Cancelled, ChainUpdate, ClosedEvent, Consolidate, Coordinator, Denial, DenialCode, Earlier, Effect,
+        EndedEvent, Equivocation, Evidence, EvidenceFault, Excerpt, ExitRules, Explanation, Family,
+        FeeWindow, FinalCoin, Forecast, GroupView, Halt, HaltCause, Handover, HeldBy, Ignored, Incomplete,
+        Input, Intake, InternalRules, Intervention, InterventionKind, Journal, MAX_EVIDENCE_BYTES,
+        MemberHealth, MemberView, MessageKind, Millis, Missing, Move, Moves, Note, Now, OldCoin, OpenEvents,
+        OpenState, Overview, Parents, Policy, PolicyDigest, PredecessorView, QuarantineCause, QuarantineView,
+        Reason, RecordError, Records, RefusalCode, RefusedEvent, RequestRules, Row, Rows, Scan, SessionState,
+        SessionView, Signs, SourceName, SourceRules, SourceSettings, Stays, Step, StoreWarnings,
+        SubmitOutcome, SuccessorView, Timing, To, Trouble, UnixSeconds, Verdict, VerifiedEvent, VoidReason,
+        Volume, VolumeScope, VolumeWindow, Waits, WalletUpdate, anchor_rule, carriers, is_swept, is_washed,
+        killer, may_begin, may_leave, may_sweep, unswept, unwashed,
+    };
+}
+
+mod core_inspect {
+    use igra_core::inspect::{
+        DayOfPayments, EventRecords, Fault, Outcome, PromiseView, StoredRow, check, payments_by_day, promises,
+    };
+}
+
+mod core_messages {
+    use igra_core::messages::{
+        Announce, Approve, AskHistory, Body, Certificate, Digest, Ended, EndedEvent, Entry, FinalClaim,
+        Header, Health, Heard, Hello, Hint, History, KnownProposal, MAX_BODY_BYTES, MAX_DIGEST_ENTRIES,
+        MAX_ENVELOPE_BYTES, MAX_HISTORY_EVENTS, MAX_SEALED_BYTES, Message, MessageKind, OpenError, Opened,
+        PartialMessage, Propose, Refuse, Standing, Status, TooLarge, Unread, VERSION, open, seal,
+        sign_message,
+    };
+}
+
+mod core_rules {
+    use igra_core::rules::{Rule, Rules, Strict};
+}
+
+mod crds {
+    use igra_crds::{
+        API_GROUP, AccessMode, AmountSpec, ApiAuth, ApiSourceSpec, ApiSpec, ApprovalSpec, ApproverSchemeName,
+        ApproverSpec, AuditSpec, BatchSpec, ConditionStatus, ConditionType, ConsolidateSpec, DecoderName,
+        DepthsSpec, DestinationsSpec, ExitSpec, ExposeSpec, ExposeType, FeeSpec, GROUP_NAME_MAX, GossipSpec,
+        GroupPolicy, GroupPolicySpec, GroupPolicyStatus, HyperlaneSpec, ImagePullPolicy, InternalFeesSpec,
+        KaspaNodeSpec, LayerZeroSpec, LocalMember, LocalRef, LogFormat, LogLevel, LogSpec, MEMBER_NAME_MAX,
+        MemberExpose, MemberSpec, MemberStatus, MemberStorage, NetworkName, NetworkPolicySpec, PASSWORD_FILE,
+        PaymentRequest, PaymentRequestSpec, PaymentRequestStatus, PodSettings, PredecessorSpec, RECONCILE,
+        RESERVED_MEMBER_NAMES, RateLimitSpec, Reason, Refusal, RemoteMember, ResourceAmounts, ResourcesSpec,
+        RolloutSpec, Scheme, ScopeName, SettingsState, SignerGroup, SignerGroupSpec, SignerGroupStatus,
+        SourceSpec, StorageSpec, TOKENS_FILE, Tolerates, VerifierSpec, VolumeSpec, WindowSpec, condition,
+        definitions, generated_files,
+    };
+}
+
+mod devnet {
+    use igra_devnet::{
+        Accepted, AcceptedOutput, Answer, ApiClient, Fleet, FleetOptions, Node, NodeOptions, NodeState,
+        Reorganisation, SHORTEST_MEMORY, Seen, Signer, Utxo, http_client, signer_binary,
+    };
+}
+
+mod devnet_attack {
+    use igra_devnet::attack::{Attack, AttackOptions, run};
+}
+
+mod devnet_bench {
+    use igra_devnet::bench::{BenchOptions, Percentiles, run};
+}
+
+mod devnet_client {
+    use igra_devnet::client::{ClientOptions, run};
+}
+
+mod devnet_control {
+    use igra_devnet::control::Control;
+}
+
+mod devnet_load {
+    use igra_devnet::load::{LoadReport, run};
+}
+
+mod devnet_prepare {
+    use igra_devnet::prepare::{PrepareOptions, run};
+}
+
+mod devnet_progress {
+    use igra_devnet::progress::Progress;
+}
+
+mod devnet_up {
+    use igra_devnet::up::{UpOptions, fresh_address, run};
+}
+
+mod events {
+    use igra_events::{
+        Approval, ApprovalJson, Bytes, FileError, ProvenEvent, Request, RequestJson, SignedRequest,
+        Submission, Verifier, VerifierError, VerifyCode, VerifyError, event_key, parse_object, split_file,
+    };
+}
+
+mod events_hyperlane {
+    use igra_events::hyperlane::{Delivery, Message, event_key};
+}
+
+mod events_layerzero {
+    use igra_events::layerzero::{Attestation, Delivery};
+}
+
+mod events_limits {
+    use igra_events::limits::{
+        APPROVALS, EVIDENCE_BYTES, ID_BYTES, MAX_SUBMISSIONS, MEMO_BYTES, RECIPIENT_BYTES, SOURCE_BYTES,
+    };
+}
+
+mod events_list {
+    use igra_events::list::{Line, ListError, read};
+}
+
+mod events_rpc {
+    use igra_events::rpc::{Call, Calls, Fault};
+}
+
+mod events_transfer {
+    use igra_events::transfer::{Transfer, igra_exit, igra_v1, oft, warp};
+}
+
+mod group {
+    use igra_group::{
+        AmountError, ConfigDigest, Depths, Digest, Group, GroupError, GroupId, KeyError, MAX_MEMBERS, Member,
+        MemberIndex, MemberKey, Network, Predecessor, Quorum, SOMPI_PER_KAS, SignatureScheme, Sompi,
+        Threshold, ThresholdError, TransportId, UnknownNetwork, Wallet, WalletError, tagged_hash,
+    };
+}
+
+mod keys {
+    use igra_keys::{
+        ApproverKey, Backup, BackupError, Entry, KeyError, MemberSecrets, PublicWallet, Secret, SigningKey,
+        TransportKey, WrongMember, forbid_core_dumps, new_token, read_new_password, read_password,
+    };
+}
+
+mod keys_kaspawallet {
+    use igra_keys::kaspawallet::{AddressPath, FromKaspawallet, ImportError, Multisig, Seat};
+}
+
+mod keys_test_keys {
+    use igra_keys::test_keys::{address, ed25519_key, group, schnorr_key, secret};
+}
+
+mod operator {
+    use igra_operator::{CONCURRENCY, Class, Election, Error, FIELD_MANAGER, Options, SignerImages, run};
+}
+
+mod operator_apply {
+    use igra_operator::apply::Applied;
+}
+
+mod operator_build {
+    use igra_operator::build::{
+        ADMIN_PORT, ADOPT, API_PORT_NAME, CONFIG_HASH, GROUP_LABEL, Intent, KASPA_PORTS, Kind, MANAGED_BY,
+        MANAGED_BY_LABEL, MEMBER_LABEL, NAME_LABEL, Observed, POLICY_FILE, SIGNER_CONTAINER, START_CONFIG,
+        TEMPLATE, WALLET, claim, claim_name, claims, config_name, first_objects, group_labels,
+        live_config_name, member_labels, objects, pod_dns_name, set_name,
+    };
+}
+
+mod operator_cli {
+    use igra_operator::cli::Cli;
+}
+
+mod operator_differ {
+    use igra_operator::differ::{APPLIED, first_difference, foreign_pod_field, hash_text, is_applied, sign};
+}
+
+mod operator_members {
+    use igra_operator::members::{Line, Seen, Suspension, line};
+}
+
+mod operator_quantity {
+    use igra_operator::quantity::{canonical, is_larger};
+}
+
+mod operator_rights {
+    use igra_operator::rights::{Right, missing, used};
+}
+
+mod operator_rollout {
+    use igra_operator::rollout::{DEADLINE_SECONDS, PodFacts, Step, Terms, next};
+}
+
+mod operator_status {
+    use igra_operator::status::{
+        Facts, Sync, events, payment_events, policy_status, revision, status, transitions, unreadable_group,
+        unreadable_policy, updating,
+    };
+}
+
+mod operator_status_payment {
+    use igra_operator::status::payment::{Event, Heard, has_ended, next_look, status, unreadable, was_taken};
+}
+
+mod operator_storage {
+    use igra_operator::storage::{Claim, Volume, to_write, volume};
+}
+
+mod operator_validate {
+    use igra_operator::validate::{
+        Local, Place, Problem, RateLimit, Resources, Storage, ValidGroup, ValidMember, group_of,
+        is_unlimited, pays_nothing, policy_file, policy_problems, rollout_deadline, unreadable_policy,
+        validate,
+    };
+}
+
+mod ports {
+    use igra_ports::{free_port, free_port_on};
+}
+
+mod signer_api {
+    use igra_signer::api::{
+        Access, Api, EventAnswer, Identity, MAX_BODY_BYTES, NewestVerifier, RateLimit, Tokens, document,
+        serve_admin,
+    };
+}
+
+mod signer_api_socket {
+    use igra_signer::api::socket::{listen, path};
+}
+
+mod signer_audit {
+    use igra_signer::audit::{
+        Copies, CopyError, FORMAT, FileLines, Files, FilesError, Line, Stdout, StdoutError, in_words, stored,
+        visible,
+    };
+}
+
+mod signer_chain {
+    use igra_signer::chain::{
+        Beginning, Breaker, BreakerSettings, BreakerState, CLOCK_TOLERANCE, CLOCKS_DIFFER, Chain,
+        ChainMetrics, HealthReader, Node, NodeError, NodeHealth, Permit, Refusal, Submission, Submitter,
+        Trial, WatchedCoins, shows_time, try_node,
+    };
+}
+
+mod signer_cli {
+    use igra_signer::cli::{Token, Way, main};
+}
+
+mod signer_disk {
+    use igra_signer::disk::{Disk, Room};
+}
+
+mod signer_events {
+    use igra_signer::events::{
+        Approval, ApprovalJson, Request, RequestJson, SignedRequest, Verifier, VerifierError, VerifyCode,
+        VerifyError,
+    };
+}
+
+mod signer_events_limits {
+    use igra_signer::events::limits::{
+        APPROVALS, EVIDENCE_BYTES, ID_BYTES, MEMO_BYTES, RECIPIENT_BYTES, SOURCE_BYTES,
+    };
+}
+
+mod signer_gossip {
+    use igra_signer::gossip::{
+        Gossip, GossipError, GossipHandle, GossipMetrics, MAX_MESSAGE_BYTES, Meeting, Peer, Resolver,
+        Settings, dns, meet,
+    };
+}
+
+mod signer_keys {
+    use igra_signer::keys::{
+        ApproverKey, KeyError, Secret, SigningKey, TransportKey, WrongMember, forbid_core_dumps,
+    };
+}
+
+mod signer_log {
+    use igra_signer::log::{Log, LogError};
+}
+
+mod signer_metrics {
+    use igra_signer::metrics::{
+        ErrorKind, EventOutcome, GroupGauges, LimitedAt, Metrics, OptionalGauge, ProcessGauges, WatchedFile,
+    };
+}
+
+mod signer_node {
+    use igra_signer::node::{
+        ApiHandle, Check, CheckStatus, DEAD_AFTER, Door, EXIT_CONFIG, EXIT_SOFTWARE, EXIT_STORAGE,
+        EXIT_UNAVAILABLE, Embedded, Health, Heartbeat, LOOP_TIMEOUT, NoAnswer, PolicyError, QUEUE, Request,
+        RuleNames, RunError, Submitted, WatchedLog, in_one_line, log_note, policy_of, restored, run,
+        run_process, utc_now, write_last_word,
+    };
+}
+
+mod signer_store {
+    use igra_signer::store::{
+        BACKUP_MARKER, Identity, SCHEMA, Store, StoreError, StoreReader, StoredRow, Terms,
+    };
+}
+
+mod tx {
+    use igra_tx::{
+        ALL_MONEY, AddressError, ChainView, CheckError, Coin, CombineError, DecodeError, Draft, DraftError,
+        EventKey, FeeLimits, FeeRate, LEAST_CONSOLIDATED, MAX_CHANGE, MAX_INPUTS, MAX_PAYMENTS,
+        MINIMUM_SOMPI_PER_GRAM, Masses, Outpoint, Output, Partial, PartialError, PayloadHash, Payment,
+        Proposal, ProposalId, ProposalKind, Purpose, SMALLEST_PAYMENT, Script, SigHash, SignError, Signature,
+        SignedTransaction, TOO_MANY_COINS, Tag, Terms, TransactionId, check, check_again, combine,
+        divide_change, draft, fee_rate, raise_fee, sighashes, sign, signers_of, verify_partial,
+    };
+}
+
+mod tx_exit {
+    use igra_tx::exit::{IdPrefix, encode, mine, read};
+}
+
+mod tx_kaspa {
+    use igra_tx::kaspa::{
+        SEQUENCE, VERSION, coin, decode, encode, from_hash, from_outpoint, from_script_public_key, last_push,
+        outpoint, output, params, script_public_key, transaction_id, utxo_entry,
+    };
+}
+
+mod tx_payload {
+    use igra_tx::payload::{FORMAT_VERSION, Link, MAGIC, MAX_BYTES, MAX_TAGS, encode, read};
+}

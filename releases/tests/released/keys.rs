@@ -1,0 +1,52 @@
+//! Tests that the key files and backups of each release give the same keys today.
+
+use igra_config::Config;
+use igra_keys::{Backup, Entry, MemberSecrets, Secret, SigningKey, read_password};
+
+use crate::frozen;
+
+#[test]
+fn plain_key_files_are_those_of_their_member() {
+    for release in frozen::having("member") {
+        let config = Config::load(release.join("member/config.yaml")).unwrap();
+        let read = |file| Secret::read(file).unwrap();
+
+        let keys =
+            MemberSecrets::new(read(&config.keys.signing_key_file), read(&config.keys.transport_key_file));
+
+        let entry = config.own_member().unwrap();
+        assert_eq!(keys.public_key().unwrap().to_string(), entry.public_key, "{release:?}");
+        assert_eq!(keys.transport_id(), entry.transport_id, "{release:?}");
+    }
+}
+
+#[test]
+fn an_encrypted_key_file_opens_with_its_password() {
+    for release in frozen::having("keys") {
+        let (file, password) = (release.join("keys/encrypted.key"), release.join("keys/password"));
+
+        let secret = Secret::read_with(&file, Some(&read_password(&password).unwrap())).unwrap();
+
+        let key = SigningKey::from_secret(&secret, "the frozen file").unwrap().public_key().to_string();
+        assert_eq!(frozen::value(&release.join("keys/entry-encrypted.json"))["publicKey"], key);
+        assert!(secret.born().is_some() && secret.network().is_some() && Secret::read(&file).is_err());
+    }
+}
+
+#[test]
+fn backups_have_the_keys_of_their_printed_entries() {
+    for release in frozen::having("keys") {
+        let password = read_password(&release.join("keys/password")).unwrap();
+        for (name, passphrase) in [("plain", None), ("locked", Some(password.as_str()))] {
+            let backup = Backup::read(&release.join(format!("keys/treasury-{name}.yaml"))).unwrap();
+
+            let keys = backup.open(passphrase).unwrap();
+
+            let entry = frozen::text(&release.join(format!("keys/entry-{name}.yaml")));
+            let entry: Entry = serde_yaml::from_str(&entry).unwrap();
+            assert_eq!(keys.public_key().unwrap().to_string(), entry.public_key);
+            assert_eq!(keys.transport_id().to_string(), entry.transport_id);
+            assert_eq!((backup.is_encrypted(), backup.member), (passphrase.is_some(), entry.name));
+        }
+    }
+}

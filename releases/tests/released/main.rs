@@ -1,0 +1,16 @@
+//! Tests that today's programs open everything that a release wrote, and still have all of its names.
+
+mod commands;
+mod examples;
+mod frozen;
+mod items;
+mod keygen;
+mod keys;
+mod kubernetes;
+mod lists;
+mod logs;
+mod member;
+mod messages;
+mod old_names;
+mod signers;
+mod stores;

@@ -1,0 +1,179 @@
+//! One message of each kind, with a different value in each field. A sample never changes, because releases have
+//! written it. A new kind or code gets a new sample.
+
+use ed25519_dalek::{Signer, SigningKey};
+use igra_core::{Evidence, PolicyDigest, RefusalCode, SourceName, messages::*};
+use igra_group::{
+    ConfigDigest, Depths, Group, Member, MemberIndex, MemberKey, Network, SignatureScheme, Sompi, TransportId,
+};
+use igra_tx::{
+    Coin, EventKey, Outpoint, Output, Proposal, ProposalId, ProposalKind, Script, Signature, TransactionId,
+};
+
+const PUBLIC_KEYS: [&str; 2] = [
+    "79be667ef9dcbbac55a06295ce870b07029bfcdb2dce28d959f2815b16f81798",
+    "c6047f9441ed7d6d3045406e95c07cd85c778e4b8cef3ca7abac09b95c709ee5",
+];
+const EVENT: EventKey = EventKey::from_bytes([0xe1; 32]);
+const LAST_EVENT: EventKey = EventKey::from_bytes([0xe2; 32]);
+const PROPOSAL: ProposalId = ProposalId::from_bytes([0xa1; 32]);
+const TRANSACTION: TransactionId = TransactionId::from_bytes([0xb1; 32]);
+const CONFIG: ConfigDigest = ConfigDigest::from_bytes([0xc1; 32]);
+const COIN: Outpoint = Outpoint { transaction: TransactionId::from_bytes([0xb2; 32]), index: 3 };
+
+pub fn group() -> Group {
+    let member = |at: u8| Member {
+        name: format!("member{at}"),
+        key: MemberKey::from_hex(SignatureScheme::Schnorr, PUBLIC_KEYS[usize::from(at)]).unwrap(),
+        transport: TransportId(igra_group::Digest(transport_key(at).verifying_key().to_bytes())),
+    };
+    let (members, dust) = (vec![member(0), member(1)], Sompi(2_000_000));
+    Group::new(Network::Simnet, SignatureScheme::Schnorr, 2, None, members, Depths::default(), dust).unwrap()
+}
+
+/// The message as the second member sends it.
+pub fn envelope(message: &Message) -> Vec<u8> {
+    let (network, group, kind) = (Network::Simnet, group().id(), message.kind());
+    let header = Header { network, group, member: MemberIndex(1), epoch: 3, sequence: 7, kind };
+    sign_message(&header, &message.encode(), |bytes| transport_key(1).sign(bytes).to_bytes()).unwrap()
+}
+
+/// Each message with its name.
+pub fn all() -> Vec<(String, Message)> {
+    let named = |message: Message| (message.kind().as_str().to_owned(), message);
+    let mut all: Vec<_> = kinds().into_iter().map(named).collect();
+    all.extend(later_kinds().into_iter().map(named));
+    all.extend(refusals());
+    all.extend(proposals());
+    all
+}
+
+fn transport_key(member: u8) -> SigningKey {
+    SigningKey::from_bytes(&[member + 1; 32])
+}
+
+fn kinds() -> Vec<Message> {
+    let asked = AskHistory { from: 100, to: 200, after: Some(EVENT) };
+    let known = KnownProposal { proposal: PROPOSAL, body: true, approvals: 3, partials: 2 };
+    vec![
+        Message::Hello(Hello {
+            promise: 11,
+            seen: vec![12, 13],
+            view: 14,
+            config: CONFIG,
+            policy: PolicyDigest::from_bytes([0xc2; 32]),
+            software: "0.1.0".to_owned(),
+            tag: Some([0xc3; 32]),
+            standing: Standing { heard: vec![Heard { epoch: 15, sequence: 16 }], answer: true },
+        }),
+        Message::Status(Status { view: 21 }),
+        Message::Announce(Announce {
+            event: EVENT,
+            evidence: Evidence { source: SourceName("desk".to_owned()), bytes: vec![1, 2, 3] },
+        }),
+        Message::Propose(Propose { view: 31, proposal: proposal(ProposalKind::Pay) }),
+        Message::Approve(Approve {
+            proposal: PROPOSAL,
+            events: vec![EVENT, LAST_EVENT],
+            config: CONFIG,
+            promise: 41,
+            view: 42,
+            signatures: Some(vec![Signature([0xd1; 64])]),
+        }),
+        Message::Refuse(Refuse {
+            proposal: PROPOSAL,
+            view: 51,
+            code: RefusalCode::Spent,
+            detail: "a coin is spent".to_owned(),
+            outpoints: vec![COIN],
+            events: vec![EVENT],
+        }),
+        Message::Certificate(Certificate { proposal: PROPOSAL, approvals: vec![vec![4, 5], vec![6]] }),
+        Message::Partial(PartialMessage { proposal: PROPOSAL, signatures: vec![Signature([0xd2; 64])] }),
+        Message::Final(FinalClaim {
+            event: EVENT,
+            transaction: TRANSACTION,
+            ended: Some(Ended { kind: Some(ProposalKind::Void), daa_score: 61, spends: vec![COIN] }),
+        }),
+        Message::Hint(Hint { transaction: TRANSACTION }),
+        Message::Digest(Digest {
+            view: 71,
+            from: EVENT,
+            to: LAST_EVENT,
+            entries: vec![Entry { event: EVENT, proposals: vec![known] }],
+            answer: true,
+        }),
+        Message::Body(Body { proposal: proposal(ProposalKind::Pay) }),
+        Message::AskHistory(asked),
+        Message::History(History {
+            asked,
+            upto: Some(LAST_EVENT),
+            moved: true,
+            ended: vec![EndedEvent {
+                event: LAST_EVENT,
+                transaction: TRANSACTION,
+                kind: ProposalKind::Pay,
+                daa_score: 150,
+            }],
+        }),
+    ]
+}
+
+/// Kinds that the first release lacks.
+fn later_kinds() -> Vec<Message> {
+    vec![
+        Message::Health(Health { node_synced: true, virtual_daa: 81, halted: false }),
+        Message::Audit(igra_core::AuditHead {
+            number: 91,
+            hash: igra_core::AuditHash::from_bytes([0xc4; 32]),
+        }),
+    ]
+}
+
+/// A code is sent as its position among the codes.
+fn refusals() -> impl Iterator<Item = (String, Message)> {
+    use RefusalCode::*;
+    let codes = [
+        UnknownEvent,
+        Final,
+        Accepted,
+        Expired,
+        Policy,
+        Held,
+        Check,
+        Spent,
+        Anchor,
+        SameTransaction,
+        NodeNotSynced,
+        Stopped,
+        NoVoidReason,
+        Starting,
+        Quarantined,
+        Tags,
+        Moved,
+        Reserved,
+        Predecessor,
+    ];
+    codes.into_iter().map(|code| {
+        let (detail, outpoints, events) = Default::default();
+        let refuse = Refuse { proposal: PROPOSAL, view: 51, code, detail, outpoints, events };
+        (format!("refuse/{code:?}"), Message::Refuse(refuse))
+    })
+}
+
+fn proposals() -> impl Iterator<Item = (String, Message)> {
+    use ProposalKind::*;
+    let body = |kind| (format!("body/{kind:?}"), Message::Body(Body { proposal: proposal(kind) }));
+    [Void, Consolidate, Sweep, Migrate].into_iter().map(body)
+}
+
+fn proposal(kind: ProposalKind) -> Vec<u8> {
+    let group = group();
+    let script = Script::of_wallet(group.wallet());
+    let coin =
+        Coin { outpoint: COIN, amount: Sompi(900), script: script.clone(), daa_score: 32, coinbase: true };
+    let (inputs, outputs) = (vec![coin], vec![Output { script, amount: Sompi(800) }]);
+    let proposal =
+        Proposal { group: group.id(), kind, events: vec![EVENT], inputs, outputs, payload: vec![7] };
+    borsh::to_vec(&proposal).unwrap()
+}
