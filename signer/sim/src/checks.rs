@@ -42,8 +42,6 @@ pub(crate) struct Checks {
     liars: BTreeSet<MemberIndex>,
     /// Liars, and members that lost records or run twice and may not notice it.
     faulty: BTreeSet<MemberIndex>,
-    /// Some members use the previous version.
-    mixed_versions: bool,
     pub promised: Promised,
     pub own: OwnTransactions,
     /// Members whose disk went back in time.
@@ -55,8 +53,7 @@ pub(crate) struct Checks {
 impl Checks {
     pub fn of(scenario: &Scenario) -> Self {
         let faulty = scenario.faulty.keys().copied().collect();
-        let mixed_versions = !scenario.previous.is_empty();
-        Self { liars: scenario.liars().collect(), faulty, mixed_versions, ..Self::default() }
+        Self { liars: scenario.liars().collect(), faulty, ..Self::default() }
     }
 
     pub fn fail(&mut self, violation: String) {
@@ -123,9 +120,7 @@ impl Checks {
     /// Checks an approval against all earlier promises of the member, also those that its disk has lost.
     fn promise_leaves(&mut self, chain: &Chain, group: &Group, member: MemberIndex, approve: &Approve) {
         let (members, quorum) = (usize::from(group.threshold().members()), usize::from(group.quorum().get()));
-        // A member of version 1 does not say what it had heard when it said hello, so an old hello may count.
-        let is_told = self.went_back.contains(&member) && !self.mixed_versions;
-        if is_told && self.promised.repeats(member, approve, members, quorum) {
+        if self.went_back.contains(&member) && self.promised.repeats(member, approve, members, quorum) {
             self.fail(format!("{member:?} uses promise number {} again", approve.promise));
         }
         let body = self.bodies.get(&approve.proposal).filter(|_| !self.faulty.contains(&member));

@@ -17,7 +17,6 @@ use rand::{Rng, seq::SliceRandom};
 use crate::{
     fault::Fault,
     keys::name,
-    previous::has_grown,
     scenario::Scenario,
     world::{ScheduledEvent, World},
 };
@@ -82,11 +81,7 @@ impl<R: Rules> World<R> {
             return true;
         }
         let Ok(opened) = messages::open(&self.group, envelope) else { return true };
-        // If members of two versions read a message differently, its author must not get it back inside another
-        // message.
-        if self.scenario.previous.is_empty() || !has_grown(opened.header.kind) {
-            self.liars.envelopes.push(envelope.to_vec());
-        }
+        self.liars.envelopes.push(envelope.to_vec());
         if self.liars.envelopes.len() > ENVELOPES_KEPT {
             let oldest = self.rng.gen_range(0..ENVELOPES_KEPT);
             self.liars.envelopes.swap_remove(oldest);

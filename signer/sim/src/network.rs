@@ -26,8 +26,6 @@ pub(crate) struct Network {
     deaf: Option<MemberIndex>,
     /// Messages that are held back until the network heals, if they are kept at all.
     held: Option<Vec<(MemberIndex, Vec<u8>)>>,
-    /// Messages as members of the previous version read them.
-    pub read_anew: BTreeSet<Vec<u8>>,
 }
 
 /// The way that a message takes.
@@ -75,7 +73,9 @@ impl<R: Rules> World<R> {
     }
 
     pub(crate) fn deliver(&mut self, to: MemberIndex, envelope: Vec<u8>) {
-        let Some(envelope) = self.as_heard(to, envelope) else { return };
+        if !self.hears(to, &envelope) {
+            return;
+        }
         // A liar's coordinator would halt at the first of the liar's own lies.
         if !self.overhear(to, &envelope) {
             return;
@@ -104,8 +104,7 @@ impl<R: Rules> World<R> {
 
     /// All members reach each other again. Messages that were held back are lost, or come all at once.
     pub(crate) fn heal(&mut self) {
-        let read_anew = std::mem::take(&mut self.network.read_anew);
-        let network = std::mem::replace(&mut self.network, Network { read_anew, ..Network::default() });
+        let network = std::mem::take(&mut self.network);
         let held = network.held.unwrap_or_default();
         if held.is_empty() || !self.strikes_all(Fault::HealStorm) {
             return;

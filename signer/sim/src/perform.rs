@@ -287,8 +287,8 @@ impl<R: Rules> World<R> {
         }
         let signer = &self.signers[&member];
         self.checks.leaves(&self.chain, &self.group, member, &signer.disk, kind, body);
-        if let Some(body) = self.as_said(member, kind, body) {
-            self.sign_and_carry(member, to, kind, numbers, &body);
+        if self.speaks(member, kind, body) {
+            self.sign_and_carry(member, to, kind, numbers, body);
         }
     }
 

@@ -1,87 +1,140 @@
-//! A member that has not been upgraded yet. It neither sends nor reads what version 2 of the messages added.
+//! A member that still runs the first release. It drops a whole message if it does not know the kind or a code in it, or
+//! if the body is longer than it was in that release.
 
-use igra_core::{
-    MessageKind,
-    messages::{self, Message},
-    rules::Rules,
-};
+use std::io::{ErrorKind, Read, Result};
+
+use borsh::BorshDeserialize;
+use igra_core::{MessageKind, messages, rules::Rules};
 use igra_group::MemberIndex;
 
 use crate::{fault::Fault, world::World};
 
 impl<R: Rules> World<R> {
-    /// Whether a member still has the previous version. All are upgraded when the faults stop, at the latest.
+    /// Whether the member's version can send and read this message.
+    pub(crate) fn speaks(&mut self, member: MemberIndex, kind: MessageKind, body: &[u8]) -> bool {
+        if !self.is_previous(member) || release_reads(kind, body) {
+            return true;
+        }
+        self.hit(Fault::PreviousVersion, member);
+        false
+    }
+
+    /// Whether the message gets past the member's version. Bytes that no version opens are left to its coordinator.
+    pub(crate) fn hears(&mut self, member: MemberIndex, envelope: &[u8]) -> bool {
+        if !self.is_previous(member) {
+            return true;
+        }
+        let Ok(opened) = messages::open(&self.group, envelope) else { return true };
+        self.speaks(member, opened.header.kind, &opened.body)
+    }
+
+    /// All members are upgraded when the faults stop.
     fn is_previous(&self, member: MemberIndex) -> bool {
         self.chaos && self.scenario.previous.contains(&member)
     }
+}
 
-    /// A message as the member's version sends it; none if that version does not send it.
-    pub(crate) fn as_said(&mut self, member: MemberIndex, kind: MessageKind, body: &[u8]) -> Option<Vec<u8>> {
-        if !self.is_previous(member) {
-            return Some(body.to_vec());
-        }
-        let message = Message::decode(kind, body);
-        // Version 1 answers a hello with what it has, and not with another hello.
-        let answers = matches!(&message, Some(Message::Hello(hello)) if hello.standing.answer);
-        if answers || is_new(kind) {
-            return None;
-        }
-        let said = message.map_or(body.to_vec(), |message| without_additions(message).encode());
-        if said != body {
-            self.hit(Fault::PreviousVersion, member);
-        }
-        Some(said)
-    }
+type Hash = [u8; 32];
+type Bytes = Vec<u8>;
+type Signatures = Vec<[u8; 64]>;
+type Outpoints = Vec<(Hash, u32)>;
+type Interval = (u64, u64, Option<Hash>);
+type ProposalKind = OneOf<5>;
+type RefusalCode = OneOf<19>;
 
-    /// A message as the member's version reads it, signed again over the part that it can read.
-    pub(crate) fn as_heard(&mut self, to: MemberIndex, envelope: Vec<u8>) -> Option<Vec<u8>> {
-        if self.scenario.previous.is_empty() {
-            return Some(envelope);
+/// The bodies as release 8ba3da8 reads them. They use no type of the core, so that they do not change with it.
+fn release_reads(kind: MessageKind, body: &[u8]) -> bool {
+    match kind {
+        MessageKind::Hello => {
+            type Start = (u64, Vec<u64>, u64, Hash, Hash, String, Option<Hash>);
+            is::<Start>(body) || is::<(Start, Vec<(u64, u64)>, bool)>(body)
         }
-        let Ok(messages::Opened { header, body }) = messages::open(&self.group, &envelope) else {
-            return Some(envelope);
-        };
-        let Some(message) = Message::decode(header.kind, &body) else { return Some(envelope) };
-        // A member that gets back its own message in another form would suspect a second copy of itself.
-        let grown = has_grown(header.kind);
-        let changed = self.scenario.previous.contains(&to) || self.network.read_anew.contains(&envelope);
-        if header.member == to && grown && changed {
-            return None;
+        MessageKind::Status => is::<u64>(body),
+        MessageKind::Announce => is::<(Hash, String, Bytes)>(body),
+        MessageKind::Propose => is::<(u64, Bytes)>(body),
+        MessageKind::Approve => is::<(Hash, Vec<Hash>, Hash, u64, u64, Option<Signatures>)>(body),
+        MessageKind::Refuse => {
+            type Start = (Hash, u64, RefusalCode, String, Outpoints);
+            is::<Start>(body) || is::<(Start, Vec<Hash>)>(body)
         }
-        if !self.is_previous(to) {
-            return Some(envelope);
+        MessageKind::Certificate => is::<(Hash, Vec<Bytes>)>(body),
+        MessageKind::Partial => is::<(Hash, Signatures)>(body),
+        MessageKind::Final => {
+            type Ended = (Option<ProposalKind>, u64, Outpoints);
+            is::<(Hash, Hash)>(body) || is::<(Hash, Hash, Option<Ended>)>(body)
         }
-        if is_new(header.kind) {
-            return None;
+        MessageKind::Hint => is::<Hash>(body),
+        MessageKind::Digest => {
+            type Entry = (Hash, Vec<(Hash, bool, u16, u16)>);
+            is::<(u64, Hash, Hash, Vec<Entry>, bool)>(body)
         }
-        let read = without_additions(message).encode();
-        if read == body {
-            return Some(envelope);
+        MessageKind::Body => is::<Bytes>(body),
+        MessageKind::AskHistory => is::<Interval>(body),
+        MessageKind::History => {
+            type Ended = (Hash, Hash, ProposalKind, u64);
+            is::<(Interval, Option<Hash>, bool, Vec<Ended>)>(body)
         }
-        self.hit(Fault::PreviousVersion, to);
-        let keys = &self.signers[&header.member].keys;
-        let anew = messages::sign_message(&header, &read, |bytes| keys.sign_message(bytes)).ok();
-        self.network.read_anew.extend(anew.clone());
-        anew
+        _later => false,
     }
 }
 
-/// Whether version 1 says less in messages of this kind.
-pub(crate) fn has_grown(kind: MessageKind) -> bool {
-    matches!(kind, MessageKind::Hello | MessageKind::Refuse | MessageKind::Final)
+/// Whether the bytes are one such value, with none left over.
+fn is<T: BorshDeserialize>(bytes: &[u8]) -> bool {
+    borsh::from_slice::<T>(bytes).is_ok()
 }
 
-/// Whether version 1 lacks messages of this kind.
-fn is_new(kind: MessageKind) -> bool {
-    matches!(kind, MessageKind::AskHistory | MessageKind::History | MessageKind::Health | MessageKind::Audit)
-}
+/// A variant of an enum that has so many.
+struct OneOf<const VARIANTS: u8>;
 
-fn without_additions(mut message: Message) -> Message {
-    match &mut message {
-        Message::Hello(hello) => hello.standing = Default::default(),
-        Message::Refuse(refuse) => refuse.events.clear(),
-        Message::Final(claim) => claim.ended = None,
-        _unchanged => {}
+impl<const VARIANTS: u8> BorshDeserialize for OneOf<VARIANTS> {
+    fn deserialize_reader<R: Read>(reader: &mut R) -> Result<Self> {
+        if u8::deserialize_reader(reader)? < VARIANTS { Ok(Self) } else { Err(ErrorKind::InvalidData.into()) }
     }
-    message
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const OWN: &str = include_str!("../../../releases/8ba3da8/messages.txt");
+    const NEXT: &str = include_str!("../../../releases/ee1e423/messages.txt");
+
+    #[test]
+    fn it_reads_every_message_of_its_own_release() {
+        assert!(bodies(OWN).count() >= 14);
+        assert_eq!(bodies(OWN).find(|(kind, body)| !release_reads(*kind, body)), None);
+    }
+
+    #[test]
+    fn it_drops_a_message_with_more_bytes() {
+        for (kind, body) in bodies(OWN) {
+            assert!(!release_reads(kind, &[body, vec![1]].concat()), "{kind:?}");
+        }
+    }
+
+    #[test]
+    fn it_drops_the_kinds_of_later_releases() {
+        let dropped = bodies(NEXT).filter(|(kind, body)| !release_reads(*kind, body));
+        assert_eq!(
+            dropped.map(|(kind, _)| kind).collect::<Vec<_>>(),
+            [MessageKind::Health, MessageKind::Audit]
+        );
+    }
+
+    #[test]
+    fn it_drops_a_refusal_with_a_later_code() {
+        let (kind, mut body) = bodies(OWN).find(|(kind, _)| *kind == MessageKind::Refuse).unwrap();
+        // The code follows the proposal and the view.
+        body[32 + 8] = 19;
+        assert!(!release_reads(kind, &body));
+    }
+
+    fn bodies(file: &str) -> impl Iterator<Item = (MessageKind, Bytes)> {
+        file.lines().map(|line| {
+            let envelope = hex::decode(line.split_once(' ').unwrap().1).unwrap();
+            let (_, header, body): (u8, messages::Header, Bytes) =
+                BorshDeserialize::deserialize(&mut envelope.as_slice()).unwrap();
+            (header.kind, body)
+        })
+    }
 }
