@@ -2,12 +2,13 @@
 
 use std::fs;
 
+use igra_config::{ApiSource, Approver, ApproverScheme, Auth, PolicyFile, SourceRule};
 use igra_devnet::signer_binary;
 use igra_group::Sompi;
 use serde_json::{Value, json};
 use tokio::process::Command;
 
-use crate::world::{Plan, World};
+use crate::world::{FUNDS, Plan, World};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_list_is_paid_once_after_a_spreadsheet_saved_it_and_after_its_source_was_renamed() {
@@ -15,6 +16,8 @@ async fn a_list_is_paid_once_after_a_spreadsheet_saved_it_and_after_its_source_w
     let list = "id,address,amount\n001,@,5\n002,@,6\n";
     let report = pay_list(&world, "may.csv", list, "").await.unwrap();
     assert_eq!((&report["settled"], &report["refused"]), (&json!(2), &json!(0)));
+    let left: u64 = world.coins_of_group().await.iter().map(|(_, sompi)| sompi).sum();
+    assert_eq!(report["feeSompi"], (Sompi::from_kas("989").unwrap().0 - left).to_string());
     world.fleet.signers[0].kill().await.unwrap();
 
     for file in ["may.csv", "copy.csv"] {
@@ -44,6 +47,8 @@ async fn a_payment_succeeds_only_if_it_is_the_one_that_was_paid() {
     world.fleet.signers[0].kill().await.unwrap();
     let first = pay(&world, "@ 5").await.unwrap();
     let id = first["id"].as_str().unwrap();
+    let left: u64 = world.coins_of_group().await.iter().map(|(_, sompi)| sompi).sum();
+    assert_eq!(first["feeSompi"], (Sompi::from_kas("995").unwrap().0 - left).to_string());
     // The member that is asked first knows the payment only from the chain.
     world.fleet.signers[0].start().unwrap();
     world.paid_at(id, 0).await;
@@ -59,18 +64,58 @@ async fn a_payment_succeeds_only_if_it_is_the_one_that_was_paid() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_long_list_without_ids_is_known_again_by_its_name() {
-    let world = World::start(Plan::default()).await;
+    let world = guarded_world().await;
+    assert!(pay(&world, "@ 5").await.unwrap_err().contains("no approver key"));
     let lines = |count| String::from_iter((0..count).map(|number| format!("@, 2.{number:04}\n")));
-    assert!(pay_list(&world, "prizes.txt", &lines(9), "").await.unwrap_err().contains("--name"));
-    assert_eq!(pay_list(&world, "prizes.txt", &lines(9), "--name may").await.unwrap()["settled"], 9);
+    assert!(pay_list(&world, "prizes.txt", &lines(9), "--access anna").await.unwrap_err().contains("--name"));
+    assert_eq!(
+        pay_list(&world, "prizes.txt", &lines(9), "--access anna --name may --allow-waiting").await.unwrap()
+            ["settled"],
+        9
+    );
 
     // So many ids are looked for in the members' pages of events.
     let checked =
-        pay_list(&world, "more.txt", &lines(2000), "--name may --check --allow-waiting").await.unwrap();
+        pay_list(&world, "more.txt", &lines(2000), "--access anna --name may --check --allow-waiting")
+            .await
+            .unwrap();
 
     assert_eq!((&checked["payments"], &checked["new"]), (&json!(2000), &json!(1991)));
     assert_eq!(received(&world).await.len(), 9);
     world.stop().await;
+}
+
+/// A group that needs the token and the key in the folder `anna`.
+async fn guarded_world() -> World {
+    let mut world = World::prepare(World::node().await, Plan::default()).await;
+    let made = async |command| world.shell(command).await.parse::<Value>().unwrap();
+    let key = made("igra-signer keygen --member anna --network simnet --out anna --output json").await;
+    let token =
+        made("igra-signer token --name anna --role submit,read --add-to tokens.yaml --output json").await;
+    let folder = world.fleet.folder().to_owned();
+    fs::rename(folder.join("anna/signing.key"), folder.join("anna/approver.key")).unwrap();
+    fs::write(folder.join("anna/api.token"), token["token"].as_str().unwrap()).unwrap();
+    let public_key = key["publicKey"].as_str().unwrap().to_owned();
+    let anna = Approver { name: "anna".to_owned(), scheme: ApproverScheme::Schnorr, public_key };
+    let source = SourceRule::new("desk", ApiSource::signed_by(["anna"]));
+    let signed = |policy: &mut PolicyFile| {
+        (policy.approvers, policy.sources) = (vec![anna.clone()], vec![source.clone()])
+    };
+    world.fleet.change_policy(signed).unwrap();
+    for signer in &world.fleet.signers {
+        let tokens = (Auth::Tokens, Some(folder.join("tokens.yaml")));
+        signer.change_config(|config| (config.api.auth, config.api.tokens_file) = tokens).unwrap();
+    }
+    world.fleet.start_signers().unwrap();
+    world.ready().await;
+    world.fund(&[FUNDS]).await;
+    // The test has no token, so it asks `igra` whether the coin has come.
+    world
+        .eventually(async || {
+            pay_list(&world, "probe.csv", "id,address,amount\na,@,2\n", "--access anna --check").await
+        })
+        .await;
+    world
 }
 
 /// Saves a list, in which `@` stands for the recipient, and pays it.

@@ -11,6 +11,9 @@ async fn a_file_moves_with_the_answer_to_each_of_its_events() {
     write("good.json", event("a", json!(5)).to_string());
     write("mixed.json", json!([event("b", json!(5_000)), event("c", json!(5))]).to_string());
     write("many.json", json!(vec![event("d", json!(5)); 65]).to_string());
+    let wide = format!("\u{feff}{}", event("e", json!(5)));
+    fs::write(dir.path().join("wide.json"), Vec::from_iter(wide.encode_utf16().flat_map(u16::to_le_bytes)))
+        .unwrap();
     write("broken.json", "pay anna".to_owned());
 
     assert_eq!(handle(dir.path(), Loop::default()).await, [""; 0]);
@@ -20,6 +23,7 @@ async fn a_file_moves_with_the_answer_to_each_of_its_events() {
         fs::read_to_string(dir.path().join(name).with_extension("result")).unwrap().parse().unwrap()
     };
     assert_eq!(result("done/good")[0]["state"], "verified");
+    assert_eq!(result("done/wide")[0]["state"], "verified");
     assert_eq!(result("rejected/mixed")[0]["code"], "amount_above_max");
     assert_eq!(result("rejected/mixed")[1]["state"], "verified");
     assert_eq!(result("rejected/many")[0]["code"], "malformed_json");
