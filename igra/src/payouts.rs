@@ -6,6 +6,8 @@ mod check;
 mod known;
 mod list;
 mod lock;
+#[cfg(test)]
+mod released;
 mod repeats;
 mod report;
 mod results;
