@@ -10,6 +10,7 @@ mod moving;
 mod owners;
 mod payment;
 mod restored;
+mod small_coins;
 mod sources;
 mod split;
 mod takeover;
