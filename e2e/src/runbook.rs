@@ -121,7 +121,7 @@ fn at(command: &str, member: &str) -> String {
 }
 
 fn is_for_trouble(command: &str) -> bool {
-    [" quarantine release", " predecessor release", " lost ", " paid "]
+    [" quarantine release", " predecessor release", " lost ", " paid ", " unpaid "]
         .iter()
         .any(|order| command.contains(order))
 }

@@ -26,6 +26,7 @@ mod store;
 #[cfg(test)]
 pub(crate) mod tests;
 mod time;
+mod unpaid;
 mod without_token;
 
 use std::{future::Future, num::NonZeroU32, sync::Arc, time::Duration};

@@ -14,6 +14,7 @@ mod run;
 mod table;
 mod test;
 mod token;
+mod unpaid;
 
 use std::process::ExitCode;
 
@@ -77,6 +78,9 @@ enum Command {
     /// Says that an event was paid while no member's Kaspa node showed it, so that it is not paid again.
     #[command(after_help = orders::PAID_EXAMPLES)]
     Paid(orders::ForEvent),
+    /// Lets requests go on that are held because the signer lacks a part of the group's history.
+    #[command(after_help = unpaid::EXAMPLES)]
+    Unpaid(unpaid::Unpaid),
     /// Halts the signer that runs here, or all members of its group, at once; shows or clears a halt.
     #[command(after_help = halt::EXAMPLES)]
     Halt(halt::Halt),
@@ -134,6 +138,7 @@ pub fn main() -> ExitCode {
         Command::Forbid(order) => order.give("forbid"),
         Command::Lost(order) => order.give("lost"),
         Command::Paid(order) => order.give("paid"),
+        Command::Unpaid(order) => order.run(),
         Command::Halt(halt) => halt.run(),
         Command::Quarantine(quarantine) => quarantine.run(),
         Command::Successor(successor) => successor.run(),
@@ -178,6 +183,7 @@ mod tests {
             "cancel",
             "lost",
             "paid",
+            "unpaid",
             "halt",
             "quarantine",
             "successor",

@@ -137,6 +137,7 @@ impl<R: Rules> Coordinator<R> {
         if !self.handshake_done {
             return self.greet_all(step);
         }
+        self.await_explanation(step);
         self.ask_histories(step);
         self.repeat_tag(step);
         self.ask_for_other_payments(step);

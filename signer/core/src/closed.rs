@@ -40,7 +40,7 @@ pub(crate) struct Closed {
     pub denial: Denial,
     pub objection: Objection,
     /// The event itself, if its verifier refuses the proof now. New evidence could then not open the event again, not
-    /// even for a void.
+    /// even for a void. An event that may be paid already is kept too, so that it is found by its id.
     pub event: Option<VerifiedEvent>,
 }
 
@@ -111,8 +111,14 @@ impl<R: Rules> Coordinator<R> {
     /// The note of an event that can be closed now.
     fn to_close(&self, event: &EventKey) -> Option<Closed> {
         let session = self.sessions.get(event)?;
-        let Some(Verdict::Deny { denial }) = &session.verdict else { return None };
-        let deadline = self.policy.deadline(&session.event, session.seen);
+        let deadline = self.deadline_of(&session.event, session.dates());
+        let (denial, may_be_paid) = match session.verdict.as_ref()? {
+            Verdict::Deny { denial } => (denial.clone(), false),
+            Verdict::Hold { denial, .. } if denial.code == DenialCode::MayBePaid => {
+                (Denial::deadline_passed(self.now.utc, deadline?), true)
+            }
+            Verdict::Allow | Verdict::Hold { .. } => return None,
+        };
         let since = match deadline {
             Some(deadline) => deadline.0.saturating_add(LINGER.0),
             None => session.seen.0.saturating_add(DENIED_KEPT.0),
@@ -123,8 +129,8 @@ impl<R: Rules> Coordinator<R> {
             return None;
         }
         let (payload, seen) = (session.event.payment.payload, session.seen);
-        let (denial, objection) = (denial.clone(), session.objection.clone());
-        let event = objection.unproven.is_some().then(|| session.event.clone());
+        let objection = session.objection.clone();
+        let event = (may_be_paid || objection.unproven.is_some()).then(|| session.event.clone());
         Some(Closed { payload, seen, since: UnixSeconds(since), denial, objection, event })
     }
 
@@ -147,6 +153,14 @@ impl<R: Rules> Coordinator<R> {
     /// The note of an event, if it is closed.
     pub(crate) fn closed(&self, event: &EventKey) -> Option<Closed> {
         self.archive.get(Family::Ring, event.as_bytes())
+    }
+
+    /// The note of a closed event as people see it. An event that may be paid already does not count as expired.
+    pub(crate) fn closed_as_shown(&self, event: &EventKey) -> Option<Closed> {
+        let note = self.closed(event)?;
+        let kept = note.event.as_ref().filter(|_| note.objection.cancelled.is_none());
+        let denial = kept.and_then(|kept| self.may_be_paid(kept)).unwrap_or(note.denial);
+        Some(Closed { denial, ..note })
     }
 
     /// Whether new evidence of an event can be ignored: it is closed, and no peer shows an approval of it.
@@ -215,16 +229,22 @@ impl<R: Rules> Coordinator<R> {
     }
 }
 
-/// Stands in the note of an event that was forbidden before it came.
-const UNKNOWN_PAYLOAD: PayloadHash = PayloadHash::from_bytes([0; 32]);
+/// Stands for the payload of an event that was forbidden before it came, or that only the chain showed.
+pub(crate) const UNKNOWN_PAYLOAD: PayloadHash = PayloadHash::from_bytes([0; 32]);
 
 impl Closed {
     pub(crate) fn known_payload(&self) -> Option<PayloadHash> {
         Some(self.payload).filter(|payload| *payload != UNKNOWN_PAYLOAD)
     }
 
+    /// The deadline that the event had when it was closed.
+    pub(crate) fn deadline(&self) -> UnixSeconds {
+        UnixSeconds(self.since.0.saturating_sub(LINGER.0))
+    }
+
     pub(crate) fn state(&self) -> SessionState {
         match self.denial.code {
+            DenialCode::MayBePaid => SessionState::Held,
             DenialCode::DeadlinePassed => SessionState::Expired,
             DenialCode::SourceUnknown
             | DenialCode::AmountZero

@@ -17,7 +17,7 @@ use crate::{
     catch_up::CatchUp,
     chain::Chain,
     closed::Reopened,
-    gaps::Gaps,
+    gaps::{Gaps, coins::KnownCoins, unpaid::LostHistory},
     halt::HaltOrders,
     history::Histories,
     intake::Verifying,
@@ -119,6 +119,9 @@ pub struct Coordinator<R: Rules = Strict> {
     pub(crate) missing_since: BTreeMap<Outpoint, u64>,
     /// The parts of the chain that this member's node did not show.
     pub(crate) gaps: Gaps,
+    pub(crate) known_coins: KnownCoins,
+    /// Set once an administrator has released this signer without its history.
+    pub(crate) lost: Option<LostHistory>,
     /// The answers of other members about the events that ended in the first open gap.
     pub(crate) histories: Histories,
     /// Events that some members, but too few, report as ended in a gap.
@@ -221,6 +224,8 @@ impl<R: Rules> Coordinator<R> {
             chain: Chain::restore(BTreeMap::new()),
             missing_since: BTreeMap::new(),
             gaps: Gaps::default(),
+            known_coins: KnownCoins::default(),
+            lost: None,
             histories: Histories::default(),
             disputed: BTreeMap::new(),
             statements: Statements::new(),
@@ -290,6 +295,7 @@ impl<R: Rules> Coordinator<R> {
                 self.refused_coins.retain(|outpoint, _| self.chain.view.coins.contains_key(outpoint));
                 self.recheck_all();
                 self.decide_birth(step);
+                self.compare_wallet(step);
                 self.leave_due(step);
                 self.begin_due(step);
                 Ok(())
@@ -304,6 +310,7 @@ impl<R: Rules> Coordinator<R> {
                 self.policy_digest = policy.digest();
                 self.policy = policy;
                 self.lacks_coins_until = None;
+                self.keep_deadlines(step);
                 self.check_confirmed_successor(step);
                 self.proofs.policy_changed(self.now.monotonic);
                 self.recall_spent();
@@ -329,6 +336,7 @@ impl<R: Rules> Coordinator<R> {
             }
             Input::CoinsLost { event, reason } => self.on_coins_lost(event, reason, step),
             Input::EventPaid { event, reason } => self.on_event_paid(event, reason, step),
+            Input::Unpaid { source, ids, reason } => self.on_unpaid(source, ids, reason, step),
             Input::TellHealth => {
                 self.tell_health(step);
                 Ok(())

@@ -255,7 +255,8 @@ impl Case<'_> {
         };
         let next = match self.event.approvals.is_empty() {
             true => {
-                "if it is still wanted and no other member shows an approval of it, ask again under a new id"
+                "if it is still wanted, ask again under a new id, but only when every member shows it as expired or has \
+                 forbidden it (`igra-signer forbid`), because a member that has not seen it yet may still pay it"
             }
             false => {
                 "the members void it (a bridge's message only if you cancel it), and when that is final, a \
@@ -294,6 +295,7 @@ impl Case<'_> {
                      until more members say the same."
                 ),
             ),
+            DenialCode::MayBePaid => (Reason::MaybePaid, self.without_history()),
             DenialCode::VolumeExceeded if self.event.state == SessionState::Held => (
                 Reason::Held,
                 format!(
@@ -324,6 +326,21 @@ impl Case<'_> {
             ),
         };
         Explanation::new(reason, text)
+    }
+
+    fn without_history(&self) -> String {
+        let next = match self.group.lacks_history && self.group.quarantine.is_none() {
+            true => {
+                "if your books or a block explorer show that it was not, say so at each member with `igra-signer unpaid`"
+            }
+            false => {
+                "the other members may still tell that, and if they cannot, `igra-signer quarantine status` shows what to do"
+            }
+        };
+        format!(
+            "{} lacks a part of the group's history, and this id may have been paid in it: do not ask under a new id; {next}.",
+            self.me()
+        )
     }
 
     fn other_rule(&self) -> String {

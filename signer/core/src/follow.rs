@@ -1,12 +1,12 @@
 //! Follows the group's transactions on the chain of this member's node: accepted, settled, final, and back after a
 //! reorganisation. Messages of peers play no part here.
 
+pub(crate) mod paid;
+
 use std::collections::BTreeSet;
 
 use igra_group::Sompi;
-use igra_tx::{
-    EventKey, Outpoint, Output, PayloadHash, Payment, ProposalId, ProposalKind, TransactionId, payload,
-};
+use igra_tx::{EventKey, Outpoint, Output, ProposalId, ProposalKind, TransactionId, payload};
 
 use crate::{
     Alarm, ChainUpdate, Coordinator, Effect, Family, Note, Row, Step, VerifiedEvent,
@@ -15,6 +15,7 @@ use crate::{
     input::AcceptedBlock,
     records::{ChainRecord, Cursor, Tombstone, accepted_key},
     rules::{Rule, Rules},
+    session::Session,
     void::Objection,
 };
 
@@ -64,6 +65,7 @@ impl<R: Rules> Coordinator<R> {
         if record.unseen {
             step.writes.push(Row::forget_unseen(&transaction));
         }
+        self.known_coins.remove_made_by(transaction, &record, step);
         self.keep_dropped(transaction, &record, step);
         let events = events_of(&record);
         events.iter().for_each(|event| self.waits_anew(*event));
@@ -95,6 +97,9 @@ impl<R: Rules> Coordinator<R> {
             self.look_for_own_signature(&transaction, step);
             if self.chain.confirm(&transaction.id) {
                 continue;
+            }
+            if transaction.by_group {
+                self.compare_spends(&transaction.spends, step);
             }
             let counts = transaction.by_group || transaction.by_predecessor;
             let link = payload::read(&transaction.payload).filter(|_| counts);
@@ -132,6 +137,7 @@ impl<R: Rules> Coordinator<R> {
             false => self.write_live(Row::accepted(&transaction, &record), step),
         }
         step.effects.extend(accepted_note(transaction, &record).map(Effect::Note));
+        self.known_coins.add_made_by(transaction, &record, step);
         let is_strange = !record.by_group && record.pays.is_empty();
         let (by_group, daa_score) = (record.by_group, record.daa_score);
         // The node may show a block again without removing it first. The new record replaces the old one.
@@ -244,12 +250,23 @@ impl<R: Rules> Coordinator<R> {
             step.writes.push(Row::forget_objection(&event));
         }
         let verified = session.as_ref().map(|session| &session.event.payment);
-        let payment = verified.map(|verified| self.paid_by(transaction, verified));
-        if payment.as_ref() != verified {
+        let payment = match kind {
+            ProposalKind::Pay => self.paid_by(transaction, daa_score, &event, verified),
+            ProposalKind::Void | ProposalKind::Consolidate | ProposalKind::Sweep | ProposalKind::Migrate => {
+                verified.cloned()
+            }
+        };
+        if payment.as_ref().zip(verified).is_some_and(|(payment, verified)| payment != verified) {
             step.note(Note::Replayed { event, from: None });
         }
-        let tombstone =
-            Tombstone { transaction, kind, daa_score, utc: self.now.utc, payment: payment.clone() };
+        let tombstone = Tombstone {
+            transaction,
+            kind,
+            daa_score,
+            utc: self.now.utc,
+            payment: payment.clone(),
+            fee: None,
+        };
         self.write(Row::tombstone(&event, &tombstone), step);
         self.ended.add(event, tombstone.utc);
         step.writes.push(Row::forget_event(&event));
@@ -259,8 +276,10 @@ impl<R: Rules> Coordinator<R> {
         self.forget_other_payments(&event, transaction, step);
         // There may be promises for an event that is not known here.
         let named: BTreeSet<ProposalId> = self.proposals.naming(&event).map(|(id, _)| id).collect();
-        let (all_tracked, verified) = match session.zip(payment) {
-            Some((session, payment)) => (session.proposals, Some(VerifiedEvent { payment, ..session.event })),
+        let (all_tracked, verified) = match session {
+            Some(Session { proposals, event, .. }) => {
+                (proposals, Some(VerifiedEvent { payment: payment.unwrap_or(event.payment), ..event }))
+            }
             None => (named, None),
         };
         match kind {
@@ -271,30 +290,6 @@ impl<R: Rules> Coordinator<R> {
         }
         for id in &all_tracked {
             self.forget_proposal(id, step);
-        }
-    }
-
-    /// The payment that a transaction made for an event: from the transaction's body if it is known, and otherwise as
-    /// it was verified. If the body pays something else, the payload hash covers only recipient and amount, because the
-    /// other fields are not known.
-    fn paid_by(&self, transaction: TransactionId, verified: &Payment) -> Payment {
-        let mut all_tracked = self.proposals.naming(&verified.event);
-        let tracked = all_tracked.find(|(_, tracked)| tracked.transaction == Some(transaction));
-        let body = tracked
-            .and_then(|(_, tracked)| tracked.body.as_ref())
-            .filter(|body| body.kind == ProposalKind::Pay);
-        let output = body.and_then(|body| {
-            let place = body.events.iter().position(|event| *event == verified.event)?;
-            body.outputs.get(place)
-        });
-        match output {
-            Some(Output { script, amount })
-                if (script, *amount) != (&verified.recipient, verified.amount) =>
-            {
-                let payload = PayloadHash::derive(script, *amount, &[]);
-                Payment { event: verified.event, payload, recipient: script.clone(), amount: *amount }
-            }
-            Some(_) | None => verified.clone(),
         }
     }
 

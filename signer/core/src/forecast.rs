@@ -6,7 +6,8 @@ use igra_group::Sompi;
 use igra_tx::{DraftError, PayloadHash, ProposalKind, Purpose};
 
 use crate::{
-    Coordinator, Denial, HeldBy, Intake, Now, RefusalCode, SessionState, Verdict, VerifiedEvent, rules::Rules,
+    Coordinator, Denial, HeldBy, Intake, Now, RefusalCode, SessionState, Verdict, VerifiedEvent,
+    policy::deadline::Dates, rules::Rules,
 };
 
 /// The prediction for an event that came in now, as far as this signer can tell.
@@ -75,7 +76,7 @@ impl<R: Rules> Coordinator<R> {
     }
 
     fn forecast_new(&self, event: &VerifiedEvent, now: Now) -> Forecast {
-        match self.policy.verdict(event, now.utc, false, &self.volumes, &[], now.utc) {
+        match self.judge(event, Dates::of_unknown(None, now.utc), false, &[], now.utc) {
             Verdict::Allow => {}
             Verdict::Hold { denial, .. } => {
                 return Forecast::Held { denial, by: self.held_by(event, now.utc) };

@@ -1,5 +1,8 @@
 //! Records the parts of the chain that this member's node did not show, by DAA score.
 
+pub(crate) mod coins;
+pub(crate) mod unpaid;
+
 use borsh::{BorshDeserialize, BorshSerialize};
 
 use crate::{ChainUpdate, Coordinator, Row, Step, rules::Rules};
@@ -21,7 +24,7 @@ pub(crate) struct Gap {
 pub(crate) enum Known {
     /// Not yet: the gap is open.
     Not,
-    /// An administrator decided that it does not matter.
+    /// An administrator decided that the signer goes on without it.
     OnWord,
     /// Others have told all of it.
     Told,
@@ -52,6 +55,16 @@ impl Gaps {
     /// The first open gap.
     pub(crate) fn open(&self) -> Option<Gap> {
         self.0.iter().find(|gap| gap.known == Known::Not).copied()
+    }
+
+    /// The first gap of which others have not told everything.
+    pub(crate) fn first_untold(&self) -> Option<Gap> {
+        self.0.iter().find(|gap| gap.known < Known::Told).copied()
+    }
+
+    /// Whether a DAA score lies in an open gap.
+    pub(crate) fn is_open_at(&self, daa_score: u64) -> bool {
+        self.0.iter().any(|gap| gap.known == Known::Not && (gap.from..=gap.to).contains(&daa_score))
     }
 
     /// Closes the gaps within an interval, because all events that ended there are known.
@@ -114,6 +127,7 @@ impl<R: Rules> Coordinator<R> {
         self.chain.after_gap = true;
         step.writes.push(Row::gaps(&self.gaps));
         self.histories.clear();
+        self.doubt_coins(step);
     }
 
     /// The DAA score up to which this signer has followed the chain at final depth, and knows everything that ended.

@@ -109,6 +109,8 @@ pub enum InterventionKind {
     EndedElsewhere,
     /// Events were cancelled or closed elsewhere, so this signer does not pay them.
     ClosedElsewhere,
+    /// These ids were not paid in the history that this signer lacks, so it may pay them.
+    Unpaid,
 }
 
 impl HaltCause {

@@ -116,7 +116,7 @@ impl<R: Rules> Coordinator<R> {
         cancelled: Option<Cancelled>,
     ) -> Closed {
         let objection = Objection { cancelled, ..Objection::default() };
-        // This denial is only for people. If the request comes again, the policy judges it by when it was first seen.
+        // This denial is only for people. If the request comes again, the note's time is its deadline.
         let closed =
             || Denial::new(DenialCode::DeadlinePassed, "deadline", "closed by another signer", seen.0);
         let denial = objection.denial().unwrap_or_else(closed);

@@ -110,12 +110,14 @@ impl Histories {
 
 impl<R: Rules> Coordinator<R> {
     /// The interval about which other members are asked. If this signer waits for a move of the predecessor that its
-    /// node no longer shows, it is the time before the node's memory. Otherwise it is the first open gap. Without a gap
-    /// it is the time before the node's memory, if this signer assumed that its group was new.
+    /// node no longer shows, it is the time before the node's memory. Otherwise it is the first open gap, or the first
+    /// one that an administrator closed. Without a gap it is the time before the node's memory, if this signer assumed
+    /// that its group was new.
     fn wanted_history(&self) -> Option<Gap> {
         let before = |to| Gap { from: 0, to, known: Known::Not };
         let assumed = || self.assumed_through().map(before);
-        self.unseen_move().map(before).or_else(|| self.gaps.open()).or_else(assumed)
+        let released = || self.gaps.first_untold().filter(|_| self.quarantine.is_none());
+        self.unseen_move().map(before).or_else(|| self.gaps.open()).or_else(released).or_else(assumed)
     }
 
     /// Whether this signer cannot go on without an answer.
@@ -124,7 +126,8 @@ impl<R: Rules> Coordinator<R> {
     }
 
     pub(crate) fn asks_for_history(&self) -> bool {
-        let rests = self.now.monotonic < self.histories.rests_until && !self.needs_history();
+        let is_urgent = self.needs_history() || self.known_coins.are_unexplained();
+        let rests = self.now.monotonic < self.histories.rests_until && !is_urgent;
         !rests && self.wanted_history().is_some()
     }
 
@@ -206,6 +209,14 @@ impl<R: Rules> Coordinator<R> {
             return Err(Ignored::TooMany);
         }
         self.histories.pages.insert(from, page);
+        // In some groups all other members together are too few to be believed. But if each of them knows the history,
+        // no quorum pays an event of it again.
+        if self.histories.pages.len() + 1 == usize::from(self.group.threshold().members())
+            && self.histories.pages.len() < self.believed_from()
+            && self.gaps.open() == Some(gap)
+        {
+            self.end_comparison(step);
+        }
         self.unite_histories(&gap, step);
         Ok(())
     }
@@ -240,6 +251,7 @@ impl<R: Rules> Coordinator<R> {
             }
         }
         self.histories.late.extend(silent);
+        self.known_coins.note_answer();
         self.take_history(said, needed, step);
         match reach {
             Reach::Event(event) => {
@@ -305,6 +317,9 @@ impl<R: Rules> Coordinator<R> {
         self.gaps.close(from, to);
         self.histories.clear();
         step.writes.push(Row::gaps(&self.gaps));
+        if self.gaps.open().is_none() {
+            self.end_comparison(step);
+        }
         self.note_told(from, to, step);
         self.leave_due(step);
         self.recheck_all();

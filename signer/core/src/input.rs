@@ -64,6 +64,17 @@ pub struct Evidence {
 impl Evidence {
     /// The beginning of a bridge's evidence. Nobody can ask for such an event again under a new id.
     pub const OF_BRIDGE: &[u8] = b"bridge";
+
+    pub(crate) fn is_of_bridge(&self) -> bool {
+        self.bytes.starts_with(Self::OF_BRIDGE)
+    }
+
+    /// The client's own id, if this is the evidence of a request. That begins with the byte 1, the source and the id.
+    pub fn request_id(&self) -> Option<String> {
+        let mut rest = self.bytes.strip_prefix(&[1])?;
+        let (_source, id): (String, String) = BorshDeserialize::deserialize(&mut rest).ok()?;
+        Some(id)
+    }
 }
 
 /// The reason why evidence proves no event.
@@ -251,6 +262,15 @@ pub enum Input {
         event: EventKey,
         /// The administrator's name and reason.
         by: String,
+    },
+    /// An administrator says that the group did not pay these ids in the history that this signer lacks.
+    Unpaid {
+        /// The source of the ids. None means every source.
+        source: Option<SourceName>,
+        /// Ids of requests, or event keys. An id that ends with `*` stands for all that begin like it.
+        ids: Vec<String>,
+        /// The administrator's reason, which is never deleted.
+        reason: String,
     },
 }
 

@@ -4,12 +4,12 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use igra_group::{MemberIndex, tagged_hash};
-use igra_tx::{PayloadHash, ProposalKind, TransactionId};
+use igra_tx::{PayloadHash, Payment, ProposalKind, TransactionId};
 
 use crate::{
     Coordinator, Denial, DenialCode, Effect, Evidence, EvidenceFault, Ignored, Millis, Note, Now, Row,
-    SessionState, Step, To, Verdict, VerifiedEvent, closed::Closed, records::EventRecord, rules::Rules,
-    session::Session, void::Objection,
+    SessionState, Step, To, Verdict, VerifiedEvent, closed::Closed, follow::paid::other_payload,
+    policy::deadline::Dates, records::EventRecord, rules::Rules, session::Session, void::Objection,
 };
 
 const EVIDENCE_TAG: &str = "igra.dev 2026 evidence v1";
@@ -72,11 +72,14 @@ impl<R: Rules> Coordinator<R> {
     /// For an event that is under way or has ended.
     fn intake_of_known(&self, event: &VerifiedEvent) -> Option<Intake> {
         let (key, payload) = (event.payment.event, event.payment.payload);
+        let replays = |first: Option<Payment>| {
+            other_payload(&first?, &event.payment).map(|first| Intake::Replayed { first })
+        };
         if let Some(tombstone) = self.tombstone(&key) {
-            return Some(match &tombstone.payment {
-                Some(payment) if payment.payload != payload => Intake::Replayed { first: payment.payload },
-                Some(_) | None => Intake::Final(tombstone.transaction),
-            });
+            return replays(tombstone.payment).or(Some(Intake::Final(tombstone.transaction)));
+        }
+        if let Some(replayed) = replays(self.accepted_payment(&key)) {
+            return Some(replayed);
         }
         let first = match self.sessions.get(&key) {
             Some(session) => session.event.payment.payload,
@@ -100,8 +103,11 @@ impl<R: Rules> Coordinator<R> {
         if let Some(denial) = objection.and_then(|objection| objection.denial()) {
             return Intake::Denied(denial);
         }
-        let seen = note.map_or(now.utc, |note| note.seen);
-        match self.policy.verdict(event, seen, false, &self.volumes, &[], now.utc) {
+        // The group has paid it already, so the policy has nothing to decide.
+        if self.accepted_payment(&event.payment.event).is_some() {
+            return Intake::New;
+        }
+        match self.judge(event, Dates::of_unknown(note, now.utc), false, &[], now.utc) {
             Verdict::Deny { denial } => Intake::Denied(denial),
             Verdict::Allow | Verdict::Hold { .. } => match self.limit_reached(event, false) {
                 Some(waiting) => Intake::Full { waiting },
@@ -172,8 +178,8 @@ impl<R: Rules> Coordinator<R> {
         if note.is_some() {
             self.write(Row::forget_closed(&key), step);
         }
-        let seen = note.as_ref().map_or(self.now.utc, |note| note.seen);
-        let record = EventRecord { event, seen };
+        let dates = Dates::of_unknown(note.as_ref(), self.now.utc);
+        let record = EventRecord { deadline: self.deadline_of(&event, dates), event, seen: dates.seen };
         step.writes.push(Row::event(&key, &record, from.is_none()));
         step.note(Note::EventTaken { event: key, source, amount, from });
         let mut session = Session::new(record, self.now.monotonic);
@@ -312,7 +318,7 @@ impl<R: Rules> Coordinator<R> {
 
     fn state_before_chain(&self, event: &igra_tx::EventKey) -> SessionState {
         let Some(session) = self.sessions.get(event) else {
-            return self.closed(event).map_or(SessionState::Verified, |note| note.state());
+            return self.closed_as_shown(event).map_or(SessionState::Verified, |note| note.state());
         };
         let all_tracked = session
             .proposals

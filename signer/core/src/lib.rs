@@ -148,6 +148,8 @@ pub use explain::{Explanation, Reason};
 pub use fees::TransactionFee;
 pub use forecast::Forecast;
 pub use funds::Shortage;
+#[doc(hidden)]
+pub use gaps::coins::coins_are_explained;
 pub use halt::{Halt, HaltCause, Intervention, InterventionKind};
 pub use handing_on::ClosedEvent;
 pub use health::{MemberHealth, Trouble};

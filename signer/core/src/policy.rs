@@ -1,6 +1,7 @@
 //! Decides whether the policy lets the group pay an event. The verdict is a pure function of event, policy, volumes and
 //! time.
 
+pub(crate) mod deadline;
 mod denial;
 mod requests;
 
@@ -315,7 +316,7 @@ impl Policy {
     fn in_time(&self, event: &VerifiedEvent, seen: UnixSeconds, now: UnixSeconds) -> Option<Denial> {
         let deadline = self.deadline(event, seen)?;
         let passed = now > deadline;
-        passed.then(|| Denial::new(DenialCode::DeadlinePassed, "deadline", now.0, deadline.0))
+        passed.then(|| Denial::deadline_passed(now, deadline))
     }
 
     fn volume(

@@ -237,6 +237,11 @@ impl<R: Rules> Coordinator<R> {
         Some(released.unseen.filter(|unseen| *unseen < u64::MAX).unwrap_or(0))
     }
 
+    /// Whether this signer was released, and still does not know all that the predecessor paid.
+    pub(crate) fn lacks_predecessors_history(&self) -> bool {
+        self.inheritance.is_some_and(|inheritance| inheritance.word.is_some() && !inheritance.is_whole())
+    }
+
     /// Notes that all that ended in an interval is known, including what the predecessor paid.
     ///
     /// If this signer's node has forgotten the move, the signer now stops waiting, as the other members did. f + 1 of
@@ -282,6 +287,9 @@ impl<R: Rules> Coordinator<R> {
         let about = awaited.iter().map(Awaited::as_str).collect::<Vec<_>>().join(", ");
         let word = if awaited == [Awaited::History] { Word::Paid } else { Word::Over };
         self.begin(Some(word), step);
+        if self.lacks_predecessors_history() {
+            self.lose_history(0, step);
+        }
         self.intervene(InterventionKind::PredecessorReleased, about, reason, step);
         Ok(())
     }

@@ -11,7 +11,7 @@ use igra_tx::{EventKey, Proposal, ProposalId, ProposalKind};
 
 use crate::{
     Coordinator, Effect, Evidence, Ignored, Millis, Note, Row, Step, To, VerifiedEvent, intake::hash,
-    records::EventRecord, rules::Rules,
+    rules::Rules,
 };
 
 // Events that the verifier is asked about at one time.
@@ -151,8 +151,8 @@ impl<R: Rules> Coordinator<R> {
         // Waiting events are counted by source, and the source may have another name now.
         self.waits_no_more(key);
         let session = self.sessions.get_mut(&key).expect("a refused event has a session");
-        session.event = event.clone();
-        step.writes.push(Row::event(&key, &EventRecord { event, seen: session.seen }, from.is_none()));
+        session.event = event;
+        step.writes.push(Row::event(&key, &session.record(), from.is_none()));
         step.note(Note::EventTaken { event: key, source, amount, from });
         self.waits(key);
         self.set_unproven(&key, None, step);

@@ -50,6 +50,10 @@ pub enum QuarantineCause {
     Backup,
     /// The volume is not the one on which the store was made.
     OtherVolume,
+    /// The store lacks writes that were synced.
+    StoreBehind,
+    /// The group's coins changed in a gap, no known transaction is the reason, and no other member can tell it.
+    CoinsUnexplained,
 }
 
 /// The quarantine as it is recorded.
@@ -110,6 +114,8 @@ impl QuarantineCause {
             Self::SignatureUnknown => "signature_unknown",
             Self::Backup => "backup",
             Self::OtherVolume => "other_volume",
+            Self::StoreBehind => "store_behind",
+            Self::CoinsUnexplained => "coins_unexplained",
         }
     }
 }
@@ -149,6 +155,7 @@ impl<R: Rules> Coordinator<R> {
         step.writes.push(Row::quarantine(quarantine));
         step.note(Note::Quarantined { cause });
         self.miss_what_ended(step);
+        self.end_comparison(step);
         self.recheck_all();
     }
 
@@ -236,6 +243,9 @@ impl<R: Rules> Coordinator<R> {
         let causes: Vec<&str> = quarantine.causes.iter().map(|cause| cause.as_str()).collect();
         let about = causes.join(", ");
         self.past.swept_from = self.epoch;
+        if let Some(through) = self.gaps.open().and(self.gaps.untold()) {
+            self.lose_history(through, step);
+        }
         self.gaps.close_on_word();
         step.writes.push(Row::gaps(&self.gaps));
         self.end_quarantine(step);

@@ -22,7 +22,11 @@ pub(crate) use single::{
 };
 pub(crate) use versions::Recorded;
 
-use std::{collections::BTreeMap, fmt, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt,
+    sync::Arc,
+};
 
 use borsh::{BorshDeserialize, BorshSerialize};
 use igra_group::{ConfigDigest, MemberIndex, Sompi};
@@ -35,7 +39,7 @@ use crate::{
     BlockId, Equivocation, Halt, Intervention, UnixSeconds, VerifiedEvent,
     archive::Journal,
     audit::{AuditLog, PeerLog, Refusals},
-    gaps::Gaps,
+    gaps::{Gaps, coins::Comparison, unpaid::LostHistory},
     halt::HaltOrders,
     predecessor::Succession,
     quarantine::{FirstStart, Past, Quarantine},
@@ -45,7 +49,7 @@ use crate::{
 };
 
 /// The version in which records are written. Records of earlier versions can be read.
-pub(crate) const VERSION: u8 = 9;
+pub(crate) const VERSION: u8 = 10;
 
 /// The kind of a row. Each kind has its own column family.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -112,6 +116,12 @@ pub struct Records {
     pub(crate) approvals: BTreeMap<u64, ApprovalRecord>,
     pub(crate) proposals: BTreeMap<ProposalId, Proposal>,
     pub(crate) gaps: Gaps,
+    /// The coins that the group had at last.
+    pub(crate) coins: BTreeSet<Outpoint>,
+    pub(crate) comparison: Comparison,
+    pub(crate) lost: Option<LostHistory>,
+    /// Whether the edge found that the store lacks writes that were synced.
+    pub(crate) is_behind: bool,
     /// Whether an earlier version recorded that there is a gap, but perhaps not where.
     gap_somewhere: bool,
     /// Events that some members, but too few, named as ended in a gap, each with one transaction that they named.
@@ -172,6 +182,8 @@ pub enum RecordError {
 pub(crate) struct EventRecord {
     pub event: VerifiedEvent,
     pub seen: UnixSeconds,
+    /// The earliest deadline that any policy gave it.
+    pub deadline: Option<UnixSeconds>,
 }
 
 /// The last block up to which this signer has followed its node's chain.
@@ -242,8 +254,10 @@ pub(crate) struct Tombstone {
     pub kind: ProposalKind,
     pub daa_score: u64,
     pub utc: UnixSeconds,
-    /// The payment, if this signer had verified the event.
+    /// The payment, unless only a history told of the event.
     pub payment: Option<Payment>,
+    /// The fee of the transaction, and the number of events that share it, if that is known.
+    pub fee: Option<(Sompi, u32)>,
 }
 
 impl Family {
@@ -310,6 +324,9 @@ const LIVE: &[u8] = b"live";
 pub(crate) const AUDIT: &[u8] = b"audit";
 const REFUSALS: &[u8] = b"refusals";
 const PEER_LOG: u8 = b'l';
+const COMPARISON: &[u8] = b"comparison";
+const LOST_HISTORY: &[u8] = b"lost_history";
+const COIN: u8 = b'o';
 const CURSOR: &[u8] = b"cursor";
 const ACCEPTED: u8 = b't';
 const DEAD: u8 = b'd';

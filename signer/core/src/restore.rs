@@ -11,10 +11,10 @@ use crate::{
     archive::Archive,
     audit::Audit,
     chain::Chain,
-    gaps::Gaps,
+    gaps::{Gaps, coins::KnownCoins},
     messages::bit,
     parents::ParentTransactions,
-    quarantine::FirstStart,
+    quarantine::{FirstStart, QuarantineCause},
     records::{AcceptedEvents, ApprovalRecord, OutboxRecord},
     rules::Rules,
     session::Session,
@@ -44,13 +44,17 @@ impl<R: Rules> Coordinator<R> {
         }
         coordinator.epoch = records.epoch.saturating_add(1);
         step.writes.push(Row::epoch(coordinator.epoch));
-        let (inherited, is_new) = (records.inheritance, records.epoch == 0);
+        let (inherited, is_new, is_behind) = (records.inheritance, records.epoch == 0, records.is_behind);
         coordinator.load(records, &mut step);
         coordinator.inherit(inherited, is_new, &mut step);
         coordinator.suspect_at_start(warnings, &mut step);
+        if is_behind {
+            coordinator.suspect(QuarantineCause::StoreBehind, &mut step);
+        }
         coordinator.count_hellos(&mut step);
         // The policy may have changed since the last run.
         coordinator.proofs.begin_again();
+        coordinator.keep_deadlines(&mut step);
         coordinator.ask_again(&mut step);
         coordinator.advance(true, &mut step);
         coordinator.begin_audit(&mut step);
@@ -71,6 +75,9 @@ impl<R: Rules> Coordinator<R> {
         self.recall_ended();
         self.parents = ParentTransactions::restore(records.parents, &self.chain.view.own);
         (self.gaps, self.disputed) = (records.gaps, records.disputed);
+        (self.known_coins, self.lost) =
+            (KnownCoins::restore(records.coins, records.comparison), records.lost);
+        self.recall_coins(step);
         self.statements = records.statements;
         if self.gaps != Gaps::default() {
             // Earlier versions kept a part of this in a record that is now written without it, so the gaps are written

@@ -41,6 +41,10 @@ pub enum Rule {
     ConfirmedSuccessor,
     /// A group with a predecessor promises nothing before the predecessor's coins have moved.
     AwaitsPredecessor,
+    /// After a gap, a signer compares the coins that its store knows with those that its node shows.
+    CoinsCompared,
+    /// A signer that lacks a part of the history holds the events that may have been paid in it.
+    UnknownHeld,
 }
 
 /// The rules that a coordinator keeps.

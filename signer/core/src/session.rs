@@ -47,6 +47,8 @@ pub enum SessionState {
 pub(crate) struct Session {
     pub event: VerifiedEvent,
     pub seen: UnixSeconds,
+    /// The earliest deadline that any policy gave it.
+    pub deadline: Option<UnixSeconds>,
     /// When this process began to wait for it.
     pub since: Millis,
     /// The known proposals for it.
@@ -86,6 +88,7 @@ impl Session {
         Self {
             event: record.event,
             seen: record.seen,
+            deadline: record.deadline,
             since,
             proposals: BTreeSet::new(),
             proposed: None,
@@ -103,6 +106,11 @@ impl Session {
             final_claims: BTreeSet::new(),
             held_payments: BTreeMap::new(),
         }
+    }
+
+    /// The part that is stored.
+    pub(crate) fn record(&self) -> EventRecord {
+        EventRecord { event: self.event.clone(), seen: self.seen, deadline: self.deadline }
     }
 
     /// The proposal that was proposed in this view.

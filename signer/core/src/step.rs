@@ -159,6 +159,8 @@ pub enum Ignored {
     MaybePaid,
     /// Nothing suggests that the event was paid unseen.
     NotInDoubt,
+    /// The order counts only after a release, because the history may still come.
+    AwaitsHistory,
     /// The policy names another successor, or none.
     OtherSuccessor,
     /// The sender caused too many answers lately. The next regular exchange asks again.
@@ -591,6 +593,7 @@ impl Ignored {
             Self::MissingTooShort => "missing_too_short",
             Self::MaybePaid => "maybe_paid",
             Self::NotInDoubt => "not_in_doubt",
+            Self::AwaitsHistory => "awaits_history",
             Self::OtherSuccessor => "other_successor",
             Self::OtherHalt => "other_halt",
             Self::AskedTooMuch => "asked_too_much",

@@ -3,7 +3,7 @@
 use igra_tx::{CheckError, EventKey, Outpoint, Payment, Proposal, ProposalKind, Terms, check, check_again};
 
 use crate::{
-    Coordinator, DenialCode, RefusalCode, Verdict, VerifiedEvent,
+    Coordinator, DenialCode, RefusalCode, Verdict,
     rules::{Rule, Rules},
     tracked::TrackedProposal,
     volume::{VolumeEntry, VolumeState},
@@ -265,8 +265,7 @@ impl<R: Rules> Coordinator<R> {
             tracked.is_live() && tracked.body.as_ref().is_some_and(|body| body.kind == ProposalKind::Pay)
         };
         let approved = self.own_approvals(event).any(|(_, tracked)| pays(tracked));
-        let told: &VerifiedEvent = &session.event;
-        Some(self.policy.verdict(told, session.seen, approved, &self.volumes, beside, self.now.utc))
+        Some(self.judge(&session.event, session.dates(), approved, beside, self.now.utc))
     }
 }
 

@@ -9,7 +9,11 @@ use serde::Serialize;
 use crate::{
     AuditHead, Coordinator, Denial, Equivocation, Family, Halt, Intervention, MemberHealth, PolicyDigest,
     PredecessorView, QuarantineView, RefusalCode, SessionState, Shortage, SourceName, SuccessorView,
-    TransactionFee, UnixSeconds, Verdict, closed::Closed, records::Tombstone, rules::Rules, session::Session,
+    TransactionFee, UnixSeconds, Verdict,
+    closed::{Closed, UNKNOWN_PAYLOAD},
+    records::Tombstone,
+    rules::Rules,
+    session::Session,
     tracked::TrackedProposal,
 };
 
@@ -131,6 +135,8 @@ pub struct GroupView {
     pub interventions: Vec<Intervention>,
     /// The quarantine, if this signer's store may have lost promises.
     pub quarantine: Option<QuarantineView>,
+    /// Whether this signer was released without its history, and holds the requests that nobody has called unpaid.
+    pub lacks_history: bool,
     /// The tags that the group's transactions carry for members in quarantine.
     pub tags: BTreeSet<Tag>,
     /// The group whose coins move here.
@@ -181,7 +187,7 @@ impl<R: Rules> Coordinator<R> {
             (None, None) if self.unloaded.events.contains(event) => self.unloaded_view(event),
             // Only the chain shows the event. The others paid it while this signer was away.
             (None, None) if self.chain.link(event).is_some() => Some(self.with_chain(self.blank(event))),
-            (None, None) => self.closed(event).map(|note| self.noted(event, &note)),
+            (None, None) => self.closed_as_shown(event).map(|note| self.noted(event, &note)),
         }
     }
 
@@ -239,6 +245,7 @@ impl<R: Rules> Coordinator<R> {
             halt: self.halt.clone(),
             interventions: self.interventions.clone(),
             quarantine: self.quarantine_view(),
+            lacks_history: self.lacks_history(),
             tags: self.served_tags(),
             predecessor: self.predecessor_view(),
             successor: self.successor_view(),
@@ -325,7 +332,7 @@ impl<R: Rules> Coordinator<R> {
         SessionView {
             amount: payment.map(|payment| payment.amount),
             recipient: payment.map(|payment| self.shown(&payment.recipient)),
-            payload: payment.map(|payment| payment.payload),
+            payload: payment.map(|payment| payment.payload).filter(|payload| *payload != UNKNOWN_PAYLOAD),
             kind: Some(tombstone.kind),
             transaction: Some(tombstone.transaction),
             fee: self.fee_of(event, &tombstone.transaction),
@@ -357,7 +364,7 @@ impl<R: Rules> Coordinator<R> {
             memo: Some(told.memo.clone()),
             payload: Some(told.payment.payload),
             first_seen: Some(session.seen),
-            deadline: self.policy.deadline(told, session.seen),
+            deadline: self.deadline_of(told, session.dates()),
             denial: self.denial_of(event),
             blocked: session.shortage.as_ref().map(Shortage::to_string).or_else(|| session.blocked.clone()),
             funds_under_way: session.shortage.as_ref().is_some_and(Shortage::passes),
@@ -416,6 +423,7 @@ impl<R: Rules> Coordinator<R> {
 
     fn with_chain(&self, view: SessionView) -> SessionView {
         let Some((transaction, record)) = self.chain.link(&view.event) else { return view };
+        let view = self.with_payment(view);
         SessionView {
             kind: record.link.as_ref().map(|link| link.kind),
             transaction: Some(transaction),
@@ -424,6 +432,17 @@ impl<R: Rules> Coordinator<R> {
             depth: (!record.unseen).then(|| self.chain.depth(record)),
             ..view
         }
+    }
+
+    /// Shows what the chain pays for the event, if this signer holds no request for it or another one.
+    fn with_payment(&self, view: SessionView) -> SessionView {
+        let Some(paid) = self.accepted_payment(&view.event) else { return view };
+        let (amount, recipient) = (Some(paid.amount), Some(self.shown(&paid.recipient)));
+        if (view.amount, &view.recipient) == (amount, &recipient) {
+            return view;
+        }
+        let payload = view.payload.map(|_| PayloadHash::derive(&paid.recipient, paid.amount, &[]));
+        SessionView { amount, recipient, memo: None, payload, ..view }
     }
 
     pub(crate) fn shown(&self, script: &Script) -> String {

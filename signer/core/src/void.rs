@@ -9,7 +9,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Coordinator, Denial, DenialCode, Evidence, Ignored, Note, Row, Step, UnixSeconds, Verdict, rules::Rules,
+    Coordinator, Denial, DenialCode, Ignored, Note, Row, Step, UnixSeconds, Verdict, rules::Rules,
     tracked::TrackedProposal,
 };
 
@@ -65,18 +65,26 @@ impl<R: Rules> Coordinator<R> {
     /// Why this signer would agree to a void of the event.
     pub(crate) fn void_reason(&self, event: &EventKey) -> Option<VoidReason> {
         let session = self.sessions.get(event)?;
+        // A void would say that it was never paid.
+        if self.may_be_paid(&session.event).is_some() {
+            return None;
+        }
         if session.objection.cancelled.is_some() {
             return Some(VoidReason::Cancelled);
         }
         // A wrong edit of the policy can be undone, but a void cannot, and a bridge's user has no second message.
-        if session.event.evidence.bytes.starts_with(Evidence::OF_BRIDGE) {
+        if session.event.evidence.is_of_bridge() {
             return None;
         }
-        if self.policy.deadline(&session.event, session.seen).is_some_and(|deadline| self.now.utc > deadline)
-        {
+        if self.deadline_of(&session.event, session.dates()).is_some_and(|deadline| self.now.utc > deadline) {
             return Some(VoidReason::DeadlinePassed);
         }
-        if session.objection.unproven.is_some() {
+        // The source may have been renamed, and that can be undone.
+        if !self.policy.sources.contains_key(&session.event.source) {
+            return None;
+        }
+        // The verifier may not have answered yet since the source is back.
+        if session.objection.unproven.is_some() && !self.awaits_proof(event) {
             return Some(VoidReason::Unproven);
         }
         if self.is_split(event) {

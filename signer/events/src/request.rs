@@ -209,6 +209,13 @@ pub(super) mod tests {
     }
 
     #[test]
+    fn the_core_finds_the_id_in_the_evidence() {
+        let bytes = SignedRequest { request: request(), approvals: Vec::new() }.encode();
+        let evidence = igra_core::Evidence { source: igra_core::SourceName("desk".to_owned()), bytes };
+        assert_eq!(evidence.request_id().as_deref(), Some("invoice-42"));
+    }
+
+    #[test]
     fn the_reference_shows_a_request_with_its_hash_and_names_every_code() {
         let page = include_str!("../../../docs/reference/request.md");
         let (_, example) = page.split_once("```json\n").unwrap();

@@ -167,6 +167,8 @@ pub struct GroupAnswer {
     halt: Option<Halt>,
     /// Why this member's store may have lost promises, and what the recovery sweep waits for.
     quarantine: Option<QuarantineView>,
+    /// Whether this member was released without its history, and holds the requests that nobody has called unpaid.
+    lacks_history: bool,
     /// The tags that the group's transactions carry for members in quarantine.
     tags: BTreeSet<Tag>,
     /// The address to which the coins shall move by the policy, and whether this member's administrator confirmed it.
@@ -300,6 +302,7 @@ impl GroupAnswer {
             stopped,
             halt,
             quarantine,
+            lacks_history,
             tags,
             successor,
             predecessor,
@@ -331,6 +334,7 @@ impl GroupAnswer {
             stopped,
             halt,
             quarantine,
+            lacks_history,
             tags,
             successor,
             predecessor,

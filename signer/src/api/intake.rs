@@ -3,7 +3,7 @@
 use axum::http::StatusCode;
 use igra_core::{Intake, SessionState, SessionView};
 use igra_events::{ProvenEvent, Submission, VerifyError};
-use igra_tx::{EventKey, PayloadHash};
+use igra_tx::{EventKey, PayloadHash, TransactionId};
 
 use super::{
     Api,
@@ -47,6 +47,10 @@ impl Api {
                 self.metrics.event(EventOutcome::Same);
                 Ok((StatusCode::OK, receipt(state, None)))
             }
+            Intake::Final(transaction) if session.as_deref().is_some_and(is_paid_with_unknown_amount) => {
+                self.metrics.event(EventOutcome::Same);
+                Err(payment_unknown(key, transaction))
+            }
             Intake::Final(transaction) => {
                 self.metrics.event(EventOutcome::Same);
                 Ok((StatusCode::OK, receipt(SessionState::Paid, Some(transaction))))
@@ -70,6 +74,21 @@ impl Api {
     pub(super) fn verify(&self, submission: Submission) -> Result<ProvenEvent, VerifyError> {
         (self.verifier)().verify_submission(submission, utc_now())
     }
+}
+
+/// Whether only a history says that the event is paid.
+fn is_paid_with_unknown_amount(session: &SessionView) -> bool {
+    session.state == SessionState::Paid && session.amount.is_none()
+}
+
+fn payment_unknown(key: EventKey, transaction: TransactionId) -> ApiError {
+    let message = format!(
+        "transaction {transaction} paid this id, but this member does not know to whom and how much: ask another member, or \
+         look the transaction up"
+    );
+    ApiError::new(StatusCode::CONFLICT, "payment_unknown", message)
+        .with("event", key.to_string())
+        .with("transaction", transaction.to_string())
 }
 
 fn replayed(key: EventKey, first: PayloadHash, session: Option<&SessionView>) -> ApiError {

@@ -12,12 +12,13 @@ use super::routes::{self, Callers, Route};
 use crate::events::VerifyCode;
 
 /// Codes of refusals that are in no other list.
-const OWN_CODES: [&str; 21] = [
+const OWN_CODES: [&str; 22] = [
     "backup_failed",
     "body_too_large",
     "busy",
     "disk_nearly_full",
     "event_replayed",
+    "payment_unknown",
     "forbidden",
     "internal",
     "late",

@@ -186,7 +186,7 @@ fn reason_missing(message: &str) -> ApiError {
     ApiError::bad_request("reason_missing", "reason", message)
 }
 
-fn nothing_to_do(why: &Ignored) -> ApiError {
+pub(super) fn nothing_to_do(why: &Ignored) -> ApiError {
     let message = match why {
         Ignored::FinalEvent => "it is too late: the event has ended",
         Ignored::OtherSuccessor => "the policy in force names another successor, or none",
@@ -203,6 +203,9 @@ fn nothing_to_do(why: &Ignored) -> ApiError {
         Ignored::MaybePaid => {
             "a transaction may have paid the event while this signer's node showed nothing, so its coins are not lost: look for \
              that transaction, and if it is there, say that the event is paid"
+        }
+        Ignored::AwaitsHistory => {
+            "this signer still waits for its history: give it a history file, or release its quarantine first"
         }
         Ignored::NotInDoubt => {
             "nothing suggests that the event was paid while this signer's node showed nothing"

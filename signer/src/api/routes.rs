@@ -13,7 +13,7 @@ use serde_json::Value;
 use super::{
     Api,
     answers::{EventAnswer, GroupAnswer, HaltAnswer, Identity, Page, Receipt},
-    budgets, handlers, moving, openapi, orders, rpc, store, without_token,
+    budgets, handlers, moving, openapi, orders, rpc, store, unpaid, without_token,
 };
 use crate::{
     events::{RequestJson, Submission},
@@ -73,6 +73,9 @@ pub fn all() -> Vec<Route> {
             .gives::<GroupAnswer>(),
         Route::post("/v1/quarantine/release", orders::release_quarantine, Admin, "Ends a quarantine by hand")
             .takes::<orders::Order>()
+            .gives::<GroupAnswer>(),
+        Route::post("/v1/unpaid", unpaid::take, Admin, "Names ids that the lost history did not pay")
+            .takes::<unpaid::Unpaid>()
             .gives::<GroupAnswer>(),
         Route::get("/v1/history", moving::history, Read, "What ended in this group")
             .query(&[("after", "The `next` of the page before")])

@@ -225,6 +225,7 @@ impl Loop {
             stopped: self.stopped,
             halt: self.stopped.then(halt),
             quarantine: None,
+            lacks_history: false,
             tags: Default::default(),
             successor: None,
             predecessor: None,

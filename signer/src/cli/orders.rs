@@ -45,19 +45,22 @@ pub const QUARANTINE_EXAMPLES: &str = "Examples:
   igra-signer quarantine status
   igra-signer quarantine release --reason \"the volume is whole: its name alone was changed\"
 
-A quarantine ends by itself when the group has moved its coins. Release it only if no promise was forgotten. Otherwise the group
-may pay twice.
+A quarantine ends by itself when the group has moved its coins. Release it only if all members wait for `history`, or if no
+promise was forgotten. Otherwise the group may pay twice.
 
-Keys that never signed have forgotten nothing. If they are older than a day, and their wallet had coins before the signers first
-ran, each member waits for `history`, and none can tell it to the others. Then a release at each member is right. First make sure
-that no signer ever ran with these keys or a backup of them, and that a block explorer shows no coin that left the group's address.";
+A signer that is released without its history holds every request, because it may have been paid. `igra-signer unpaid` lets
+requests go on.";
 
 const WAITS_FOR_HISTORY: &str = "This signer needs the history: what its group paid before the time that its Kaspa node remembers. Other members tell it, unless
 they wait for it too. If they do:
-- Keys that never signed have paid nothing, so `igra-signer quarantine release` at each member is right. First make sure that no
-  signer ever ran with these keys or a backup of them, and that a block explorer shows no coin that left the group's address.
-- For any other keys, `igra-signer predecessor history` reads a file that `igra-signer successor history` printed at a member
-  earlier. Without such a file, a release may let an old event be paid again.";
+- `igra-signer predecessor history` reads a file that `igra-signer successor history` printed at a member earlier.
+- Without such a file, give `igra-signer quarantine release` at each member. The signers then hold every request, until you name
+  the ids that were not paid with `igra-signer unpaid`.";
+
+const LACKS_HISTORY: &str = "This signer lacks a part of its group's history. So it holds each request that may have been paid, and that is every request
+until you say otherwise. At each member:
+  igra-signer unpaid --reason TEXT --source NAME 'PREFIX*'    for ids that are new
+  igra-signer unpaid --reason TEXT '*'                        for a wallet that never paid";
 
 /// An order about one event.
 #[derive(Debug, Args)]
@@ -128,6 +131,7 @@ impl Quarantine {
                 if waits_for_history(&group["quarantine"]) {
                     eprintln!("\n{WAITS_FOR_HISTORY}");
                 }
+                advise_on_lost_history(&group);
                 Ok(())
             }
             Self::Release(order) => order.give("/v1/quarantine/release", &["quarantine", "interventions"]),
@@ -145,7 +149,15 @@ impl Status {
 impl Order {
     pub fn give(&self, path: &str, fields: &[&str]) -> anyhow::Result<()> {
         let group = self.whom.order(path, &self.why.reason)?;
-        show(&part(&group, fields), self.why.output)
+        show(&part(&group, fields), self.why.output)?;
+        advise_on_lost_history(&group);
+        Ok(())
+    }
+}
+
+fn advise_on_lost_history(group: &Value) {
+    if group["lacksHistory"] == true {
+        eprintln!("\n{LACKS_HISTORY}");
     }
 }
 

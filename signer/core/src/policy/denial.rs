@@ -4,6 +4,8 @@ use borsh::{BorshDeserialize, BorshSerialize};
 use schemars::JsonSchema;
 use serde::Serialize;
 
+use crate::UnixSeconds;
+
 /// The rule that forbids a payment, with the actual and the allowed value.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 pub struct Denial {
@@ -57,17 +59,23 @@ pub enum DenialCode {
     Disputed,
     /// The recipient is in the policy's deny list.
     DestinationDenied,
+    /// This member lacks a part of the group's history, and the event may have been paid in it.
+    MayBePaid,
 }
 
 impl Denial {
     pub(crate) fn new(code: DenialCode, rule: &str, actual: impl ToString, allowed: impl ToString) -> Self {
         Self { code, rule: rule.to_owned(), actual: actual.to_string(), allowed: allowed.to_string() }
     }
+
+    pub(crate) fn deadline_passed(now: UnixSeconds, deadline: UnixSeconds) -> Self {
+        Self::new(DenialCode::DeadlinePassed, "deadline", now.0, deadline.0)
+    }
 }
 
 impl DenialCode {
     /// Every code.
-    pub const ALL: [Self; 12] = [
+    pub const ALL: [Self; 13] = [
         Self::SourceUnknown,
         Self::AmountZero,
         Self::AmountUnpayable,
@@ -80,6 +88,7 @@ impl DenialCode {
         Self::Unproven,
         Self::Disputed,
         Self::DestinationDenied,
+        Self::MayBePaid,
     ];
 
     /// The stable name in answers, metrics and the reference.
@@ -97,6 +106,7 @@ impl DenialCode {
             Self::Unproven => "unproven",
             Self::Disputed => "disputed",
             Self::DestinationDenied => "destination_denied",
+            Self::MayBePaid => "may_be_paid",
         }
     }
 }

@@ -9,8 +9,8 @@ use std::sync::Arc;
 use igra_tx::{EventKey, Proposal};
 
 use super::{
-    ACCEPTED, ApprovalRecord, CURSOR, ChainRecord, DEAD, DISPUTED, Family, GAP, LIVE, PARENT, RecordError,
-    Records, Row, STATEMENT, UNSEEN, reading::Stored, rows::live_key,
+    ACCEPTED, ApprovalRecord, COIN, CURSOR, ChainRecord, DEAD, DISPUTED, Family, GAP, LIVE, PARENT,
+    RecordError, Records, Row, STATEMENT, UNSEEN, reading::Stored, rows::live_key,
 };
 use crate::archive::Journal;
 
@@ -29,7 +29,7 @@ impl Records {
         for family in WHOLE {
             each_row(&*journal, family, &[], |key, value| records.take(family, key, value))?;
         }
-        for prefix in [STATEMENT, DISPUTED, UNSEEN] {
+        for prefix in [STATEMENT, DISPUTED, UNSEEN, COIN] {
             each_row(&*journal, Family::Chain, &[prefix], |key, value| {
                 records.take(Family::Chain, key, value)
             })?;

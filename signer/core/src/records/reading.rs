@@ -9,9 +9,9 @@ use igra_group::{Digest, MemberIndex};
 use igra_tx::{EventKey, Outpoint, ProposalId, TransactionId};
 
 use super::{
-    ACCEPTED, AUDIT, BIRTH, CURSOR, ChainRecord, DEAD, DISPUTED, EPOCH, EQUIVOCATION, Family, GAP, HALT,
-    HALT_ORDERS, INHERITANCE, INTERVENTIONS, PARENT, PAST, PEER_LOG, ParentRecord, QUARANTINE, REFUSALS,
-    RecordError, Records, STATEMENT, SUCCESSOR, UNSEEN, VERSION,
+    ACCEPTED, AUDIT, BIRTH, COIN, COMPARISON, CURSOR, ChainRecord, DEAD, DISPUTED, EPOCH, EQUIVOCATION,
+    Family, GAP, HALT, HALT_ORDERS, INHERITANCE, INTERVENTIONS, LOST_HISTORY, PARENT, PAST, PEER_LOG,
+    ParentRecord, QUARANTINE, REFUSALS, RecordError, Records, STATEMENT, SUCCESSOR, UNSEEN, VERSION,
     versions::{PastRecord, Recorded},
 };
 use crate::{
@@ -83,6 +83,12 @@ impl Records {
         parents.chain(deposits.flat_map(|record| &record.spends)).copied().collect()
     }
 
+    /// Notes that the store lacks writes that were synced. A coordinator that is restored from these records enters
+    /// quarantine.
+    pub fn note_lost_writes(&mut self) {
+        self.is_behind = true;
+    }
+
     /// The last block up to which this signer has followed its node's chain.
     pub fn cursor(&self) -> Option<BlockId> {
         self.cursor.map(|cursor| cursor.block)
@@ -116,6 +122,8 @@ impl Records {
             Family::Meta if key.len() == 2 && key[0] == PEER_LOG => {
                 self.peer_logs.insert(MemberIndex(key[1]), row.read()?);
             }
+            Family::Meta if key == COMPARISON => self.comparison = row.read()?,
+            Family::Meta if key == LOST_HISTORY => self.lost = Some(row.read()?),
             Family::Meta => {}
             Family::Event => drop(self.events.insert(row.key()?, row.read()?)),
             Family::Approval => drop(self.approvals.insert(row.number()?, row.read()?)),
@@ -148,6 +156,7 @@ impl Records {
                 let unseen = ChainRecord { unseen: true, body: Vec::new(), ..row.read()? };
                 drop(self.chain.insert(row.tail()?, unseen));
             }
+            Family::Chain if key.first() == Some(&COIN) => drop(self.coins.insert(row.read()?)),
             // Kinds that a later version may add.
             Family::Chain => {}
             // These rows are looked up one by one.

@@ -4,7 +4,7 @@ use super::{Family, Recorded, Records, Row, accepted_key, decode, parent_key, un
 use crate::{
     archive::Journal,
     audit::{AuditLog, Refusals},
-    gaps::Gaps,
+    gaps::{Gaps, coins::Comparison},
     halt::HaltOrders,
 };
 
@@ -26,6 +26,10 @@ impl Records {
             approvals,
             proposals,
             gaps,
+            coins,
+            comparison,
+            lost,
+            is_behind: _,
             gap_somewhere: _,
             disputed,
             statements,
@@ -62,6 +66,9 @@ impl Records {
         rows.extend(approvals.values().map(Row::approval));
         rows.extend(proposals.iter().map(|(id, body)| Row::proposal(id, body)));
         rows.extend((*gaps != Gaps::default()).then(|| Row::gaps(gaps)));
+        rows.extend(coins.iter().map(Row::coin));
+        rows.extend((*comparison != Comparison::Over).then(|| Row::comparison(*comparison)));
+        rows.extend(lost.iter().map(Row::lost_history));
         rows.extend(disputed.iter().map(|(event, by)| Row::disputed(event, by)));
         rows.extend(statements.iter().map(|((event, from), said)| Row::statement(event, *from, said)));
         rows.extend(parents.iter().map(|(id, record)| {

@@ -5,16 +5,16 @@ use igra_group::MemberIndex;
 use igra_tx::{EventKey, Outpoint, Partial, Proposal, ProposalId, Script, TransactionId};
 
 use super::{
-    ACCEPTED, AUDIT, ApprovalRecord, BIRTH, CURSOR, CertificateRecord, ChainRecord, Cursor, EPOCH,
-    EQUIVOCATION, EventRecord, Family, GAP, HALT, HALT_ORDERS, INHERITANCE, INTERVENTIONS, LIVE,
-    OutboxRecord, PARENT, PAST, PEER_LOG, ParentRecord, QUARANTINE, REFUSALS, Row, SIGNED, STATEMENT,
-    SUCCESSOR, Tombstone, UNSEEN, VERSION, dead_key, disputed_key,
+    ACCEPTED, AUDIT, ApprovalRecord, BIRTH, COIN, COMPARISON, CURSOR, CertificateRecord, ChainRecord, Cursor,
+    EPOCH, EQUIVOCATION, EventRecord, Family, GAP, HALT, HALT_ORDERS, INHERITANCE, INTERVENTIONS, LIVE,
+    LOST_HISTORY, OutboxRecord, PARENT, PAST, PEER_LOG, ParentRecord, QUARANTINE, REFUSALS, Row, SIGNED,
+    STATEMENT, SUCCESSOR, Tombstone, UNSEEN, VERSION, dead_key, disputed_key,
 };
 use crate::{
     AuditEntry, Equivocation, Halt, Intervention, RefusedEvent,
     audit::{AuditLog, PeerLog, Refusals},
     closed::Closed,
-    gaps::Gaps,
+    gaps::{Gaps, coins::Comparison, unpaid::LostHistory},
     halt::HaltOrders,
     predecessor::Succession,
     quarantine::{FirstStart, Past, Quarantine},
@@ -247,6 +247,24 @@ impl Row {
         Self::promise(Family::Chain, GAP.to_vec(), gaps)
     }
 
+    /// A coin of the group. The row is as durable as the cursor, so the two fit together after a crash.
+    pub(crate) fn coin(coin: &Outpoint) -> Self {
+        Self::fact(Family::Chain, coin_key(coin), coin)
+    }
+
+    pub(crate) fn forget_coin(coin: &Outpoint) -> Self {
+        Self { family: Family::Chain, key: coin_key(coin), value: None, promise: false }
+    }
+
+    pub(crate) fn comparison(comparison: Comparison) -> Self {
+        let row = Self::promise(Family::Meta, COMPARISON.to_vec(), &comparison);
+        Self { value: row.value.filter(|_| comparison != Comparison::Over), ..row }
+    }
+
+    pub(crate) fn lost_history(lost: &LostHistory) -> Self {
+        Self::promise(Family::Meta, LOST_HISTORY.to_vec(), lost)
+    }
+
     pub(crate) fn disputed(event: &EventKey, by: &TransactionId) -> Self {
         Self::promise(Family::Chain, disputed_key(event), by)
     }
@@ -322,6 +340,10 @@ pub(crate) fn paid_place(key: &[u8]) -> (u64, EventKey) {
     let (accepted, event) = key.split_first_chunk().expect("the key of a payment begins with its DAA score");
     let event = event.try_into().expect("the key of a payment ends with its event");
     (u64::from_be_bytes(*accepted), EventKey::from_bytes(event))
+}
+
+fn coin_key(coin: &Outpoint) -> Vec<u8> {
+    [vec![COIN], spend_key(coin)].concat()
 }
 
 fn statement_key(event: &EventKey, from: MemberIndex) -> Vec<u8> {

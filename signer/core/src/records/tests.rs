@@ -13,7 +13,7 @@ fn stored(row: Row) -> (Family, Vec<u8>, Vec<u8>) {
 
 #[test]
 fn records_read_back_as_they_were_written() {
-    let record = EventRecord { event: event(1), seen: UnixSeconds(5) };
+    let record = EventRecord { event: event(1), seen: UnixSeconds(5), deadline: None };
     let key = record.event.payment.event;
     let block = BlockId::from_bytes([4; 32]);
     let cursor = Cursor { block, daa_score: Some(5) };
@@ -44,7 +44,7 @@ fn a_record_without_a_version_is_damaged() {
 
 #[test]
 fn a_record_under_the_key_of_another_is_damaged() {
-    let record = EventRecord { event: event(1), seen: UnixSeconds(5) };
+    let record = EventRecord { event: event(1), seen: UnixSeconds(5), deadline: None };
     let (mine, other) = (record.event.payment.event, event(2).payment.event);
     let row = |key| stored(Row::event(&key, &record, true));
     assert!(Records::read([row(mine)]).is_ok());

@@ -17,7 +17,7 @@ use crate::{
     UnixSeconds,
     audit::{AuditLog, PeerLog, Refusals},
     closed::Closed,
-    gaps::{Gap, Gaps, Known},
+    gaps::{Gap, Gaps, Known, coins::Comparison, unpaid::LostHistory},
     halt::HaltOrders,
     policy::{EMPTY_SINCE_8, EMPTY_SINCE_9},
     predecessor::{Succession, Word},
@@ -46,20 +46,43 @@ impl Recorded for TransactionId {}
 impl Recorded for ProposalId {}
 impl Recorded for Partial {}
 impl Recorded for Proposal {}
-impl Recorded for EventRecord {}
+impl Recorded for Outpoint {}
+impl Recorded for Comparison {}
+impl Recorded for LostHistory {}
 impl Recorded for ApprovalRecord {}
 impl Recorded for CertificateRecord {}
 impl Recorded for OutboxRecord {}
 impl Recorded for Statement {}
 impl Recorded for ParentRecord {}
 impl Recorded for VolumeEntry {}
-impl Recorded for Tombstone {}
 impl Recorded for Objection {}
 impl Recorded for Script {}
 impl Recorded for RefusedEvent {}
 impl Recorded for AuditLog {}
 impl Recorded for Refusals {}
 impl Recorded for PeerLog {}
+
+/// Up to version 9, the record had no deadline. It gets that of the policy at the next start.
+impl Recorded for EventRecord {
+    fn read_version(version: u8, bytes: &[u8]) -> Option<Self> {
+        if version > 9 {
+            return borsh::from_slice(bytes).ok();
+        }
+        let (event, seen) = borsh::from_slice(bytes).ok()?;
+        Some(Self { event, seen, deadline: None })
+    }
+}
+
+/// Up to version 9, the record had no fee.
+impl Recorded for Tombstone {
+    fn read_version(version: u8, bytes: &[u8]) -> Option<Self> {
+        if version > 9 {
+            return borsh::from_slice(bytes).ok();
+        }
+        let (transaction, kind, daa_score, utc, payment) = borsh::from_slice(bytes).ok()?;
+        Some(Self { transaction, kind, daa_score, utc, payment, fee: None })
+    }
+}
 
 impl Recorded for ChainRecord {
     fn read_version(version: u8, bytes: &[u8]) -> Option<Self> {

@@ -446,13 +446,13 @@ fn a_long_history_is_told_in_pages_that_fit_a_message() {
 }
 
 #[test]
-fn a_member_that_an_administrator_released_asks_nobody_what_ended_in_its_gap() {
+fn a_member_that_an_administrator_released_still_asks_what_ended_in_its_gap() {
     let mut signer = forgetful();
     signer.take(Input::ReleaseQuarantine { reason: "released".to_owned() });
-    assert!(!is_open(&signer), "released, its history counts as known");
+    assert!(!is_open(&signer), "released, it does not wait for its history");
     assert!(signer.coordinator.gaps.contains(500), "but it tells nobody of it");
-    assert_eq!(histories_asked(&signer.after(TIMING.catch_up.0)), []);
-    assert_eq!(tells(&mut signer, 0, Vec::new()).ignored(), Some(Ignored::NotAsked));
+    let to = |member| (To::Member(MemberIndex(member)), asked());
+    assert_eq!(histories_asked(&signer.after(TIMING.catch_up.0)), [to(0), to(2)]);
 }
 
 #[test]

@@ -28,7 +28,10 @@ fn bytes_for_each_of(payments: u64) -> usize {
         signer.accept(round as u8, round * 200, round * 200, &[&proposal]);
         signer.take(Input::Chain(tip_at(round * 200 + 100)));
         assert_eq!(signer.coordinator.sessions.len(), 0, "every payment is final");
-        signer.rows.iter().map(|((_, key), value)| key.len() + value.len()).sum::<usize>()
+        // The row of a coin lasts only until the coin is spent.
+        let lasting =
+            signer.rows.iter().filter(|((family, key), _)| (*family, key[0]) != (Family::Chain, b'o'));
+        lasting.map(|((_, key), value)| key.len() + value.len()).sum::<usize>()
     });
     // The first round also contains what a signer writes only once.
     (sizes[1] - sizes[0]) / payments as usize

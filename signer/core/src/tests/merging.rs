@@ -129,7 +129,7 @@ fn meet(members: &mut [Signer; 2]) -> Talk {
 fn knowing(me: u8, events: std::ops::Range<u64>) -> Signer {
     let mut signer = Signer::new(me, Q3);
     for id in events {
-        let record = EventRecord { event: event(id), seen: UnixSeconds(1_000_000) };
+        let record = EventRecord { event: event(id), seen: UnixSeconds(1_000_000), deadline: None };
         let row = Row::event(&key(&record.event), &record, true);
         signer.rows.insert((row.family, row.key), row.value.unwrap());
     }

@@ -18,7 +18,7 @@ fn digest() -> Message {
 fn knowing_many() -> Signer {
     let mut signer = Signer::new(1, Q3);
     for id in 0..500 {
-        let record = EventRecord { event: event(id), seen: UnixSeconds(1_000_000) };
+        let record = EventRecord { event: event(id), seen: UnixSeconds(1_000_000), deadline: None };
         let row = Row::event(&key(&record.event), &record, true);
         signer.rows.insert((row.family, row.key), row.value.unwrap());
     }

@@ -64,8 +64,10 @@ async fn a_new_group_begins_once_its_members_were_told_what_the_old_one_paid() {
 
     let afterwards = pay_after_a_move(&mut world, "two").await;
 
-    let again = world.post("one", 0).await;
-    assert_eq!((&again["state"], &again["transaction"]), (&"paid".into(), &before.clone().into()));
+    // A history names no amount, so the member cannot confirm the request.
+    let again = world.fleet.signers[0].api.post_event(&world.request("one", AMOUNT)).await.unwrap().body;
+    assert_eq!(again["details"]["transaction"], before.as_str(), "{again}");
+    assert_eq!(again["code"], "payment_unknown");
     world.paid_once(&[before, afterwards]).await;
     world.stop().await;
 }

@@ -9,6 +9,7 @@ mod looking;
 mod moving;
 mod owners;
 mod payment;
+mod repeated;
 mod restored;
 mod small_coins;
 mod sources;

@@ -120,7 +120,7 @@ async fn pay_with_promises_of(world: &World, id: &str, signers: &[usize]) -> Str
 }
 
 /// Stops these signers, copies their stores and starts them again.
-async fn keep_copies(world: &mut World, signers: &[usize]) -> Vec<TempDir> {
+pub async fn keep_copies(world: &mut World, signers: &[usize]) -> Vec<TempDir> {
     let mut copies = Vec::new();
     stop(world, signers).await;
     for signer in signers {
@@ -133,7 +133,7 @@ async fn keep_copies(world: &mut World, signers: &[usize]) -> Vec<TempDir> {
 }
 
 /// Replaces the stores of these signers by the copies.
-async fn put_back(world: &mut World, signers: &[usize], copies: &[TempDir]) {
+pub async fn put_back(world: &mut World, signers: &[usize], copies: &[TempDir]) {
     stop(world, signers).await;
     for (signer, copy) in signers.iter().zip(copies) {
         let store = &world.fleet.signers[*signer].data_dir;

@@ -1,0 +1,58 @@
+//! Says what a transaction paid for an event. That may differ from the request that this signer holds, because a client
+//! can send another amount under the same id to a member that was away.
+
+use igra_tx::{EventKey, Output, PayloadHash, Payment, ProposalKind, TransactionId};
+
+use crate::{
+    Coordinator, Family, closed::UNKNOWN_PAYLOAD, records::paid_key, rules::Rules, volume::VolumeEntry,
+};
+
+impl<R: Rules> Coordinator<R> {
+    /// The payment that an accepted transaction makes for an event, if one does.
+    pub(crate) fn accepted_payment(&self, event: &EventKey) -> Option<Payment> {
+        let (transaction, record) = self.chain.link(event)?;
+        record.link.as_ref().filter(|link| link.kind == ProposalKind::Pay)?;
+        self.paid_by(transaction, record.daa_score, event, None)
+    }
+
+    /// The payment that a transaction made for an event. None if only other members have told of the transaction. If it
+    /// pays something else than was verified here, the payload hash covers only recipient and amount.
+    pub(crate) fn paid_by(
+        &self,
+        transaction: TransactionId,
+        daa_score: u64,
+        event: &EventKey,
+        verified: Option<&Payment>,
+    ) -> Option<Payment> {
+        let Output { script, amount } =
+            self.output_in_proposal(transaction, event).or_else(|| self.output_on_chain(daa_score, event))?;
+        let payload = match verified {
+            Some(verified) if (&verified.recipient, verified.amount) == (&script, amount) => verified.payload,
+            Some(_) => PayloadHash::derive(&script, amount, &[]),
+            None => UNKNOWN_PAYLOAD,
+        };
+        Some(Payment { event: *event, payload, recipient: script, amount })
+    }
+
+    fn output_in_proposal(&self, transaction: TransactionId, event: &EventKey) -> Option<Output> {
+        let (_, tracked) =
+            self.proposals.naming(event).find(|(_, tracked)| tracked.transaction == Some(transaction))?;
+        let body = tracked.body.as_ref()?;
+        body.outputs.get(body.events.iter().position(|named| named == event)?).cloned()
+    }
+
+    fn output_on_chain(&self, daa_score: u64, event: &EventKey) -> Option<Output> {
+        let paid: VolumeEntry = self.archive.get(Family::Paid, &paid_key(daa_score, event))?;
+        Some(Output { script: paid.recipient, amount: paid.amount })
+    }
+}
+
+/// The payload of the first payment, if a request asks for another one.
+pub(crate) fn other_payload(first: &Payment, asked: &Payment) -> Option<PayloadHash> {
+    let on_chain = PayloadHash::derive(&first.recipient, first.amount, &[]);
+    if ![UNKNOWN_PAYLOAD, on_chain].contains(&first.payload) {
+        return (first.payload != asked.payload).then_some(first.payload);
+    }
+    let differs = (&first.recipient, first.amount) != (&asked.recipient, asked.amount);
+    differs.then_some(on_chain)
+}

@@ -1,0 +1,105 @@
+//! Holds every event that may have been paid in a gap, until the history is known or a person says that it was not.
+//!
+//! Nothing in a request shows its age: a list that runs again signs its old ids anew. So only a person can tell which
+//! ids are new. Such an event is not voided and does not expire either, because both invite a request under a new id.
+
+use std::collections::BTreeSet;
+
+use borsh::{BorshDeserialize, BorshSerialize};
+
+use super::Known;
+use crate::{
+    Coordinator, Denial, DenialCode, Ignored, InterventionKind, Row, SourceName, Step, VerifiedEvent,
+    rules::{Rule, Rules},
+};
+
+// Maximum number of ids that administrators may name after one release.
+const MAX_IDS: usize = 10_000;
+/// An id that ends with this stands for all ids that begin like it.
+const ANY: &str = "*";
+
+/// The record that an administrator released this signer without its history.
+#[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) struct LostHistory {
+    /// The gaps that begin up to this DAA score are lost.
+    through: u64,
+    /// The ids that were not paid, by the administrator's word. Without a source they count for every source.
+    unpaid: BTreeSet<(Option<SourceName>, String)>,
+}
+
+impl LostHistory {
+    fn is_unpaid(&self, event: &VerifiedEvent) -> bool {
+        let id = event.evidence.request_id().unwrap_or_default();
+        let beginnings = (0..=id.len()).filter_map(|end| id.get(..end)).map(|start| [start, ANY].concat());
+        let mut names = beginnings.chain([id.clone(), event.payment.event.to_string()]);
+        names.any(|name| self.names(Some(&event.source), name.clone()) || self.names(None, name))
+    }
+
+    fn names(&self, source: Option<&SourceName>, id: String) -> bool {
+        self.unpaid.contains(&(source.cloned(), id))
+    }
+}
+
+impl<R: Rules> Coordinator<R> {
+    /// The reason to hold an event that may have been paid in a gap.
+    pub(crate) fn may_be_paid(&self, event: &VerifiedEvent) -> Option<Denial> {
+        let is_lost = || self.lost_history().is_some_and(|lost| !lost.is_unpaid(event));
+        (R::holds(Rule::UnknownHeld) && (self.awaits_history() || is_lost())).then(|| {
+            Denial::new(DenialCode::MayBePaid, "history", "incomplete", "an id that is known to be unpaid")
+        })
+    }
+
+    /// Whether new requests wait for a person, because this signer was released without its history.
+    pub(crate) fn lacks_history(&self) -> bool {
+        self.lost_history().is_some_and(|lost| !lost.names(None, ANY.to_owned()))
+    }
+
+    /// Records that this signer goes on without its history up to a DAA score. Earlier words end, because the group may
+    /// have paid those ids since.
+    pub(crate) fn lose_history(&mut self, through: u64, step: &mut Step) {
+        let through = through.max(self.lost.as_ref().map_or(0, |lost| lost.through));
+        let lost = self.lost.insert(LostHistory { through, unpaid: BTreeSet::new() });
+        step.writes.push(Row::lost_history(lost));
+    }
+
+    /// Takes an administrator's word that the group has not paid these ids.
+    pub(crate) fn on_unpaid(
+        &mut self,
+        source: Option<SourceName>,
+        ids: Vec<String>,
+        reason: String,
+        step: &mut Step,
+    ) -> Result<(), Ignored> {
+        if self.awaits_history() {
+            return Err(Ignored::AwaitsHistory);
+        }
+        let mut lost = self.lost_history().ok_or(Ignored::NothingToClear)?.clone();
+        let new: Vec<String> =
+            ids.into_iter().filter(|id| lost.unpaid.insert((source.clone(), id.clone()))).collect();
+        if new.is_empty() {
+            return Err(Ignored::Duplicate);
+        }
+        if lost.unpaid.len() > MAX_IDS {
+            return Err(Ignored::TooMany);
+        }
+        step.writes.push(Row::lost_history(&lost));
+        self.lost = Some(lost);
+        let source = source.map_or("every source".to_owned(), |source| format!("source {}", source.0));
+        self.intervene(InterventionKind::Unpaid, format!("ids {} of {source}", new.join(" ")), reason, step);
+        self.recheck_all();
+        Ok(())
+    }
+
+    /// Whether the group may have paid in an open gap.
+    fn awaits_history(&self) -> bool {
+        (self.quarantine.is_some() || self.known_coins.are_in_doubt()) && self.gaps.open().is_some()
+    }
+
+    /// The record of the lost history, unless a member or a file has told that history since.
+    fn lost_history(&self) -> Option<&LostHistory> {
+        self.lost.as_ref().filter(|lost| {
+            let mut untold = self.gaps.0.iter().filter(|gap| gap.known < Known::Told);
+            untold.any(|gap| gap.from <= lost.through) || self.lacks_predecessors_history()
+        })
+    }
+}

@@ -1,0 +1,309 @@
+//! Tests of a group whose stores all went back in time, after the nodes had forgotten what happened since.
+
+use igra_tx::{Coin, ProposalKind, TransactionId};
+
+use super::*;
+use crate::{
+    EndedEvent, Evidence, Explanation, QuarantineCause, Reason, SourceName, Step, UnixSeconds,
+    messages::{AskHistory, History},
+    test_kit::{TIMING, ended_there, group},
+};
+
+/// The nodes remember the chain only from here on.
+const TODAY: u64 = 90_000;
+
+/// The signer starts on the store that it has. Its node has forgotten its place, and shows these coins.
+fn comes_back(signer: &mut Signer, coins: Vec<Coin>) {
+    loses_its_place(signer);
+    signer.wallet_at(TODAY, coins);
+}
+
+fn loses_its_place(signer: &mut Signer) {
+    signer.restart();
+    for other in [0, 2] {
+        signer.take(Input::PeerUp(MemberIndex(other)));
+    }
+    let gap = ChainUpdate { restarted: true, gapless: false, since_birthday: false, ..tip_at(TODAY) };
+    signer.take(Input::Chain(gap));
+}
+
+fn coins(signer: &Signer, kas: &[u64]) -> Vec<Coin> {
+    kas.iter().map(|kas| coin(&signer.group, *kas as u8, *kas)).collect()
+}
+
+/// A coin that an unknown transaction made in the gap.
+fn new_coin(signer: &Signer) -> Coin {
+    Coin { daa_score: 5_000, ..coin(&signer.group, 77, 7) }
+}
+
+fn nobody_answers(signer: &mut Signer) {
+    (0..8).for_each(|_| drop(signer.after(TIMING.catch_up.0)));
+}
+
+fn causes(signer: &Signer) -> Vec<QuarantineCause> {
+    signer.coordinator.view().quarantine.into_iter().flat_map(|view| view.causes).collect()
+}
+
+/// A request as the verifier passes it on: its evidence begins with its source and its id.
+fn request(number: u64, id: &str) -> VerifiedEvent {
+    let bytes = borsh::to_vec(&(1u8, "test", id)).unwrap();
+    VerifiedEvent { evidence: Evidence { source: SourceName("test".to_owned()), bytes }, ..event(number) }
+}
+
+/// Whether the signer approves a payment of the event with the coin of 20 KAS.
+fn approves(signer: &mut Signer, event: &VerifiedEvent) -> bool {
+    signer.take_and_sign(Input::Event(event.clone()));
+    signer.coordinator.validate(&proposal_from(signer, event, 20)).is_ok()
+}
+
+fn unpaid(signer: &mut Signer, source: Option<&str>, ids: &[&str]) -> Step {
+    let (source, ids) = (source.map(|name| SourceName(name.to_owned())), ids.iter().map(|id| id.to_string()));
+    signer.take(Input::Unpaid { source, ids: ids.collect(), reason: "anna: our books".to_owned() })
+}
+
+fn restored() -> Signer {
+    let mut signer = Signer::new(1, Q2);
+    let left = coins(&signer, &[20, 30]);
+    comes_back(&mut signer, left);
+    signer
+}
+
+fn released() -> Signer {
+    let mut signer = restored();
+    nobody_answers(&mut signer);
+    assert_eq!(signer.take(Input::ReleaseQuarantine { reason: "anna".to_owned() }).ignored(), None);
+    signer
+}
+
+fn restarts(signer: &mut Signer) {
+    restarts_with(signer, &[20, 30]);
+}
+
+fn restarts_with(signer: &mut Signer, kas: &[u64]) {
+    signer.restart();
+    signer.wallet_at(TODAY + 2, coins(signer, kas));
+}
+
+fn tells(signer: &mut Signer, from: u8, ended: Vec<EndedEvent>) {
+    let asked = AskHistory { from: 0, to: TODAY, after: None };
+    signer.hear(from, &Message::History(History { asked, upto: None, moved: false, ended }));
+}
+
+fn paid_in_the_gap(event: &VerifiedEvent) -> EndedEvent {
+    let (transaction, kind) = (TransactionId::from_bytes([88; 32]), ProposalKind::Pay);
+    EndedEvent { event: key(event), transaction, kind, daa_score: 5_000 }
+}
+
+#[test]
+fn a_known_coin_that_is_gone_holds_all_payments_at_once_and_then_causes_a_quarantine() {
+    let mut signer = restored();
+
+    assert!(!approves(&mut signer, &event(1)));
+    nobody_answers(&mut signer);
+
+    assert_eq!(causes(&signer), [QuarantineCause::CoinsUnexplained]);
+}
+
+#[test]
+fn the_change_of_a_deposit_that_came_and_went_in_the_gap_causes_a_quarantine() {
+    let mut signer = Signer::new(1, Q2);
+    let shown = [coins(&signer, &[10, 20, 30]), vec![new_coin(&signer)]].concat();
+
+    comes_back(&mut signer, shown);
+    nobody_answers(&mut signer);
+
+    assert_eq!(causes(&signer), [QuarantineCause::CoinsUnexplained]);
+}
+
+#[test]
+fn such_change_is_noticed_also_if_the_other_members_have_spent_it_since() {
+    let mut signer = Signer::new(1, Q2);
+    loses_its_place(&mut signer);
+    let later = proposal_from(&signer, &event(9), 77);
+    signer.accept(1, TODAY + 1, TODAY + 2, &[&later]);
+
+    restarts_with(&mut signer, &[10, 20, 30]);
+    nobody_answers(&mut signer);
+
+    assert_eq!(causes(&signer), [QuarantineCause::CoinsUnexplained]);
+}
+
+#[test]
+fn the_change_of_a_known_payment_that_is_gone_causes_a_quarantine() {
+    let (mut signer, _, payment) = assembled();
+    signer.accept(1, 200, 205, &[&payment]);
+    let left = coins(&signer, &[20, 30]);
+
+    comes_back(&mut signer, left);
+    nobody_answers(&mut signer);
+
+    assert_eq!(causes(&signer), [QuarantineCause::CoinsUnexplained]);
+}
+
+#[test]
+fn a_restart_does_not_end_the_doubt() {
+    let mut signer = restored();
+
+    restarts(&mut signer);
+
+    assert!(!approves(&mut signer, &event(1)));
+    nobody_answers(&mut signer);
+    assert_eq!(causes(&signer), [QuarantineCause::CoinsUnexplained]);
+}
+
+#[test]
+fn a_store_of_an_earlier_version_knows_the_coins_that_its_last_transactions_made() {
+    let (mut signer, _, payment) = assembled();
+    signer.restart();
+    signer.accept(1, 200, 300, &[&payment]);
+    signer.rows.retain(|(family, key), _| (*family, key[0]) != (Family::Chain, b'o'));
+    let left = coins(&signer, &[20, 30]);
+
+    comes_back(&mut signer, left);
+    nobody_answers(&mut signer);
+
+    assert_eq!(causes(&signer), [QuarantineCause::CoinsUnexplained]);
+}
+
+#[test]
+fn a_group_that_only_stood_still_goes_on_also_with_new_rewards_and_dust() {
+    let mut signer = Signer::new(1, Q2);
+    let reward = Coin { coinbase: true, ..new_coin(&signer) };
+    let dust = Coin { amount: Sompi(1_000), daa_score: 5_000, ..coin(&signer.group, 78, 1) };
+    let shown = [coins(&signer, &[10, 20, 30]), vec![reward, dust]].concat();
+
+    comes_back(&mut signer, shown);
+    nobody_answers(&mut signer);
+
+    assert_eq!(causes(&signer), []);
+    assert!(approves(&mut signer, &event(1)));
+}
+
+#[test]
+fn a_member_that_was_away_goes_on_without_a_quarantine_once_another_one_has_told_what_was_paid() {
+    let mut signer = restored();
+    signer.take(Input::PeerDown(MemberIndex(2)));
+
+    tells(&mut signer, 0, vec![paid_in_the_gap(&event(1))]);
+    nobody_answers(&mut signer);
+
+    assert_eq!(causes(&signer), []);
+    assert!(!approves(&mut signer, &event(1)) && approves(&mut signer, &event(2)));
+}
+
+#[test]
+fn a_member_of_a_group_that_believes_nobody_goes_on_once_all_others_know_the_history() {
+    let mut signer = Signer::of(group(3, 3, None), 1, policy());
+    let left = coins(&signer, &[20, 30]);
+    comes_back(&mut signer, left);
+
+    tells(&mut signer, 0, Vec::new());
+    assert!(!approves(&mut signer, &event(1)));
+    tells(&mut signer, 2, Vec::new());
+
+    assert!(approves(&mut signer, &event(1)));
+}
+
+#[test]
+fn after_a_release_without_history_a_request_waits_for_a_person() {
+    let mut signer = released();
+    let invoice = request(1, "invoice-1");
+
+    assert!(!approves(&mut signer, &invoice));
+    restarts(&mut signer);
+
+    assert!(!approves(&mut signer, &invoice));
+    let (view, group) = (signer.coordinator.session(&key(&invoice)).unwrap(), signer.coordinator.view());
+    let explanation = Explanation::of(&view, &group, signer.now.utc);
+    assert_eq!((view.state, explanation.reason), (SessionState::Held, Reason::MaybePaid));
+    assert!(group.lacks_history && explanation.text.contains("`igra-signer unpaid`"), "{explanation}");
+}
+
+#[test]
+fn a_person_names_unpaid_requests_by_id_by_the_beginning_of_their_ids_or_by_key() {
+    let mut signer = released();
+    let ids = ["invoice-1", "invoice-10", "2027-1", "2026-1", "by-key"];
+    let requests: Vec<VerifiedEvent> = ids.iter().zip(1..).map(|(id, number)| request(number, id)).collect();
+
+    unpaid(&mut signer, None, &["invoice-1", &key(&requests[4]).to_string()]);
+    unpaid(&mut signer, Some("test"), &["2027-*"]);
+    unpaid(&mut signer, Some("another"), &["*"]);
+    restarts(&mut signer);
+
+    let approved: Vec<bool> = requests.iter().map(|request| approves(&mut signer, request)).collect();
+    assert_eq!(approved, [true, false, true, false, true]);
+    assert_eq!(unpaid(&mut signer, Some("test"), &["2027-*"]).ignored(), Some(Ignored::Duplicate));
+    assert_eq!(signer.coordinator.view().interventions.last().unwrap().about, "ids * of source another");
+}
+
+#[test]
+fn one_word_is_enough_for_a_wallet_that_never_paid() {
+    let mut signer = released();
+
+    unpaid(&mut signer, None, &["*"]);
+
+    assert!(approves(&mut signer, &event(1)) && !signer.coordinator.view().lacks_history);
+}
+
+#[test]
+fn a_word_does_not_count_before_the_release_or_after_the_next_restore() {
+    let mut signer = restored();
+    assert_eq!(unpaid(&mut signer, None, &["*"]).ignored(), Some(Ignored::AwaitsHistory));
+
+    let mut signer = released();
+    unpaid(&mut signer, None, &["*"]);
+    restarts(&mut signer);
+    let gap = ChainUpdate { restarted: true, gapless: false, since_birthday: false, ..tip_at(2 * TODAY) };
+    signer.take(Input::Chain(gap));
+    signer.wallet_at(2 * TODAY, coins(&signer, &[20]));
+    nobody_answers(&mut signer);
+    signer.take(Input::ReleaseQuarantine { reason: "anna".to_owned() });
+
+    assert!(!approves(&mut signer, &event(1)));
+}
+
+#[test]
+fn a_request_that_may_be_paid_neither_expires_nor_is_voided_until_a_person_calls_it_unpaid() {
+    let mut signer = released();
+    let late = VerifiedEvent { deadline: Some(UnixSeconds(5)), ..request(1, "old") };
+
+    signer.take(Input::Event(late.clone()));
+    assert_eq!(state(&signer, &late), SessionState::Held);
+    assert_eq!(signer.coordinator.void_reason(&key(&late)), None);
+    signer.after(61_000);
+
+    assert!(signer.coordinator.sessions.is_empty(), "it takes no memory");
+    assert_eq!(state(&signer, &late), SessionState::Held);
+    unpaid(&mut signer, None, &["old"]);
+    assert_eq!(state(&signer, &late), SessionState::Expired);
+}
+
+#[test]
+fn a_history_ends_the_holding_whether_a_file_or_a_member_tells_it() {
+    let from_a_file = |signer: &mut Signer| {
+        signer.take(ended_there(vec![paid_in_the_gap(&event(1))]));
+        signer.take(Input::HistoryKnown { through: TODAY, reason: "anna".to_owned() });
+    };
+    let from_members = |signer: &mut Signer| {
+        [0, 2].into_iter().for_each(|from| tells(signer, from, vec![paid_in_the_gap(&event(1))]))
+    };
+    for tell in [from_a_file, from_members] {
+        let mut signer = released();
+
+        tell(&mut signer);
+
+        assert!(!approves(&mut signer, &event(1)) && approves(&mut signer, &event(2)));
+    }
+}
+
+#[test]
+fn a_release_without_a_gap_holds_nothing() {
+    let mut signer = Signer::new(1, Q2);
+    signer.restart_alone(crate::StoreWarnings { backup: false, other_volume: true });
+    signer.greeted();
+    signer.wallet(coins(&signer, &[10, 20, 30]));
+
+    signer.take(Input::ReleaseQuarantine { reason: "anna: only its name was changed".to_owned() });
+
+    assert!(approves(&mut signer, &event(1)));
+}

@@ -1,0 +1,76 @@
+//! Tests of requests that come again at members that did not see them paid.
+
+use igra_config::TimingConfig;
+use igra_devnet::Node;
+use igra_group::Sompi;
+use serde_json::{Value, json};
+
+use crate::{
+    restored::{keep_copies, put_back},
+    world::{AMOUNT, FUNDS, Plan, World},
+};
+
+const REASON: [&str; 2] = ["--reason", "no member knows the history"];
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn two_restored_members_pay_nothing_twice_while_the_third_stays_down() {
+    let mut world = forgetful_world().await;
+    let old = keep_copies(&mut world, &[0, 1]).await;
+    let before = world.pay("old-1", 0).await;
+    world.fleet.signers[2].stop().await.unwrap();
+    world.forget().await;
+
+    put_back(&mut world, &[0, 1], &old).await;
+
+    for signer in [0, 1] {
+        let group = world.until_group(signer, waits_for_history).await;
+        assert!(group["quarantine"]["causes"].as_array().unwrap().contains(&json!("coins_unexplained")));
+    }
+    for signer in [0, 1] {
+        order(&world, signer, &["quarantine", "release"]).await;
+    }
+    for id in ["old-1", "new-1"] {
+        assert_eq!(world.post(id, 0).await["state"], "held");
+    }
+    for signer in [0, 1, 1] {
+        order(&world, signer, &["unpaid", "new-*"]).await;
+    }
+    let afterwards = world.paid_at("new-1", 0).await;
+    assert_eq!(
+        world.until("old-1", 1, |view| view["state"] == "held").await["denial"]["code"],
+        "may_be_paid"
+    );
+    world.paid_once(&[before, afterwards]).await;
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_member_that_was_stopped_while_an_id_was_paid_refuses_it_with_another_amount() {
+    let mut world = World::start(Plan::default()).await;
+    world.fleet.signers[2].stop().await.unwrap();
+    let paid = world.pay("one", 0).await;
+    world.paid_at("one", 1).await;
+    world.fleet.signers[2].start().unwrap();
+    assert_eq!(world.paid_at("one", 2).await, paid);
+
+    let api = &world.fleet.signers[2].api;
+    let other = api.post_event(&world.request("one", Sompi(AMOUNT.0 + 1))).await.unwrap();
+
+    assert_eq!((other.status.as_u16(), &other.body["code"]), (409, &json!("event_replayed")));
+    assert_eq!(world.post("one", 2).await["state"], "paid");
+    world.stop().await;
+}
+
+async fn forgetful_world() -> World {
+    let timing = TimingConfig { catch_up_interval_ms: 500, ..TimingConfig::default() };
+    let node = Node::start(World::forgetful()).await.unwrap();
+    World::start_on(node, Plan { timing, coins: vec![FUNDS; 2], ..Plan::default() }).await
+}
+
+fn waits_for_history(group: &Value) -> bool {
+    group["quarantine"]["missing"].as_array().is_some_and(|all| all.contains(&json!({"missing": "history"})))
+}
+
+async fn order(world: &World, signer: usize, words: &[&str]) {
+    world.fleet.signers[signer].command(&[words, &REASON].concat()).await.unwrap();
+}

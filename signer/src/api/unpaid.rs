@@ -1,0 +1,65 @@
+//! The route with which an administrator says that ids were not paid in the history that this signer lacks.
+
+use axum::{Json, body::Bytes, extract::State};
+use igra_core::{Ignored, Input, SourceName};
+use igra_events::limits::{ID_BYTES, SOURCE_BYTES};
+use schemars::JsonSchema;
+use serde::Deserialize;
+
+use super::{
+    Api,
+    answers::GroupAnswer,
+    auth::MayAdmin,
+    error::ApiError,
+    orders::{nothing_to_do, with_caller},
+};
+
+/// The body of the order.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Unpaid {
+    /// 1 to 500 bytes without control characters, kept forever.
+    reason: String,
+    /// The source of the ids. Without it they count for every source.
+    source: Option<String>,
+    /// Ids of requests, or event keys. An id that ends with `*` stands for all that begin like it.
+    ids: Vec<String>,
+}
+
+/// Takes the order. Giving it twice is not an error.
+pub async fn take(
+    caller: MayAdmin,
+    State(api): State<Api>,
+    body: Bytes,
+) -> Result<Json<GroupAnswer>, ApiError> {
+    let Unpaid { reason, source, ids } = serde_json::from_slice(&body)
+        .map_err(|error| ApiError::bad_request("malformed_request", "body", error.to_string()))?;
+    let reason = with_caller(caller.caller.as_deref(), &reason)?;
+    if ids.is_empty() || !ids.iter().all(|id| is_id(id)) {
+        let message =
+            format!("name at least one id; each has 1 to {ID_BYTES} visible ASCII characters, no blanks");
+        return Err(ApiError::bad_request("invalid_id", "ids", message));
+    }
+    if !source.as_deref().is_none_or(is_source) {
+        let message = format!("a source has 1 to {SOURCE_BYTES} bytes, none of them control characters");
+        return Err(ApiError::bad_request("unknown_source", "source", message));
+    }
+    tracing::warn!(source, ids = ids.len(), reason, "an administrator says that ids were not paid");
+    match api.handle.order(Input::Unpaid { source: source.map(SourceName), ids, reason }).await? {
+        Ok(()) | Err(Ignored::Duplicate) => {}
+        Err(Ignored::TooMany) => {
+            let message = "too many ids were named: name the beginning that they share, followed by *";
+            return Err(ApiError::bad_request("invalid_id", "ids", message));
+        }
+        Err(why) => return Err(nothing_to_do(&why)),
+    }
+    Ok(Json(GroupAnswer::new(api.handle.group().await?, &api.identity)))
+}
+
+fn is_id(id: &str) -> bool {
+    (1..=ID_BYTES).contains(&id.len()) && id.bytes().all(|byte| byte.is_ascii_graphic())
+}
+
+fn is_source(name: &str) -> bool {
+    (1..=SOURCE_BYTES).contains(&name.len()) && !name.chars().any(char::is_control)
+}

@@ -1,0 +1,46 @@
+//! `igra-signer unpaid`: an administrator says that ids were not paid in the history that the signer lacks.
+
+use clap::Args;
+use serde_json::{Value, json};
+
+use crate::cli::{
+    ask::Whom,
+    orders::{Why, part, show},
+};
+
+/// So many of the longest ids fit into the body of one call.
+const IDS_A_CALL: usize = 100;
+
+pub const EXAMPLES: &str = "Examples:
+  igra-signer unpaid --reason \"anna: not in the explorer\" --source desk invoice-17 invoice-19
+  igra-signer unpaid --reason \"anna: we use this prefix from today on\" --source desk '2027-*'
+  igra-signer unpaid --reason \"anna: no coin ever left this wallet\" '*'
+
+A signer that was released without its history cannot tell a new request from one that the group has paid. So it holds them all.
+Give this order at each member. It counts for requests that wait, and for those that come later. If you name an id that was
+paid, it is paid again.";
+
+#[derive(Debug, Args)]
+pub struct Unpaid {
+    #[command(flatten)]
+    whom: Whom,
+    #[command(flatten)]
+    why: Why,
+    /// The source of the ids [default: every source]
+    #[arg(long, value_name = "NAME")]
+    source: Option<String>,
+    /// The id of a request, the beginning of ids followed by *, or an event's key
+    #[arg(value_name = "ID", required = true)]
+    ids: Vec<String>,
+}
+
+impl Unpaid {
+    pub fn run(self) -> anyhow::Result<()> {
+        let mut group = Value::Null;
+        for ids in self.ids.chunks(IDS_A_CALL) {
+            let order = json!({"reason": self.why.reason, "source": self.source, "ids": ids});
+            group = self.whom.post("/v1/unpaid", order)?;
+        }
+        show(&part(&group, &["lacksHistory", "interventions"]), self.why.output)
+    }
+}
