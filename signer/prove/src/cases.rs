@@ -152,6 +152,10 @@ impl Case {
         self.with(|world| world.rollbacks = rollbacks)
     }
 
+    fn all_restored(self) -> Self {
+        self.with(|world| world.all_restored = true)
+    }
+
     fn stepwise(self) -> Self {
         self.with(|world| world.stepwise = true)
     }
@@ -203,6 +207,8 @@ fn promised_once() -> Vec<Case> {
             .full(),
         twice("everybody-322", "everybody may be rolled back", G322, EVERYBODY).rollbacks(3),
         twice("everybody-423", "everybody may be rolled back", G423, EVERYBODY).rollbacks(3).full(),
+        twice("restored-322", "everything is restored, unmarked", G322, EVERYBODY).all_restored(),
+        twice("restored-deposit-322", "the same, with a deposit", G322, RESTORED).all_restored(),
         twice("deposit-322", "a deposit around a rollback", G322, DEPOSIT).rollbacks(1),
         twice("deposit-323", "a deposit around a rollback", G323, DEPOSIT).rollbacks(1),
         twice("deposit-steps-323", "a deposit around a rollback, stepwise", G323, DEPOSIT)
@@ -326,6 +332,12 @@ fn washing_rules_missing() -> Vec<Case> {
         twice("heal-by-answers", "promises are healed by peers' answers", G322, TWO_COINS)
             .rollbacks(1)
             .without(OmittedRule::HealByAnswers),
+        twice("coins-not-compared", "everything is restored, and no coins are compared", G322, TWO_COINS)
+            .all_restored()
+            .without(OmittedRule::CoinsNotCompared),
+        twice("only-gone-coins", "new coins are left out of the comparison", G322, RESTORED)
+            .all_restored()
+            .without(OmittedRule::OnlyGoneCoins),
         small("sweep-without-tag", "a sweep needs no tag", OmittedRule::SweepWithoutTag),
         small("one-coin-unswept", "one coin may stay unswept", OmittedRule::OneCoinUnswept),
         small("no-tombstones", "leaving without tombstones", OmittedRule::NoTombstones),
@@ -350,6 +362,11 @@ fn washing_rules_missing() -> Vec<Case> {
             ..twice("deposit-reorganised", "a deep deposit is taken back just then", G322, DEPOSIT)
                 .rollbacks(1)
                 .with(|world| world.deep_deposits_move = true)
+        },
+        Case {
+            expected: Expected::Residual,
+            ..twice("restored-no-trace", "a deposit came and went whole", G322, RESTORED_WITHOUT_CHANGE)
+                .all_restored()
         },
     ]
 }

@@ -12,6 +12,7 @@ mod memo;
 pub mod model;
 mod old_names;
 mod promises;
+mod restore;
 pub mod rules;
 pub mod search;
 pub mod state;

@@ -30,6 +30,8 @@ pub struct World {
     pub sees_coins: bool,
     /// How many rollbacks there may be, of any members, in quarantine or out of it.
     pub rollbacks: u8,
+    /// All stores may go back to the beginning at once, unmarked and beyond the memory of the nodes.
+    pub all_restored: bool,
     /// A deposit can be taken back after somebody approved a transaction that builds on it.
     pub deep_deposits_move: bool,
     /// Members that may get a reason against paying: a policy that denies for good, or an administrator's cancel.
@@ -57,6 +59,7 @@ impl World {
         stepwise: false,
         sees_coins: false,
         rollbacks: 0,
+        all_restored: false,
         deep_deposits_move: false,
         may_turn: Mask::NONE,
         deadline: false,
@@ -92,6 +95,7 @@ pub enum Action {
     TakeBack(usize),
     Finalise(usize),
     RollBack(usize),
+    RestoreAll,
     Heal(usize),
     Leave(usize),
     TurnAgainst(usize),
@@ -185,6 +189,7 @@ impl<'a> Model<'a> {
         self.returns(state, phase, out);
         if phase == Phase::Anything {
             self.losses(state, out);
+            self.restore_all(state, out);
         }
         self.times(state, out);
         for (_, next) in out.iter_mut() {

@@ -57,6 +57,7 @@ fn line(model: &Model<'_>, action: Action) -> String {
         Action::TakeBack(x) => format!("a reorganisation takes \"{}\" back", text(x)),
         Action::Finalise(x) => format!("\"{}\" is final", text(x)),
         Action::RollBack(i) => format!("member {i}'s store goes back in time and has forgotten all"),
+        Action::RestoreAll => "all stores go back to the beginning, and the nodes have forgotten".to_owned(),
         Action::Heal(i) => format!("member {i} promises what its peers' answers say, and goes on"),
         Action::Leave(i) => format!("member {i} is swept and leaves quarantine"),
         Action::TurnAgainst(i) => format!("member {i} has a reason against paying from now on"),

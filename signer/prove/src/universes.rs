@@ -315,6 +315,25 @@ pub const SWEEP_TWICE_AND_END: Lines = (
     ],
 );
 
+/// A deposit that may pay an event between a backup and the restore of everything. The first coin then stays as it is.
+pub const RESTORED: Lines = (
+    "a",
+    &[
+        "deposit -> d",
+        "pay A: a",
+        "pay A: d -> x",
+        "sweep: a -> s1 [123]",
+        "sweep: x -> s2 [123]",
+        "sweep: d -> s3 [123]",
+        "pay A: s1",
+        "pay A: s2",
+        "pay A: s3",
+    ],
+);
+
+/// The same, if the payment spends the whole deposit.
+pub const RESTORED_WITHOUT_CHANGE: Lines = ("a", &["deposit -> d", "pay A: a", "pay A: d"]);
+
 /// Three tags at once or one after another, as when all members were restored.
 pub const EVERYBODY: Lines = (
     "a b",

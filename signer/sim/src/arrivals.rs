@@ -40,6 +40,7 @@ impl<R: Rules> World<R> {
         let key = event.payment.event;
         self.model.tell(&fact);
         self.successors.iter_mut().for_each(|successors| successors.is_told(fact));
+        self.total_loss.is_told(fact);
         if self.scenario.deadline_seconds < NO_DEADLINE {
             self.model.may_stop(key, Reason::Deadline);
         }

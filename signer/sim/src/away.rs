@@ -27,7 +27,7 @@ impl<R: Rules> World<R> {
     /// The next chain update of a member's node, which had shown the chain up to `from`.
     pub(crate) fn told_from(&mut self, member: MemberIndex, from: BlockId, to: BlockId) -> ChainUpdate {
         let oldest = self.chain.below_tip(REMEMBERED);
-        let forgets = self.scenario.away == Some(member);
+        let forgets = self.scenario.away == Some(member) || self.total_loss.has_happened;
         if !forgets || self.chain.block(&from).daa >= self.chain.block(&oldest).daa {
             return self.chain_update(from, to);
         }

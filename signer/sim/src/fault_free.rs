@@ -32,6 +32,9 @@ impl<R: Rules> World<R> {
         self.tell("world", |_| "calm".to_owned());
         self.chaos = false;
         self.heal();
+        if self.scenario.total_loss {
+            self.lose_everything();
+        }
         self.fees_high_until = 0;
         self.lose_some();
         if self.scenario.liars().next().is_some() {

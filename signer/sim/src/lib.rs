@@ -37,6 +37,7 @@ mod second_copy;
 mod shrink;
 mod story;
 mod successors;
+mod total_loss;
 mod transaction;
 mod world;
 

@@ -38,6 +38,7 @@ impl<R: Rules> World<R> {
             self.fees_high_until = self.time + FEES_HIGH_MS;
         }
         self.part();
+        self.release_swept();
         self.twins_live();
         self.successors_live();
         self.at(self.time + BLOCK_MS, ScheduledEvent::Mine);

@@ -51,6 +51,10 @@ pub enum OmittedRule {
     AnySuccessor,
     /// A successor group pays at once.
     AwaitsPredecessorOff,
+    /// After a gap, the coins that the store knows are not compared with the wallet.
+    CoinsComparedOff,
+    /// A signer that was released without its history pays every request.
+    UnknownHeldOff,
 }
 
 impl OmittedRule {
@@ -74,6 +78,8 @@ impl OmittedRule {
             OmittedRule::MovedPays => Some(Rule::MovedPaysNothing),
             OmittedRule::AnySuccessor => Some(Rule::ConfirmedSuccessor),
             OmittedRule::AwaitsPredecessorOff => Some(Rule::AwaitsPredecessor),
+            OmittedRule::CoinsComparedOff => Some(Rule::CoinsCompared),
+            OmittedRule::UnknownHeldOff => Some(Rule::UnknownHeld),
         }
     }
 }

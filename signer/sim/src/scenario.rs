@@ -62,6 +62,8 @@ pub struct Scenario {
     pub again_ms: u64,
     /// Any number of members whose disks go back in time in a way that they are sure to notice.
     pub restored: BTreeMap<MemberIndex, Fault>,
+    /// When the faults end, all disks are replaced by unmarked copies, and all nodes forget what came since.
+    pub total_loss: bool,
 }
 
 impl Scenario {
@@ -104,6 +106,7 @@ impl Scenario {
             previous: BTreeSet::new(),
             again_ms,
             restored,
+            total_loss: false,
         };
         scenario.draw_ways_of_life(rng);
         scenario
@@ -135,10 +138,11 @@ impl Scenario {
             previous: BTreeSet::new(),
             again_ms: 0,
             restored: BTreeMap::new(),
+            total_loss: false,
         }
     }
 
-    /// Some of the other members are away for long, and some wait for their upgrade.
+    /// Some of the other members are away for long, some wait for their upgrade, or all are restored at once.
     fn draw_ways_of_life(&mut self, rng: &mut StdRng) {
         let mut members: Vec<MemberIndex> = (0..self.shape.members).map(MemberIndex).collect();
         members.retain(|member| !self.faulty.contains_key(member) && !self.restored.contains_key(member));
@@ -150,6 +154,8 @@ impl Scenario {
         } else if waits && !members.is_empty() {
             let count = rng.gen_range(1..=members.len());
             self.previous = members.choose_multiple(rng, count).copied().collect();
+        } else if self.restored.is_empty() && self.faulty.is_empty() && self.moves_ms == 0 {
+            self.total_loss = rng.gen_range(0..5) == 0;
         }
     }
 
@@ -202,6 +208,9 @@ impl fmt::Display for Scenario {
         }
         if self.again_ms > 0 && !self.restored.is_empty() {
             write!(f, ", and again after {} s", self.again_ms / 1_000)?;
+        }
+        if self.total_loss {
+            write!(f, "; then everything is restored")?;
         }
         if let Some(member) = self.away {
             write!(f, "; {} {}", name(member), Fault::HistoryGap.name())?;

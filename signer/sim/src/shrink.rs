@@ -110,6 +110,7 @@ fn calmer(scenario: &Scenario) -> impl Iterator<Item = Scenario> {
         of(|s| s.consolidates = false),
         of(|s| s.moves_ms = 0),
         of(|s| s.away = None),
+        of(|s| s.total_loss = false),
         of(|s| s.previous.clear()),
         of(|s| s.again_ms = 0),
         of(|s| s.turn_ms = 0),

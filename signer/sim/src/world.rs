@@ -13,7 +13,7 @@ use rand::{Rng, SeedableRng, rngs::StdRng};
 use crate::{
     chain::Chain, checks::Checks, fault::Fault, feed::Fact, keys::group, liar::Liars, life::Signer,
     matrix::Matrix, miners::BLOCK_MS, model::Model, network::Network, phases::Phases, recorder::Recorder,
-    scenario::Scenario, second_copy::SecondCopies, story, successors::Successors,
+    scenario::Scenario, second_copy::SecondCopies, story, successors::Successors, total_loss::TotalLoss,
 };
 
 /// The wall clock time at the start of a run.
@@ -82,6 +82,10 @@ pub(crate) enum ScheduledEvent {
     Lie(MemberIndex),
     /// The member goes away for a long time.
     Leaves(MemberIndex),
+    /// All disks are copied.
+    BackUp,
+    /// An administrator gives the member the history that it lacks.
+    HistoryFound(MemberIndex),
     /// The group gets a successor.
     Moves,
     /// An input for a successor member. It is dropped if the member has died since.
@@ -118,6 +122,7 @@ pub(crate) struct World<R: Rules> {
     /// The group has a successor.
     pub moving: bool,
     pub successors: Option<Successors<R>>,
+    pub total_loss: TotalLoss,
     pub trace: Option<Vec<String>>,
     pub recorder: Option<Recorder>,
 }
@@ -187,6 +192,7 @@ impl<R: Rules> World<R> {
             chaos: true,
             moving: false,
             successors,
+            total_loss: TotalLoss::default(),
             trace: trace.then(Vec::new),
             recorder: None,
         }
@@ -234,6 +240,10 @@ impl<R: Rules> World<R> {
         if let Some(member) = self.scenario.away {
             let at = self.rng.gen_range(0..self.scenario.chaos_ms / 2);
             self.at(at, ScheduledEvent::Leaves(member));
+        }
+        if self.scenario.total_loss {
+            let at = self.rng.gen_range(0..self.scenario.chaos_ms / 2);
+            self.at(at, ScheduledEvent::BackUp);
         }
         if self.scenario.moves_ms > 0 {
             self.at(self.scenario.moves_ms, ScheduledEvent::Moves);
@@ -345,6 +355,8 @@ impl<R: Rules> World<R> {
             ScheduledEvent::Copied(signer) => self.copy(signer),
             ScheduledEvent::Lie(signer) => self.lie_again(signer),
             ScheduledEvent::Leaves(signer) => self.leaves(signer),
+            ScheduledEvent::BackUp => self.back_up_everything(),
+            ScheduledEvent::HistoryFound(signer) => self.give_history(signer),
             ScheduledEvent::Moves => self.begin_move(),
             ScheduledEvent::ToSuccessor { successor, life, input } => {
                 self.reach_successor(successor, life, *input)

@@ -72,6 +72,20 @@ fn a_signer_that_leaves_quarantine_without_the_tombstones_it_lost_is_noticed() {
     holds(noticed(&scenario, OmittedRule::TombstonesOff), "knows no end of");
 }
 
+fn total_loss() -> Scenario {
+    Scenario { total_loss: true, events: 4, ..Scenario::quiet(shape(3, 2, 2)) }
+}
+
+#[test]
+fn a_group_that_was_restored_whole_pays_again_if_nobody_compares_the_coins() {
+    holds(noticed(&total_loss(), OmittedRule::CoinsComparedOff), "could both be final");
+}
+
+#[test]
+fn a_group_that_was_released_without_its_history_pays_again_if_it_holds_nothing() {
+    holds(noticed(&total_loss(), OmittedRule::UnknownHeldOff), "could both be final");
+}
+
 #[test]
 fn promises_before_the_first_hello_repeat_numbers_that_others_know() {
     let scenario = Scenario {

@@ -1,0 +1,99 @@
+//! Everything is lost and restored from a backup that nobody marks, after all nodes have forgotten what came since.
+//!
+//! The administrators do what the runbook says. They release a member that waits for nothing but its history, and clients
+//! send all their requests again. Only later do they find a file with the history.
+
+use std::collections::BTreeMap;
+
+use igra_core::{EndedEvent, Input, Missing, rules::Rules};
+use igra_group::MemberIndex;
+
+use crate::{
+    fault::Fault,
+    feed::Fact,
+    keys::DEPTHS,
+    world::{ScheduledEvent, World},
+};
+
+/// How long a released member runs without its history.
+const WITHOUT_HISTORY_MS: u64 = 10_000;
+
+/// The backup, and the requests that clients will repeat.
+#[derive(Default)]
+pub(crate) struct TotalLoss {
+    /// How many durable batches each disk had.
+    backup: BTreeMap<MemberIndex, usize>,
+    facts: BTreeMap<u64, Fact>,
+    pub has_happened: bool,
+}
+
+impl TotalLoss {
+    pub(crate) fn is_told(&mut self, fact: Fact) {
+        self.facts.entry(fact.id).or_insert(fact);
+    }
+}
+
+impl<R: Rules> World<R> {
+    pub(crate) fn back_up_everything(&mut self) {
+        self.tell("world", |_| "all disks are copied".to_owned());
+        self.total_loss.backup =
+            self.signers.iter().map(|(member, signer)| (*member, signer.disk.copies())).collect();
+    }
+
+    /// Stops all members for longer than nodes remember, and puts the copies in the place of their disks.
+    pub(crate) fn lose_everything(&mut self) {
+        self.tell("world", |_| "all disks are replaced by their copies".to_owned());
+        self.total_loss.has_happened = true;
+        for (member, kept) in self.total_loss.backup.clone() {
+            self.hit(Fault::RestoredOld, member);
+            self.leaves(member);
+            let disk = &mut self.signer(member).disk;
+            disk.go_back(disk.copies() - kept);
+            self.checks.promised.went_back(member, &self.signers[&member].disk);
+            self.checks.went_back.insert(member);
+        }
+        let all_are_back = self.signers.values().map(|signer| signer.away_until).max().unwrap_or(self.time);
+        self.repeat_requests(all_are_back + 1);
+    }
+
+    /// Releases the members that wait for their history. A member says that only when its coins are swept.
+    pub(crate) fn release_swept(&mut self) {
+        if !self.total_loss.has_happened {
+            return;
+        }
+        for member in self.members() {
+            let quarantine =
+                self.signers[&member].coordinator.as_ref().and_then(|signer| signer.view().quarantine);
+            if quarantine.is_some_and(|quarantine| quarantine.missing.contains(&Missing::History)) {
+                self.input(
+                    member,
+                    Input::ReleaseQuarantine { reason: "no member knows the history".to_owned() },
+                );
+                self.repeat_requests(self.time + 1);
+                self.at(self.time + WITHOUT_HISTORY_MS, ScheduledEvent::HistoryFound(member));
+            }
+        }
+    }
+
+    /// Gives a member the history, as the chain has it.
+    pub(crate) fn give_history(&mut self, member: MemberIndex) {
+        let through = self.chain.highest().saturating_sub(DEPTHS.final_);
+        let mut ended = Vec::new();
+        for (daa_score, signed) in
+            self.chain.payments(&self.group).into_iter().filter(|(daa, _)| *daa <= through)
+        {
+            let (transaction, kind) = (signed.id(), signed.proposal.kind);
+            let events = signed.proposal.events.iter();
+            ended.extend(events.map(|event| EndedEvent { event: *event, transaction, kind, daa_score }));
+        }
+        let reason = "from an explorer".to_owned();
+        self.input(member, Input::PredecessorEnded { ended, reason: reason.clone() });
+        self.input(member, Input::HistoryKnown { through, reason });
+    }
+
+    fn repeat_requests(&mut self, at: u64) {
+        for fact in self.total_loss.facts.clone().into_values() {
+            self.at(at, ScheduledEvent::Event(fact));
+        }
+    }
+}
