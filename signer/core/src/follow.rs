@@ -259,14 +259,9 @@ impl<R: Rules> Coordinator<R> {
         if payment.as_ref().zip(verified).is_some_and(|(payment, verified)| payment != verified) {
             step.note(Note::Replayed { event, from: None });
         }
-        let tombstone = Tombstone {
-            transaction,
-            kind,
-            daa_score,
-            utc: self.now.utc,
-            payment: payment.clone(),
-            fee: None,
-        };
+        let fee = self.fee_of(&event, &transaction).map(|fee| (fee.amount, fee.events));
+        let tombstone =
+            Tombstone { transaction, kind, daa_score, utc: self.now.utc, payment: payment.clone(), fee };
         self.write(Row::tombstone(&event, &tombstone), step);
         self.ended.add(event, tombstone.utc);
         step.writes.push(Row::forget_event(&event));

@@ -329,13 +329,14 @@ impl<R: Rules> Coordinator<R> {
 
     fn finished(&self, event: &EventKey, tombstone: &Tombstone) -> SessionView {
         let payment = tombstone.payment.as_ref();
+        let kept = tombstone.fee.map(|(amount, events)| TransactionFee { amount, events });
         SessionView {
             amount: payment.map(|payment| payment.amount),
             recipient: payment.map(|payment| self.shown(&payment.recipient)),
             payload: payment.map(|payment| payment.payload).filter(|payload| *payload != UNKNOWN_PAYLOAD),
             kind: Some(tombstone.kind),
             transaction: Some(tombstone.transaction),
-            fee: self.fee_of(event, &tombstone.transaction),
+            fee: kept.or_else(|| self.fee_of(event, &tombstone.transaction)),
             accepted_daa: Some(tombstone.daa_score),
             depth: Some(self.chain.tip_daa.saturating_sub(tombstone.daa_score)),
             maybe_paid_by: None,
