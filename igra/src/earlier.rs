@@ -46,8 +46,8 @@ pub fn under_former_source(id: &str, source: &str, event: &Event) -> String {
             )
         }
         None => format!(
-            "the id {id} was sent under {gone}, and may still be paid there. Give the source its old name back, or \
-             cancel the event {} at each member and use a new id",
+            "the id {id} was sent under {gone}, and it is not known whether it is paid there. Give the source its old \
+             name back to go on. A new id is safe only when the event {} is void",
             event.event
         ),
     }
