@@ -80,8 +80,8 @@ tests:
       exp_annotations:
         summary: Payments of group desk are held
         description: >-
-          The policy holds payments of treasury/desk. The oldest has waited for 1h 10m 0s. They continue when a volume
-          has room again.
+          The policy holds payments of treasury/desk. The oldest has waited for 1h 10m 0s. A volume is full, or they may
+          have been paid before a restore.
         runbook: docs/runbook.md#payments-are-held-or-a-budget-is-nearly-used
 
 # A volume fills.

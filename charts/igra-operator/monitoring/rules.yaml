@@ -49,7 +49,7 @@ groups:
       summary: Payments of group {{ $labels.group }} are held
       description: >-
         The policy holds payments of {{ $labels.namespace }}/{{ $labels.group }}. The oldest has waited for
-        {{ humanizeDuration $value }}. They continue when a volume has room again.
+        {{ humanizeDuration $value }}. A volume is full, or they may have been paid before a restore.
       runbook: docs/runbook.md#payments-are-held-or-a-budget-is-nearly-used
 
   - alert: IgraBudgetNearlyUsed

@@ -45,7 +45,7 @@ impl<R: Rules> Coordinator<R> {
 
     /// Whether a proposal is a payment that cannot be signed, because too few members in reach agree on any of its
     /// events. It reserves no coin.
-    pub(crate) fn is_stalled(&self, tracked: &TrackedProposal) -> bool {
+    pub(crate) fn lacks_quorum(&self, tracked: &TrackedProposal) -> bool {
         let has_no_quorum = |event: &EventKey| {
             let Some(held) = self.payments_by_member(event) else { return false };
             let could_gather = |payload: &PayloadHash| {
@@ -73,6 +73,7 @@ impl<R: Rules> Coordinator<R> {
         if !is_stuck && self.has_young_void() {
             return BTreeSet::new();
         }
+        // Events whose approvals hold a coin; those of them that share it with a payment; those with a void already.
         let [mut holding, mut yielding, mut begun] = [(); 3].map(|()| BTreeSet::<EventKey>::new());
         for coin in self.proposals.coins().keys().filter(|coin| !self.chain.spent.contains_key(coin)) {
             let mut events = BTreeSet::<EventKey>::new();

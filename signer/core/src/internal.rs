@@ -262,7 +262,7 @@ impl<R: Rules> Coordinator<R> {
         };
         let taken = |tracked: &TrackedProposal| on_its_way(tracked) && self.may_be_taken(tracked);
         let held = |tracked: &TrackedProposal| {
-            !tracked.events.is_empty() && tracked.has_approvals() && !self.is_stalled(tracked)
+            !tracked.events.is_empty() && tracked.has_approvals() && !self.lacks_quorum(tracked)
                 || on_its_way(tracked)
         };
         let members = u32::from(self.group.threshold().members());

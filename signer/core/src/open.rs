@@ -14,7 +14,7 @@ const STUCK_AFTER: u64 = 600;
 pub enum OpenState {
     /// It waits only for the members, or for this member's Kaspa node to show its transaction.
     InProgress,
-    /// It waits for room in a volume of the policy.
+    /// It waits for room in a volume, or may have been paid in a history that this member lacks.
     Held,
     /// It asks for more than the group has.
     LacksFunds,

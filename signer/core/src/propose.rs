@@ -408,7 +408,7 @@ impl<R: Rules> Coordinator<R> {
         let may_lie = self.group.quorum().tolerates_lying(self.group.threshold());
         let stuck = self.views.failures >= u32::from(self.group.threshold().members());
         let holds = |tracked: &TrackedProposal| {
-            (tracked.is_backed(may_lie) || self.is_proposed_now(tracked)) && !self.is_stalled(tracked)
+            (tracked.is_backed(may_lie) || self.is_proposed_now(tracked)) && !self.lacks_quorum(tracked)
         };
         self.coins_to_avoid(events, |tracked| holds(tracked) && (!stuck || self.may_be_taken(tracked)))
     }

@@ -230,7 +230,7 @@ impl<R: Rules> Coordinator<R> {
                     && apart(tracked)
                     && tracked.is_live()
                     && !self.is_outspent(tracked)
-                    && !self.is_stalled(tracked)
+                    && !self.lacks_quorum(tracked)
             })
         };
         let reserved: Vec<Outpoint> = proposal.outpoints().into_iter().filter(reserved).collect();

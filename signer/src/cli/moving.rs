@@ -46,9 +46,9 @@ give up the old volumes, and read it with `predecessor history` at each member.
 The same file lists the requests that were cancelled or ran out of time. A member with a new volume does not know them, and the
 other members do not tell it. `predecessor cancelled` reads only these, at any time.
 
-Release only if the predecessor pays nothing more, and if nobody asks again for an event that it paid and that this signer does
-not know. Otherwise both groups may pay one event. If you find a member of the old group later, its history can still be read
-here.";
+Release only if the predecessor pays nothing more. Otherwise both groups may pay one event. Without the predecessor's history this
+signer then holds every request: see `igra-signer unpaid`. If you find a member of the old group later, its history can still be
+read here.";
 
 #[derive(Debug, Subcommand)]
 pub enum Successor {

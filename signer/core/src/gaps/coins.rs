@@ -120,7 +120,7 @@ impl<R: Rules> Coordinator<R> {
         }
     }
 
-    /// Ends the comparison, because something else answers for the gap.
+    /// Ends the comparison: the coins are explained, the gap is closed, or a quarantine has begun.
     pub(crate) fn end_comparison(&mut self, step: &mut Step) {
         self.known_coins.set(Comparison::Over, step);
     }

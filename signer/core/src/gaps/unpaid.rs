@@ -54,8 +54,8 @@ impl<R: Rules> Coordinator<R> {
         self.lost_history().is_some_and(|lost| !lost.names(None, ANY.to_owned()))
     }
 
-    /// Records that this signer goes on without its history up to a DAA score. Earlier words end, because the group may
-    /// have paid those ids since.
+    /// Records that this signer goes on without its history up to a DAA score. Ids that were named before no longer
+    /// count as unpaid, because the group may have paid them since.
     pub(crate) fn lose_history(&mut self, through: u64, step: &mut Step) {
         let through = through.max(self.lost.as_ref().map_or(0, |lost| lost.through));
         let lost = self.lost.insert(LostHistory { through, unpaid: BTreeSet::new() });
