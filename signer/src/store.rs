@@ -7,6 +7,7 @@ mod old_names;
 mod options;
 mod printed;
 mod reader;
+mod syncs;
 #[cfg(test)]
 mod tests;
 mod upkeep;
@@ -22,6 +23,7 @@ use tokio::task;
 pub use error::StoreError;
 pub use identity::{Identity, SCHEMA, Terms};
 pub use reader::{StoreReader, StoredRow};
+use syncs::{BEHIND_MARKER, Noted, Syncs};
 
 /// Column families are made only while the store opens, so the handle needs no lock for them. The type is named in
 /// full, because a feature of another crate in the build can change what `rocksdb::DB` means.
@@ -33,7 +35,9 @@ pub struct Store {
     db: Arc<Db>,
     dir: Arc<Path>,
     identity: Identity,
+    syncs: Arc<Syncs>,
     warnings: StoreWarnings,
+    is_behind: bool,
 }
 
 /// A file of this name in a store's folder marks the store as a backup, which lacks the promises that were made later.
@@ -43,22 +47,28 @@ impl Store {
     /// Opens the store in this folder, or makes a new one there. Blocks until RocksDB has replayed its log.
     ///
     /// A store of another group, member or network, one with other terms, and one of a newer schema are refused and not
-    /// changed. A store from another volume is opened, and has a store warning.
+    /// changed. A store from another volume is opened, and has a store warning. One that has lost synced writes is
+    /// opened too, and [is behind](Self::is_behind).
     pub fn open(dir: &Path, expected: &Identity) -> Result<Self, StoreError> {
         fs::create_dir_all(dir).map_err(|source| StoreError::Folder { dir: dir.to_owned(), source })?;
         let existing = existing_families(dir)?;
         let cache = options::cache();
         let families = existing.iter().map(|name| ColumnFamilyDescriptor::new(name, options::family(&cache)));
-        let mut db = Db::open_cf_descriptors(&options::database(), dir, families)
-            .map_err(|source| open_error(dir, source))?;
+        let noted = Noted::read(dir)?;
+        let options = if noted == Noted::Nothing { options::database() } else { options::up_to_damage() };
+        let mut db =
+            Db::open_cf_descriptors(&options, dir, families).map_err(|source| open_error(dir, source))?;
         let other_volume = identity::admit(&db, dir, expected, existing.len() == 1)?;
         for family in
             Family::ALL.into_iter().filter(|family| !existing.iter().any(|name| name == family.name()))
         {
             db.create_cf(family.name(), &options::family(&cache)).map_err(StoreError::Write)?;
         }
-        let warnings = StoreWarnings { backup: dir.join(BACKUP_MARKER).exists(), other_volume };
-        Ok(Self { db: Arc::new(db), dir: dir.into(), identity: expected.clone(), warnings })
+        let backup = dir.join(BACKUP_MARKER).exists();
+        let syncs = Arc::new(Syncs::open(&db, dir, noted, backup)?);
+        let (warnings, is_behind) =
+            (StoreWarnings { backup, other_volume }, dir.join(BEHIND_MARKER).exists());
+        Ok(Self { db: Arc::new(db), dir: dir.into(), identity: expected.clone(), syncs, warnings, is_behind })
     }
 
     /// The signs that the store may have gone back in time.
@@ -66,15 +76,22 @@ impl Store {
         self.warnings
     }
 
-    /// Removes the store warnings when the quarantine is over: the store does not count as a backup any more, and
-    /// belongs to this volume.
+    /// Whether the store has lost writes that it had synced, or cannot show that it has not. Each start says so until
+    /// [`Store::forget_signs`].
+    pub fn is_behind(&self) -> bool {
+        self.is_behind
+    }
+
+    /// Removes the store warnings when the quarantine is over: the store does not count as a backup or as behind any
+    /// more, and belongs to this volume.
     pub fn forget_signs(&self) -> Result<(), StoreError> {
-        let marker = self.dir.join(BACKUP_MARKER);
-        match fs::remove_file(&marker) {
-            Err(source) if source.kind() != io::ErrorKind::NotFound => {
-                return Err(StoreError::Marker { file: marker, source });
+        for marker in [BACKUP_MARKER, BEHIND_MARKER].map(|name| self.dir.join(name)) {
+            match fs::remove_file(&marker) {
+                Err(source) if source.kind() != io::ErrorKind::NotFound => {
+                    return Err(StoreError::Marker { file: marker, source });
+                }
+                Ok(()) | Err(_) => {}
             }
-            Ok(()) | Err(_) => {}
         }
         identity::introduce(&self.db, &self.identity)
     }
@@ -93,8 +110,7 @@ impl Store {
     }
 
     fn write(&self, rows: Vec<Row>) -> Result<(), StoreError> {
-        let mut options = WriteOptions::default();
-        options.set_sync(rows.iter().any(|row| row.promise));
+        let has_promise = rows.iter().any(|row| row.promise);
         let mut batch = WriteBatch::default();
         for row in rows {
             let family = self.family(row.family);
@@ -103,7 +119,10 @@ impl Store {
                 None => batch.delete_cf(family, row.key),
             }
         }
-        self.db.write_opt(batch, &options).map_err(StoreError::Write)
+        if has_promise {
+            return self.syncs.write(&self.db, &self.dir, batch);
+        }
+        self.db.write(batch).map_err(StoreError::Write)
     }
 
     /// Bytes in files, and in memory that has not been written to them yet.
@@ -125,14 +144,15 @@ impl Store {
 
     fn write_and_sync(&self) -> Result<(), StoreError> {
         const LAST_CHECK: &[u8] = b"last check";
-        let stopped = |name| matches!(self.db.property_int_value(name), Ok(Some(count)) if count > 0);
-        if stopped(properties::BACKGROUND_ERRORS) || stopped(properties::IS_WRITE_STOPPED) {
+        // The write would wait without end. Any other trouble makes it fail, for as long as that trouble lasts.
+        if matches!(self.db.property_int_value(properties::IS_WRITE_STOPPED), Ok(Some(1..))) {
             return Err(StoreError::Stopped);
         }
         let mut options = WriteOptions::default();
         options.set_sync(true);
         let moment = std::time::UNIX_EPOCH.elapsed().map_or(0, |since| since.as_secs());
-        self.db.put_opt(LAST_CHECK, moment.to_be_bytes(), &options).map_err(StoreError::Write)
+        self.db.put_opt(LAST_CHECK, moment.to_be_bytes(), &options).map_err(StoreError::Write)?;
+        self.syncs.sync(&self.dir)
     }
 
     fn family(&self, family: Family) -> &rocksdb::ColumnFamily {
@@ -164,5 +184,11 @@ fn open_error(dir: &Path, source: rocksdb::Error) -> StoreError {
     let dir = dir.to_owned();
     // RocksDB has no special kind of error for this, but its text names the lock file.
     let held = source.kind() == ErrorKind::IOError && source.as_ref().contains("LOCK");
-    if held { StoreError::InUse { dir } } else { StoreError::Open { dir, source } }
+    if held {
+        StoreError::InUse { dir }
+    } else if error::is_damage(&source) {
+        StoreError::Damaged { dir, source }
+    } else {
+        StoreError::Open { dir, source }
+    }
 }

@@ -94,7 +94,10 @@ async fn open(ready: &Ready) -> Result<(Store, Records), RunError> {
     let dir = ready.config.data_dir.join("store");
     let opened = spawn_blocking(move || {
         let store = Store::open(&dir, &identity)?;
-        let records = Records::load(Arc::new(store.clone())).map_err(RunError::Records)?;
+        let mut records = Records::load(Arc::new(store.clone())).map_err(RunError::Records)?;
+        if store.is_behind() {
+            records.note_lost_writes();
+        }
         Ok((store, records))
     });
     opened.await.map_err(|_| StoreError::Interrupted)?
@@ -236,7 +239,7 @@ async fn begin(own: Own, store: Store, records: Records, edges: Edges) -> Result
         disk: disk.clone(),
         metrics: metrics.clone(),
     };
-    let (own, suspected) = (VecDeque::new(), warnings != StoreWarnings::default());
+    let (own, suspected) = (VecDeque::new(), warnings != StoreWarnings::default() || store.is_behind());
     let mut signer = Signer {
         coordinator,
         store,

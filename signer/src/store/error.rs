@@ -1,6 +1,12 @@
 //! Why the store does not open or does not write.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+
+use rocksdb::ErrorKind;
+
+const LOST_VOLUME: &str = "Treat its volume as lost: keep a copy of the folder, and start the signer with the same keys on \
+    an empty volume (in Kubernetes, delete the member's claim and then its pod). It pays again after a quarantine. See \
+    \"A store is damaged\" in the runbook";
 
 /// An error of the store.
 #[derive(Debug, thiserror::Error)]
@@ -15,6 +21,8 @@ pub enum StoreError {
     Busy { dir: PathBuf },
     #[error("could not open the store in {}", dir.display())]
     Open { dir: PathBuf, source: rocksdb::Error },
+    #[error("the store in {} is damaged. {LOST_VOLUME}. The damage", dir.display())]
+    Damaged { dir: PathBuf, source: rocksdb::Error },
     #[error("the store in {} has schema {found}, and this program knows up to {known}: use a newer program", dir.display())]
     NewerSchema { dir: PathBuf, found: u32, known: u32 },
     #[error(
@@ -29,10 +37,12 @@ pub enum StoreError {
         dir.display()
     )]
     Terms { dir: PathBuf, field: &'static str, found: u64, expected: u64 },
-    #[error("the store in {} does not say whose it is", dir.display())]
+    #[error("the store in {} does not say whose it is. If this folder was the signer's store, it is damaged. {LOST_VOLUME}", dir.display())]
     Nameless { dir: PathBuf },
     #[error("could not remove the marker {}", file.display())]
     Marker { file: PathBuf, source: std::io::Error },
+    #[error("could not use the file {}", file.display())]
+    Note { file: PathBuf, source: std::io::Error },
     #[error("cannot make a backup in {}: name a folder that does not exist yet and is not in the store", dir.display())]
     NoPlace { dir: PathBuf },
     #[error("could not make the backup {}", dir.display())]
@@ -48,12 +58,19 @@ pub enum StoreError {
 }
 
 impl StoreError {
+    /// The error of a read from the store in this folder.
+    pub(super) fn reading(dir: &Path, source: rocksdb::Error) -> Self {
+        if is_damage(&source) { Self::Damaged { dir: dir.to_owned(), source } } else { Self::Read(source) }
+    }
+
     /// The stable name, for programs.
     pub fn code(&self) -> &'static str {
         match self {
             Self::Folder { .. } => "folder",
             Self::InUse { .. } => "in_use",
             Self::Open { .. } => "open",
+            Self::Damaged { .. } => "damaged",
+            Self::Note { .. } => "note",
             Self::Missing { .. } => "missing",
             Self::Busy { .. } => "busy",
             Self::NoPlace { .. } => "no_place",
@@ -78,7 +95,13 @@ impl StoreError {
             }
             Self::Folder { .. } | Self::InUse { .. } | Self::Open { .. } | Self::Marker { .. } => false,
             Self::Missing { .. } | Self::Busy { .. } | Self::NoPlace { .. } | Self::Copy { .. } => false,
+            Self::Damaged { .. } | Self::Note { .. } => false,
             Self::Read(_) | Self::Write(_) | Self::Stopped | Self::Interrupted => false,
         }
     }
+}
+
+/// Whether a file of the store is wrong or gone. More room, other rights or another try would not help then.
+pub(super) fn is_damage(error: &rocksdb::Error) -> bool {
+    error.kind() == ErrorKind::Corruption || error.as_ref().contains("No such file or directory")
 }

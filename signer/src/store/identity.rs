@@ -69,8 +69,10 @@ impl Identity {
 /// Compares the store's identity with the expected one, or writes it into a new store. Returns whether the store was
 /// made on another volume. The store keeps the name of that volume until [`introduce`] is called again.
 pub(super) fn admit(db: &Db, dir: &Path, expected: &Identity, new: bool) -> Result<bool, StoreError> {
-    if new && db.get(SCHEMA_KEY).map_err(StoreError::Read)?.is_none() {
-        return introduce(db, expected).map(|()| false);
+    if new && db.get(SCHEMA_KEY).map_err(|source| StoreError::reading(dir, source))?.is_none() {
+        introduce(db, expected)?;
+        // In a table, the identity outlives the loss of the log.
+        return db.flush().map(|()| false).map_err(StoreError::Write);
     }
     let found = read(db, dir)?;
     compare(&found, expected, dir)?;
@@ -84,12 +86,14 @@ pub(super) fn admit(db: &Db, dir: &Path, expected: &Identity, new: bool) -> Resu
 /// Reads whose store it is. Fails if the store's schema is newer than this program.
 pub(super) fn read(db: &Db, dir: &Path) -> Result<Identity, StoreError> {
     let nameless = || StoreError::Nameless { dir: dir.to_owned() };
-    let schema = db.get(SCHEMA_KEY).map_err(StoreError::Read)?.ok_or_else(nameless)?;
+    let schema =
+        db.get(SCHEMA_KEY).map_err(|source| StoreError::reading(dir, source))?.ok_or_else(nameless)?;
     let found = schema.try_into().map(u32::from_be_bytes).map_err(|_| nameless())?;
     if found > SCHEMA {
         return Err(StoreError::NewerSchema { dir: dir.to_owned(), found, known: SCHEMA });
     }
-    let identity = db.get(IDENTITY_KEY).map_err(StoreError::Read)?.ok_or_else(nameless)?;
+    let identity =
+        db.get(IDENTITY_KEY).map_err(|source| StoreError::reading(dir, source))?.ok_or_else(nameless)?;
     serde_json::from_slice(&identity).map_err(|_| nameless())
 }
 

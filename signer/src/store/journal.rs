@@ -10,32 +10,35 @@ use crate::node::{EXIT_STORAGE, in_one_line, write_last_word};
 
 impl Journal for Store {
     fn get(&self, family: Family, key: &[u8]) -> Option<Vec<u8>> {
-        read(self.db.get_cf(self.family(family), key))
+        self.or_exit(self.db.get_cf(self.family(family), key))
     }
 
     fn rows_from(&self, family: Family, key: &[u8], limit: usize) -> Vec<(Vec<u8>, Vec<u8>)> {
         let rows = self.db.iterator_cf(self.family(family), IteratorMode::From(key, Direction::Forward));
-        let rows = rows.take(limit).map(read);
+        let rows = rows.take(limit).map(|row| self.or_exit(row));
         rows.map(|(key, value)| (key.into_vec(), value.into_vec())).collect()
     }
 
     fn last_key(&self, family: Family) -> Option<Vec<u8>> {
         let mut rows = self.db.iterator_cf(self.family(family), IteratorMode::End);
-        rows.next().map(read).map(|(key, _)| key.into_vec())
+        rows.next().map(|row| self.or_exit(row)).map(|(key, _)| key.into_vec())
     }
 
     fn count(&self, family: Family) -> u64 {
-        read(self.db.property_int_value_cf(self.family(family), properties::ESTIMATE_NUM_KEYS)).unwrap_or(0)
+        self.or_exit(self.db.property_int_value_cf(self.family(family), properties::ESTIMATE_NUM_KEYS))
+            .unwrap_or(0)
     }
 }
 
-/// Ends the process if the disk cannot be read. If an unreadable record looked like a missing one, the group could pay
-/// an event again.
-pub(super) fn read<T>(result: Result<T, rocksdb::Error>) -> T {
-    result.unwrap_or_else(|error| {
-        let text = in_one_line(&StoreError::Read(error));
-        tracing::error!(error = text, "the signer stops: it cannot read its store");
-        write_last_word(&text);
-        process::exit(EXIT_STORAGE.into())
-    })
+impl Store {
+    /// Ends the process if the disk cannot be read. If an unreadable record looked like a missing one, the group could
+    /// pay an event again.
+    pub(super) fn or_exit<T>(&self, result: Result<T, rocksdb::Error>) -> T {
+        result.unwrap_or_else(|error| {
+            let text = in_one_line(&StoreError::reading(&self.dir, error));
+            tracing::error!(error = text, "the signer stops: it cannot read its store");
+            write_last_word(&text);
+            process::exit(EXIT_STORAGE.into())
+        })
+    }
 }

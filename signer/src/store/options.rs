@@ -20,9 +20,10 @@ pub(super) fn cache() -> Cache {
 pub(super) fn database() -> Options {
     let mut options = Options::default();
     options.create_if_missing(true);
-    // A record that a power cut left incomplete was not promised to anybody. Any other damage in the log may be a lost
-    // promise, and then it is better not to start.
+    // A record that is cut off was not promised to anybody. Any other damage in the log may be a lost promise.
     options.set_wal_recovery_mode(DBRecoveryMode::TolerateCorruptedTailRecords);
+    // All families move to tables together, so only the newest log has rows. A hole in an older one would go unnoticed.
+    options.set_atomic_flush(true);
     options.set_max_background_jobs(2);
     options.set_db_write_buffer_size(32 * MIB);
     options.set_max_total_wal_size(64 * MIB as u64);
@@ -30,6 +31,14 @@ pub(super) fn database() -> Options {
     options.set_log_level(LogLevel::Warn);
     options.set_keep_log_file_num(2);
     options.set_max_log_file_size(MIB);
+    options
+}
+
+/// For a store that can tell whether it has lost a promise. Its log is read up to the first damaged record, which a power
+/// cut may have left.
+pub(super) fn up_to_damage() -> Options {
+    let mut options = database();
+    options.set_wal_recovery_mode(DBRecoveryMode::PointInTime);
     options
 }
 
@@ -49,7 +58,9 @@ pub(super) fn family(cache: &Cache) -> Options {
     blocks.set_cache_index_and_filter_blocks(true);
     let mut options = Options::default();
     options.set_block_based_table_factory(&blocks);
-    options.set_write_buffer_size(4 * MIB);
+    // One full buffer makes a table for each family, so a smaller buffer would make many small tables.
+    options.set_write_buffer_size(8 * MIB);
+    options.set_arena_block_size(MIB / 2);
     options.set_compression_type(DBCompressionType::Lz4);
     options
 }

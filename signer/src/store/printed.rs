@@ -1,14 +1,14 @@
 //! Remembers up to which entry the audit log was written to standard output. That is kept in the default column family,
 //! apart from the core's records.
 
-use super::{Store, StoreError, journal::read};
+use super::{Store, StoreError};
 
 const PRINTED_KEY: &[u8] = b"printed audit entries";
 
 impl Store {
     /// The last audit entry that was written to standard output; 0 if there is none.
     pub fn printed(&self) -> u64 {
-        let value = read(self.db.get(PRINTED_KEY)).and_then(|value| value.try_into().ok());
+        let value = self.or_exit(self.db.get(PRINTED_KEY)).and_then(|value| value.try_into().ok());
         value.map_or(0, u64::from_be_bytes)
     }
 

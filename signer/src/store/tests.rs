@@ -1,5 +1,7 @@
 //! Tests the store in real folders.
 
+mod damage;
+
 use std::{
     io::{BufRead, BufReader},
     process::{Command, Stdio},
@@ -251,6 +253,7 @@ async fn a_backup_is_the_store_as_it_was_and_says_what_it_is() {
     let restored = Store::open(&copy, &identity()).unwrap();
 
     assert_eq!(restored.warnings(), StoreWarnings { backup: true, other_volume: false });
+    assert!(!restored.is_behind());
     assert_eq!((all_rows(&restored).len(), all_rows(&store).len()), (1, 2));
     for place in [&copy, &dir.join("inside"), &dir] {
         assert!(matches!(store.back_up(place).await, Err(StoreError::NoPlace { .. })), "{}", place.display());

@@ -1,0 +1,116 @@
+//! Notices that a store has lost writes which it had synced. RocksDB opens without an error if the end of its log is
+//! damaged, or if the log is gone.
+//!
+//! Each write of promises carries a number. After its sync, a small file beside the database gets the same number. That
+//! file needs no sync of its own: after a power cut it may show an older number, but never one that the disk did not
+//! have. So a database with a lower number than the file has lost promises.
+
+use std::{
+    fs::{self, File},
+    io,
+    os::unix::fs::FileExt,
+    path::Path,
+    sync::Mutex,
+};
+
+use rocksdb::{WriteBatch, WriteOptions};
+
+use super::{Db, StoreError};
+
+/// The file with the number of the last synced write.
+pub(super) const SYNCED: &str = "SYNCED";
+/// A file of this name marks a store that has lost synced writes. It stays until the quarantine is over.
+pub(super) const BEHIND_MARKER: &str = "BEHIND";
+/// The key of the number, in the default column family.
+const NUMBER_KEY: &[u8] = b"syncs";
+
+/// Numbers the writes of promises.
+pub(super) struct Syncs {
+    last: Mutex<u64>,
+    file: File,
+}
+
+/// The content of the file [`SYNCED`] before the store was opened.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Noted {
+    /// The store is new, is a backup, or is from a version that did not number its writes. Or the file was lost.
+    Nothing,
+    Damaged,
+    Number(u64),
+}
+
+impl Noted {
+    pub(super) fn read(dir: &Path) -> Result<Self, StoreError> {
+        match fs::read(dir.join(SYNCED)) {
+            Ok(bytes) => Ok(decode(&bytes).map_or(Self::Damaged, Self::Number)),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Self::Nothing),
+            Err(source) => Err(StoreError::Note { file: dir.join(SYNCED), source }),
+        }
+    }
+}
+
+impl Syncs {
+    /// Compares the database with the file, and leaves [`BEHIND_MARKER`] unless that shows that nothing is lost.
+    pub(super) fn open(db: &Db, dir: &Path, noted: Noted, is_backup: bool) -> Result<Self, StoreError> {
+        let stored = db.get(NUMBER_KEY).map_err(|source| StoreError::reading(dir, source))?;
+        let last = stored.as_deref().and_then(decode).unwrap_or(0);
+        let is_behind = match noted {
+            Noted::Number(number) => last < number,
+            Noted::Nothing => last > 0 && !is_backup,
+            Noted::Damaged => true,
+        };
+        // The marker comes first, because the new number removes the evidence.
+        if is_behind {
+            tracing::error!(
+                last,
+                ?noted,
+                "the store may have lost writes that it had synced: check its disk"
+            );
+            create(dir, BEHIND_MARKER, &[])?;
+        }
+        // A killed process may have left a write that was not synced. Opening has moved it into a synced table.
+        Ok(Self { last: Mutex::new(last), file: create(dir, SYNCED, &encode(last))? })
+    }
+
+    /// Writes and syncs the batch, and then notes its number.
+    pub(super) fn write(&self, db: &Db, dir: &Path, mut batch: WriteBatch) -> Result<(), StoreError> {
+        let mut last = self.last.lock().expect("nothing panics while it holds the number");
+        let number = encode(*last + 1);
+        batch.put(NUMBER_KEY, number);
+        let mut options = WriteOptions::default();
+        options.set_sync(true);
+        db.write_opt(batch, &options).map_err(StoreError::Write)?;
+        *last += 1;
+        self.file
+            .write_all_at(&number, 0)
+            .map_err(|source| StoreError::Note { file: dir.join(SYNCED), source })
+    }
+
+    /// Brings the file to the disk, so that a power cut does not set it back far.
+    pub(super) fn sync(&self, dir: &Path) -> Result<(), StoreError> {
+        self.file.sync_data().map_err(|source| StoreError::Note { file: dir.join(SYNCED), source })
+    }
+}
+
+/// The number and its complement, so that a flipped bit or zeros do not look like a lower number.
+fn encode(number: u64) -> [u8; 16] {
+    (u128::from(number) << 64 | u128::from(!number)).to_be_bytes()
+}
+
+fn decode(bytes: &[u8]) -> Option<u64> {
+    let number = u64::from_be_bytes(*bytes.first_chunk()?);
+    (bytes == encode(number)).then_some(number)
+}
+
+/// Makes or replaces a file. It is on the disk when this returns, and a crash leaves the old file or the new one.
+fn create(dir: &Path, name: &str, bytes: &[u8]) -> Result<File, StoreError> {
+    let (path, unfinished) = (dir.join(name), dir.join(format!("{name}.new")));
+    let created = File::create(&unfinished).and_then(|file| {
+        file.write_all_at(bytes, 0)?;
+        file.sync_all()?;
+        fs::rename(&unfinished, &path)?;
+        File::open(dir)?.sync_all()?;
+        Ok(file)
+    });
+    created.map_err(|source| StoreError::Note { file: path, source })
+}
