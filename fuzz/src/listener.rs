@@ -246,6 +246,7 @@ impl Listener {
             | Message::AskHistory(_)
             | Message::History(_)
             | Message::Health(_)
+            | Message::Ability(_)
             | Message::Audit(_) => {}
         }
     }

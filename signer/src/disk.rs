@@ -1,12 +1,9 @@
 //! Measures how much room a volume has, and says when the rest is kept for the records of payments under way.
 
-use std::{
-    fmt, io,
-    path::Path,
-    sync::{Arc, Mutex},
-};
+use std::{fmt, io, path::Path};
 
 use rustix::fs::statvfs;
+use tokio::sync::watch;
 
 const GIB: u64 = 1 << 30;
 
@@ -25,19 +22,23 @@ pub struct Room {
 
 /// The room on the signer's volume as it was measured last. Clones share it.
 #[derive(Clone, Debug, Default)]
-pub struct Disk(Arc<Mutex<Room>>);
+pub struct Disk(watch::Sender<Room>);
 
 impl Disk {
     pub fn room(&self) -> Room {
-        *self.0.lock().expect(UNBROKEN)
+        *self.0.borrow()
     }
 
     pub fn set(&self, room: Room) {
-        *self.0.lock().expect(UNBROKEN) = room;
+        self.0.send_replace(room);
+    }
+
+    /// Waits until [`Room::is_short`] has this value.
+    pub(crate) async fn until_short(&self, is_short: bool) {
+        // The channel stays open, because this is its sender.
+        drop(self.0.subscribe().wait_for(|room| room.is_short() == is_short).await);
     }
 }
-
-const UNBROKEN: &str = "nothing panics while it holds these numbers";
 
 impl Room {
     /// Measures the volume that holds this folder.

@@ -36,7 +36,7 @@ use std::{collections::VecDeque, path::PathBuf, pin::pin, sync::Arc, time::Durat
 
 use igra_config::Config;
 use igra_core::{
-    BudgetView, Coordinator, Effect, Explanation, GroupView, Ignored, Input, Millis, Note, Row, Step,
+    BudgetView, Coordinator, Effect, Explanation, GroupView, Ignored, Input, Millis, Note, Row, Step, Trouble,
 };
 use tokio::time::{Instant, interval};
 
@@ -69,7 +69,7 @@ use crate::{
 /// The loop turns at least this often, so that a missing heartbeat means that it has ended.
 const LONGEST_WAIT: Duration = Duration::from_secs(5);
 
-/// How often this member tells the others how it is.
+/// How often this member tells the others how it is. They hear of a change at once.
 const HEALTH: Duration = Duration::from_secs(15);
 
 /// How often the gauges are updated.
@@ -141,6 +141,8 @@ struct Signer {
     metrics: Metrics,
     /// The reasons why the signer may not promise, for the health checks.
     standing: Standing,
+    /// The troubles of the members when the standing was shown last.
+    troubles: Vec<Option<Trouble>>,
     /// The store still has the warnings for which the signer was quarantined.
     suspected: bool,
     /// Gives callers the verifier of the newest policy.
@@ -177,6 +179,7 @@ impl Signer {
     ) -> Result<(), StoreError> {
         let mut stop = pin!(stop);
         let (mut gauges, mut health) = (interval(GAUGES), interval(HEALTH));
+        let (disk, mut is_short) = (self.disk.clone(), false);
         loop {
             self.heartbeat.beat();
             let deadline = self.deadline();
@@ -184,6 +187,10 @@ impl Signer {
                 biased;
                 () = &mut stop => return Ok(()),
                 _ = gauges.tick() => { self.show(arrivals); continue }
+                () = disk.until_short(!is_short) => {
+                    is_short = !is_short;
+                    vec![Arrival::Input(Input::DiskNearlyFull(is_short))]
+                }
                 _ = health.tick() => vec![Arrival::Input(Input::TellHealth)],
                 arrived = arrivals.next(&mut self.own, deadline) => arrived,
             };
@@ -193,6 +200,9 @@ impl Signer {
             }
             if self.is_due() {
                 let _ = self.input(Input::Tick, &mut turn);
+            }
+            if self.coordinator.has_health_news() {
+                let _ = self.input(Input::TellHealth, &mut turn);
             }
             self.finish(turn).await?;
         }
@@ -290,7 +300,7 @@ impl Signer {
         drop(timer);
         committed?;
         self.coordinator.committed();
-        if turn.standing_changed {
+        if turn.standing_changed || self.troubles != self.coordinator.troubles() {
             self.show_standing(&self.coordinator.view());
         }
         self.show_watched();
@@ -315,6 +325,7 @@ impl Signer {
     }
 
     fn show_standing(&mut self, view: &GroupView) {
+        self.troubles = view.members.iter().map(|member| member.trouble).collect();
         self.standing.set(view, &self.rules.borrow().file_hash);
         self.metrics.group.show_standing(view);
         if self.suspected && view.quarantine.is_none() {

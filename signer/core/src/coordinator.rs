@@ -19,6 +19,7 @@ use crate::{
     closed::Reopened,
     gaps::{Gaps, coins::KnownCoins, unpaid::LostHistory},
     halt::HaltOrders,
+    health::OwnHealth,
     history::Histories,
     intake::Verifying,
     internal::Internal,
@@ -129,6 +130,7 @@ pub struct Coordinator<R: Rules = Strict> {
     pub(crate) statements: Statements,
     pub(crate) views: Views,
     pub(crate) peers: BTreeMap<MemberIndex, Peer>,
+    pub(crate) own_health: OwnHealth,
     /// Proofs against members that gave two promises the same number.
     pub(crate) equivocations: BTreeMap<MemberIndex, Vec<Equivocation>>,
     pub(crate) duplicates: DuplicateFilter,
@@ -231,6 +233,7 @@ impl<R: Rules> Coordinator<R> {
             statements: Statements::new(),
             views: Views::default(),
             peers: BTreeMap::new(),
+            own_health: OwnHealth::default(),
             equivocations: BTreeMap::new(),
             duplicates: DuplicateFilter::default(),
             verifying: Verifying::default(),
@@ -337,6 +340,10 @@ impl<R: Rules> Coordinator<R> {
             Input::CoinsLost { event, reason } => self.on_coins_lost(event, reason, step),
             Input::EventPaid { event, reason } => self.on_event_paid(event, reason, step),
             Input::Unpaid { source, ids, reason } => self.on_unpaid(source, ids, reason, step),
+            Input::DiskNearlyFull(is_full) => {
+                self.own_health.disk_nearly_full = is_full;
+                Ok(())
+            }
             Input::TellHealth => {
                 self.tell_health(step);
                 Ok(())

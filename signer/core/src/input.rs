@@ -240,7 +240,7 @@ pub enum Input {
         reason: String,
     },
     /// It is time to tell the others how healthy this member is. The edge decides how often, because only people look
-    /// at that.
+    /// at that. [`Coordinator::has_health_news`](crate::Coordinator::has_health_news) says when it should not wait.
     TellHealth,
     /// Events that another signer closed or that were cancelled there, as it recorded them.
     ClosedElsewhere {
@@ -272,6 +272,8 @@ pub enum Input {
         /// The administrator's reason, which is never deleted.
         reason: String,
     },
+    /// Whether the disk is so full that the edge takes no new events. The core only tells people and peers.
+    DiskNearlyFull(bool),
 }
 
 /// How the virtual chain of this member's node changed since the last cursor.

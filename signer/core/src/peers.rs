@@ -54,6 +54,7 @@ impl<R: Rules> Coordinator<R> {
         if up {
             // The peer may have missed where this signer's audit log ends, so that is sent again.
             self.audit.told = AuditHead::EMPTY;
+            self.own_health.tell_again();
             self.say_hello(member, false, step);
         }
         Ok(())
@@ -89,6 +90,7 @@ impl<R: Rules> Coordinator<R> {
         let before = step.effects.len();
         if heard.epoch > last.epoch {
             self.show_audit_head(header.member, step);
+            self.own_health.tell_again();
         }
         let heard = self.hear(header.member, heard, message, envelope, step);
         self.count_answers(header.member, &step.effects[before..]);
@@ -98,8 +100,8 @@ impl<R: Rules> Coordinator<R> {
     fn note_heard(&mut self, member: MemberIndex, kind: MessageKind, heard: Heard, envelope: &[u8]) {
         let peer = self.peers.entry(member).or_default();
         peer.told.last_heard = Some(self.now.utc);
-        // Members of an earlier version do not know this kind, so it could not show them that they lost their store.
-        if kind == MessageKind::Health {
+        // Members of an earlier version do not know these kinds, which could not show them that they lost their store.
+        if matches!(kind, MessageKind::Health | MessageKind::Ability) {
             return;
         }
         if envelope.len() <= MAX_SHOWN_BYTES && peer.newest.as_ref().is_none_or(|(last, _)| *last < heard) {
@@ -148,6 +150,7 @@ impl<R: Rules> Coordinator<R> {
             Message::AskHistory(asked) => self.on_ask_history(from, asked, step),
             Message::History(page) => self.on_history(from, page, step),
             Message::Health(health) => self.on_health(from, health),
+            Message::Ability(ability) => self.on_ability(from, at, ability),
             Message::Audit(head) => self.on_audit_head(from, at, head, envelope, step),
         }
     }

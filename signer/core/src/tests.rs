@@ -1,5 +1,6 @@
 //! Tests the rules of one coordinator, one by one.
 
+mod ability;
 mod approving;
 mod auditing;
 mod batching;

@@ -9,7 +9,7 @@ use serde::Serialize;
 use crate::{
     AuditHead, Coordinator, Denial, Equivocation, Family, Halt, Intervention, MemberHealth, PolicyDigest,
     PredecessorView, QuarantineView, RefusalCode, SessionState, Shortage, SourceName, SuccessorView,
-    TransactionFee, UnixSeconds, Verdict,
+    TransactionFee, Trouble, UnixSeconds, Verdict,
     closed::{Closed, UNKNOWN_PAYLOAD},
     records::Tombstone,
     rules::Rules,
@@ -172,6 +172,8 @@ pub struct MemberView {
     pub health: Option<MemberHealth>,
     /// Whether it says that it is in quarantine.
     pub quarantined: bool,
+    /// The first reason why it would not sign a payment now, as far as this signer knows.
+    pub trouble: Option<Trouble>,
     /// The end of its audit log, as it last reported it.
     pub audit: Option<AuditHead>,
     /// Proofs that it gave two promises the same number.
@@ -268,6 +270,7 @@ impl<R: Rules> Coordinator<R> {
                 last_heard: Some(self.now.utc),
                 health: self.health_of(index),
                 quarantined: self.quarantine.is_some(),
+                trouble: self.trouble(index),
                 audit: Some(self.audit_head()),
                 equivocations: Vec::new(),
             };
@@ -286,6 +289,7 @@ impl<R: Rules> Coordinator<R> {
             last_heard: peer.and_then(|peer| peer.told.last_heard),
             health: self.health_of(index),
             quarantined: hello.is_some_and(|hello| hello.tag.is_some()),
+            trouble: self.trouble(index),
             software: hello.map(|hello| hello.software.clone()),
             audit: self.audit.peers.get(&index).map(|log| log.head),
             equivocations: self.equivocations.get(&index).cloned().unwrap_or_default(),

@@ -111,6 +111,7 @@ impl Checks {
                 | Message::AskHistory(_)
                 | Message::History(_)
                 | Message::Health(_)
+                | Message::Ability(_)
                 | Message::Audit(_),
             ) => {}
             None => self.fail(format!("{member:?} sends a {kind:?} that does not read")),

@@ -194,6 +194,8 @@ struct MemberAnswer {
     last_heard: Option<UnixSeconds>,
     health: Option<MemberHealth>,
     quarantined: bool,
+    /// The first reason why the member would not sign a payment now. Null if it would.
+    trouble: Option<igra_core::Trouble>,
     /// The newest entry of the member's audit log, as far as the member has said so.
     audit: Option<AuditHead>,
     equivocations: Vec<Equivocation>,
@@ -358,6 +360,7 @@ impl MemberAnswer {
             last_heard,
             health,
             quarantined,
+            trouble,
             audit,
             equivocations,
         } = view;
@@ -374,6 +377,7 @@ impl MemberAnswer {
             last_heard,
             health,
             quarantined,
+            trouble,
             audit,
             equivocations,
         }

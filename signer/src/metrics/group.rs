@@ -121,16 +121,16 @@ impl GroupGauges {
         let peers_up = view.members.iter().filter(|member| member.up && member.index != view.me).count();
         self.peers_connected.set(peers_up as i64);
         self.peers_needed.set(i64::from(view.quorum) - 1);
-        self.members_able.set(view.members_able() as i64);
-        self.members_needed.set(view.quorum.into());
         self.wallet_sompi.set(number(view.balance.0));
         self.wallet_utxos.set(view.coins as i64);
         self.active_sessions.set(view.live_sessions as i64);
         self.held_events.set(view.held_sessions as i64);
     }
 
-    /// Shows halt and quarantine.
+    /// Shows halt and quarantine, and how many members would sign.
     pub fn show_standing(&self, view: &GroupView) {
+        self.members_able.set(view.members_able() as i64);
+        self.members_needed.set(view.quorum.into());
         self.halted.set(view.halt.is_some().into());
         self.stopped.set(view.halt.is_some().into());
         self.halted_since.set(view.halt.as_ref().map(|halt| halt.since.0));

@@ -249,6 +249,7 @@ async fn begin(own: Own, store: Store, records: Records, edges: Edges) -> Result
         metrics,
         pace,
         standing,
+        troubles: Vec::new(),
         suspected,
         rules,
         watching,

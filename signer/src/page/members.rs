@@ -17,6 +17,10 @@ pub(super) fn sentence(trouble: Trouble) -> &'static str {
         Trouble::AwaitsPredecessor => "waits for the coins of the group's predecessor",
         Trouble::OtherConfiguration => "has another configuration of the group",
         Trouble::NodeDown => "has no synced Kaspa node",
+        Trouble::DiskNearlyFull => "has a disk that is nearly full",
+        Trouble::Starting => "has started, and waits for the other members or for its node",
+        Trouble::LacksHistory => "does not know what the group has paid, and holds every request",
+        Trouble::Other => "says that it cannot sign now",
     }
 }
 
@@ -28,6 +32,10 @@ fn short(trouble: Trouble) -> &'static str {
         Trouble::AwaitsPredecessor => "Waits for coins",
         Trouble::OtherConfiguration => "Other configuration",
         Trouble::NodeDown => "Waits for its node",
+        Trouble::DiskNearlyFull => "Disk nearly full",
+        Trouble::Starting => "Starting",
+        Trouble::LacksHistory => "Lacks its history",
+        Trouble::Other => "Cannot sign",
     }
 }
 

@@ -54,6 +54,11 @@ impl<R: Rules> Coordinator<R> {
         self.lost_history().is_some_and(|lost| !lost.names(None, ANY.to_owned()))
     }
 
+    /// Whether no request is paid here, because each one may have been paid in a gap.
+    pub(crate) fn holds_every_request(&self) -> bool {
+        self.awaits_history() || self.lost_history().is_some_and(|lost| lost.unpaid.is_empty())
+    }
+
     /// Records that this signer goes on without its history up to a DAA score. Ids that were named before no longer
     /// count as unpaid, because the group may have paid them since.
     pub(crate) fn lose_history(&mut self, through: u64, step: &mut Step) {

@@ -50,6 +50,8 @@ pub enum Message {
     Health(Health),
     /// The end of the sender's audit log.
     Audit(AuditHead),
+    /// Whether the sender would sign now, for people.
+    Ability(Ability),
 }
 
 /// The first message to a peer.
@@ -283,6 +285,13 @@ pub struct Health {
     pub halted: bool,
 }
 
+/// Whether the sender would sign a payment now. No decision depends on it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub struct Ability {
+    /// 0 if it would. Any other number is a reason why not, and a later version may have more reasons.
+    pub obstacle: u8,
+}
+
 /// An event that ended.
 #[derive(
     Clone,
@@ -349,6 +358,7 @@ impl Message {
             MessageKind::History => Self::History(read(bytes)?),
             MessageKind::Health => Self::Health(read(bytes)?),
             MessageKind::Audit => Self::Audit(read(bytes)?),
+            MessageKind::Ability => Self::Ability(read(bytes)?),
         })
     }
 
@@ -371,6 +381,7 @@ impl Message {
             Self::History(body) => write(body),
             Self::Health(body) => write(body),
             Self::Audit(body) => write(body),
+            Self::Ability(body) => write(body),
         }
     }
 
@@ -393,6 +404,7 @@ impl Message {
             Self::History(_) => MessageKind::History,
             Self::Health(_) => MessageKind::Health,
             Self::Audit(_) => MessageKind::Audit,
+            Self::Ability(_) => MessageKind::Ability,
         }
     }
 }

@@ -24,8 +24,8 @@ use igra_group::{Group, GroupId, MemberIndex, Network};
 pub use crate::old_names::{MAX_SEALED_BYTES, seal};
 pub(crate) use body::bit;
 pub use body::{
-    Announce, Approve, AskHistory, Body, Certificate, Digest, Ended, EndedEvent, Entry, FinalClaim, Health,
-    Heard, Hello, Hint, History, KnownProposal, MAX_DIGEST_ENTRIES, MAX_HISTORY_EVENTS, Message,
+    Ability, Announce, Approve, AskHistory, Body, Certificate, Digest, Ended, EndedEvent, Entry, FinalClaim,
+    Health, Heard, Hello, Hint, History, KnownProposal, MAX_DIGEST_ENTRIES, MAX_HISTORY_EVENTS, Message,
     PartialMessage, Propose, Refuse, Standing, Status, Unread,
 };
 pub(crate) use window::{DuplicateFilter, Seen};
@@ -79,6 +79,8 @@ pub enum MessageKind {
     Health,
     /// The end of the sender's audit log.
     Audit,
+    /// Whether the sender would sign now, for people.
+    Ability,
 }
 
 /// The sender, the group, and the number of the message.
@@ -217,7 +219,7 @@ fn borsh_byte(network: Network) -> u8 {
 
 impl MessageKind {
     /// Every kind, in the order of their numbers in the wire format.
-    pub const ALL: [Self; 16] = [
+    pub const ALL: [Self; 17] = [
         Self::Hello,
         Self::Status,
         Self::Announce,
@@ -234,6 +236,7 @@ impl MessageKind {
         Self::History,
         Self::Health,
         Self::Audit,
+        Self::Ability,
     ];
 
     /// A label for metrics.
@@ -255,6 +258,7 @@ impl MessageKind {
             Self::History => "history",
             Self::Health => "health",
             Self::Audit => "audit",
+            Self::Ability => "ability",
         }
     }
 }

@@ -4,7 +4,10 @@ use super::{
     volumes::{MINUTE, one_in, paid_at, wait},
     *,
 };
-use crate::{MemberHealth, MemberView, Overview, UnixSeconds, messages::Health};
+use crate::{
+    MemberHealth, MemberView, Overview, UnixSeconds,
+    messages::{Ability, Health},
+};
 
 fn health(virtual_daa: u64) -> Message {
     Message::Health(Health { node_synced: true, virtual_daa, halted: false })
@@ -43,7 +46,8 @@ fn a_halted_member_tells_the_others() {
     let step = signer.take(Input::TellHealth);
 
     let told = Health { node_synced: true, virtual_daa: 100, halted: true };
-    assert_eq!(step.sent(), [(To::All, Message::Health(told))]);
+    let ability = Message::Ability(Ability { obstacle: 1 });
+    assert_eq!(step.sent(), [(To::All, ability), (To::All, Message::Health(told))]);
     assert!(step.writes.is_empty());
     let mut other = Signer::new(0, Q2);
     other.take(Input::PeerUp(MemberIndex(1)));

@@ -237,6 +237,17 @@ fn a_person_names_unpaid_requests_by_id_by_the_beginning_of_their_ids_or_by_key(
 }
 
 #[test]
+fn a_member_that_holds_every_request_is_not_able_until_a_person_names_some() {
+    let mut signer = released();
+    let trouble = |signer: &Signer| signer.coordinator.troubles()[usize::from(signer.me.0)];
+    assert_eq!(trouble(&signer), Some(crate::Trouble::LacksHistory));
+
+    unpaid(&mut signer, None, &["2027-*"]);
+
+    assert_eq!(trouble(&signer), None);
+}
+
+#[test]
 fn one_word_is_enough_for_a_wallet_that_never_paid() {
     let mut signer = released();
 

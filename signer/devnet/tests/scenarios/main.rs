@@ -6,6 +6,7 @@ mod fees;
 mod forgotten;
 mod lists;
 mod looking;
+mod lost_log;
 mod moving;
 mod owners;
 mod payment;

@@ -1,6 +1,6 @@
 //! Tests a signer whose disk is nearly full.
 
-use igra_core::{Evidence, SourceName};
+use igra_core::{BlockId, ChainUpdate, Evidence, SourceName, WalletUpdate};
 use igra_group::MemberIndex;
 
 use super::*;
@@ -66,6 +66,56 @@ async fn a_signer_whose_disk_is_nearly_full_does_not_look_at_new_events_of_other
         assert_eq!([0, 1].map(answers), expected);
     }
     started.shutdown().await;
+}
+
+#[tokio::test]
+async fn a_signer_whose_disk_is_nearly_full_is_not_counted_as_able() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut started = started(config(folder.path())).await;
+    let (disk, handle) = (started.signer.disk.clone(), started.handle.clone());
+    let (stop, stopped) = oneshot::channel::<()>();
+    let asking = async {
+        for (room, trouble) in [(ROOMY, None), (SHORT, Some(Trouble::DiskNearlyFull)), (ROOMY, None)] {
+            disk.set(room);
+            // The watch over the node may say in between that there is none.
+            let seen = loop {
+                for input in synced_node() {
+                    handle.order(input).await.unwrap().unwrap();
+                }
+                let group = handle.group().await.unwrap();
+                if group.node_synced {
+                    break group.members[0].trouble;
+                }
+            };
+            assert_eq!(seen, trouble);
+        }
+        stop.send(()).unwrap();
+    };
+
+    let looping = started.signer.turn_until(async { drop(stopped.await) }, &mut started.arrivals);
+    let (ended, ()) = tokio::join!(looping, asking);
+
+    ended.unwrap();
+    started.shutdown().await;
+}
+
+/// The first answers of a node that shows an empty wallet.
+fn synced_node() -> [Input; 2] {
+    let chain = ChainUpdate {
+        removed: Vec::new(),
+        added: Vec::new(),
+        cursor: BlockId::from_bytes([1; 32]),
+        cursor_daa: 1,
+        virtual_daa: 1,
+        restarted: false,
+        gapless: true,
+        since_birthday: true,
+    };
+    let (coins, predecessor, fee_rate) = (Vec::new(), Vec::new(), igra_tx::FeeRate::new(100));
+    [
+        Input::Chain(chain),
+        Input::Wallet(WalletUpdate { virtual_daa: 1, coins, predecessor, fee_rate, synced: true }),
+    ]
 }
 
 /// A signer that has measured its disk, and does not measure it again.
