@@ -77,7 +77,8 @@ pub struct PaymentRequestStatus {
     /// The generation of the request that the members were asked about.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub observed_generation: Option<i64>,
-    /// `pending` until a member has answered, `refused` if none took it, `conflict` if its id came before with another
+    /// `pending` until a member has answered, `denied` if none took it, `refused` once none can ever pay it, `unknown` if
+    /// the members here cannot say whether it was or will be paid, `conflict` if its id came before with another
     /// request, `voiding` while a void is not final, and otherwise its state in the signers' API.
     #[serde(default)]
     pub state: String,

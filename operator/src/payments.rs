@@ -1,20 +1,22 @@
-//! Carries a PaymentRequest to the local members of its group, and repeats that until the payment has ended. The operator
-//! adds no authority: each signer checks the approvals, and pays an id once.
+//! Carries a PaymentRequest to the local members of its group, and asks them until its outcome cannot change any more. The
+//! operator adds no authority: each signer checks the approvals, and pays an id once.
 
-use std::{net::SocketAddr, sync::Arc, time::Duration};
+mod ask;
+mod former_sources;
 
-use anyhow::Context as _;
-use hyper::Request;
-use igra_crds::{PaymentRequest, Refusal, SignerGroup};
+use std::{collections::BTreeMap, sync::Arc};
+
+use futures::future::join_all;
+use igra_crds::{GroupPolicy, MemberSpec, PaymentRequest, Refusal, SignerGroup};
 use k8s_openapi::{api::core::v1::Pod, jiff::Timestamp};
 use kube::{Resource, runtime::controller::Action};
 use serde_json::Value;
-use tokio::time::timeout;
 
+use self::ask::{Answer, Question, ask};
+pub(crate) use self::former_sources::SourcesInUse;
 use crate::{
     Error,
     fetch::{FoundPayment, Key},
-    http,
     members::is_ready,
     reconcile::Operator,
     status::{
@@ -23,8 +25,15 @@ use crate::{
     },
 };
 
-/// Longer than a signer waits for its own loop.
-const PATIENCE: Duration = Duration::from_secs(6);
+/// Faults in the fields that cannot be changed. No member takes such a request, whatever its policy.
+const MALFORMED: [&str; 6] =
+    ["amount_invalid", "amount_zero", "invalid_id", "invalid_memo", "invalid_recipient", "wrong_network"];
+
+/// The members of a group, and their pods in this cluster.
+struct Members<'a> {
+    group: &'a SignerGroup,
+    pods: BTreeMap<String, Pod>,
+}
 
 pub(crate) async fn reconcile_payment(
     found: Arc<FoundPayment>,
@@ -53,64 +62,182 @@ pub(crate) async fn reconcile_payment(
 
 impl Operator {
     async fn carry(&self, request: &PaymentRequest) -> Heard {
+        let body = match request.spec.body() {
+            Ok(body) => body,
+            Err(error) => {
+                return Heard::Never(Refusal {
+                    code: "amount_invalid".to_owned(),
+                    message: error.to_string(),
+                });
+            }
+        };
         let key = Key::of(request).sibling(&request.spec.group_ref.name);
         let found = self.cache.groups.get(&key);
-        let Some(Ok(group)) = found.as_ref().map(|found| &found.0) else {
-            return Heard::Nothing(format!("there is no SignerGroup {} in this namespace", key.name));
+        let group = match found.as_ref().map(|found| &found.0) {
+            Some(Ok(group)) => group,
+            Some(Err(_)) => {
+                return Heard::Nothing(format!("the operator cannot read SignerGroup {}", key.name));
+            }
+            None => return Heard::Nothing(format!("there is no SignerGroup {} in this namespace", key.name)),
         };
+        let members = Members { group, pods: self.cache.pods(&key) };
+        // A later policy must not pay a denied request, long after people have paid it in another way.
+        if let Some(refusal) = payment::denial(request) {
+            return members.look(&body, Answer::Denied { refusal: refusal.clone(), event: None }).await;
+        }
+        if !payment::was_taken(request)
+            && let Some(why) = self.why_not_to_send(request, &members, &body).await
+        {
+            return why;
+        }
+        match members.send(&body).await {
+            Answer::Known(event) => Heard::Known(event),
+            Answer::Denied { refusal, .. } if MALFORMED.contains(&refusal.code.as_str()) => {
+                Heard::Never(refusal)
+            }
+            sent => members.look(&body, sent).await,
+        }
+    }
+
+    /// Checks a request that no member is known to have.
+    async fn why_not_to_send(
+        &self,
+        request: &PaymentRequest,
+        members: &Members<'_>,
+        body: &Value,
+    ) -> Option<Heard> {
+        let group = members.group;
+        let found = self.cache.policies.get(&Key::of(group).sibling(&group.spec.policy_ref.name));
         // One commit often brings a request together with the policy that allows it.
-        if !payment::was_taken(request) && !self.has_newest_policy(group) {
-            return Heard::Nothing(format!(
-                "it waits for the condition PolicyProgrammed of SignerGroup {}",
-                key.name
-            ));
-        }
-        match request.spec.body() {
-            Ok(body) => self.ask_members(group, &body.to_string()).await,
-            Err(error) => Heard::Refused(
-                Refusal { code: "amount_invalid".to_owned(), message: error.to_string() },
-                None,
-            ),
-        }
-    }
-
-    fn has_newest_policy(&self, group: &SignerGroup) -> bool {
-        let policy = self.cache.policies.get(&Key::of(group).sibling(&group.spec.policy_ref.name));
-        let newest = policy.and_then(|found| found.0.as_ref().ok().map(status::revision));
-        newest.is_some() && group.status.as_ref().is_some_and(|status| status.policy_in_force == newest)
-    }
-
-    /// Asks until a member knows the event. A refusal counts only if each ready member has refused, because one that gave
-    /// no answer may have taken it.
-    async fn ask_members(&self, group: &SignerGroup, body: &str) -> Heard {
-        let (mut silence, mut refusal) = (None, None);
-        for (member, pod) in self.cache.pods(&Key::of(group)) {
-            if !is_ready(&pod) {
-                continue;
-            }
-            match ask(&pod, group.spec.api.port, body).await {
-                Ok(known @ (Heard::Known(_) | Heard::Conflict(_))) => return known,
-                Ok(refused) => refusal = Some(refused),
-                Err(error) => silence = Some(Heard::Nothing(format!("could not ask {member}: {error:#}"))),
+        let Some(policy) =
+            found.as_ref().and_then(|found| found.0.as_ref().ok()).filter(|it| is_in_force(it, group))
+        else {
+            let name = &request.spec.group_ref.name;
+            return Some(Heard::Nothing(format!(
+                "it waits for the condition PolicyProgrammed of SignerGroup {name}"
+            )));
+        };
+        let former = self.cache.sources_in_use.former(group, policy);
+        for source in former.iter().filter(|source| **source != request.spec.source) {
+            if let Some(why) = members.has_id_under(source, body).await {
+                // The request itself may be older than the change of the policy.
+                return Some(match members.look(body, Answer::Silent(String::new())).await {
+                    known @ Heard::Known(_) => known,
+                    _ => why,
+                });
             }
         }
-        silence.or(refusal).unwrap_or_else(|| Heard::Nothing("no member of its group is ready".to_owned()))
+        None
     }
 }
 
-async fn ask(pod: &Pod, port: u16, body: &str) -> anyhow::Result<Heard> {
-    let ip =
-        pod.status.as_ref().and_then(|status| status.pod_ip.as_ref()).context("its pod has no address")?;
-    let sent =
-        http::send(SocketAddr::new(ip.parse()?, port), Request::post("/v1/signed-requests"), body.to_owned());
-    let (status, answer) = timeout(PATIENCE, sent).await.context("no answer in time")??;
-    let event =
-        || Some(serde_json::from_slice::<Value>(&answer).ok()?["details"]["event"].as_str()?.to_owned());
-    match status.as_u16() {
-        200 => Ok(Heard::Known(serde_json::from_slice(&answer)?)),
-        409 => Ok(Heard::Conflict(event().context("its answer names no event")?)),
-        400 | 403 | 413 | 422 => Ok(Heard::Refused(serde_json::from_slice(&answer)?, event())),
-        404 => anyhow::bail!("its signer is too old for PaymentRequests"),
-        _ => anyhow::bail!(serde_json::from_slice::<Refusal>(&answer)?.message),
+fn is_in_force(policy: &GroupPolicy, group: &SignerGroup) -> bool {
+    group.status.as_ref().is_some_and(|status| status.policy_in_force == Some(status::revision(policy)))
+}
+
+impl Members<'_> {
+    /// Sends the request until a member has it. A denial counts only if each ready member denies it, because one that gave
+    /// no answer may have taken it.
+    async fn send(&self, body: &Value) -> Answer {
+        let (mut unclear, mut denied) = (None, None);
+        for (member, pod) in self.pods.iter().filter(|(_, pod)| is_ready(pod)) {
+            match ask(member, pod, self.group.spec.api.port, Question::Take, body).await {
+                // The next member would take the request as a new one if it has not heard of the id.
+                answer @ (Answer::Known(_) | Answer::Conflict { .. } | Answer::Unconfirmed { .. }) => {
+                    return answer;
+                }
+                answer @ Answer::Denied { .. } => denied = Some(answer),
+                answer @ (Answer::Never(_) | Answer::Absent { .. } | Answer::Silent(_)) => {
+                    unclear = Some(answer)
+                }
+            }
+        }
+        unclear.or(denied).unwrap_or_else(|| Answer::Silent("no member of its group is ready".to_owned()))
+    }
+
+    /// Asks all members what they know of a request that sending has not placed. `sent` is the answer to that.
+    async fn look(&self, body: &Value, sent: Answer) -> Heard {
+        let (mut known, mut conflict, mut unconfirmed) = (Vec::new(), None, None);
+        let (mut never, mut doubt, mut key) = (None, None, None);
+        for (member, answer) in self.look_at_each(body).await {
+            match answer {
+                Answer::Known(event) => known.push(event),
+                Answer::Conflict { event } => conflict = Some(Heard::Conflict(event)),
+                Answer::Unconfirmed { event } => unconfirmed = Some(Heard::Unconfirmed(event)),
+                Answer::Never(refusal) => never = Some(refusal),
+                Answer::Absent { why, event } => {
+                    (doubt, key) = (Some(format!("{member}: {why}")), event.or(key))
+                }
+                Answer::Denied { refusal, .. } => doubt = Some(format!("{member}: {}", refusal.message)),
+                Answer::Silent(why) => doubt = Some(why),
+            }
+        }
+        let furthest = known.into_iter().max_by_key(payment::Event::progress);
+        let is_paid_unconfirmed = unconfirmed.is_some() || matches!(sent, Answer::Unconfirmed { .. });
+        let furthest = furthest.filter(|event| event.is_paid() || !is_paid_unconfirmed);
+        if let Some(heard) = furthest.map(Heard::Known).or(conflict).or(unconfirmed) {
+            return heard;
+        }
+        match (sent, never.filter(|_| doubt.is_none())) {
+            (Answer::Known(event), _) => Heard::Known(event),
+            (Answer::Conflict { event }, _) => Heard::Conflict(event),
+            (Answer::Unconfirmed { event }, _) => Heard::Unconfirmed(event),
+            // The rule that denied it tells more than the deadline that has passed since.
+            (Answer::Denied { refusal, .. }, Some(_)) | (Answer::Never(refusal), _) | (_, Some(refusal)) => {
+                Heard::Never(refusal)
+            }
+            (Answer::Denied { refusal, event }, None) => {
+                Heard::Denied { refusal, event: event.or(key), doubt: doubt.unwrap_or_default() }
+            }
+            (Answer::Absent { why, .. } | Answer::Silent(why), None) => Heard::Nothing(why),
+        }
+    }
+
+    /// `None` if the group has not used the request's id under another source.
+    async fn has_id_under(&self, source: &str, body: &Value) -> Option<Heard> {
+        let mut body = body.clone();
+        body["source"] = source.into();
+        let (mut is_free, mut silence) = (false, None);
+        for (member, answer) in self.look_at_each(&body).await {
+            let event = match answer {
+                Answer::Known(event) => event.key().to_owned(),
+                Answer::Conflict { event } | Answer::Unconfirmed { event } => event,
+                // Sending it shows a fault of the request itself.
+                Answer::Never(_) | Answer::Absent { .. } | Answer::Denied { .. } => {
+                    is_free |= self.pods.get(member).is_some_and(is_ready);
+                    continue;
+                }
+                Answer::Silent(why) => {
+                    silence.get_or_insert(why);
+                    continue;
+                }
+            };
+            return Some(Heard::Renamed { source: source.to_owned(), event });
+        }
+        let why = silence.unwrap_or_else(|| "no member of its group is ready".to_owned());
+        (!is_free).then(|| {
+            Heard::Nothing(format!("its id may have been paid under the former source {source}: {why}"))
+        })
+    }
+
+    /// One answer for each member of the group. A member that is not ready may still know the request.
+    async fn look_at_each(&self, body: &Value) -> Vec<(&str, Answer)> {
+        let answers = self.group.spec.members.iter().map(|member| self.look_at(member, body));
+        self.group
+            .spec
+            .members
+            .iter()
+            .map(|member| member.name.as_str())
+            .zip(join_all(answers).await)
+            .collect()
+    }
+
+    async fn look_at(&self, member: &MemberSpec, body: &Value) -> Answer {
+        let name = &member.name;
+        match (&member.local, self.pods.get(name)) {
+            (None, _) => Answer::Silent(format!("{name} runs in another cluster: ask its administrator")),
+            (Some(_), None) => Answer::Silent(format!("{name} does not run")),
+            (Some(_), Some(pod)) => ask(name, pod, self.group.spec.api.port, Question::Look, body).await,
+        }
     }
 }

@@ -143,11 +143,13 @@ pub(crate) async fn reconcile_policy(
 ) -> Result<Action, Error> {
     let now = Timestamp::now();
     let users = operator.cache.users_of(&Key::of(&*found));
+    // A group that cannot be read gets no new policy.
+    let unreadable = users.iter().find_map(|group| group.0.as_ref().err()?.metadata.name.as_deref());
     let users: Vec<&SignerGroup> = users.iter().filter_map(|group| group.0.as_ref().ok()).collect();
     let (old, new) = match &found.0 {
         Ok(policy) => (
             policy.status.as_ref(),
-            status::policy_status(policy, &validate::policy_problems(policy), &users, now),
+            status::policy_status_beside(policy, &validate::policy_problems(policy), &users, unreadable, now),
         ),
         Err(why) => (None, status::unreadable_policy(why)),
     };

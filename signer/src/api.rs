@@ -17,6 +17,7 @@ mod limit;
 mod moving;
 mod openapi;
 mod orders;
+mod request_state;
 mod routes;
 mod rpc;
 mod serve;

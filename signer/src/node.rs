@@ -270,6 +270,9 @@ impl Signer {
                 };
                 turn.answer(answer, sessions);
             }
+            Request::MayHaveMissed { key, answer } => {
+                turn.answer(answer, self.coordinator.may_have_missed(&key))
+            }
             Request::Group { answer } => turn.answer(answer, self.coordinator.view()),
             Request::Overview { answer } => turn.answer(answer, self.coordinator.overview()),
             Request::History { after, limit, answer } => {

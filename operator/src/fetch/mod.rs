@@ -4,6 +4,7 @@
 mod packed;
 mod resources;
 mod slim;
+pub(crate) mod strict;
 mod watch;
 
 use std::{collections::BTreeMap, fmt, sync::Arc, time::Duration};
@@ -12,7 +13,7 @@ use igra_crds::{GroupPolicy, PaymentRequest, SignerGroup};
 use k8s_openapi::api::core::v1::Pod;
 use kube::{
     Api, Client, Resource, ResourceExt,
-    api::DynamicObject,
+    api::{ApiResource, DynamicObject},
     core::{DeserializeGuard, NamespaceResourceScope},
 };
 use serde::de::DeserializeOwned;
@@ -27,8 +28,9 @@ use crate::{
     build::{GROUP_LABEL, Kind, MANAGED_BY, MANAGED_BY_LABEL, MEMBER_LABEL, START_CONFIG},
     members::is_seen,
     metrics::Metrics,
+    payments::SourcesInUse,
     signers::Signers,
-    status::payment::has_ended,
+    status::payment::{has_ended, unreadable_has_ended},
     wallets::Wallets,
 };
 
@@ -55,6 +57,7 @@ pub(crate) struct Cache {
     pub policies: Resources<FoundPolicy>,
     /// Only the requests that have not ended.
     pub payments: Resources<FoundPayment>,
+    pub sources_in_use: SourcesInUse,
     pub signers: Signers,
     pub wallets: Wallets,
     pods: Packed<Pod>,
@@ -97,9 +100,9 @@ impl Watches {
             Self { cache: Arc::new(Cache::new()), all: Vec::new(), tasks: JoinSet::new(), metrics };
         let ours = format!("{MANAGED_BY_LABEL}={MANAGED_BY}");
         for &scope in scopes {
-            this.add("SignerGroup", api(client, scope), "", Cache::keep_group);
-            this.add("GroupPolicy", api(client, scope), "", Cache::keep_policy);
-            this.add("PaymentRequest", api(client, scope), "", Cache::keep_payment);
+            this.add_ours("SignerGroup", client, scope, Cache::keep_group);
+            this.add_ours("GroupPolicy", client, scope, Cache::keep_policy);
+            this.add_ours("PaymentRequest", client, scope, Cache::keep_payment);
             this.add("Pod", api(client, scope), GROUP_LABEL, Cache::keep_pod);
             for kind in Kind::ALL {
                 let api = match scope {
@@ -112,6 +115,24 @@ impl Watches {
             }
         }
         this
+    }
+
+    /// Watches one of our custom resources.
+    fn add_ours<K>(
+        &mut self,
+        kind: &'static str,
+        client: &Client,
+        scope: Option<&str>,
+        keep: fn(&Cache, Key, Option<DeserializeGuard<K>>),
+    ) where
+        K: Resource<DynamicType = ()> + DeserializeOwned + 'static,
+    {
+        let resource = ApiResource::erase::<K>(&());
+        let api: Api<DynamicObject> = match scope {
+            Some(namespace) => Api::namespaced_with(client.clone(), namespace, &resource),
+            None => Api::all_with(client.clone(), &resource),
+        };
+        self.add(kind, api, "", move |cache, key, object| keep(cache, key, object.map(strict::read)));
     }
 
     fn add<K>(
@@ -141,19 +162,19 @@ impl Cache {
             groups,
             policies: Resources::new(),
             payments: Resources::new(),
+            sources_in_use: SourcesInUse::default(),
             wallets: Wallets::default(),
             pods: Packed::new(),
             objects: Kind::ALL.into_iter().map(|kind| (kind, Packed::new())).collect(),
         }
     }
 
-    /// The groups that name this policy.
+    /// The groups that name this policy, also those that cannot be read.
     pub fn users_of(&self, policy: &Key) -> Vec<Arc<FoundGroup>> {
-        let uses = |group: &SignerGroup| {
-            group.metadata.namespace.as_ref() == Some(&policy.namespace)
-                && group.spec.policy_ref.name == policy.name
-        };
-        self.groups.store.state_filter(|group: &FoundGroup| group.0.as_ref().is_ok_and(uses))
+        self.groups.store.state_filter(|group: &FoundGroup| {
+            group.meta().namespace.as_ref() == Some(&policy.namespace)
+                && policy_of(group).as_ref() == Some(&policy.name)
+        })
     }
 
     /// The group's pods by member. If a member has two pods, it is the younger one.
@@ -196,7 +217,7 @@ impl Cache {
     fn keep_group(&self, key: Key, group: Option<FoundGroup>) {
         // A reconcile that finds the group must find its wallet too.
         self.wallets.note(&key, group.as_ref());
-        let policy = || Some(key.sibling(&self.groups.get(&key)?.0.as_ref().ok()?.spec.policy_ref.name));
+        let policy = || Some(key.sibling(&policy_of(&*self.groups.get(&key)?)?));
         let before = policy();
         if self.groups.set(&key, group) {
             self.groups.queue(key.clone());
@@ -213,7 +234,11 @@ impl Cache {
     }
 
     fn keep_payment(&self, key: Key, payment: Option<FoundPayment>) {
-        if self.payments.set(&key, payment.filter(|found| !found.0.as_ref().is_ok_and(has_ended))) {
+        if let Some(DeserializeGuard(Ok(request))) = &payment {
+            self.sources_in_use.note(request);
+        }
+        let is_open = |found: &FoundPayment| !found.0.as_ref().map_or_else(unreadable_has_ended, has_ended);
+        if self.payments.set(&key, payment.filter(is_open)) {
             self.payments.queue(key);
         }
     }
@@ -228,6 +253,10 @@ impl Cache {
         let groups = self.objects[&kind].set(&key, object.map(slim::object).as_ref());
         groups.into_iter().for_each(|group| self.groups.queue(group));
     }
+}
+
+fn policy_of(group: &FoundGroup) -> Option<String> {
+    group.0.as_ref().map_or_else(strict::policy_of, |group| Some(group.spec.policy_ref.name.clone()))
 }
 
 /// Waits a short time until a cache shows our own write. Otherwise the next reconcile would decide by the older object.

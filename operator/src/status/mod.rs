@@ -22,6 +22,7 @@ use k8s_openapi::{
 use kube::core::error_boundary::InvalidObject;
 use serde_json::Value;
 
+pub(crate) use self::policy::policy_status_beside;
 pub use self::{
     events::{events, payment_events},
     policy::{policy_status, revision},
@@ -112,6 +113,7 @@ pub fn status(facts: &Facts<'_>) -> SignerGroupStatus {
             .map(|balance| balance.to_string()),
         policy_in_force: policy::in_force(facts),
         conditions: conditions::all(facts).into_iter().chain(paused::condition(facts)).map(stamp).collect(),
+        request_sources: policy::request_sources(facts),
         members,
     }
 }
@@ -163,6 +165,7 @@ pub fn unreadable_group(why: &InvalidObject, old: &Value) -> SignerGroupStatus {
         conditions,
         group_id: old["groupId"].as_str().map(str::to_owned),
         address: old["address"].as_str().map(str::to_owned),
+        request_sources: serde_json::from_value(old["requestSources"].clone()).unwrap_or_default(),
         ..SignerGroupStatus::default()
     }
 }
@@ -171,7 +174,9 @@ pub fn unreadable_group(why: &InvalidObject, old: &Value) -> SignerGroupStatus {
 pub fn unreadable_policy(why: &InvalidObject) -> GroupPolicyStatus {
     GroupPolicyStatus {
         observed_generation: why.metadata.generation,
-        conditions: vec![unreadable(ConditionType::Accepted, why)],
+        conditions: [ConditionType::Accepted, ConditionType::Programmed]
+            .map(|type_| unreadable(type_, why))
+            .to_vec(),
     }
 }
 

@@ -8,11 +8,13 @@ use kube::core::error_boundary::InvalidObject;
 use serde::Deserialize;
 
 use super::stamped;
+use crate::fetch::strict;
 
-// Four states of the operator, and six of `SessionState` in the core, whose names are stable.
+// Five states of the operator, and six of `SessionState` in the core, whose names are stable.
 const CONFLICT: &str = "conflict";
 const PENDING: &str = "pending";
 const REFUSED: &str = "refused";
+const UNKNOWN: &str = "unknown";
 const VOIDING: &str = "voiding";
 const HELD: &str = "held";
 const DENIED: &str = "denied";
@@ -20,6 +22,10 @@ const EXPIRED: &str = "expired";
 const SETTLED: &str = "settled";
 const PAID: &str = "paid";
 const VOID: &str = "void";
+
+/// Ends the message of a refused request. Earlier versions refused on less evidence and did not write this, so their
+/// refusals are looked at again.
+const FOR_GOOD: &str = "No member can ever pay it";
 
 const SOONEST: Duration = Duration::from_secs(2);
 const LATEST: Duration = Duration::from_secs(300);
@@ -29,10 +35,27 @@ const LATEST_WHILE_PENDING: Duration = Duration::from_secs(15);
 /// The answer of a group's members.
 pub enum Heard {
     Known(Event),
-    /// With the event's key, if the signatures are good and the policy denies the payment.
+    /// The same as `Denied`, without a word on the other members.
     Refused(Refusal, Option<String>),
+    /// The members that were asked do not take it, but it may have been paid or may still be paid.
+    Denied {
+        refusal: Refusal,
+        /// The key of the event, if a member has named it.
+        event: Option<String>,
+        /// Why a payment cannot be ruled out.
+        doubt: String,
+    },
+    /// It was not paid, and no member can ever pay it.
+    Never(Refusal),
     /// The key of another request with the same id.
     Conflict(String),
+    /// A source that the policy does not have any more has used the id, for this event.
+    Renamed {
+        source: String,
+        event: String,
+    },
+    /// The key of an event that was paid, with an amount and a recipient that no member here knows.
+    Unconfirmed(String),
     /// Why there is no answer.
     Nothing(String),
 }
@@ -58,9 +81,56 @@ struct Explanation {
     text: String,
 }
 
+impl Event {
+    pub(crate) fn key(&self) -> &str {
+        &self.event
+    }
+
+    pub(crate) fn is_paid(&self) -> bool {
+        [SETTLED, PAID].contains(&self.state.as_str()) && self.kind.as_deref() != Some(VOID)
+    }
+
+    /// Orders the answers of several members.
+    pub(crate) fn progress(&self) -> impl Ord + use<> {
+        ([PAID, VOID].contains(&self.state.as_str()), self.is_paid(), self.transaction.is_some())
+    }
+}
+
 pub fn status(request: &PaymentRequest, heard: Heard, now: Timestamp) -> PaymentRequestStatus {
     let (old, generation) = (request.status.clone().unwrap_or_default(), request.metadata.generation);
-    let (new, message) = match heard {
+    let (new, message) = if is_for_good(&old) {
+        let message = old.conditions.first().map(|paid| paid.message.clone()).unwrap_or_default();
+        (old, message)
+    } else {
+        next_state(request, old, heard, now)
+    };
+    let verdict = match new.state.as_str() {
+        // The signer's own text counts blocks, and would change at each look.
+        SETTLED | PAID => (ConditionStatus::True, Reason::Settled, "the recipient has the coins".to_owned()),
+        VOID => (ConditionStatus::False, Reason::Void, message),
+        REFUSED => (ConditionStatus::False, Reason::Refused, message),
+        CONFLICT => (ConditionStatus::Unknown, Reason::Conflict, message),
+        UNKNOWN => (ConditionStatus::Unknown, Reason::NotKnown, message),
+        DENIED if new.event.is_none() => (ConditionStatus::Unknown, Reason::Refused, message),
+        PENDING => (ConditionStatus::Unknown, Reason::Pending, message),
+        _ => (ConditionStatus::Unknown, Reason::UnderWay, message),
+    };
+    let conditions = vec![stamped(ConditionType::Paid, verdict, generation, &new.conditions, now)];
+    PaymentRequestStatus { observed_generation: generation, conditions, ..new }
+}
+
+/// The new status without its condition, and the message for that.
+fn next_state(
+    request: &PaymentRequest,
+    old: PaymentRequestStatus,
+    heard: Heard,
+    now: Timestamp,
+) -> (PaymentRequestStatus, String) {
+    let with =
+        |state: &str, refusal| PaymentRequestStatus { state: state.to_owned(), refusal, ..old.clone() };
+    let about = |state, event| PaymentRequestStatus { event: Some(event), ..with(state, None) };
+    let is_over = now > request.spec.deadline.0;
+    match heard {
         Heard::Known(Event { event, state, kind, transaction, denial, explanation }) => {
             // A void goes through the same states as a payment, and must not look like one.
             let is_voiding = kind.as_deref() == Some(VOID) && state != VOID;
@@ -71,72 +141,119 @@ pub fn status(request: &PaymentRequest, heard: Heard, now: Timestamp) -> Payment
                 explanation.text,
             )
         }
-        // With these, a member does not say whether the group has paid it.
-        Heard::Refused(Refusal { code, message }, _) if matches!(code.as_str(), "disputed" | "forbidden") => {
-            return status(request, Heard::Nothing(message), now);
+        Heard::Refused(refusal, event) => {
+            let doubt = "not every member has ruled it out".to_owned();
+            next_state(request, old, Heard::Denied { refusal, event, doubt }, now)
         }
-        Heard::Refused(refusal, event) if !was_taken(request) || is_closed(&old, &refusal) => {
-            let next = match event.filter(|_| now <= request.spec.deadline.0 && refusal.code != "cancelled") {
-                Some(event) => format!(
-                    "Its signatures stay valid until its deadline. To end them, at each member: \
-                     igra-signer forbid {event} --reason TEXT"
-                ),
-                None => "It is sent again only if its approvals change, or if it is created again".to_owned(),
-            };
-            let message = format!("{}. {next}", refusal.message);
-            (PaymentRequestStatus { state: REFUSED.to_owned(), refusal: Some(refusal), ..old }, message)
+        // A member has shown a transaction for this very request, so the members of today must have lost something.
+        Heard::Never(_) | Heard::Unconfirmed(_) | Heard::Conflict(_) if old.state == SETTLED => {
+            (old, String::new())
+        }
+        Heard::Never(_) if old.transaction.is_some() => (
+            with(UNKNOWN, None),
+            "the members do not know its transaction any more: look for it on the chain".to_owned(),
+        ),
+        Heard::Never(refusal) => {
+            let message = format!("{}. {FOR_GOOD}", refusal.message);
+            (with(REFUSED, Some(refusal)), message)
         }
         Heard::Conflict(event) => {
             let message = format!(
                 "the group has this id already, with another deadline or payment, and may have paid that one. \
                  Look before you take a new id: igra-signer debug inspect-request {event}"
             );
-            (
-                PaymentRequestStatus { state: CONFLICT.to_owned(), event: Some(event), refusal: None, ..old },
-                message,
-            )
+            (about(CONFLICT, event), message)
         }
-        Heard::Nothing(why) if !was_taken(request) => {
-            (PaymentRequestStatus { state: PENDING.to_owned(), refusal: None, ..old }, why)
+        Heard::Renamed { source, event } => {
+            let message = format!(
+                "the group has this id already under its former source {source}, and may have paid that one, so this \
+                 request was not sent. Look before you take a new id: igra-signer debug inspect-request {event}"
+            );
+            // Without the event it does not count as taken, so new approvals do not get it past this check.
+            (with(CONFLICT, None), message)
+        }
+        Heard::Unconfirmed(event) => {
+            let message = format!(
+                "this id was paid, but no member here knows with which amount and to whom. Look at its transaction: \
+                 igra-signer debug inspect-request {event}"
+            );
+            (about(UNKNOWN, event), message)
         }
         // The group may still pay what it has taken, so this must not look like an end.
-        Heard::Refused(Refusal { message: why, .. }, _) | Heard::Nothing(why) => {
-            (old, format!("this is the last known state: {why}"))
+        Heard::Denied { doubt: why, .. } | Heard::Nothing(why) if was_taken(request) => {
+            let state = if old.state == REFUSED { UNKNOWN } else { old.state.as_str() };
+            (with(state, old.refusal.clone()), format!("this is the last known state: {why}"))
         }
-    };
-    let verdict = match new.state.as_str() {
-        // The signer's own text counts blocks, and would change at each look.
-        SETTLED | PAID => (ConditionStatus::True, Reason::Settled, "the recipient has the coins".to_owned()),
-        VOID => (ConditionStatus::False, Reason::Void, message),
-        REFUSED => (ConditionStatus::False, Reason::Refused, message),
-        CONFLICT => (ConditionStatus::Unknown, Reason::Conflict, message),
-        PENDING => (ConditionStatus::Unknown, Reason::Pending, message),
-        _ => (ConditionStatus::Unknown, Reason::UnderWay, message),
-    };
-    let conditions = vec![stamped(ConditionType::Paid, verdict, generation, &new.conditions, now)];
-    PaymentRequestStatus { observed_generation: generation, conditions, ..new }
+        Heard::Denied { refusal, doubt, .. } if is_over => {
+            let message =
+                format!("{}. It is not known whether it was or will be paid: {doubt}", refusal.message);
+            (with(UNKNOWN, Some(refusal)), message)
+        }
+        Heard::Denied { refusal, event, .. } => {
+            let order = event.map(|event| {
+                format!(". To end them, at each member: igra-signer forbid {event} --reason TEXT")
+            });
+            let message = format!(
+                "{}. It is sent again only if its approvals change. Until its deadline, its signatures stay valid for \
+                 any member whose policy allows it, also in another cluster{}",
+                refusal.message,
+                order.unwrap_or_default()
+            );
+            (with(DENIED, Some(refusal)), message)
+        }
+        Heard::Nothing(why) => match denial(request) {
+            Some(refusal) => (with(UNKNOWN, Some(refusal.clone())), why),
+            None => (with(PENDING, None), why),
+        },
+    }
 }
 
+/// The status of a request that this version of the operator cannot read. It keeps all that was known.
 pub fn unreadable(why: &InvalidObject) -> PaymentRequestStatus {
-    let refusal = Refusal { code: "malformed_request".to_owned(), message: why.error.clone() };
-    PaymentRequestStatus { state: REFUSED.to_owned(), refusal: Some(refusal), ..Default::default() }
+    let old: PaymentRequestStatus = strict::status_of(why).unwrap_or_default();
+    let message =
+        format!("this version of the operator cannot read it, and does not ask about it: {}", why.error);
+    let verdict = (ConditionStatus::Unknown, Reason::Unreadable, message);
+    let paid =
+        stamped(ConditionType::Paid, verdict, why.metadata.generation, &old.conditions, Timestamp::now());
+    PaymentRequestStatus { state: UNKNOWN.to_owned(), conditions: vec![paid], ..old }
 }
 
 pub fn was_taken(request: &PaymentRequest) -> bool {
     request.status.as_ref().is_some_and(|status| status.event.is_some())
 }
 
-/// A refused request has ended too. Otherwise a later policy would pay it, long after people have paid it in another way.
+/// The reason why no member took the request with its present approvals. Such a request is not sent again.
+pub(crate) fn denial(request: &PaymentRequest) -> Option<&Refusal> {
+    let status = request.status.as_ref()?;
+    let is_current = status.observed_generation == request.metadata.generation;
+    let is_given_up = [REFUSED, UNKNOWN].contains(&status.state.as_str());
+    status.refusal.as_ref().filter(|_| is_current && (status.event.is_none() || is_given_up))
+}
+
+/// Whether there is nothing more to ask about the request.
 pub fn has_ended(request: &PaymentRequest) -> bool {
     request.status.as_ref().is_some_and(|status| {
         status.observed_generation == request.metadata.generation
-            && [PAID, VOID, REFUSED, CONFLICT].contains(&status.state.as_str())
+            && (is_for_good(status) || status.state == CONFLICT)
     })
+}
+
+/// The same for a request that this version of the operator cannot read.
+pub(crate) fn unreadable_has_ended(why: &InvalidObject) -> bool {
+    strict::status_of(why)
+        .is_some_and(|status: PaymentRequestStatus| is_for_good(&status) || status.state == CONFLICT)
+}
+
+/// No later answer changes such a state.
+fn is_for_good(status: &PaymentRequestStatus) -> bool {
+    let is_proven = status.conditions.iter().any(|paid| paid.message.ends_with(FOR_GOOD));
+    [PAID, VOID].contains(&status.state.as_str()) || status.state == REFUSED && is_proven
 }
 
 /// Whether something keeps the request from being paid, for now or for ever.
 pub(super) fn needs_attention(status: &PaymentRequestStatus) -> bool {
-    [HELD, DENIED, EXPIRED, VOIDING, VOID, REFUSED, CONFLICT].contains(&status.state.as_str())
+    [HELD, DENIED, EXPIRED, VOIDING, VOID, REFUSED, CONFLICT, UNKNOWN].contains(&status.state.as_str())
 }
 
 /// The longer nothing has changed, the less often the signers are asked.
@@ -144,14 +261,6 @@ pub fn next_look(status: &PaymentRequestStatus, now: Timestamp) -> Duration {
     let since = status.conditions.first().map_or(now, |paid| paid.last_transition_time.0);
     let latest = if status.state == PENDING { LATEST_WHILE_PENDING } else { LATEST };
     (now.duration_since(since).unsigned_abs() / 4).clamp(SOONEST, latest)
-}
-
-/// Members close an event some time after its deadline if nobody has approved it. Then they refuse it like a new one:
-/// for its deadline, or by the rule that has denied it all along.
-fn is_closed(old: &PaymentRequestStatus, refusal: &Refusal) -> bool {
-    old.transaction.is_none()
-        && (refusal.code == "deadline_passed"
-            || old.refusal.as_ref().is_some_and(|rule| rule.code == refusal.code))
 }
 
 #[cfg(test)]
@@ -163,35 +272,60 @@ mod tests {
     use crate::status::payment_events;
 
     #[test]
-    fn a_refusal_ends_a_request_until_its_approvals_change() {
+    fn a_denied_request_is_not_sent_again_until_its_approvals_change() {
         let mut request = after(Value::Null, "too_few_approvals");
-        assert!(has_ended(&request));
+        assert!(denial(&request).is_some() && !has_ended(&request));
+        request.status = Some(status(&request, Heard::Nothing("no group".to_owned()), Timestamp::UNIX_EPOCH));
+        assert!(denial(&request).is_some());
         request.metadata.generation = Some(2);
-        assert!(!has_ended(&request));
+        assert!(denial(&request).is_none());
     }
 
     #[test]
-    fn a_request_that_the_group_may_still_pay_is_not_called_refused() {
-        assert!(!has_ended(&after(Value::Null, "forbidden")));
-        assert!(!has_ended(&after(Value::Null, "disputed")));
-        assert!(!has_ended(&after(json!({"state": "verified", "event": "e"}), "too_few_approvals")));
-        assert!(!has_ended(&after(
-            json!({"state": "settled", "event": "e", "transaction": "t"}),
-            "deadline_passed"
-        )));
-        assert!(has_ended(&after(json!({"state": "expired", "event": "e"}), "deadline_passed")));
+    fn a_request_is_refused_only_if_no_member_can_pay_it_and_none_has_shown_a_transaction() {
+        for (old, expected) in [
+            (Value::Null, REFUSED),
+            (json!({"state": "expired", "event": "e"}), REFUSED),
+            (json!({"state": "submitted", "event": "e", "transaction": "t"}), UNKNOWN),
+            (json!({"state": "settled", "event": "e", "transaction": "t"}), SETTLED),
+        ] {
+            let request = after(old, "deadline_passed");
+            assert!(!has_ended(&request), "the denial of some members proves nothing");
+            assert_eq!(status(&request, never(), Timestamp::UNIX_EPOCH).state, expected);
+        }
+    }
+
+    #[test]
+    fn paid_and_refused_stay_whatever_is_heard_later() {
+        let event = |state| json!({"event": "e", "state": state, "explanation": {"text": ""}});
+        let known = |state| Heard::Known(serde_json::from_value(event(state)).unwrap());
+        for (end, expected) in [(known(PAID), PAID), (never(), REFUSED)] {
+            let mut request = after(Value::Null, "too_few_approvals");
+            request.status = Some(status(&request, end, Timestamp::UNIX_EPOCH));
+            request.metadata.generation = Some(2);
+            for later in
+                [known("verified"), never(), Heard::Conflict("e".to_owned()), Heard::Nothing(String::new())]
+            {
+                request.status = Some(status(&request, later, Timestamp::UNIX_EPOCH));
+                assert_eq!(request.status.as_ref().unwrap().state, expected);
+                assert!(has_ended(&request));
+            }
+        }
     }
 
     #[test]
     fn a_void_on_its_way_does_not_look_like_a_payment() {
         let event = json!({"event": "e", "state": "accepted", "kind": "void", "explanation": {"text": ""}});
         let heard = Heard::Known(serde_json::from_value(event).unwrap());
-        assert_eq!(status(&after(Value::Null, "disputed"), heard, Timestamp::UNIX_EPOCH).state, VOIDING);
+        assert_eq!(
+            status(&after(Value::Null, "too_few_approvals"), heard, Timestamp::UNIX_EPOCH).state,
+            VOIDING
+        );
     }
 
     #[test]
     fn each_trouble_of_a_request_causes_one_warning() {
-        let mut request = after(Value::Null, "disputed");
+        let mut request = after(Value::Null, "too_few_approvals");
         for (state, expected) in [
             ("verified", &[Normal][..]),
             ("approved", &[]),
@@ -207,6 +341,10 @@ mod tests {
             assert_eq!(Vec::from_iter(events.iter().map(|event| event.type_)), expected, "{state}");
             request.status = Some(new);
         }
+    }
+
+    fn never() -> Heard {
+        Heard::Never(Refusal { code: "deadline_passed".to_owned(), message: String::new() })
     }
 
     fn after(old: Value, code: &str) -> PaymentRequest {

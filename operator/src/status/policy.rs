@@ -1,5 +1,7 @@
 //! Says whether a policy is in force: in the status of each group that names it, and in its own.
 
+use std::collections::BTreeSet;
+
 use igra_config::health::POLICY;
 use igra_crds::{ConditionStatus, ConditionType, GroupPolicy, GroupPolicyStatus, Reason, SignerGroup};
 use k8s_openapi::jiff::Timestamp;
@@ -22,6 +24,17 @@ pub fn policy_status(
     users: &[&SignerGroup],
     now: Timestamp,
 ) -> GroupPolicyStatus {
+    policy_status_beside(policy, problems, users, None, now)
+}
+
+/// The same if a group that cannot be read may name the policy too. `unreadable` is its name.
+pub(crate) fn policy_status_beside(
+    policy: &GroupPolicy,
+    problems: &[Problem],
+    users: &[&SignerGroup],
+    unreadable: Option<&str>,
+    now: Timestamp,
+) -> GroupPolicyStatus {
     let accepted = match (problems.first(), validate::pays_nothing(&policy.spec)) {
         (Some(first), _) => (ConditionStatus::False, first.reason, words(problems)),
         (None, Some(why)) => {
@@ -34,8 +47,15 @@ pub fn policy_status(
     };
     let generation = policy.metadata.generation;
     let old = policy.status.as_ref().map(|old| old.conditions.as_slice()).unwrap_or_default();
-    let conditions =
-        [(ConditionType::Accepted, accepted), (ConditionType::Programmed, enforced_by(users, policy))];
+    let programmed = match unreadable {
+        Some(group) => {
+            let why =
+                format!("the operator cannot read SignerGroup {group}, whose members keep their policy");
+            (ConditionStatus::False, Reason::PolicyNotInForce, why)
+        }
+        None => enforced_by(users, policy),
+    };
+    let conditions = [(ConditionType::Accepted, accepted), (ConditionType::Programmed, programmed)];
     GroupPolicyStatus {
         observed_generation: generation,
         conditions: conditions.map(|(type_, verdict)| stamped(type_, verdict, generation, old, now)).to_vec(),
@@ -88,6 +108,14 @@ pub(super) fn in_force(facts: &Facts<'_>) -> Option<String> {
         ConditionStatus::True => facts.policy.map(revision),
         ConditionStatus::False | ConditionStatus::Unknown => facts.old?.policy_in_force.clone(),
     }
+}
+
+/// The sources that take PaymentRequests now, and those of the status before.
+pub(super) fn request_sources(facts: &Facts<'_>) -> Vec<String> {
+    let sources = facts.policy.iter().flat_map(|policy| &policy.spec.sources);
+    let open = sources.filter(|source| source.api.as_ref().is_some_and(|api| api.without_token));
+    let old = facts.old.iter().flat_map(|old| &old.request_sources);
+    Vec::from_iter(BTreeSet::from_iter(open.map(|source| &source.name).chain(old).cloned()))
 }
 
 pub(super) fn approvers_required(facts: &Facts<'_>) -> Verdict {

@@ -190,7 +190,7 @@ async fn answer(State(speech): State<Arc<Speech>>) -> (StatusCode, Json<Value>) 
 }
 
 /// Finds an address of loopback that is not in use. The port is always the same.
-async fn free_address() -> Result<(Ipv4Addr, TcpListener)> {
+pub async fn free_address() -> Result<(Ipv4Addr, TcpListener)> {
     let [_, _, high, low] = std::process::id().to_be_bytes();
     for last in 2..=250 {
         let ip = Ipv4Addr::new(127, high, low, last);

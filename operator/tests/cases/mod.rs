@@ -6,6 +6,7 @@ mod fleet;
 mod guards;
 mod health;
 mod keys;
+mod payments;
 mod refusals;
 mod repair;
 mod settings;
@@ -40,6 +41,7 @@ pub fn all() -> Vec<(&'static str, Case)> {
     cases.extend(repair::cases());
     cases.extend(guards::cases());
     cases.extend(health::cases());
+    cases.extend(payments::cases());
     cases.extend(keys::cases());
     cases.extend(unreadable::cases());
     cases.extend(settings::cases());

@@ -14,7 +14,58 @@ use serde_json::{Value, json};
 use super::{Case, Ground, Stage, condition_of, confirmation, sample, until};
 
 pub fn cases() -> Vec<(&'static str, Case)> {
-    vec![("a_resource_that_cannot_be_read_hides_no_other", |stage| Box::pin(hides_no_other(stage)))]
+    vec![
+        ("a_resource_that_cannot_be_read_hides_no_other", |stage| Box::pin(hides_no_other(stage))),
+        ("a_field_that_the_operator_does_not_know_is_not_ignored", |stage| Box::pin(unknown_field(stage))),
+    ]
+}
+
+async fn unknown_field(stage: &Stage) -> Result<()> {
+    let ground = stage.namespace("unknown-field").await?;
+    ground.create_samples().await?;
+    let limit = json!({"type": "string"});
+    extend(stage, "grouppolicies", "amount/properties/perYear", &limit).await?;
+    extend(stage, "signergroups", "perYear", &limit).await?;
+    let case = async {
+        ground.condition("treasury", "Synced", "True", "UpToDate").await?;
+        set::<GroupPolicy>(&ground, json!({"amount": {"perYear": "9"}}), true).await?;
+        for condition in ["Accepted", "Programmed"] {
+            says::<GroupPolicy>(&ground, condition, "unknown field spec.amount.perYear").await?;
+        }
+        let status = ground.condition("treasury", "Valid", "False", "Unreadable").await?;
+        ensure!(condition_of(&status, "PolicyProgrammed")["status"] == "False", "{status}");
+
+        set::<GroupPolicy>(&ground, json!({"amount": {"perYear": null}}), false).await?;
+        set::<SignerGroup>(&ground, json!({"perYear": "9"}), true).await?;
+        says::<SignerGroup>(&ground, "Valid", "unknown field spec.perYear").await?;
+        says::<GroupPolicy>(&ground, "Programmed", "cannot read SignerGroup treasury").await?;
+        set::<SignerGroup>(&ground, json!({"perYear": null}), false).await?;
+        ground.condition("treasury", "Valid", "True", "Valid").await.map(drop)
+    };
+    let told = stage.with_operator(case).await;
+    for definition in definitions() {
+        stage.apply_cluster_wide(&definition).await?;
+    }
+    told
+}
+
+/// Changes the spec. The API server drops a new field until it has taken up the changed definition.
+async fn set<K: Resource<DynamicType = ()>>(ground: &Ground, spec: Value, has_field: bool) -> Result<()> {
+    let patch = Patch::Merge(json!({"spec": spec}));
+    until("a field that only a newer version knows", async || {
+        let changed = any::<K>(ground).patch("treasury", &PatchParams::default(), &patch).await?.data;
+        Ok(if changed["spec"].to_string().contains("perYear") == has_field { Ok(()) } else { Err(changed) })
+    })
+    .await
+}
+
+/// Waits until a condition is False, with these words.
+async fn says<K: Resource<DynamicType = ()>>(ground: &Ground, condition: &str, words: &str) -> Result<()> {
+    until(words, async || {
+        let found = condition_of(&any::<K>(ground).get("treasury").await?.data["status"], condition).clone();
+        Ok(if found["status"] == "False" && found.to_string().contains(words) { Ok(()) } else { Err(found) })
+    })
+    .await
 }
 
 async fn hides_no_other(stage: &Stage) -> Result<()> {
@@ -80,7 +131,12 @@ async fn refused<K: Resource<DynamicType = ()>>(ground: &Ground, condition: &str
 
 /// Adds a value to an enum of a definition, as a newer version of the definition would.
 async fn allow(stage: &Stage, plural: &str, field: &str, value: &str) -> Result<()> {
-    let path = format!("/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/{field}/enum/-");
+    extend(stage, plural, &format!("{field}/enum/-"), &json!(value)).await
+}
+
+/// Adds something to the schema of a definition's spec.
+async fn extend(stage: &Stage, plural: &str, place: &str, value: &Value) -> Result<()> {
+    let path = format!("/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/{place}");
     let patch = serde_json::from_value(json!([{"op": "add", "path": path, "value": value}]))?;
     let api: Api<CustomResourceDefinition> = Api::all(stage.admin.clone());
     let name = format!("{plural}.igra.dev");

@@ -91,6 +91,7 @@ mod internal;
 mod lost;
 mod merge;
 pub mod messages;
+mod missed;
 mod old_names;
 mod open;
 mod overview;

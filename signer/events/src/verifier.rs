@@ -83,6 +83,11 @@ impl Verifier {
         self.requests.get(source).is_some_and(|source| source.without_token)
     }
 
+    /// Whether the policy has this source, and its requests need a token.
+    pub fn needs_token(&self, source: &str) -> bool {
+        self.requests.get(source).is_some_and(|source| !source.without_token)
+    }
+
     /// The source that would verify this message.
     pub fn source_of(&self, message: &Message<'_>) -> Result<&HyperlaneSource, VerifyError> {
         message.source(&self.hyperlane).map(|(_, source)| source)

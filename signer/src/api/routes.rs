@@ -13,7 +13,7 @@ use serde_json::Value;
 use super::{
     Api,
     answers::{EventAnswer, GroupAnswer, HaltAnswer, Identity, Page, Receipt},
-    budgets, handlers, moving, openapi, orders, rpc, store, unpaid, without_token,
+    budgets, handlers, moving, openapi, orders, request_state, rpc, store, unpaid, without_token,
 };
 use crate::{
     events::{RequestJson, Submission},
@@ -37,6 +37,9 @@ pub fn all() -> Vec<Route> {
         )
         .takes::<RequestJson>()
         .gives::<EventAnswer>(),
+        Route::post("/v1/signed-requests/state", request_state::look, Everybody, "What became of a request")
+            .takes::<RequestJson>()
+            .gives::<EventAnswer>(),
         Route::post("/rpc", rpc::serve, Submit, "JSON-RPC 2.0: one call, or a batch")
             .takes::<Value>()
             .gives::<Value>(),

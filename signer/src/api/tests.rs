@@ -83,6 +83,7 @@ impl Loop {
                 Request::Sessions { after, limit, open: _, answer } => {
                     drop(answer.send(self.page(after, limit)))
                 }
+                Request::MayHaveMissed { answer, .. } => drop(answer.send(false)),
                 Request::Overview { answer } => drop(answer),
                 Request::Group { answer } => drop(answer.send(self.group())),
                 Request::History { after, limit, answer } => drop(answer.send(self.history(after, limit))),

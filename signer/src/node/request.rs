@@ -85,6 +85,11 @@ pub enum Request {
     Compact {
         answer: oneshot::Sender<()>,
     },
+    /// Whether an event that is unknown or closed here may have been paid or approved all the same.
+    MayHaveMissed {
+        key: EventKey,
+        answer: oneshot::Sender<bool>,
+    },
     /// An administrator's order. Answered when everything that follows from it is on the disk, or with the reason why
     /// it has no effect.
     Order {
@@ -155,6 +160,11 @@ impl ApiHandle {
     /// See [`Request::Session`].
     pub async fn session(&self, key: EventKey) -> Result<Option<SessionView>, NoAnswer> {
         self.ask(|answer| Request::Session { key, answer }).await
+    }
+
+    /// See [`Request::MayHaveMissed`].
+    pub async fn may_have_missed(&self, key: EventKey) -> Result<bool, NoAnswer> {
+        self.ask(|answer| Request::MayHaveMissed { key, answer }).await
     }
 
     /// See [`Request::Explain`].

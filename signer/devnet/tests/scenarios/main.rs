@@ -11,6 +11,7 @@ mod moving;
 mod owners;
 mod payment;
 mod repeated;
+mod request_state;
 mod restored;
 mod small_coins;
 mod sources;

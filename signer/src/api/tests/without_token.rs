@@ -22,6 +22,22 @@ async fn only_a_signed_request_of_a_source_that_allows_it_needs_no_token() {
     }
 }
 
+#[tokio::test]
+async fn a_look_takes_nothing_and_shows_only_the_same_request_of_a_source_without_tokens() {
+    let api = serve(Loop::default(), tokens(), often()).await;
+    let post = async |path, body: &str| api.send(Method::POST, path, None, body).await.status;
+    let look = async |body: &str| post("/v1/signed-requests/state", body).await;
+    assert_eq!(look(&signed("office")).await, StatusCode::FORBIDDEN);
+    for _ in 0..2 {
+        assert_eq!(look(&signed("git")).await, StatusCode::NOT_FOUND);
+    }
+
+    assert_eq!(post("/v1/signed-requests", &signed("git")).await, StatusCode::OK);
+
+    assert_eq!(look(&signed("git")).await, StatusCode::OK);
+    assert_eq!(look(&with("source", json!("git")).replace(":5,", ":6,")).await, StatusCode::CONFLICT);
+}
+
 fn signed(source: &str) -> String {
     let body = with("source", json!(source));
     let hash =

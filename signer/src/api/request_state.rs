@@ -1,0 +1,92 @@
+//! Tells a caller who knows a whole request what became of it, and takes nothing. The operator asks here about a
+//! PaymentRequest that it must not send again, or whose source has left the policy.
+
+use axum::{Json, body::Bytes, extract::State, http::StatusCode};
+use igra_core::{DenialCode, SessionState, SessionView};
+use igra_events::{Request, RequestJson};
+use igra_tx::{PayloadHash, ProposalKind};
+
+use super::{Api, answers::EventAnswer, error::ApiError, handlers::explained};
+use crate::node::utc_now;
+
+/// A clock that is corrected may go back a little, so a deadline has passed for good only this much later.
+const CLOCK_MARGIN_SECONDS: u64 = 60;
+
+pub async fn look(State(api): State<Api>, body: Bytes) -> Result<Json<EventAnswer>, ApiError> {
+    let request = RequestJson::parse(&body)?.request()?;
+    if (api.verifier)().needs_token(&request.source) {
+        let message = format!("the source {:?} lacks api.withoutToken: true", request.source);
+        return Err(ApiError::new(StatusCode::FORBIDDEN, "forbidden", message).with("field", "source"));
+    }
+    let network = api.identity.network;
+    let (key, payload) = (request.event_key(network), request.payload_hash(&request.check(network)?));
+    let refusal =
+        |status, code, message| Err(ApiError::new(status, code, message).with("event", key.to_string()));
+    // This comes first. In the other order, the member could learn of the event between the two questions.
+    let may_have_missed = api.handle.may_have_missed(key).await?;
+    let session = api.handle.session(key).await?;
+
+    let is_over = request.deadline.is_some_and(|at| at.saturating_add(CLOCK_MARGIN_SECONDS) < utc_now().0);
+    let is_cancelled =
+        session.as_ref().and_then(|known| Some(known.denial.as_ref()?.code)) == Some(DenialCode::Cancelled);
+    let is_idle = session.as_ref().is_none_or(is_closed) && !may_have_missed;
+    match session.as_ref().map_or(Match::Nothing, |known| compare(known, &request, payload)) {
+        Match::Other => {
+            refusal(StatusCode::CONFLICT, "event_replayed", "this id came before with another request")
+        }
+        Match::Unconfirmed => refusal(
+            StatusCode::CONFLICT,
+            "payment_unknown",
+            "a transaction names this id, but this member does not know its amount and recipient",
+        ),
+        Match::Same | Match::Nothing if is_idle && is_cancelled => {
+            refusal(StatusCode::UNPROCESSABLE_ENTITY, "cancelled", "it was not paid, and it is cancelled")
+        }
+        Match::Same | Match::Nothing if is_idle && is_over => refusal(
+            StatusCode::UNPROCESSABLE_ENTITY,
+            "deadline_passed",
+            "it was not paid, and its deadline has passed",
+        ),
+        Match::Same => explained(&api, key).await,
+        Match::Nothing if may_have_missed => refusal(
+            StatusCode::NOT_FOUND,
+            "unknown_event",
+            "this member does not know all that the group has paid or approved",
+        ),
+        Match::Nothing => refusal(
+            StatusCode::NOT_FOUND,
+            "unknown_event",
+            "this member does not have it, and could still take it",
+        ),
+    }
+}
+
+/// How the event with a request's id compares with that request.
+enum Match {
+    Same,
+    Other,
+    /// The id was paid, and this member does not know with what.
+    Unconfirmed,
+    /// There is no event, or only an order that forbids it.
+    Nothing,
+}
+
+fn compare(known: &SessionView, request: &Request, payload: PayloadHash) -> Match {
+    let same_if = |is_same| if is_same { Match::Same } else { Match::Other };
+    match (known.payload, known.amount) {
+        (Some(first), _) => same_if(first == payload),
+        // The chain shows the amount and the recipient, but neither deadline nor memo.
+        (None, Some(amount)) => {
+            same_if(amount == request.amount && known.recipient.as_ref() == Some(&request.recipient))
+        }
+        (None, None) if is_closed(known) => Match::Nothing,
+        // A void ends every request with this id.
+        (None, None) if known.kind == Some(ProposalKind::Void) => Match::Same,
+        (None, None) => Match::Unconfirmed,
+    }
+}
+
+/// Whether only a note is left of the event. An open event has its source.
+fn is_closed(known: &SessionView) -> bool {
+    known.source.is_none() && matches!(known.state, SessionState::Expired | SessionState::Denied)
+}
