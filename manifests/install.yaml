@@ -115,7 +115,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: 'The rules for a group''s payments: what it may pay, and who may ask'
+        description: 'The rules for a group''s payments: what it may pay, and who may ask. This version has 83 fields'
         properties:
           metadata:
             properties:
@@ -794,7 +794,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: One payment of a SignerGroup. Deleting it does not cancel the payment
+        description: One payment of a SignerGroup. Deleting it does not cancel the payment. This version has 29 fields
         properties:
           metadata:
             properties:
@@ -938,7 +938,8 @@ spec:
               state:
                 default: ''
                 description: |-
-                  `pending` until a member has answered, `refused` if none took it, `conflict` if its id came before with another
+                  `pending` until a member has answered, `denied` if none took it, `refused` once none can ever pay it, `unknown` if
+                  the members here cannot say whether it was or will be paid, `conflict` if its id came before with another
                   request, `voiding` while a void is not final, and otherwise its state in the signers' API.
                 type: string
               transaction:
@@ -1012,7 +1013,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: An m-of-n Kaspa multisig wallet and its signers
+        description: An m-of-n Kaspa multisig wallet and its signers. This version has 424 fields
         properties:
           metadata:
             properties:
@@ -3012,6 +3013,13 @@ spec:
               readyMembers:
                 description: How many of the local members are ready, for example `2/3`. Members in other clusters are not counted.
                 type: string
+              requestSources:
+                description: |-
+                  The sources that take PaymentRequests, and all that did before. The operator sends no request whose id a former
+                  one has used.
+                items:
+                  type: string
+                type: array
               threshold:
                 description: m and n, for example `2-of-3`.
                 type: string
@@ -3222,6 +3230,7 @@ spec:
           capabilities: {drop: [ALL]}
         args:
         - run
+        - --refuse-unknown-fields
         - --lease=igra-system/igra-operator
         - --signer-image=igra.dev/signer:0.1.0
         - --log-format=json
@@ -3502,6 +3511,74 @@ spec:
       'kubectl annotate crd %s --overwrite igra.dev/confirm-delete=%s')
       .format([oldObject.metadata.name, oldObject.metadata.name])
 ---
+# Source: igra-operator/templates/admission-rollback.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: older-definition.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: igra-operator-0.1.0
+  annotations: {helm.sh/resource-policy: keep}
+spec:
+  matchConstraints:
+    resourceRules:
+    - apiGroups: [apiextensions.k8s.io]
+      apiVersions: [v1]
+      resources: [customresourcedefinitions]
+      resourceNames: [signergroups.igra.dev, grouppolicies.igra.dev, paymentrequests.igra.dev]
+      operations: [UPDATE]
+  variables:
+  # The description of a schema ends with the number of its fields, which only grows. Without one, it counts as 0.
+  - name: fields
+    expression: >-
+      [oldObject, object].map(it, it.spec.versions[0].schema.openAPIV3Schema.?description.orValue(''))
+      .map(text, int('0' + string(text).find('[0-9]+ fields$').split(' ')[0]))
+  validations:
+  - expression: variables.fields[1] >= variables.fields[0]
+    reason: Forbidden
+    message: >-
+      this definition is older than the installed one, so the API server would erase the fields that it lacks, limits
+      among them. Read "Go back" in docs/reference/changes.md. To accept the loss, first run: kubectl delete validatingadmissionpolicybinding older-definition.igra-operator.igra-system
+---
+# Source: igra-operator/templates/admission-rollback.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: older-operator.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: igra-operator-0.1.0
+  annotations: {helm.sh/resource-policy: keep}
+spec:
+  matchConstraints:
+    resourceRules:
+    - apiGroups: [apps]
+      apiVersions: [v1]
+      resources: [deployments]
+      resourceNames: [igra-operator]
+      operations: [CREATE, UPDATE]
+    namespaceSelector:
+      matchLabels: {kubernetes.io/metadata.name: "igra-system"}
+  matchConditions:
+  # An older operator still runs while this chart is being installed over it, and it may be scaled or deleted.
+  - name: new-or-strict
+    expression: >-
+      oldObject == null ||
+      oldObject.spec.template.spec.containers.exists(it, '--refuse-unknown-fields' in it.?args.orValue([]))
+  validations:
+  - expression: object.spec.template.spec.containers.exists(it, '--refuse-unknown-fields' in it.?args.orValue([]))
+    reason: Forbidden
+    message: >-
+      this older operator ignores the fields of a policy that it does not know, so limits would stop working.
+      Read "Go back" in docs/reference/changes.md. To accept the loss, first run: kubectl delete validatingadmissionpolicybinding older-operator.igra-operator.igra-system
+---
 # Source: igra-operator/templates/admission-bounds.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -3627,4 +3704,36 @@ metadata:
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: delete-definition.igra-operator.igra-system
+  validationActions: [Deny]
+---
+# Source: igra-operator/templates/admission-rollback.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: older-definition.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: igra-operator-0.1.0
+  annotations: {helm.sh/resource-policy: keep}
+spec:
+  policyName: older-definition.igra-operator.igra-system
+  validationActions: [Deny]
+---
+# Source: igra-operator/templates/admission-rollback.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: older-operator.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: igra-operator-0.1.0
+  annotations: {helm.sh/resource-policy: keep}
+spec:
+  policyName: older-operator.igra-operator.igra-system
   validationActions: [Deny]

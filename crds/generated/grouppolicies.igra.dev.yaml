@@ -36,7 +36,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: 'The rules for a group''s payments: what it may pay, and who may ask'
+        description: 'The rules for a group''s payments: what it may pay, and who may ask. This version has 83 fields'
         properties:
           metadata:
             properties:

@@ -51,9 +51,18 @@ fn finished(mut crd: CustomResourceDefinition, name: Value) -> CustomResourceDef
         let mut value = serde_json::to_value(&*schema).expect("a schema is JSON");
         simplify(&mut value);
         value["properties"]["metadata"] = json!({"type": "object", "properties": {"name": name}});
+        // The chart's guard against a rollback compares this number. A released field is never removed, so it only grows.
+        let (about, fields) = (value["description"].as_str().unwrap_or_default(), count_fields(&value));
+        value["description"] = format!("{about}. This version has {fields} fields").into();
         *schema = serde_json::from_value(value).expect("a schema that was simplified is still one");
     }
     crd
+}
+
+fn count_fields(schema: &Value) -> usize {
+    let fields = schema["properties"].as_object().into_iter().flat_map(|fields| fields.values());
+    let inner = ["items", "additionalProperties"].into_iter().filter_map(|key| schema.get(key));
+    fields.map(|field| 1 + count_fields(field)).chain(inner.map(count_fields)).sum()
 }
 
 /// Replaces Rust's integer formats, which the API server does not know. Removes `nullable`, because with it a field

@@ -39,6 +39,10 @@ enum Command {
         /// A level, or a filter, for example info,igra_operator=debug.
         #[arg(long, default_value = "info")]
         log_level: String,
+        /// This version always refuses a resource with a field that it does not know. The chart passes the flag so that a
+        /// version that would ignore such a field does not start.
+        #[arg(long)]
+        refuse_unknown_fields: bool,
     },
     /// Test an installation: rights, definitions and leader. Run it with the operator's account.
     Check(Reach),
@@ -88,6 +92,7 @@ impl Cli {
                 admin,
                 log_format,
                 log_level,
+                refuse_unknown_fields: _,
             } => {
                 start_log(log_format, &log_level)?;
                 // One thread is enough, because the operator mostly waits for the API server.

@@ -26,6 +26,7 @@ spec:
         {{- include "igra-operator.container" . | nindent 8 }}
         args:
         - run
+        - --refuse-unknown-fields
         {{- include "igra-operator.reach" . | nindent 8 }}
         - --signer-image={{ .Values.signerImage }}
         {{- range .Values.signerImages }}

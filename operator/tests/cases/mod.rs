@@ -9,6 +9,7 @@ mod keys;
 mod payments;
 mod refusals;
 mod repair;
+mod rollback;
 mod settings;
 mod unreadable;
 
@@ -46,6 +47,7 @@ pub fn all() -> Vec<(&'static str, Case)> {
     cases.extend(unreadable::cases());
     cases.extend(settings::cases());
     cases.extend(admission::cases());
+    cases.extend(rollback::cases());
     cases.extend(crashes::cases());
     cases
 }

@@ -17,7 +17,7 @@ use kube::{
 };
 use tempfile::TempDir;
 
-pub use chart::{IMAGE, NEXT_IMAGE};
+pub use chart::{CHART, IMAGE, NEXT_IMAGE};
 
 /// How long a test waits for a change.
 pub const PATIENCE: Duration = Duration::from_secs(60);

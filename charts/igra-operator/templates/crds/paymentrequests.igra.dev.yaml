@@ -43,7 +43,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: One payment of a SignerGroup. Deleting it does not cancel the payment
+        description: One payment of a SignerGroup. Deleting it does not cancel the payment. This version has 29 fields
         properties:
           metadata:
             properties:
@@ -187,7 +187,8 @@ spec:
               state:
                 default: ''
                 description: |-
-                  `pending` until a member has answered, `refused` if none took it, `conflict` if its id came before with another
+                  `pending` until a member has answered, `denied` if none took it, `refused` once none can ever pay it, `unknown` if
+                  the members here cannot say whether it was or will be paid, `conflict` if its id came before with another
                   request, `voiding` while a void is not final, and otherwise its state in the signers' API.
                 type: string
               transaction:
