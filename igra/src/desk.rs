@@ -120,8 +120,16 @@ impl Desk {
     /// The sources that the members remember and the policy has no more. The present source may be one of them under a new
     /// name, and then the signers would pay its ids again.
     pub async fn former_sources(&mut self) -> Result<BTreeSet<String>> {
-        let known = identities(&mut self.signers).await?.into_iter().flat_map(|identity| identity.sources);
-        Ok(known.filter(|name| !self.rules.has_source(name)).collect())
+        Ok(self.known_sources().await?.filter(|name| !self.rules.has_source(name)).collect())
+    }
+
+    /// The sources that the policy has. A source may be renamed in two steps, and then both names are among them.
+    pub async fn present_sources(&mut self) -> Result<BTreeSet<String>> {
+        Ok(self.known_sources().await?.filter(|name| self.rules.has_source(name)).collect())
+    }
+
+    async fn known_sources(&mut self) -> Result<impl Iterator<Item = String> + use<>> {
+        Ok(identities(&mut self.signers).await?.into_iter().flat_map(|identity| identity.sources))
     }
 }
 

@@ -11,7 +11,8 @@ use crate::{
     signer::Refused,
 };
 
-/// What each member has under the request's id. Fails if the id is new to its source, but was used under a former one.
+/// What each member has under the request's id. Fails if the id is new to its source, but was used under a former one,
+/// or for the same payment under another one.
 pub async fn find(desk: &mut Desk, request: &Request) -> Result<Vec<Event>> {
     let former = desk.former_sources().await?;
     let events = ask_all(desk, &request.source, &request.id).await?;
@@ -23,10 +24,23 @@ pub async fn find(desk: &mut Desk, request: &Request) -> Result<Vec<Event>> {
             bail!(Renamed(under_former_source(&request.id, source, event)));
         }
     }
+    let others = desk.present_sources().await?;
+    for source in others.iter().filter(|source| events.is_empty() && **source != request.source) {
+        let is_twin = |event: &Event| {
+            event.state != SessionState::Void && event.moves_same_money(request) == Some(true)
+        };
+        if ask_all(desk, source, &request.id).await?.iter().any(is_twin) {
+            bail!(Renamed(format!(
+                "the source {source} has the id {} with the same address and amount. Go on there with --source {source}. A \
+                 second payment needs a new id",
+                request.id
+            )));
+        }
+    }
     Ok(events)
 }
 
-/// The id was used under a source that the policy has no more.
+/// The id was used under another source.
 #[derive(Debug)]
 pub struct Renamed(String);
 

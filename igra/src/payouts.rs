@@ -135,6 +135,7 @@ async fn check_and_show(
     if !options.allow_repeats {
         list::refuse(repeats::in_results(payments, &results.left))?;
         list::refuse(repeats::in_group(payments, desk).await?)?;
+        list::refuse(repeats::vanished(payments))?;
     }
     let (balance, shortages) = check::shortages(payments, desk).await?;
     drop(progress);

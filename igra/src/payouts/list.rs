@@ -51,6 +51,8 @@ pub enum Recorded {
     Nothing,
     /// It was in the list before.
     Seen,
+    /// A member had taken it, and it had not ended.
+    Sent,
     /// It was paid, with another address, amount or memo.
     OtherPayment,
 }

@@ -15,8 +15,8 @@ use super::{
 };
 use crate::desk::Desk;
 
-/// The group is asked for the other spellings of this many ids. One match is enough to stop the list.
-const PROBED_IDS: usize = 8;
+/// The group is asked about this many lines, spread over the whole list. One match is enough to stop the list.
+const PROBED_LINES: usize = 256;
 /// The most digits of such a spelling.
 const WIDEST: usize = 12;
 
@@ -53,27 +53,55 @@ pub fn in_results(payments: &[Payment], left: &[Fate]) -> Vec<Problem> {
     repeats.collect()
 }
 
-/// The new lines that the group has with more or fewer leading zeros. This also works for a list that was saved under
-/// another name, and so has no results.
+/// The lines that were on their way at the last run, and that no member knows. A spreadsheet may have changed their ids
+/// in the list and in the results alike.
+pub fn vanished(payments: &[Payment]) -> Vec<Problem> {
+    let vanished =
+        payments.iter().filter(|payment| payment.state.is_none() && payment.recorded == Recorded::Sent);
+    let problem = |Payment { line, request, .. }: &Payment| {
+        let problem = format!(
+            "the results say that the id {} was sent, but no member here knows it. If a spreadsheet has changed the ids, \
+             restore them. To send it as it is, add --allow-repeats",
+            request.id
+        );
+        (*line, problem)
+    };
+    vanished.map(problem).collect()
+}
+
+/// The lines that are new to the group, and that it has with more or fewer leading zeros, or under another source. This
+/// also works for a list that was saved under another name, and so has no results.
 pub async fn in_group(payments: &[Payment], desk: &mut Desk) -> Result<Vec<Problem>> {
-    let numbered =
-        payments.iter().filter(|payment| is_new(payment) && payment.request.id.parse::<u64>().is_ok());
-    let spellings = numbered.take(PROBED_IDS).flat_map(|payment| {
-        let number = payment.request.id.trim_start_matches('0');
-        (number.len().max(1)..=WIDEST).map(move |width| (payment, format!("{number:0>width$}")))
-    });
-    let spellings = Vec::from_iter(spellings);
-    let keys =
-        spellings.iter().map(|(payment, id)| event_key(desk.wallet.network, &payment.request.source, id));
+    let new = Vec::from_iter(payments.iter().filter(|payment| payment.state.is_none()));
+    let probed = new.iter().step_by(new.len().div_ceil(PROBED_LINES).max(1));
+    let sources = desk.present_sources().await?;
+    let twins = Vec::from_iter(probed.flat_map(|payment| {
+        let Request { source, id, .. } = &payment.request;
+        let elsewhere = sources.iter().filter(move |other| *other != source).map(|other| (other, id.clone()));
+        let twins = spellings(id).map(move |id| (source, id)).chain(elsewhere);
+        twins.map(move |(source, id)| (*payment, source, id))
+    }));
+    let keys = twins.iter().map(|(_, source, id)| event_key(desk.wallet.network, source, id));
     let (asked, mut problems) = (keys.zip(0..).collect(), Vec::new());
     batches::look_up(&mut desk.signers, asked, |at, event| {
-        let (Payment { line, request, .. }, old) = &spellings[at];
+        let (Payment { line, request, .. }, source, id) = &twins[at];
         if event.state != SessionState::Void && event.moves_same_money(request) != Some(false) {
-            problems.push((*line, problem(&request.id, old)));
+            let old =
+                if **source == request.source { id.clone() } else { format!("{id} of the source {source}") };
+            problems.push((*line, problem(&request.id, &old)));
         }
     })
     .await?;
+    problems.sort();
     Ok(problems)
+}
+
+/// A number with more or fewer leading zeros.
+fn spellings(id: &str) -> impl Iterator<Item = String> {
+    let number = id.trim_start_matches('0');
+    let widths =
+        (number.len().max(1)..=WIDEST).filter(|width| *width != id.len() && id.parse::<u64>().is_ok());
+    widths.map(move |width| format!("{number:0>width$}"))
 }
 
 fn is_new(payment: &Payment) -> bool {

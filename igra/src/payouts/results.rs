@@ -144,7 +144,12 @@ impl Results {
         if is_former {
             self.former_sources.insert(source.to_owned());
         }
-        payment.recorded = Recorded::Seen;
+        let is_under_way = |state| {
+            state == SessionState::Verified
+                || (SessionState::Approved..=SessionState::Accepted).contains(&state)
+        };
+        payment.recorded =
+            if fate.state().is_some_and(is_under_way) { Recorded::Sent } else { Recorded::Seen };
         if !fate.state().is_some_and(is_done) {
             return Ok(());
         }

@@ -27,6 +27,20 @@ async fn a_list_is_paid_once_after_a_spreadsheet_saved_it_and_after_its_source_w
             "{refusal}"
         );
     }
+    let on_top = String::from_iter((10..20).map(|id| format!("{id},@,7\n")));
+    let longer = format!("id,address,amount\n{on_top}1,@,5\n");
+    assert!(
+        pay_list(&world, "longer.csv", &longer, "").await.unwrap_err().contains("repeats the payment 001")
+    );
+    let results = fs::read_to_string(world.fleet.folder().join("may.results.csv")).unwrap();
+    let resaved = |text: &str| text.replace("001,", "1-May,").replace("002,", "2-May,");
+    fs::write(
+        world.fleet.folder().join("both.results.csv"),
+        resaved(&results).replace("settled", "submitted").replace(",paid,", ",submitted,"),
+    )
+    .unwrap();
+    let refusal = pay_list(&world, "both.csv", &resaved(list), "").await.unwrap_err();
+    assert!(refusal.contains("the id 1-May was sent, but no member here knows it"), "{refusal}");
     rename_source(&world).await;
     for file in ["may.csv", "copy.csv"] {
         assert_eq!(pay_list(&world, file, list, "").await.unwrap()["paidEarlier"], 2);
@@ -38,6 +52,26 @@ async fn a_list_is_paid_once_after_a_spreadsheet_saved_it_and_after_its_source_w
     let report = pay_list(&world, "may.csv", &list.replace("002", "003"), "--allow-repeats").await.unwrap();
     assert_eq!((&report["settled"], &report["paidEarlier"]), (&json!(1), &json!(1)));
     assert_eq!(received(&world).await, ["5", "6", "6"]);
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_payment_is_not_made_again_under_a_second_name_of_its_source() {
+    let mut world = World::prepare(World::node().await, Plan::default()).await;
+    let twin = |policy: &mut PolicyFile| {
+        policy.sources.push(SourceRule { name: "counter".to_owned(), ..policy.sources[0].clone() })
+    };
+    world.fleet.change_policy(twin).unwrap();
+    world.begin(&[FUNDS]).await;
+    pay(&world, "@ 5 --id rent --source devnet").await.unwrap();
+
+    let single = pay(&world, "@ 5 --id rent --source counter").await;
+    let list = pay_list(&world, "rent.csv", "id,address,amount\nrent,@,5\n", "--source counter").await;
+
+    for refusal in [single.unwrap_err(), list.unwrap_err()] {
+        assert!(refusal.contains("source devnet"), "{refusal}");
+    }
+    assert_eq!(received(&world).await, ["5"]);
     world.stop().await;
 }
 
