@@ -21,6 +21,8 @@ pub(crate) struct Chain {
     pub view: ChainView,
     /// The node answers and is synced.
     pub synced: bool,
+    /// It has been so at some time since this process started.
+    pub was_synced: bool,
     /// DAA score of the virtual block at the last chain update.
     pub tip_daa: u64,
     /// DAA score of the last block that the node reported.
@@ -77,6 +79,7 @@ impl Chain {
         let mut chain = Self {
             view,
             synced: false,
+            was_synced: false,
             tip_daa: 0,
             followed: 0,
             accepted: BTreeMap::new(),
@@ -113,6 +116,7 @@ impl Chain {
         self.view.fee_rate = update.fee_rate;
         self.predecessor = update.predecessor.into_iter().map(|coin| (coin.outpoint, coin)).collect();
         (self.synced, self.moved_back) = (update.synced, false);
+        self.was_synced |= update.synced;
         self.leaving = keys_of_both(&self.view.coins, &self.spent).into_iter().collect();
         self.balance = sum(self.view.coins.values());
         (self.fit, self.funds) = (None, None);

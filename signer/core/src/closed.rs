@@ -159,7 +159,7 @@ impl<R: Rules> Coordinator<R> {
     pub(crate) fn closed_as_shown(&self, event: &EventKey) -> Option<Closed> {
         let note = self.closed(event)?;
         let kept = note.event.as_ref().filter(|_| note.objection.cancelled.is_none());
-        let denial = kept.and_then(|kept| self.may_be_paid(kept)).unwrap_or(note.denial);
+        let denial = kept.and_then(|kept| self.may_be_paid_in_time(kept)).unwrap_or(note.denial);
         Some(Closed { denial, ..note })
     }
 

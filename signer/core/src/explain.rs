@@ -329,13 +329,12 @@ impl Case<'_> {
     }
 
     fn without_history(&self) -> String {
-        let next = match self.group.lacks_history && self.group.quarantine.is_none() {
-            true => {
-                "if your books or a block explorer show that it was not, say so at each member with `igra-signer unpaid`"
-            }
-            false => {
-                "the other members may still tell that, and if they cannot, `igra-signer quarantine status` shows what to do"
-            }
+        let next = if !self.group.node_synced {
+            "its Kaspa node may show that once it is synced"
+        } else if self.group.lacks_history && self.group.quarantine.is_none() {
+            "if your books or a block explorer show that it was not, say so at each member with `igra-signer unpaid`"
+        } else {
+            "the other members may still tell that, and if they cannot, `igra-signer quarantine status` shows what to do"
         };
         format!(
             "{} lacks a part of the group's history, and this id may have been paid in it: do not ask under a new id; {next}.",
@@ -376,7 +375,7 @@ impl Case<'_> {
         if self.event.contradicted {
             return Explanation::new(
                 Reason::Contradicted,
-                "Members received different payments under its id, and too few of them the same one: cancel it, and ask again \
+                "Members received different payments under its id, and too few of them the same one: cancel it at every member, and ask again \
                  under a new id.",
             );
         }

@@ -62,11 +62,6 @@ impl Gaps {
         self.0.iter().find(|gap| gap.known < Known::Told).copied()
     }
 
-    /// Whether a DAA score lies in an open gap.
-    pub(crate) fn is_open_at(&self, daa_score: u64) -> bool {
-        self.0.iter().any(|gap| gap.known == Known::Not && (gap.from..=gap.to).contains(&daa_score))
-    }
-
     /// Closes the gaps within an interval, because all events that ended there are known.
     pub(crate) fn close(&mut self, from: u64, to: u64) {
         let within = |gap: &&mut Gap| from <= gap.from && gap.to <= to;
@@ -127,7 +122,7 @@ impl<R: Rules> Coordinator<R> {
         self.chain.after_gap = true;
         step.writes.push(Row::gaps(&self.gaps));
         self.histories.clear();
-        self.doubt_coins(step);
+        self.doubt_coins(from, step);
     }
 
     /// The DAA score up to which this signer has followed the chain at final depth, and knows everything that ended.

@@ -110,14 +110,16 @@ impl Histories {
 
 impl<R: Rules> Coordinator<R> {
     /// The interval about which other members are asked. If this signer waits for a move of the predecessor that its
-    /// node no longer shows, it is the time before the node's memory. Otherwise it is the first open gap, or the first
-    /// one that an administrator closed. Without a gap it is the time before the node's memory, if this signer assumed
+    /// node no longer shows, it is the time before the node's memory. Otherwise it is a gap: one that leaves coins
+    /// unexplained, the first open one, or the first that an administrator closed.
+    /// Without a gap it is the time before the node's memory, if this signer assumed
     /// that its group was new.
     fn wanted_history(&self) -> Option<Gap> {
         let before = |to| Gap { from: 0, to, known: Known::Not };
         let assumed = || self.assumed_through().map(before);
         let released = || self.gaps.first_untold().filter(|_| self.quarantine.is_none());
-        self.unseen_move().map(before).or_else(|| self.gaps.open()).or_else(released).or_else(assumed)
+        let open = || self.doubted_gap().or_else(|| self.gaps.open());
+        self.unseen_move().map(before).or_else(open).or_else(released).or_else(assumed)
     }
 
     /// Whether this signer cannot go on without an answer.
@@ -213,7 +215,8 @@ impl<R: Rules> Coordinator<R> {
         // no quorum pays an event of it again.
         if self.histories.pages.len() + 1 == usize::from(self.group.threshold().members())
             && self.histories.pages.len() < self.believed_from()
-            && self.gaps.open() == Some(gap)
+            && self.doubted_gap() == Some(gap)
+            && self.gaps.end() == Some(gap.to)
         {
             self.end_comparison(step);
         }
@@ -317,7 +320,7 @@ impl<R: Rules> Coordinator<R> {
         self.gaps.close(from, to);
         self.histories.clear();
         step.writes.push(Row::gaps(&self.gaps));
-        if self.gaps.open().is_none() {
+        if self.doubted_gap().is_none() {
             self.end_comparison(step);
         }
         self.note_told(from, to, step);
@@ -386,7 +389,7 @@ impl<R: Rules> Coordinator<R> {
         self.assumed_through().max(self.released_through())
     }
 
-    fn assumed_through(&self) -> Option<u64> {
+    pub(crate) fn assumed_through(&self) -> Option<u64> {
         match self.first_start {
             FirstStart::Assumed { unseen } => Some(unseen),
             FirstStart::Undecided | FirstStart::Decided => None,

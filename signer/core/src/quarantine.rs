@@ -193,6 +193,9 @@ impl<R: Rules> Coordinator<R> {
             // The node has shown no coins, so there is no history to miss, unless the wallet was emptied before.
             self.first_start =
                 self.gaps.untold().map_or(FirstStart::Decided, |unseen| FirstStart::Assumed { unseen });
+            if let FirstStart::Assumed { unseen } = self.first_start {
+                self.lose_history(unseen, step);
+            }
             self.gaps = Gaps::default();
             step.writes.push(Row::gaps(&self.gaps));
         }

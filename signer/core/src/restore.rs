@@ -47,6 +47,7 @@ impl<R: Rules> Coordinator<R> {
         let (inherited, is_new, is_behind) = (records.inheritance, records.epoch == 0, records.is_behind);
         coordinator.load(records, &mut step);
         coordinator.inherit(inherited, is_new, &mut step);
+        coordinator.recall_release(&mut step);
         coordinator.suspect_at_start(warnings, &mut step);
         if is_behind {
             coordinator.suspect(QuarantineCause::StoreBehind, &mut step);

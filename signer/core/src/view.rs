@@ -135,7 +135,7 @@ pub struct GroupView {
     pub interventions: Vec<Intervention>,
     /// The quarantine, if this signer's store may have lost promises.
     pub quarantine: Option<QuarantineView>,
-    /// Whether this signer was released without its history, and holds the requests that nobody has called unpaid.
+    /// Whether this signer goes on without its history, and holds the requests that nobody has called unpaid.
     pub lacks_history: bool,
     /// The tags that the group's transactions carry for members in quarantine.
     pub tags: BTreeSet<Tag>,

@@ -167,7 +167,7 @@ pub struct GroupAnswer {
     halt: Option<Halt>,
     /// Why this member's store may have lost promises, and what the recovery sweep waits for.
     quarantine: Option<QuarantineView>,
-    /// Whether this member was released without its history, and holds the requests that nobody has called unpaid.
+    /// Whether this member goes on without its history, and holds the requests that nobody has called unpaid.
     lacks_history: bool,
     /// The tags that the group's transactions carry for members in quarantine.
     tags: BTreeSet<Tag>,

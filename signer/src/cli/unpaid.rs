@@ -16,7 +16,7 @@ pub const EXAMPLES: &str = "Examples:
   igra-signer unpaid --reason \"anna: we use this prefix from today on\" --source desk '2027-*'
   igra-signer unpaid --reason \"anna: no coin ever left this wallet\" '*'
 
-A signer that was released without its history cannot tell a new request from one that the group has paid. So it holds them all.
+A signer without its history cannot tell a new request from one that the group has paid. So it holds them all.
 Give this order at each member. It counts for requests that wait, and for those that come later. If you name an id that was
 paid, it is paid again.";
 

@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 use borsh::{BorshDeserialize, BorshSerialize};
 use igra_tx::{Outpoint, Script, TransactionId};
 
+use super::{Gap, Known};
 use crate::{
     Coordinator, QuarantineCause, Row, Step,
     records::ChainRecord,
@@ -36,9 +37,12 @@ pub(crate) enum Comparison {
     #[default]
     Over,
     /// The node has shown no wallet yet that known transactions explain.
-    Open,
-    /// The chain showed a transaction of the group that spends an unknown coin. No wallet can explain that.
-    Failed,
+    Open {
+        /// The DAA score at which the gap begins. Earlier gaps have been compared.
+        from: u64,
+        /// The chain showed a transaction of the group that spends an unknown coin. No wallet can explain that.
+        has_failed: bool,
+    },
 }
 
 /// Whether known transactions explain the difference between two sets of coins. `is_spent` says that one of them spends
@@ -56,11 +60,6 @@ pub fn coins_are_explained(
 impl KnownCoins {
     pub(crate) fn restore(coins: BTreeSet<Outpoint>, comparison: Comparison) -> Self {
         Self { coins, comparison, asked: None }
-    }
-
-    /// Whether the group may have paid in a gap, as far as the coins have shown yet.
-    pub(crate) fn are_in_doubt(&self) -> bool {
-        self.comparison != Comparison::Over
     }
 
     /// Whether the last wallet had coins that no known transaction explains.
@@ -113,11 +112,17 @@ impl<R: Rules> Coordinator<R> {
         }
     }
 
-    /// Opens a comparison, because there is a new gap.
-    pub(crate) fn doubt_coins(&mut self, step: &mut Step) {
-        if R::holds(Rule::CoinsCompared) && !self.known_coins.are_in_doubt() {
-            self.known_coins.set(Comparison::Open, step);
+    /// Opens a comparison, because a new gap begins at this DAA score.
+    pub(crate) fn doubt_coins(&mut self, from: u64, step: &mut Step) {
+        if R::holds(Rule::CoinsCompared) && self.known_coins.comparison == Comparison::Over {
+            self.known_coins.set(Comparison::Open { from, has_failed: false }, step);
         }
+    }
+
+    /// The first open gap in which the group may have paid, as far as the coins have shown yet.
+    pub(crate) fn doubted_gap(&self) -> Option<Gap> {
+        let Comparison::Open { from, .. } = self.known_coins.comparison else { return None };
+        self.gaps.0.iter().find(|gap| gap.known == Known::Not && gap.to > from).copied()
     }
 
     /// Ends the comparison: the coins are explained, the gap is closed, or a quarantine has begun.
@@ -129,8 +134,10 @@ impl<R: Rules> Coordinator<R> {
     pub(crate) fn compare_spends(&mut self, spends: &[Outpoint], step: &mut Step) {
         let is_known =
             |coin: &Outpoint| self.known_coins.coins.contains(coin) || self.is_known(&coin.transaction);
-        if self.known_coins.comparison == Comparison::Open && !spends.iter().all(is_known) {
-            self.known_coins.set(Comparison::Failed, step);
+        if let Comparison::Open { from, has_failed: false } = self.known_coins.comparison
+            && !spends.iter().all(is_known)
+        {
+            self.known_coins.set(Comparison::Open { from, has_failed: true }, step);
         }
     }
 
@@ -139,13 +146,11 @@ impl<R: Rules> Coordinator<R> {
         if !self.chain.synced {
             return;
         }
-        if self.known_coins.are_in_doubt() {
-            if self.quarantine.is_none() && self.gaps.open().is_some() && !self.is_wallet_explained() {
-                self.known_coins.asked.get_or_insert(0);
-                return;
-            }
-            self.end_comparison(step);
+        if self.quarantine.is_none() && self.doubted_gap().is_some_and(|gap| !self.is_wallet_explained(gap)) {
+            self.known_coins.asked.get_or_insert(0);
+            return;
         }
+        self.end_comparison(step);
         let (shown, known) = (&self.chain.view.coins, &self.known_coins.coins);
         if shown.keys().eq(known) {
             return;
@@ -171,17 +176,18 @@ impl<R: Rules> Coordinator<R> {
         }
     }
 
-    fn is_wallet_explained(&self) -> bool {
+    fn is_wallet_explained(&self, gap: Gap) -> bool {
         let wallet = &self.chain.view.coins;
         // A deposit looks like change, unless it is a miner's reward or too small to be change.
         let is_harmless = |outpoint: &Outpoint| {
             let may_be_change = wallet.get(outpoint).is_some_and(|coin| {
-                !coin.coinbase && coin.amount >= self.group.dust() && self.gaps.is_open_at(coin.daa_score)
+                let is_of_gap = coin.daa_score >= gap.from && self.gaps.contains(coin.daa_score);
+                is_of_gap && !coin.coinbase && coin.amount >= self.group.dust()
             });
             !may_be_change || self.is_known(&outpoint.transaction)
         };
         let shown = wallet.keys().copied().collect();
-        self.known_coins.comparison != Comparison::Failed
+        !matches!(self.known_coins.comparison, Comparison::Open { has_failed: true, .. })
             && coins_are_explained(&self.known_coins.coins, &shown, |coin| self.is_spent(coin), is_harmless)
     }
 

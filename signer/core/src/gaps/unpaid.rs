@@ -18,7 +18,8 @@ const MAX_IDS: usize = 10_000;
 /// An id that ends with this stands for all ids that begin like it.
 const ANY: &str = "*";
 
-/// The record that an administrator released this signer without its history.
+/// The record that this signer goes on without its history. An administrator released it, or its store is new beside an
+/// empty wallet whose keys are older than its node's memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(crate) struct LostHistory {
     /// The gaps that begin up to this DAA score are lost.
@@ -44,12 +45,15 @@ impl<R: Rules> Coordinator<R> {
     /// The reason to hold an event that may have been paid in a gap.
     pub(crate) fn may_be_paid(&self, event: &VerifiedEvent) -> Option<Denial> {
         let is_lost = || self.lost_history().is_some_and(|lost| !lost.is_unpaid(event));
-        (R::holds(Rule::UnknownHeld) && (self.awaits_history() || is_lost())).then(|| {
-            Denial::new(DenialCode::MayBePaid, "history", "incomplete", "an id that is known to be unpaid")
-        })
+        (R::holds(Rule::UnknownHeld) && (self.awaits_history() || is_lost())).then(hold)
     }
 
-    /// Whether new requests wait for a person, because this signer was released without its history.
+    /// The same for an event whose deadline has passed. After a start, only the chain can show that there is no gap.
+    pub(crate) fn may_be_paid_in_time(&self, event: &VerifiedEvent) -> Option<Denial> {
+        self.may_be_paid(event).or_else(|| (!self.chain.was_synced).then(hold))
+    }
+
+    /// Whether new requests wait for a person, because this signer goes on without its history.
     pub(crate) fn lacks_history(&self) -> bool {
         self.lost_history().is_some_and(|lost| !lost.names(None, ANY.to_owned()))
     }
@@ -65,6 +69,16 @@ impl<R: Rules> Coordinator<R> {
         let through = through.max(self.lost.as_ref().map_or(0, |lost| lost.through));
         let lost = self.lost.insert(LostHistory { through, unpaid: BTreeSet::new() });
         step.writes.push(Row::lost_history(lost));
+    }
+
+    /// Up to version 9 of the records, a release held nothing and left only its intervention.
+    pub(crate) fn recall_release(&mut self, step: &mut Step) {
+        let was_released =
+            self.interventions.iter().any(|order| order.kind == InterventionKind::QuarantineReleased);
+        let gap = self.gaps.0.iter().rfind(|gap| was_released && gap.known == Known::OnWord);
+        if self.lost.is_none() && (gap.is_some() || self.lacks_predecessors_history()) {
+            self.lose_history(gap.map_or(0, |gap| gap.to), step);
+        }
     }
 
     /// Takes an administrator's word that the group has not paid these ids.
@@ -97,14 +111,20 @@ impl<R: Rules> Coordinator<R> {
 
     /// Whether the group may have paid in an open gap.
     fn awaits_history(&self) -> bool {
-        (self.quarantine.is_some() || self.known_coins.are_in_doubt()) && self.gaps.open().is_some()
+        self.doubted_gap().is_some() || self.quarantine.is_some() && self.gaps.open().is_some()
     }
 
     /// The record of the lost history, unless a member or a file has told that history since.
     fn lost_history(&self) -> Option<&LostHistory> {
         self.lost.as_ref().filter(|lost| {
             let mut untold = self.gaps.0.iter().filter(|gap| gap.known < Known::Told);
-            untold.any(|gap| gap.from <= lost.through) || self.lacks_predecessors_history()
+            untold.any(|gap| gap.from <= lost.through)
+                || self.lacks_predecessors_history()
+                || self.assumed_through().is_some()
         })
     }
+}
+
+fn hold() -> Denial {
+    Denial::new(DenialCode::MayBePaid, "history", "incomplete", "an id that is known to be unpaid")
 }

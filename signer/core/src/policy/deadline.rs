@@ -52,7 +52,11 @@ impl<R: Rules> Coordinator<R> {
         let verdict = self.policy.verdict(event, dates.seen, true, &self.volumes, beside, now);
         let is_denied = matches!(verdict, Verdict::Deny { .. });
         let passed = self.deadline_of(event, dates).filter(|deadline| now > *deadline);
-        if let Some(denial) = self.may_be_paid(event).filter(|_| !is_denied || passed.is_some()) {
+        let doubt = match passed {
+            Some(_) if !approved => self.may_be_paid_in_time(event),
+            Some(_) | None => self.may_be_paid(event).filter(|_| !is_denied),
+        };
+        if let Some(denial) = doubt {
             return Verdict::Hold { denial, until: None };
         }
         let is_ruled_out = is_denied && verdict.code() != Some(DenialCode::VolumeExceeded);

@@ -223,6 +223,7 @@ fn a_signer_with_a_new_store_learns_which_events_were_cancelled_or_expired() {
     assert_eq!((order.kind, &order.reason), (InterventionKind::ClosedElsewhere, &reason));
     assert!(order.about.starts_with("a page of 4 events with hash "), "{order:?}");
     new.restart();
+    new.wallet(Vec::new());
     let denied = |id| match new.coordinator.intake(&event(id), new.now) {
         Intake::Denied(denial) => Some(denial.code),
         _ => None,

@@ -196,6 +196,7 @@ fn payments_of_events_that_this_signer_never_saw_count_in_its_volumes() {
 
         signer.accept(2, 102, 200, &[&unseen]);
         signer.restart();
+        signer.wallet(Vec::new());
         signer.take(Input::Policy(limited));
         assert_eq!(state(&signer, &event(1)), SessionState::Held, "it is final");
         signer.now.utc.0 += 2 * 86_400;

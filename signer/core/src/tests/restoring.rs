@@ -318,3 +318,80 @@ fn a_release_without_a_gap_holds_nothing() {
 
     assert!(approves(&mut signer, &event(1)));
 }
+
+#[test]
+fn a_request_in_the_backup_does_not_expire_while_the_restored_node_catches_up() {
+    let (mut signer, waiting) = approver(Q2);
+    signer.now.utc.0 += 7 * 86_400;
+
+    signer.restart();
+    assert_eq!(state(&signer, &waiting), SessionState::Held);
+    signer.after(61_000);
+    assert_eq!(state(&signer, &waiting), SessionState::Held);
+    let left = coins(&signer, &[20, 30]);
+    comes_back(&mut signer, left);
+
+    assert_eq!(state(&signer, &waiting), SessionState::Held);
+}
+
+/// The signer has a gap up to `TODAY` that nobody told, and comes back to a second one, in which a coin was spent.
+/// Returns the question about the second gap.
+fn has_two_gaps(signer: &mut Signer) -> AskHistory {
+    comes_back(signer, coins(signer, &[10, 20, 30]));
+    signer.take(Input::Chain(tip_at(TODAY + 1_000)));
+    let gap = ChainUpdate { restarted: true, gapless: false, since_birthday: false, ..tip_at(2 * TODAY) };
+    signer.take(Input::Chain(gap));
+    signer.wallet_at(2 * TODAY, coins(signer, &[20, 30]));
+    AskHistory { from: TODAY + 1_000 - crate::test_kit::DEPTHS.final_, to: 2 * TODAY, after: None }
+}
+
+#[test]
+fn an_old_gap_that_nobody_can_tell_does_not_keep_a_member_from_asking_about_a_new_one() {
+    let mut signer = Signer::new(1, Q2);
+    let asked = has_two_gaps(&mut signer);
+
+    for from in [0, 2] {
+        signer.hear(from, &Message::History(History { asked, upto: None, moved: false, ended: Vec::new() }));
+    }
+    nobody_answers(&mut signer);
+
+    assert_eq!(causes(&signer), []);
+    assert!(approves(&mut signer, &event(1)));
+}
+
+#[test]
+fn answers_about_an_old_gap_do_not_end_the_doubt_about_a_new_one() {
+    let mut signer = Signer::of(group(3, 3, None), 1, policy());
+    has_two_gaps(&mut signer);
+
+    [0, 2].into_iter().for_each(|from| tells(&mut signer, from, Vec::new()));
+
+    assert!(!approves(&mut signer, &event(1)));
+}
+
+#[test]
+fn a_member_that_an_earlier_version_released_without_its_history_holds_requests_too() {
+    let mut signer = released();
+    signer.rows.remove(&(Family::Meta, b"lost_history".to_vec())).unwrap();
+
+    restarts(&mut signer);
+
+    assert!(!approves(&mut signer, &event(1)));
+}
+
+#[test]
+fn a_new_store_beside_an_emptied_wallet_holds_requests_if_its_key_is_older_than_the_nodes_memory() {
+    for since_birthday in [false, true] {
+        let mut signer = Signer::new(1, Q2);
+        signer.rows.clear();
+        signer.restart();
+        signer.take(Input::Chain(ChainUpdate { gapless: false, since_birthday, ..tip_at(TODAY) }));
+        signer.wallet_at(TODAY, Vec::new());
+
+        signer.wallet_at(TODAY, coins(&signer, &[20]));
+
+        assert_eq!(approves(&mut signer, &event(1)), since_birthday);
+        unpaid(&mut signer, None, &["*"]);
+        assert!(approves(&mut signer, &event(1)));
+    }
+}

@@ -89,6 +89,16 @@ impl World {
         self.ready().await;
         self.fund(coins).await;
         self.fleet.await_coins(coins.len(), PATIENCE).await.unwrap();
+        self.say_that_it_never_paid().await;
+    }
+
+    /// A test's node forgets within a minute, so its signers cannot tell that their keys are younger than its memory.
+    async fn say_that_it_never_paid(&self) {
+        for signer in &self.fleet.signers {
+            if signer.api.group().await.unwrap().body["lacksHistory"] == true {
+                signer.command(&["unpaid", "--reason", "the wallet is new", "*"]).await.unwrap();
+            }
+        }
     }
 
     /// A group without coins, whose signers have never run.
