@@ -114,7 +114,7 @@ impl<R: Rules> Coordinator<R> {
         let deadline = self.deadline_of(&session.event, session.dates());
         let (denial, may_be_paid) = match session.verdict.as_ref()? {
             Verdict::Deny { denial } => (denial.clone(), false),
-            Verdict::Hold { denial, .. } if denial.code == DenialCode::MayBePaid => {
+            Verdict::Hold { denial, .. } if denial.code == DenialCode::HistoryMissing => {
                 (Denial::deadline_passed(self.now.utc, deadline?), true)
             }
             Verdict::Allow | Verdict::Hold { .. } => return None,
@@ -159,7 +159,7 @@ impl<R: Rules> Coordinator<R> {
     pub(crate) fn closed_as_shown(&self, event: &EventKey) -> Option<Closed> {
         let note = self.closed(event)?;
         let kept = note.event.as_ref().filter(|_| note.objection.cancelled.is_none());
-        let denial = kept.and_then(|kept| self.may_be_paid_in_time(kept)).unwrap_or(note.denial);
+        let denial = kept.and_then(|kept| self.history_hold_after_deadline(kept)).unwrap_or(note.denial);
         Some(Closed { denial, ..note })
     }
 
@@ -244,7 +244,7 @@ impl Closed {
 
     pub(crate) fn state(&self) -> SessionState {
         match self.denial.code {
-            DenialCode::MayBePaid => SessionState::Held,
+            DenialCode::HistoryMissing => SessionState::Held,
             DenialCode::DeadlinePassed => SessionState::Expired,
             DenialCode::SourceUnknown
             | DenialCode::AmountZero

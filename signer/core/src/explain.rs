@@ -295,7 +295,7 @@ impl Case<'_> {
                      until more members say the same."
                 ),
             ),
-            DenialCode::MayBePaid => (Reason::MaybePaid, self.without_history()),
+            DenialCode::HistoryMissing => (Reason::MaybePaid, self.without_history()),
             DenialCode::VolumeExceeded if self.event.state == SessionState::Held => (
                 Reason::Held,
                 format!(

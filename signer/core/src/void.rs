@@ -66,7 +66,7 @@ impl<R: Rules> Coordinator<R> {
     pub(crate) fn void_reason(&self, event: &EventKey) -> Option<VoidReason> {
         let session = self.sessions.get(event)?;
         // A void would say that it was never paid.
-        if self.may_be_paid(&session.event).is_some() {
+        if self.history_hold(&session.event).is_some() {
             return None;
         }
         if session.objection.cancelled.is_some() {

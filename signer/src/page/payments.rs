@@ -290,7 +290,7 @@ fn sentence(denial: &Denial, network: Network, recipient: Option<&str>) -> Marku
             DenialCode::DeadlinePassed => { "Its deadline had passed." },
             DenialCode::Cancelled => { "It was cancelled " bdi { (actual) } "." },
             DenialCode::Unproven => { "It lacks signatures of approvers (" (actual) ")." },
-            DenialCode::MayBePaid => { "It may have been paid in a part of the history that this member lacks." },
+            DenialCode::HistoryMissing => { "It may have been paid in a part of the history that this member lacks." },
             DenialCode::Disputed => { "It may have been paid while this member was away." },
         }
     }

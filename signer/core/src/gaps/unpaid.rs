@@ -43,14 +43,14 @@ impl LostHistory {
 
 impl<R: Rules> Coordinator<R> {
     /// The reason to hold an event that may have been paid in a gap.
-    pub(crate) fn may_be_paid(&self, event: &VerifiedEvent) -> Option<Denial> {
+    pub(crate) fn history_hold(&self, event: &VerifiedEvent) -> Option<Denial> {
         let is_lost = || self.lost_history().is_some_and(|lost| !lost.is_unpaid(event));
         (R::holds(Rule::UnknownHeld) && (self.awaits_history() || is_lost())).then(hold)
     }
 
     /// The same for an event whose deadline has passed. After a start, only the chain can show that there is no gap.
-    pub(crate) fn may_be_paid_in_time(&self, event: &VerifiedEvent) -> Option<Denial> {
-        self.may_be_paid(event).or_else(|| (!self.chain.was_synced).then(hold))
+    pub(crate) fn history_hold_after_deadline(&self, event: &VerifiedEvent) -> Option<Denial> {
+        self.history_hold(event).or_else(|| (!self.chain.was_synced).then(hold))
     }
 
     /// Whether new requests wait for a person, because this signer goes on without its history.
@@ -126,5 +126,5 @@ impl<R: Rules> Coordinator<R> {
 }
 
 fn hold() -> Denial {
-    Denial::new(DenialCode::MayBePaid, "history", "incomplete", "an id that is known to be unpaid")
+    Denial::new(DenialCode::HistoryMissing, "history", "incomplete", "an id that is known to be unpaid")
 }

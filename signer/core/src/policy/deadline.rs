@@ -53,8 +53,8 @@ impl<R: Rules> Coordinator<R> {
         let is_denied = matches!(verdict, Verdict::Deny { .. });
         let passed = self.deadline_of(event, dates).filter(|deadline| now > *deadline);
         let doubt = match passed {
-            Some(_) if !approved => self.may_be_paid_in_time(event),
-            Some(_) | None => self.may_be_paid(event).filter(|_| !is_denied),
+            Some(_) if !approved => self.history_hold_after_deadline(event),
+            Some(_) | None => self.history_hold(event).filter(|_| !is_denied),
         };
         if let Some(denial) = doubt {
             return Verdict::Hold { denial, until: None };

@@ -60,7 +60,7 @@ pub enum DenialCode {
     /// The recipient is in the policy's deny list.
     DestinationDenied,
     /// This member lacks a part of the group's history, and the event may have been paid in it.
-    MayBePaid,
+    HistoryMissing,
 }
 
 impl Denial {
@@ -88,7 +88,7 @@ impl DenialCode {
         Self::Unproven,
         Self::Disputed,
         Self::DestinationDenied,
-        Self::MayBePaid,
+        Self::HistoryMissing,
     ];
 
     /// The stable name in answers, metrics and the reference.
@@ -106,7 +106,7 @@ impl DenialCode {
             Self::Unproven => "unproven",
             Self::Disputed => "disputed",
             Self::DestinationDenied => "destination_denied",
-            Self::MayBePaid => "may_be_paid",
+            Self::HistoryMissing => "history_missing",
         }
     }
 }

@@ -38,7 +38,7 @@ async fn two_restored_members_pay_nothing_twice_while_the_third_stays_down() {
     let afterwards = world.paid_at("new-1", 0).await;
     assert_eq!(
         world.until("old-1", 1, |view| view["state"] == "held").await["denial"]["code"],
-        "may_be_paid"
+        "history_missing"
     );
     world.paid_once(&[before, afterwards]).await;
     world.stop().await;
