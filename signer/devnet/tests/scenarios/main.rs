@@ -1,6 +1,7 @@
 //! Tests of whole groups of signer processes with a real node: what happens to an event, from its request to the coins.
 
 mod batch;
+mod books;
 mod far;
 mod fees;
 mod forgotten;
@@ -10,6 +11,7 @@ mod lost_log;
 mod moving;
 mod owners;
 mod payment;
+mod pool;
 mod repeated;
 mod request_state;
 mod restored;

@@ -135,6 +135,11 @@ pub async fn keep_copies(world: &mut World, signers: &[usize]) -> Vec<TempDir> {
 /// Replaces the stores of these signers by the copies.
 pub async fn put_back(world: &mut World, signers: &[usize], copies: &[TempDir]) {
     stop(world, signers).await;
+    start_on_copies(world, signers, copies);
+}
+
+/// The same for signers that do not run.
+pub fn start_on_copies(world: &mut World, signers: &[usize], copies: &[TempDir]) {
     for (signer, copy) in signers.iter().zip(copies) {
         let store = &world.fleet.signers[*signer].data_dir;
         fs::remove_dir_all(store).unwrap();
@@ -146,7 +151,7 @@ pub async fn put_back(world: &mut World, signers: &[usize], copies: &[TempDir]) 
     }
 }
 
-async fn stop(world: &mut World, signers: &[usize]) {
+pub async fn stop(world: &mut World, signers: &[usize]) {
     for signer in signers {
         world.fleet.signers[*signer].stop().await.unwrap();
     }
