@@ -181,6 +181,7 @@ pub enum Reason {
     QuorumReady,
     BelowQuorum,
     AwaitsPredecessor,
+    LacksHistory,
     RemoteMembersUnseen,
     AllMembersReady,
     MembersNotReady,

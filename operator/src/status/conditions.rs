@@ -1,6 +1,6 @@
 //! Decides the conditions of a group. Those about its policy are in `policy.rs`.
 
-use igra_config::health::PREDECESSOR;
+use igra_config::health::{HISTORY, PREDECESSOR};
 use igra_crds::{ConditionStatus, ConditionType, RECONCILE, Reason};
 
 use super::{Facts, Sync, Verdict, paused, policy};
@@ -86,12 +86,19 @@ fn available(facts: &Facts<'_>) -> Verdict {
     if remote > 0 && facts.remote_able.is_some() {
         counted += &format!("; {elsewhere} of {remote} members in other clusters can approve");
     }
-    let waiting =
-        facts.lines.iter().filter(|line| line.status.ready && line.has_trouble(PREDECESSOR)).count();
+    let ready_with =
+        |check| facts.lines.iter().filter(|line| line.status.ready && line.has_trouble(check)).count();
+    let (waiting, holding) = (ready_with(PREDECESSOR), ready_with(HISTORY));
     // While local members wait for a predecessor, those elsewhere probably do too.
     let able = if waiting == 0 { ready + elsewhere } else { ready - waiting };
-    if able >= quorum {
+    if able.saturating_sub(holding) >= quorum {
         (ConditionStatus::True, Reason::QuorumReady, counted)
+    } else if able >= quorum {
+        let why = format!(
+            "{counted}; {holding} of the ready members hold every request, because it may have been paid. Name the ids that \
+             are new with igra-signer unpaid"
+        );
+        (ConditionStatus::False, Reason::LacksHistory, why)
     } else if waiting > 0 && ready + remote >= quorum {
         (
             ConditionStatus::False,
@@ -142,7 +149,8 @@ fn ready(facts: &Facts<'_>) -> Verdict {
         return (ConditionStatus::False, Reason::TokensRefused, members);
     }
     match (policy::programmed(facts), available(facts)) {
-        (bad @ (ConditionStatus::False, _, _), _) | (_, bad @ (_, Reason::BelowQuorum, _)) => bad,
+        (bad @ (ConditionStatus::False, _, _), _)
+        | (_, bad @ (_, Reason::BelowQuorum | Reason::LacksHistory, _)) => bad,
         (_, _) => (
             ConditionStatus::True,
             Reason::AllMembersReady,

@@ -122,6 +122,10 @@ async fn awaits_coins(stage: &Stage) -> Result<()> {
             let status = ground.condition("treasury", "Available", "False", "AwaitsPredecessor").await?;
             ensure!(status["readyMembers"] == "2/3", "{status}");
             signer.says("predecessor", "pass", "waits for no other group's coins");
+            signer.says("history", "warn", "holds every request, because it may have been paid");
+            look_again(&ground, &signer).await?;
+            ground.condition("treasury", "Available", "False", "LacksHistory").await?;
+            signer.says("history", "pass", "");
             look_again(&ground, &signer).await?;
             ground.condition("treasury", "Available", "True", "QuorumReady").await.map(drop)
         })

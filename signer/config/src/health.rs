@@ -25,6 +25,8 @@ pub const ALARM: &str = "alarm";
 pub const QUARANTINE: &str = "quarantine";
 /// The check that warns while the signer waits for another group's coins.
 pub const PREDECESSOR: &str = "predecessor";
+/// The check that is there, and warns, while the signer holds every request because it lacks history.
+pub const HISTORY: &str = "history";
 /// The beginning of a warning about the tokens.
 pub const TOKENS_REFUSED: &str = "the new tokens are refused, and the last good ones are in force";
 /// A part of the message of [`KASPA_NODE`] while the signer catches up. A colon and a [`ChainRead`] may follow.

@@ -7,7 +7,8 @@ use std::{
 
 use futures::join;
 use igra_config::health::{
-    ABLE, ALARM, BALANCE, GOSSIP, KASPA_NODE, LAG, POLICY, POLICY_HASH, PREDECESSOR, QUARANTINE, REACHED,
+    ABLE, ALARM, BALANCE, GOSSIP, HISTORY, KASPA_NODE, LAG, POLICY, POLICY_HASH, PREDECESSOR, QUARANTINE,
+    REACHED,
 };
 use igra_group::Group;
 use tokio::{
@@ -86,6 +87,11 @@ impl Checks {
             Check::timed("audit", async { self.audit() }).await,
             Check::timed("clock", async { clock(self.chain.get().clock_ahead) }).await,
         ];
+        if self.standing.lacks_history() {
+            let message =
+                "holds every request, because it may have been paid: see igra-signer quarantine status";
+            checks.push(Check::timed(HISTORY, async { (CheckStatus::Warn, message.to_owned()) }).await);
+        }
         if let Some(verdict) = self.folder.get() {
             checks.push(Check::timed("folder", async { verdict }).await);
         }

@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, Mutex, MutexGuard};
 
-use igra_core::{Awaited, GroupView, Missing, PredecessorView, QuarantineView, SuccessorView};
+use igra_core::{Awaited, GroupView, Missing, PredecessorView, QuarantineView, SuccessorView, Trouble};
 
 /// The loop writes, the checks read.
 #[derive(Clone, Default)]
@@ -14,6 +14,7 @@ struct Known {
     quarantine: Option<String>,
     successor: Option<String>,
     predecessor: Option<String>,
+    lacks_history: bool,
     facts: Facts,
 }
 
@@ -35,7 +36,9 @@ impl Standing {
         let successor = view.successor.as_ref().filter(|successor| !successor.confirmed).map(unconfirmed);
         let able = view.able_names().map(str::to_owned).collect();
         let facts = Facts { policy_hash: policy_hash.to_owned(), balance_sompi: view.balance.0, able };
-        *self.known() = Known { halt, quarantine, successor, predecessor, facts };
+        let own = view.members.iter().find(|member| member.index == view.me);
+        let lacks_history = own.is_some_and(|own| own.trouble == Some(Trouble::LacksHistory));
+        *self.known() = Known { halt, quarantine, successor, predecessor, lacks_history, facts };
     }
 
     pub(super) fn facts(&self) -> Facts {
@@ -60,6 +63,11 @@ impl Standing {
     /// The predecessor for whose coins the signer waits, and what is missing, if it waits.
     pub(super) fn predecessor(&self) -> Option<String> {
         self.known().predecessor.clone()
+    }
+
+    /// Whether the signer would pay, but holds every request because it may have been paid.
+    pub(super) fn lacks_history(&self) -> bool {
+        self.known().lacks_history
     }
 
     fn known(&self) -> MutexGuard<'_, Known> {

@@ -32,6 +32,12 @@ async fn two_restored_members_pay_nothing_twice_while_the_third_stays_down() {
     for id in ["old-1", "new-1"] {
         assert_eq!(world.post(id, 0).await["state"], "held");
     }
+    world
+        .eventually(async || {
+            let health = world.fleet.signers[0].api.health().await.unwrap().body.to_string();
+            if health.contains("holds every request") { Ok(()) } else { Err(health) }
+        })
+        .await;
     for signer in [0, 1, 1] {
         order(&world, signer, &["unpaid", "new-*"]).await;
     }
