@@ -165,7 +165,7 @@ impl Members<'_> {
                 Answer::Conflict { event } => conflict = Some(Heard::Conflict(event)),
                 Answer::Unconfirmed { event } => unconfirmed = Some(Heard::Unconfirmed(event)),
                 Answer::Never(refusal) => never = Some(refusal),
-                Answer::Absent { why, event } => {
+                Answer::Absent { why, event, .. } => {
                     (doubt, key) = (Some(format!("{member}: {why}")), event.or(key))
                 }
                 Answer::Denied { refusal, .. } => doubt = Some(format!("{member}: {}", refusal.message)),
@@ -202,6 +202,12 @@ impl Members<'_> {
             let event = match answer {
                 Answer::Known(event) => event.key().to_owned(),
                 Answer::Conflict { event } | Answer::Unconfirmed { event } => event,
+                // Its answer counts only if every local member is ready, because one that is away may know more.
+                Answer::Absent { may_have_missed: true, .. } => {
+                    is_free |= self.are_all_ready();
+                    silence.get_or_insert(format!("{member} does not know all that the group has paid"));
+                    continue;
+                }
                 // Sending it shows a fault of the request itself.
                 Answer::Never(_) | Answer::Absent { .. } | Answer::Denied { .. } => {
                     is_free |= self.pods.get(member).is_some_and(is_ready);
@@ -218,6 +224,11 @@ impl Members<'_> {
         (!is_free).then(|| {
             Heard::Nothing(format!("its id may have been paid under the former source {source}: {why}"))
         })
+    }
+
+    fn are_all_ready(&self) -> bool {
+        let mut local = self.group.spec.members.iter().filter(|member| member.local.is_some());
+        local.all(|member| self.pods.get(&member.name).is_some_and(is_ready))
     }
 
     /// One answer for each member of the group. A member that is not ready may still know the request.

@@ -146,9 +146,7 @@ fn next_state(
             next_state(request, old, Heard::Denied { refusal, event, doubt }, now)
         }
         // A member has shown a transaction for this very request, so the members of today must have lost something.
-        Heard::Never(_) | Heard::Unconfirmed(_) | Heard::Conflict(_) if old.state == SETTLED => {
-            (old, String::new())
-        }
+        Heard::Never(_) | Heard::Unconfirmed(_) if old.state == SETTLED => (old, String::new()),
         Heard::Never(_) if old.transaction.is_some() => (
             with(UNKNOWN, None),
             "the members do not know its transaction any more: look for it on the chain".to_owned(),

@@ -124,6 +124,18 @@ async fn renamed(stage: &Stage) -> Result<()> {
             group.apply(source, id, FUTURE).await?;
             group.reaches(source, id, "paid").await?;
         }
+
+        group.run(&[true, false, false]).await?;
+        let mut unsure = refusal(404, "unknown_event");
+        unsure.1["details"]["mayHaveMissed"] = true.into();
+        group.say(&["alpha"], "look git c", unsure);
+        group.say(&["beta", "gamma"], "look git c", refusal(503, "stopping"));
+        group.apply("books", "c", FUTURE).await?;
+        let status = group.reaches("books", "c", "pending").await?;
+        ensure!(
+            group.times("alpha take books c") == 0,
+            "it was sent on the word of an unsure member: {status}"
+        );
         Ok(())
     };
     stage.with_operator(case).await

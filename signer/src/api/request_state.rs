@@ -29,7 +29,8 @@ pub async fn look(State(api): State<Api>, body: Bytes) -> Result<Json<EventAnswe
     let is_over = request.deadline.is_some_and(|at| at.saturating_add(CLOCK_MARGIN_SECONDS) < utc_now().0);
     let is_cancelled =
         session.as_ref().and_then(|known| Some(known.denial.as_ref()?.code)) == Some(DenialCode::Cancelled);
-    let is_idle = session.as_ref().is_none_or(is_closed) && !may_have_missed;
+    // A restore may undo an administrator's order, but not the signed deadline.
+    let is_ruled_out = is_over && session.as_ref().is_none_or(is_closed) && !may_have_missed;
     match session.as_ref().map_or(Match::Nothing, |known| compare(known, &request, payload)) {
         Match::Other => {
             refusal(StatusCode::CONFLICT, "event_replayed", "this id came before with another request")
@@ -39,10 +40,10 @@ pub async fn look(State(api): State<Api>, body: Bytes) -> Result<Json<EventAnswe
             "payment_unknown",
             "a transaction names this id, but this member does not know its amount and recipient",
         ),
-        Match::Same | Match::Nothing if is_idle && is_cancelled => {
+        Match::Same | Match::Nothing if is_ruled_out && is_cancelled => {
             refusal(StatusCode::UNPROCESSABLE_ENTITY, "cancelled", "it was not paid, and it is cancelled")
         }
-        Match::Same | Match::Nothing if is_idle && is_over => refusal(
+        Match::Same | Match::Nothing if is_ruled_out => refusal(
             StatusCode::UNPROCESSABLE_ENTITY,
             "deadline_passed",
             "it was not paid, and its deadline has passed",
@@ -52,6 +53,12 @@ pub async fn look(State(api): State<Api>, body: Bytes) -> Result<Json<EventAnswe
             StatusCode::NOT_FOUND,
             "unknown_event",
             "this member does not know all that the group has paid or approved",
+        )
+        .map_err(|refusal| refusal.with("mayHaveMissed", true)),
+        Match::Nothing if is_cancelled => refusal(
+            StatusCode::NOT_FOUND,
+            "unknown_event",
+            "it is forbidden here, and its deadline has not passed",
         ),
         Match::Nothing => refusal(
             StatusCode::NOT_FOUND,

@@ -32,7 +32,7 @@ async fn a_paid_request_is_shown_after_its_source_was_renamed_and_only_a_sure_me
     assert_eq!(look(&world, &late).await, (422, json!("deadline_passed")));
     let forbid = ["forbid", "--reason", "anna: paid in cash", &World::key("unpaid")];
     world.fleet.signers[0].command(&forbid).await.unwrap();
-    assert_eq!(look(&world, &unpaid).await, (422, json!("cancelled")));
+    assert_eq!(look(&world, &unpaid).await, (404, json!("unknown_event")), "a restore could undo the order");
 
     // A member in quarantine may have forgotten an approval.
     world.fleet.signers[1].stop().await.unwrap();
