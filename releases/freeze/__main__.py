@@ -12,7 +12,7 @@ sys.dont_write_bytecode = True
 import cluster
 import names
 import store
-from group import Group, run
+from group import Group
 
 REPOSITORY = Path(__file__).resolve().parents[2]
 COPIED = {

@@ -111,7 +111,7 @@ class Group:
         return json.loads(self.signer("keygen", "--member", name, *network, *out, *options))
 
     def has(self, command):
-        return re.search(rf"^  {command} ", self.signer("--help"), re.M) is not None
+        return re.search(rf"^  {command} ", self.signer("--help"), re.MULTILINE) is not None
 
     def write(self, member, file, value):
         (self.folder / member / file).write_text(json.dumps(value, indent=2) + "\n")
@@ -171,7 +171,7 @@ class Group:
 
 
 def run(*command, **options):
-    done = subprocess.run(command, capture_output=True, text=True, **options)
+    done = subprocess.run(command, check=False, capture_output=True, text=True, **options)
     if done.returncode != 0:
         raise RuntimeError(f"{' '.join(map(str, command))} failed: {done.stderr}")
     return done.stdout

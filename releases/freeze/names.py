@@ -5,7 +5,6 @@ import re
 from collections import defaultdict
 
 import yaml
-
 from cluster import kubeconfig
 from group import free_address, http, run, until
 
@@ -57,14 +56,14 @@ def commands(programs):
     for words in todo:
         text = run(programs / words[0], *words[1:], "--help")
         names = places[" ".join(words)] = set()
-        listed = re.search(r"^Commands:\n((?:  .*\n)+)", text, re.M)
-        todo += [[*words, name] for name in re.findall(r"^  (\S+)", listed[1] if listed else "", re.M) if name != "help"]
-        for flag, about in re.findall(r"^  (?:-\w,|   ) (--[\w-]+)(.*\n(?:(?: {10}.*)?\n)*)", text, re.M):
+        listed = re.search(r"^Commands:\n((?:  .*\n)+)", text, re.MULTILINE)
+        todo += [[*words, name] for name in re.findall(r"^  (\S+)", listed[1] if listed else "", re.MULTILINE) if name != "help"]
+        for flag, about in re.findall(r"^  (?:-\w,|   ) (--[\w-]+)(.*\n(?:(?: {10}.*)?\n)*)", text, re.MULTILINE):
             inline = re.search(r"\[possible values: (.*?)\]", about)
-            values = inline[1].split(", ") if inline else re.findall(r"^ {10}- ([\w-]+)", about, re.M)
+            values = inline[1].split(", ") if inline else re.findall(r"^ {10}- ([\w-]+)", about, re.MULTILINE)
             names |= {flag, *(f"{flag}={value}" for value in values)}
-        names |= set(re.findall(r"^  (-\w), ", text, re.M))
-        names |= {f"needs {flag}" for flag in re.findall(r" (--[\w-]+)", re.search(r"^Usage: .*", text, re.M)[0])}
+        names |= set(re.findall(r"^  (-\w), ", text, re.MULTILINE))
+        names |= {f"needs {flag}" for flag in re.findall(r" (--[\w-]+)", re.search(r"^Usage: .*", text, re.MULTILINE)[0])}
         names -= {"--help", "-h"}
     return places
 
@@ -100,9 +99,9 @@ def api(group):
 
 def metrics(text):
     """Each metric with its type, and with each of its labels."""
-    types = dict(re.findall(r"^# TYPE (\S+) (\S+)", text, re.M))
+    types = dict(re.findall(r"^# TYPE (\S+) (\S+)", text, re.MULTILINE))
     names = {f"{name}:{type}" for name, type in types.items()}
-    for name, labels in re.findall(r"^(\w+)\{(.*)\}", text, re.M):
+    for name, labels in re.findall(r"^(\w+)\{(.*)\}", text, re.MULTILINE):
         names |= {f"{name}.{label}" for label in re.findall(r'(\w+)="', labels)}
     return names
 
@@ -132,7 +131,7 @@ def objects(programs, samples):
     both = (samples / "group.yaml").read_text() + "---\n" + (samples / "policy.yaml").read_text()
     plan = run(programs / "igra-operator", "plan", "/dev/stdin", input=both)
     made = [made for made in yaml.safe_load_all(plan) if made and made["kind"] != "ConfigMap"]
-    return {f"{one['kind']} {one['metadata']['name']}" for one in made} | set(re.findall(r"^# (address .*)", plan, re.M))
+    return {f"{one['kind']} {one['metadata']['name']}" for one in made} | set(re.findall(r"^# (address .*)", plan, re.MULTILINE))
 
 
 def fields(text):

@@ -40,9 +40,10 @@ pub enum Report {
 }
 
 /// All checks. Setup runs before them and is not in this list.
-pub const STEPS: [Step; 11] = [
+pub const STEPS: [Step; 12] = [
     step("format", "cargo fmt --check", Needs::Nothing, format),
     step("crates", "no second copy of a large crate, no unused crate", Needs::Nothing, crates),
+    step("ruff", "no warnings in Python scripts", Needs::Nothing, ruff),
     step("build", "the whole workspace", Needs::Nothing, build),
     step("clippy", "no warnings", Needs::Build, clippy),
     step("tests", "unit, property, against a real API server", Needs::Build, tests),
@@ -76,6 +77,11 @@ fn crates(bench: &Bench) -> Result<Report> {
     let mut metadata = workspace::cargo(bench.places, &["metadata", "--no-deps", "--format-version", "1"]);
     unused::check(&output(&mut metadata)?)?;
     Ok(Report::Passed)
+}
+
+fn ruff(bench: &Bench) -> Result<Report> {
+    let program = setup::provide_ruff(bench.places)?;
+    whole_output(bench, "ruff", &mut command(program, &["check", "--no-cache"]))
 }
 
 fn build(bench: &Bench) -> Result<Report> {

@@ -5,6 +5,7 @@ mod go_programs;
 mod go_toolchain;
 mod packages;
 mod prometheus;
+mod ruff;
 mod rust_tools;
 
 use std::fs::{self, File};
@@ -21,6 +22,7 @@ use crate::signals;
 pub use container_images::{ImageStore, PAUSE};
 pub use go_programs::{fnv1a, has_kubernetes};
 pub use prometheus::folder as prometheus_folder;
+pub use ruff::provide as provide_ruff;
 pub use rust_tools::{NIGHTLY, provide_deny, provide_fuzz, provide_llvm_cov};
 
 /// The tasks that the machine should be able to do.
