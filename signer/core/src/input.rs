@@ -319,7 +319,7 @@ pub struct AcceptedTransaction {
     pub spends: Vec<Outpoint>,
     /// Its outputs to the group, by index and amount.
     pub pays: Vec<(u32, Sompi)>,
-    /// All outputs, if the group made the transaction. The first ones pay the events that it names, in their order.
+    /// All outputs, if the group or its predecessor made it. The first ones pay the events that it names, in their order.
     pub outputs: Vec<Output>,
     /// The payload. Anybody can write anything into it.
     pub payload: Vec<u8>,

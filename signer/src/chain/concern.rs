@@ -91,7 +91,12 @@ impl Concern {
             id: kaspa::transaction_id(transaction),
             spends: inputs.map(|input| kaspa::from_outpoint(input.previous_outpoint)).collect(),
             pays,
-            outputs: if by_group { transaction.outputs.iter().map(kaspa::output).collect() } else { vec![] },
+            outputs: transaction
+                .outputs
+                .iter()
+                .filter(|_| by_group || by_predecessor)
+                .map(kaspa::output)
+                .collect(),
             payload: transaction.payload.clone(),
             by_group,
             by_predecessor,
