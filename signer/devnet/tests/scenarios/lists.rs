@@ -27,7 +27,7 @@ async fn a_list_is_paid_once_after_a_spreadsheet_saved_it_and_after_its_source_w
             "{refusal}"
         );
     }
-    let on_top = String::from_iter((10..20).map(|id| format!("{id},@,7\n")));
+    let on_top = String::from_iter((10..20).map(|id| format!("{id},@,{id}\n")));
     let longer = format!("id,address,amount\n{on_top}1,@,5\n");
     assert!(
         pay_list(&world, "longer.csv", &longer, "").await.unwrap_err().contains("repeats the payment 001")

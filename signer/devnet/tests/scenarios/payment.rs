@@ -18,7 +18,8 @@ async fn three_signers_pay_an_event() {
 async fn the_page_of_each_signer_shows_a_group_that_is_well_and_what_it_paid() {
     let world = World::start(Plan::default()).await;
     let transaction = world.pay("one", 0).await;
-    for signer in &world.fleet.signers {
+    for (index, signer) in world.fleet.signers.iter().enumerate() {
+        world.paid_at("one", index).await;
         // Members tell each other about their health every few seconds.
         let page = loop {
             let answer = signer.api.page().await.unwrap();
