@@ -79,7 +79,13 @@ impl Promised {
         member: MemberIndex,
         proposal: &Proposal,
     ) -> Option<ProposalId> {
-        let earlier = self.of.get(&member)?.iter().filter_map(|(_, id)| bodies.get(id));
+        let promised = self.of.get(&member)?;
+        // A restored member sends its approvals again, also those that died after the backup. They promise nothing new.
+        let left_before = promised.iter().any(|(_, id)| *id == proposal.id());
+        if left_before && chain.is_dead(proposal, DEPTHS.final_) {
+            return None;
+        }
+        let earlier = promised.iter().filter_map(|(_, id)| bodies.get(id));
         let same_event = |other: &&Proposal| other.events.iter().any(|event| proposal.events.contains(event));
         let free = |other: &&Proposal| {
             let same = other.transaction_id() == proposal.transaction_id();

@@ -18,6 +18,13 @@ fn a_seed_tells_the_same_story_each_time() {
     assert_eq!(story(), story());
 }
 
+#[test]
+fn a_dead_approval_that_a_restored_member_repeats_breaks_no_promise() {
+    let report = run(330, OmittedRule::None, true);
+    assert!(report.trace.iter().any(|line| line.contains("all disks are replaced")), "nothing was restored");
+    assert_eq!(report.violation, None);
+}
+
 fn first_noticed(omitted_rule: OmittedRule) -> Report {
     let mut runs = (0..2_000).map(|seed| run(seed, omitted_rule, false));
     runs.find(|report| report.violation.is_some()).expect("no seed of 2 000 shows the broken rule")
