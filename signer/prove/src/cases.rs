@@ -209,6 +209,10 @@ fn promised_once() -> Vec<Case> {
         twice("everybody-423", "everybody may be rolled back", G423, EVERYBODY).rollbacks(3).full(),
         twice("restored-322", "everything is restored, unmarked", G322, EVERYBODY).all_restored(),
         twice("restored-deposit-322", "the same, with a deposit", G322, RESTORED).all_restored(),
+        twice("restored-whole-322", "the same, and a payment needs all of it", G322, RESTORED_WHOLE)
+            .all_restored(),
+        twice("restored-empty-322", "the same, and the wallet was empty", G322, RESTORED_EMPTY)
+            .all_restored(),
         twice("deposit-322", "a deposit around a rollback", G322, DEPOSIT).rollbacks(1),
         twice("deposit-323", "a deposit around a rollback", G323, DEPOSIT).rollbacks(1),
         twice("deposit-steps-323", "a deposit around a rollback, stepwise", G323, DEPOSIT)
@@ -365,8 +369,13 @@ fn washing_rules_missing() -> Vec<Case> {
         },
         Case {
             expected: Expected::Residual,
-            ..twice("restored-no-trace", "a deposit came and went whole", G322, RESTORED_WITHOUT_CHANGE)
-                .all_restored()
+            ..twice(
+                "restored-no-trace",
+                "no coin could be added, and a deposit came and went whole",
+                G322,
+                RESTORED_WITHOUT_CHANGE,
+            )
+            .all_restored()
         },
     ]
 }

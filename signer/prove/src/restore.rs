@@ -32,7 +32,7 @@ impl Model<'_> {
         let (known, shown) = (self.outpoints(Mask::NONE), self.outpoints(chain));
         let ignores_new = self.rules.omits(OmittedRule::OnlyGoneCoins);
         !self.rules.omits(OmittedRule::CoinsNotCompared)
-            && !coins_are_explained(&known, &shown, |_| false, |_| ignores_new)
+            && !coins_are_explained(&known, &shown, |_| false, |_| ignores_new, |coin| known.contains(coin))
     }
 
     fn outpoints(&self, chain: Mask) -> BTreeSet<Outpoint> {

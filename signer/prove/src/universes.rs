@@ -331,7 +331,13 @@ pub const RESTORED: Lines = (
     ],
 );
 
-/// The same, if the payment spends the whole deposit.
+/// The same, if the payment needs the whole deposit. The draft adds a coin, so that there is change.
+pub const RESTORED_WHOLE: Lines = ("a", &["deposit -> d", "pay A: a d -> x", "pay A: a", "pay A: x"]);
+
+/// The same, if the wallet has no other coin.
+pub const RESTORED_EMPTY: Lines = ("", &["deposit -> d", "deposit -> e", "pay A: d", "pay A: e"]);
+
+/// The same, if the draft could not add the wallet's other coin.
 pub const RESTORED_WITHOUT_CHANGE: Lines = ("a", &["deposit -> d", "pay A: a", "pay A: d"]);
 
 /// Three tags at once or one after another, as when all members were restored.

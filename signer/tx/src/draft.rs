@@ -79,8 +79,8 @@ impl<'a> Draft<'a> {
 /// know of each other's drafts take the same coin for the same events, and mostly different coins for different events.
 ///
 /// Otherwise the largest coins are added until payments and fee are covered. Equal coins are taken in the order of
-/// their outpoints. The rest goes back to the group. It goes into the fee only if that is then at most dust above what
-/// the rate asks for. If neither is possible, another coin is added, and without one there is no draft.
+/// their outpoints. The rest goes back to the group. It goes into the fee only if no coin can be added, and the fee is then
+/// at most dust above what the rate asks for. Otherwise there is no draft.
 ///
 /// A draft for the group itself spends as many coins as fit into one transaction.
 pub fn draft(group: &Group, view: &ChainView, draft: &Draft<'_>) -> Result<Proposal, DraftError> {
@@ -286,7 +286,13 @@ impl<'a> Order<'a> {
         loop {
             // Without inputs this fails, even if nothing is to be paid, because nodes take no such transaction.
             let refused = match self.pay_from(&inputs) {
-                Ok(proposal) => return Ok(proposal),
+                Ok(proposal) if proposal.outputs.len() > self.payments.len() => return Ok(proposal),
+                Ok(proposal) => {
+                    return Ok(more
+                        .next()
+                        .and_then(|coin| self.with_change(inputs, coin))
+                        .unwrap_or(proposal));
+                }
                 Err(refused) => refused,
             };
             extra += usize::from(!matches!(refused, DraftError::NotEnoughFunds { .. }));
@@ -301,6 +307,13 @@ impl<'a> Order<'a> {
                 None => return Err(refused),
             };
         }
+    }
+
+    /// Adds a coin to inputs that leave no change. A payment that spends a deposit whole leaves the wallet as it was, and
+    /// members that are restored from an older copy could not tell that it was made.
+    fn with_change(&self, mut inputs: BTreeMap<Outpoint, &'a Coin>, coin: &'a Coin) -> Option<Proposal> {
+        inputs.insert(coin.outpoint, coin);
+        self.pay_from(&inputs).ok().filter(|_| inputs.len() <= MAX_INPUTS)
     }
 
     /// The coin nearest to the first event, of those that are worth twice the payments and leave change at any fee that

@@ -47,14 +47,20 @@ pub(crate) enum Comparison {
 
 /// Whether known transactions explain the difference between two sets of coins. `is_spent` says that one of them spends
 /// a coin. `is_harmless` says that a new coin is not the change of an unknown payment.
+///
+/// One coin must also be a witness, which the group could have spent in the gap. A payment from a deposit leaves change
+/// only if the wallet has such a coin, so a wallet without one shows nothing.
 #[doc(hidden)]
 pub fn coins_are_explained(
     known: &BTreeSet<Outpoint>,
     shown: &BTreeSet<Outpoint>,
     is_spent: impl Fn(&Outpoint) -> bool,
     is_harmless: impl Fn(&Outpoint) -> bool,
+    is_witness: impl Fn(&Outpoint) -> bool,
 ) -> bool {
-    known.difference(shown).all(is_spent) && shown.difference(known).all(is_harmless)
+    known.difference(shown).all(is_spent)
+        && shown.difference(known).all(is_harmless)
+        && shown.iter().any(is_witness)
 }
 
 impl KnownCoins {
@@ -186,9 +192,23 @@ impl<R: Rules> Coordinator<R> {
             });
             !may_be_change || self.is_known(&outpoint.transaction)
         };
+        // The output of a known transaction of the group stands for the coins that it spent.
+        let is_witness = |outpoint: &Outpoint| {
+            let is_own = || self.accepted(&outpoint.transaction).is_some_and(|maker| maker.link.is_some());
+            wallet.get(outpoint).is_some_and(|coin| {
+                let newest = if coin.coinbase { gap.from } else { gap.to };
+                coin.amount >= self.group.dust() && (coin.daa_score <= newest || is_own())
+            })
+        };
         let shown = wallet.keys().copied().collect();
         !matches!(self.known_coins.comparison, Comparison::Open { has_failed: true, .. })
-            && coins_are_explained(&self.known_coins.coins, &shown, |coin| self.is_spent(coin), is_harmless)
+            && coins_are_explained(
+                &self.known_coins.coins,
+                &shown,
+                |coin| self.is_spent(coin),
+                is_harmless,
+                is_witness,
+            )
     }
 
     /// Whether a known transaction spent a coin. An approved one without change may have, and leaves no other trace.

@@ -180,6 +180,23 @@ fn a_group_that_only_stood_still_goes_on_also_with_new_rewards_and_dust() {
 }
 
 #[test]
+fn a_wallet_without_a_spendable_coin_does_not_show_that_nothing_was_paid_from_a_deposit() {
+    let group = Signer::new(1, Q2).group;
+    let dust = Coin { amount: Sompi(1_000), ..coin(&group, 78, 1) };
+    let reward = Coin { coinbase: true, daa_score: 5_000, ..coin(&group, 79, 5) };
+    let later_deposit = Coin { daa_score: TODAY + 1, ..coin(&group, 20, 20) };
+    for shown in [vec![], vec![dust], vec![reward], vec![later_deposit]] {
+        let mut signer = Signer::new(1, Q2);
+        signer.wallet(Vec::new());
+
+        comes_back(&mut signer, shown);
+        nobody_answers(&mut signer);
+
+        assert_eq!(causes(&signer), [QuarantineCause::CoinsUnexplained]);
+    }
+}
+
+#[test]
 fn a_member_that_was_away_goes_on_without_a_quarantine_once_another_one_has_told_what_was_paid() {
     let mut signer = restored();
     signer.take(Input::PeerDown(MemberIndex(2)));

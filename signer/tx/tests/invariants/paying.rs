@@ -154,3 +154,18 @@ fn one_coin_of_two_of_three_weighs_what_a_node_says() {
     let one_output = Masses::of(&keyed.group, &proposal).unwrap();
     assert_eq!([two_outputs, one_output].map(|m| m.minimum_fee()), [Sompi(421_700), Sompi(379_400)]);
 }
+
+#[test]
+fn a_payment_leaves_no_change_only_if_it_spends_the_last_coin() {
+    let keyed = keyed(2, 3);
+    let drafted = |amounts: &[u64]| {
+        let whole = [payment(1, 5 * KAS - 1_000_000)];
+        let proposal =
+            draft(&keyed.group, &keyed.view(amounts), &whole, &LIMITS, &BTreeSet::new(), &[]).unwrap();
+        (proposal.inputs.len(), proposal.change(&keyed.group).len())
+    };
+
+    assert_eq!(drafted(&[5 * KAS]), (1, 0));
+    assert_eq!(drafted(&[5 * KAS, KAS, KAS]), (2, 1));
+    assert_eq!(drafted(&[5 * KAS, KAS / 20]), (2, 1));
+}
