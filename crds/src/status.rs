@@ -39,10 +39,6 @@ pub struct SignerGroupStatus {
     /// The name and generation of the last policy that all local members enforced, for example `treasury@3`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub policy_in_force: Option<String>,
-    /// The sources that take PaymentRequests, and all that did before. The operator sends no request whose id a former
-    /// one has used.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub request_sources: Vec<String>,
     /// The group's conditions, for example `Ready`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "brief::<Vec<Condition>>")]

@@ -247,6 +247,8 @@ impl Listener {
             | Message::History(_)
             | Message::Health(_)
             | Message::Ability(_)
+            | Message::Lapsed(_)
+            | Message::FormerSources(_)
             | Message::Audit(_) => {}
         }
     }

@@ -12,7 +12,7 @@ use crate::{
     confirm,
     desk::{Desk, From},
     earlier, follow, manifest,
-    pay::{check_for_manifest, send},
+    pay::send,
     progress::Progress,
 };
 
@@ -52,14 +52,13 @@ impl Approve {
 
     async fn resource(mut self, mut resource: PaymentRequest) -> Result<()> {
         self.from.default_to(&resource.spec);
-        let mut desk = self.from.open().await?;
+        let desk = self.from.open().await?;
         let namespace =
             desk.namespace.as_ref().context("a PaymentRequest needs Kubernetes: leave --url out")?;
         let is_same = resource.spec.group_ref.name == desk.group
             && resource.metadata.namespace.as_ref().is_none_or(|its| its == namespace);
         ensure!(is_same, "this is a request to another group than {} in namespace {namespace}", desk.group);
         let mut json = manifest::request(&resource)?;
-        check_for_manifest(&mut desk, &json.request()?).await?;
         self.sign(&desk, &mut json)?;
         resource.spec.approvals = manifest::approvals(&json);
         if self.save(&serde_yaml::to_string(&resource)?, &json, &desk)? {

@@ -57,9 +57,6 @@ struct Identity {
     member: String,
     network: Network,
     group: GroupId,
-    /// Older signers do not tell them.
-    #[serde(default)]
-    sources: BTreeSet<String>,
 }
 
 impl From {
@@ -117,19 +114,17 @@ impl From {
 }
 
 impl Desk {
-    /// The sources that the members remember and the policy has no more. The present source may be one of them under a new
-    /// name, and then the signers would pay its ids again.
-    pub async fn former_sources(&mut self) -> Result<BTreeSet<String>> {
-        Ok(self.known_sources().await?.filter(|name| !self.rules.has_source(name)).collect())
-    }
-
-    /// The sources that the policy has. A source may be renamed in two steps, and then both names are among them.
-    pub async fn present_sources(&mut self) -> Result<BTreeSet<String>> {
-        Ok(self.known_sources().await?.filter(|name| self.rules.has_source(name)).collect())
-    }
-
-    async fn known_sources(&mut self) -> Result<impl Iterator<Item = String> + use<>> {
-        Ok(identities(&mut self.signers).await?.into_iter().flat_map(|identity| identity.sources))
+    /// The sources that the members remember and the policy has no more. Lines of a list may have been paid under them.
+    pub async fn former_sources(&mut self) -> BTreeSet<String> {
+        let groups =
+            join_all(self.signers.iter_mut().map(|signer| signer.get::<serde_json::Value>("/v1/group")))
+                .await;
+        let names = groups.iter().flatten().filter_map(|group| group["knownSources"].as_array()).flatten();
+        names
+            .filter_map(|name| name.as_str())
+            .filter(|name| !self.rules.has_source(name))
+            .map(str::to_owned)
+            .collect()
     }
 }
 

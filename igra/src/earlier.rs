@@ -2,7 +2,6 @@
 
 use anyhow::{Context, Result, bail};
 use futures::future::join_all;
-use igra_core::SessionState;
 use igra_events::{Request, event_key};
 
 use crate::{
@@ -11,43 +10,9 @@ use crate::{
     signer::Refused,
 };
 
-/// What each member has under the request's id. Fails if the id is new to its source, but was used under a former one,
-/// or for the same payment under another one.
+/// What each member has under the request's id.
 pub async fn find(desk: &mut Desk, request: &Request) -> Result<Vec<Event>> {
-    let former = desk.former_sources().await?;
-    let events = ask_all(desk, &request.source, &request.id).await?;
-    for source in former.iter().filter(|_| events.is_empty()) {
-        let events = ask_all(desk, source, &request.id).await?;
-        let furthest =
-            events.iter().max_by_key(|event| is_done(event.state) || event.state == SessionState::Void);
-        if let Some(event) = furthest.filter(|event| event.state != SessionState::Void) {
-            bail!(Renamed(under_former_source(&request.id, source, event)));
-        }
-    }
-    let others = desk.present_sources().await?;
-    for source in others.iter().filter(|source| events.is_empty() && **source != request.source) {
-        let is_twin = |event: &Event| {
-            event.state != SessionState::Void && event.moves_same_money(request) == Some(true)
-        };
-        if ask_all(desk, source, &request.id).await?.iter().any(is_twin) {
-            bail!(Renamed(format!(
-                "the source {source} has the id {} with the same address and amount. Go on there with --source {source}. A \
-                 second payment needs a new id",
-                request.id
-            )));
-        }
-    }
-    Ok(events)
-}
-
-/// The id was used under another source.
-#[derive(Debug)]
-pub struct Renamed(String);
-
-impl std::fmt::Display for Renamed {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str(&self.0)
-    }
+    ask_all(desk, &request.source, &request.id).await
 }
 
 /// Says why an id of a former source is not sent.
@@ -59,8 +24,11 @@ pub fn under_former_source(id: &str, source: &str, event: &Event) -> String {
                 "the id {id} was paid under {gone}, by the transaction {transaction}. A new payment needs a new id"
             )
         }
+        None if event.state == igra_core::SessionState::Void => {
+            format!("the id {id} is void under {gone}. Use a new id")
+        }
         None => format!(
-            "the id {id} was sent under {gone}, and it is not known whether it is paid there. Give the source its old \
+            "the id {id} was sent under {gone}, and was not paid there so far. Give the source its old \
              name back to go on. A new id is safe only when the event {} is void",
             event.event
         ),

@@ -12,7 +12,7 @@ use serde_json::json;
 use crate::{
     Output,
     desk::{Desk, From},
-    earlier::{self, Renamed},
+    earlier,
     follow::{self, Event, Likeness, SAME_ID, is_done},
     manifest, payouts,
     progress::Progress,
@@ -82,7 +82,6 @@ impl Pay {
             bail!(refusal);
         }
         if self.manifest {
-            check_for_manifest(&mut desk, &request).await?;
             return self.print_manifest(&desk, request);
         }
         let signed = desk.source.sign(desk.wallet, request.clone())?;
@@ -194,18 +193,6 @@ impl Pay {
         }
         Ok(())
     }
-}
-
-/// Fails if a PaymentRequest would pay an id of a former source again. Its author need not be able to reach the signers.
-pub async fn check_for_manifest(desk: &mut Desk, request: &Request) -> Result<()> {
-    match earlier::find(desk, request).await {
-        Err(error) if error.is::<Renamed>() => return Err(error),
-        Err(error) => Progress::new().warn(format!(
-            "could not ask whether this id was paid under an earlier name of the source: {error:#}"
-        )),
-        Ok(_) => {}
-    }
-    Ok(())
 }
 
 /// Sends a request to the first member that takes it.

@@ -130,7 +130,7 @@ async fn check_and_show(
     }
     let progress = Progress::new();
     progress.doing("asking the group which payments it has already");
-    let former_sources = &desk.former_sources().await? | &results.former_sources;
+    let former_sources = &desk.former_sources().await | &results.former_sources;
     known::find(payments, desk, &former_sources).await?;
     if !options.allow_repeats {
         list::refuse(repeats::in_results(payments, &results.left))?;

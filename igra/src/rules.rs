@@ -102,6 +102,10 @@ impl Rules {
         self.sources.iter().any(|(source, _)| source == name)
     }
 
+    pub fn source_names(&self) -> Vec<String> {
+        self.sources.iter().map(|(source, _)| source.clone()).collect()
+    }
+
     /// Why the policy does not allow a payment, with what to change.
     pub fn refusal(&self, recipient: &str, amount: Sompi) -> Option<String> {
         if self.deny.contains(recipient) {

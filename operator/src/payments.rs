@@ -2,7 +2,6 @@
 //! operator adds no authority: each signer checks the approvals, and pays an id once.
 
 mod ask;
-mod former_sources;
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -13,7 +12,6 @@ use kube::{Resource, runtime::controller::Action};
 use serde_json::Value;
 
 use self::ask::{Answer, Question, ask};
-pub(crate) use self::former_sources::SourcesInUse;
 use crate::{
     Error,
     fetch::{FoundPayment, Key},
@@ -28,6 +26,9 @@ use crate::{
 /// Faults in the fields that cannot be changed. No member takes such a request, whatever its policy.
 const MALFORMED: [&str; 6] =
     ["amount_invalid", "amount_zero", "invalid_id", "invalid_memo", "invalid_recipient", "wrong_network"];
+
+/// The code with which a member refuses an id that another source has used.
+const OTHER_SOURCE: &str = "id_of_other_source";
 
 /// The members of a group, and their pods in this cluster.
 struct Members<'a> {
@@ -85,12 +86,22 @@ impl Operator {
         if let Some(refusal) = payment::denial(request) {
             return members.look(&body, Answer::Denied { refusal: refusal.clone(), event: None }).await;
         }
-        if !payment::was_taken(request)
-            && let Some(why) = self.why_not_to_send(request, &members, &body).await
-        {
-            return why;
+        if !payment::was_taken(request) && !self.has_policy_in_force(group) {
+            return Heard::Nothing(format!(
+                "it waits for the condition PolicyProgrammed of SignerGroup {}",
+                key.name
+            ));
         }
         match members.send(&body).await {
+            // Another member may have taken it.
+            Answer::Denied { refusal, .. } if refusal.code == OTHER_SOURCE => {
+                match members.look(&body, Answer::Silent(refusal.message.clone())).await {
+                    Heard::Nothing(_) | Heard::Never(_) if !payment::was_taken(request) => {
+                        Heard::Renamed(refusal.message)
+                    }
+                    heard => heard,
+                }
+            }
             Answer::Known(event) => Heard::Known(event),
             Answer::Denied { refusal, .. } if MALFORMED.contains(&refusal.code.as_str()) => {
                 Heard::Never(refusal)
@@ -99,35 +110,10 @@ impl Operator {
         }
     }
 
-    /// Checks a request that no member is known to have.
-    async fn why_not_to_send(
-        &self,
-        request: &PaymentRequest,
-        members: &Members<'_>,
-        body: &Value,
-    ) -> Option<Heard> {
-        let group = members.group;
+    /// One commit often brings a request together with the policy that allows it.
+    fn has_policy_in_force(&self, group: &SignerGroup) -> bool {
         let found = self.cache.policies.get(&Key::of(group).sibling(&group.spec.policy_ref.name));
-        // One commit often brings a request together with the policy that allows it.
-        let Some(policy) =
-            found.as_ref().and_then(|found| found.0.as_ref().ok()).filter(|it| is_in_force(it, group))
-        else {
-            let name = &request.spec.group_ref.name;
-            return Some(Heard::Nothing(format!(
-                "it waits for the condition PolicyProgrammed of SignerGroup {name}"
-            )));
-        };
-        let former = self.cache.sources_in_use.former(group, policy);
-        for source in former.iter().filter(|source| **source != request.spec.source) {
-            if let Some(why) = members.has_id_under(source, body).await {
-                // The request itself may be older than the change of the policy.
-                return Some(match members.look(body, Answer::Silent(String::new())).await {
-                    known @ Heard::Known(_) => known,
-                    _ => why,
-                });
-            }
-        }
-        None
+        found.is_some_and(|found| found.0.as_ref().is_ok_and(|policy| is_in_force(policy, group)))
     }
 }
 
@@ -145,6 +131,9 @@ impl Members<'_> {
                 // The next member would take the request as a new one if it has not heard of the id.
                 answer @ (Answer::Known(_) | Answer::Conflict { .. } | Answer::Unconfirmed { .. }) => {
                     return answer;
+                }
+                Answer::Denied { refusal, event } if refusal.code == OTHER_SOURCE => {
+                    return Answer::Denied { refusal, event };
                 }
                 answer @ Answer::Denied { .. } => denied = Some(answer),
                 answer @ (Answer::Never(_) | Answer::Absent { .. } | Answer::Silent(_)) => {
@@ -191,44 +180,6 @@ impl Members<'_> {
             }
             (Answer::Absent { why, .. } | Answer::Silent(why), None) => Heard::Nothing(why),
         }
-    }
-
-    /// `None` if the group has not used the request's id under another source.
-    async fn has_id_under(&self, source: &str, body: &Value) -> Option<Heard> {
-        let mut body = body.clone();
-        body["source"] = source.into();
-        let (mut is_free, mut silence) = (false, None);
-        for (member, answer) in self.look_at_each(&body).await {
-            let event = match answer {
-                Answer::Known(event) => event.key().to_owned(),
-                Answer::Conflict { event } | Answer::Unconfirmed { event } => event,
-                // Its answer counts only if every local member is ready, because one that is away may know more.
-                Answer::Absent { may_have_missed: true, .. } => {
-                    is_free |= self.are_all_ready();
-                    silence.get_or_insert(format!("{member} does not know all that the group has paid"));
-                    continue;
-                }
-                // Sending it shows a fault of the request itself.
-                Answer::Never(_) | Answer::Absent { .. } | Answer::Denied { .. } => {
-                    is_free |= self.pods.get(member).is_some_and(is_ready);
-                    continue;
-                }
-                Answer::Silent(why) => {
-                    silence.get_or_insert(why);
-                    continue;
-                }
-            };
-            return Some(Heard::Renamed { source: source.to_owned(), event });
-        }
-        let why = silence.unwrap_or_else(|| "no member of its group is ready".to_owned());
-        (!is_free).then(|| {
-            Heard::Nothing(format!("its id may have been paid under the former source {source}: {why}"))
-        })
-    }
-
-    fn are_all_ready(&self) -> bool {
-        let mut local = self.group.spec.members.iter().filter(|member| member.local.is_some());
-        local.all(|member| self.pods.get(&member.name).is_some_and(is_ready))
     }
 
     /// One answer for each member of the group. A member that is not ready may still know the request.

@@ -22,7 +22,6 @@ mod routes;
 mod rpc;
 mod serve;
 pub mod socket;
-mod source_names;
 mod store;
 #[cfg(test)]
 pub(crate) mod tests;
@@ -48,7 +47,6 @@ pub use auth::{Access, Tokens};
 pub(crate) use auth::{MayLook, Refused};
 pub(crate) use folder::Folder;
 pub use openapi::document;
-pub use source_names::SourceNames;
 use {connection::Limits, serve::Bounds};
 
 /// Largest body, in bytes: as much as peers take for the evidence of an event.

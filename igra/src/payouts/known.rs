@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use anyhow::Result;
-use igra_core::SessionState;
 use igra_events::event_key;
 use igra_tx::EventKey;
 
@@ -91,7 +90,7 @@ async fn find_under(source: &str, payments: &mut [Payment], desk: &mut Desk) -> 
         let new = payments.iter().zip(0..).filter(|(payment, _)| payment.state.is_none());
         let asked = new.map(|(payment, at)| (event_key(network, source, &payment.request.id), at)).collect();
         batches::look_up(member, asked, |at, event| {
-            let (payment, is_void) = (&mut payments[at], event.state == SessionState::Void);
+            let payment = &mut payments[at];
             let problem = earlier::under_former_source(&payment.request.id, source, &event);
             let mut old = Payment {
                 recorded: payment.recorded,
@@ -101,7 +100,7 @@ async fn find_under(source: &str, payments: &mut [Payment], desk: &mut Desk) -> 
             if old.is_settled() {
                 source.clone_into(&mut old.request.source);
                 *payment = old;
-            } else if !is_void {
+            } else {
                 problems.push((at, problem));
             }
         })

@@ -74,7 +74,7 @@ pub fn vanished(payments: &[Payment]) -> Vec<Problem> {
 pub async fn in_group(payments: &[Payment], desk: &mut Desk) -> Result<Vec<Problem>> {
     let new = Vec::from_iter(payments.iter().filter(|payment| payment.state.is_none()));
     let probed = new.iter().step_by(new.len().div_ceil(PROBED_LINES).max(1));
-    let sources = desk.present_sources().await?;
+    let sources = desk.rules.source_names();
     let twins = Vec::from_iter(probed.flat_map(|payment| {
         let Request { source, id, .. } = &payment.request;
         let elsewhere = sources.iter().filter(move |other| *other != source).map(|other| (other, id.clone()));

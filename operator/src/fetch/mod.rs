@@ -28,7 +28,6 @@ use crate::{
     build::{GROUP_LABEL, Kind, MANAGED_BY, MANAGED_BY_LABEL, MEMBER_LABEL, START_CONFIG},
     members::is_seen,
     metrics::Metrics,
-    payments::SourcesInUse,
     signers::Signers,
     status::payment::{has_ended, unreadable_has_ended},
     wallets::Wallets,
@@ -57,7 +56,6 @@ pub(crate) struct Cache {
     pub policies: Resources<FoundPolicy>,
     /// Only the requests that have not ended.
     pub payments: Resources<FoundPayment>,
-    pub sources_in_use: SourcesInUse,
     pub signers: Signers,
     pub wallets: Wallets,
     pods: Packed<Pod>,
@@ -162,7 +160,6 @@ impl Cache {
             groups,
             policies: Resources::new(),
             payments: Resources::new(),
-            sources_in_use: SourcesInUse::default(),
             wallets: Wallets::default(),
             pods: Packed::new(),
             objects: Kind::ALL.into_iter().map(|kind| (kind, Packed::new())).collect(),
@@ -234,9 +231,6 @@ impl Cache {
     }
 
     fn keep_payment(&self, key: Key, payment: Option<FoundPayment>) {
-        if let Some(DeserializeGuard(Ok(request))) = &payment {
-            self.sources_in_use.note(request);
-        }
         let is_open = |found: &FoundPayment| !found.0.as_ref().map_or_else(unreadable_has_ended, has_ended);
         if self.payments.set(&key, payment.filter(is_open)) {
             self.payments.queue(key);

@@ -44,8 +44,6 @@ pub(super) enum Answer {
     Absent {
         why: String,
         event: Option<String>,
-        /// It does not know all that the group has paid.
-        may_have_missed: bool,
     },
     /// Why there is no answer.
     Silent(String),
@@ -76,17 +74,16 @@ async fn try_to_ask(pod: &Pod, port: u16, question: Question, body: &Value) -> a
         });
     }
     let event = answer["details"]["event"].as_str().map(str::to_owned);
-    let may_have_missed = answer["details"]["mayHaveMissed"] == true;
     let refusal: Refusal = serde_json::from_value(answer)?;
     let named = || event.clone().context("its answer names no event");
     Ok(match (status.as_u16(), refusal.code.as_str()) {
         (409, "payment_unknown") => Answer::Unconfirmed { event: named()? },
         (409, _) => Answer::Conflict { event: named()? },
-        (404, "unknown_event") => Answer::Absent { why: refusal.message, event, may_have_missed },
+        (404, "unknown_event") => Answer::Absent { why: refusal.message, event },
         (404, _) => bail!("its signer is too old for this question"),
         (422, _) if question == Question::Look => Answer::Never(refusal),
         // The source may still come, and a dispute may end.
-        (403, _) | (422, "disputed") => Answer::Absent { why: refusal.message, event, may_have_missed },
+        (403, _) | (422, "disputed") => Answer::Absent { why: refusal.message, event },
         (400 | 413 | 422, _) => Answer::Denied { refusal, event },
         _ => bail!(refusal.message),
     })

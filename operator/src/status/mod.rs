@@ -113,7 +113,6 @@ pub fn status(facts: &Facts<'_>) -> SignerGroupStatus {
             .map(|balance| balance.to_string()),
         policy_in_force: policy::in_force(facts),
         conditions: conditions::all(facts).into_iter().chain(paused::condition(facts)).map(stamp).collect(),
-        request_sources: policy::request_sources(facts),
         members,
     }
 }
@@ -165,7 +164,6 @@ pub fn unreadable_group(why: &InvalidObject, old: &Value) -> SignerGroupStatus {
         conditions,
         group_id: old["groupId"].as_str().map(str::to_owned),
         address: old["address"].as_str().map(str::to_owned),
-        request_sources: serde_json::from_value(old["requestSources"].clone()).unwrap_or_default(),
         ..SignerGroupStatus::default()
     }
 }

@@ -49,11 +49,8 @@ pub enum Heard {
     Never(Refusal),
     /// The key of another request with the same id.
     Conflict(String),
-    /// A source that the policy does not have any more has used the id, for this event.
-    Renamed {
-        source: String,
-        event: String,
-    },
+    /// Another source has used its id. The text is the member's.
+    Renamed(String),
     /// The key of an event that was paid, with an amount and a recipient that no member here knows.
     Unconfirmed(String),
     /// Why there is no answer.
@@ -162,14 +159,8 @@ fn next_state(
             );
             (about(CONFLICT, event), message)
         }
-        Heard::Renamed { source, event } => {
-            let message = format!(
-                "the group has this id already under its former source {source}, and may have paid that one, so this \
-                 request was not sent. Look before you take a new id: igra-signer debug inspect-request {event}"
-            );
-            // Without the event it does not count as taken, so new approvals do not get it past this check.
-            (with(CONFLICT, None), message)
-        }
+        // Without the event it does not count as taken.
+        Heard::Renamed(message) => (with(CONFLICT, None), message),
         Heard::Unconfirmed(event) => {
             let message = format!(
                 "this id was paid, but no member here knows with which amount and to whom. Look at its transaction: \

@@ -1,7 +1,5 @@
 //! Says whether a policy is in force: in the status of each group that names it, and in its own.
 
-use std::collections::BTreeSet;
-
 use igra_config::health::POLICY;
 use igra_crds::{ConditionStatus, ConditionType, GroupPolicy, GroupPolicyStatus, Reason, SignerGroup};
 use k8s_openapi::jiff::Timestamp;
@@ -108,14 +106,6 @@ pub(super) fn in_force(facts: &Facts<'_>) -> Option<String> {
         ConditionStatus::True => facts.policy.map(revision),
         ConditionStatus::False | ConditionStatus::Unknown => facts.old?.policy_in_force.clone(),
     }
-}
-
-/// The sources that take PaymentRequests now, and those of the status before.
-pub(super) fn request_sources(facts: &Facts<'_>) -> Vec<String> {
-    let sources = facts.policy.iter().flat_map(|policy| &policy.spec.sources);
-    let open = sources.filter(|source| source.api.as_ref().is_some_and(|api| api.without_token));
-    let old = facts.old.iter().flat_map(|old| &old.request_sources);
-    Vec::from_iter(BTreeSet::from_iter(open.map(|source| &source.name).chain(old).cloned()))
 }
 
 pub(super) fn approvers_required(facts: &Facts<'_>) -> Verdict {

@@ -109,33 +109,19 @@ async fn renamed(stage: &Stage) -> Result<()> {
     let case = async {
         group.run(&[true; 3]).await?;
         group.say(&MEMBERS, "take git a", refusal(403, "forbidden"));
-        // Asked with the deadline of another request, a signer says only that the id is in use.
-        group.say(&["beta"], "look git a", refusal(409, "event_replayed"));
-        group.say(&MEMBERS, "take books a", paid());
+        group.say(&["alpha"], "take books a", refusal(422, "id_of_other_source"));
+        group.say(&["beta", "gamma"], "take books a", paid());
         group.say(&MEMBERS, "take books b", paid());
 
         group.apply("books", "a", FUTURE).await?;
-        let status = group.reaches("books", "a", "conflict").await?;
-        ensure!(status.to_string().contains("former source git"), "{status}");
-        ensure!(group.times("alpha take books a") == 0, "it was sent under the new name");
+        group.reaches("books", "a", "conflict").await?;
+        ensure!(group.times("beta take books a") == 0, "it was sent to a member that knows less");
 
         group.say(&["beta"], "look git a", paid());
         for (source, id) in [("git", "a"), ("books", "b")] {
             group.apply(source, id, FUTURE).await?;
             group.reaches(source, id, "paid").await?;
         }
-
-        group.run(&[true, false, false]).await?;
-        let mut unsure = refusal(404, "unknown_event");
-        unsure.1["details"]["mayHaveMissed"] = true.into();
-        group.say(&["alpha"], "look git c", unsure);
-        group.say(&["beta", "gamma"], "look git c", refusal(503, "stopping"));
-        group.apply("books", "c", FUTURE).await?;
-        let status = group.reaches("books", "c", "pending").await?;
-        ensure!(
-            group.times("alpha take books c") == 0,
-            "it was sent on the word of an unsure member: {status}"
-        );
         Ok(())
     };
     stage.with_operator(case).await

@@ -36,7 +36,7 @@ impl<R: Rules> Coordinator<R> {
         approved.filter(is_spent).flat_map(|tracked| tracked.approvers(self.me)).collect()
     }
 
-    fn is_quorum_in_reach(&self, is_able: impl Fn(&MemberIndex) -> bool) -> bool {
+    pub(crate) fn is_quorum_in_reach(&self, is_able: impl Fn(&MemberIndex) -> bool) -> bool {
         let is_in_reach =
             |member: &MemberIndex| *member == self.me || self.peers.get(member).is_some_and(|peer| peer.up);
         self.group.indices().filter(is_in_reach).filter(is_able).count()
@@ -107,14 +107,14 @@ impl<R: Rules> Coordinator<R> {
         first.into_iter().collect()
     }
 
-    fn has_young_void(&self) -> bool {
+    pub(crate) fn has_young_void(&self) -> bool {
         let young =
             self.chain.open.iter().rev().take_while(|(daa, _)| !self.is_deep(*daa, self.group.depths().coin));
         let mut links = young.filter_map(|(_, id)| self.chain.accepted.get(id)?.link.as_ref());
         links.any(|link| link.kind == ProposalKind::Void)
     }
 
-    fn waits_to_be_paid(&self, event: &EventKey) -> bool {
+    pub(crate) fn waits_to_be_paid(&self, event: &EventKey) -> bool {
         self.waiting.contains(event)
             && self.sessions.get(event).is_some_and(|session| session.verdict == Some(Verdict::Allow))
             && !self.is_contested(event)

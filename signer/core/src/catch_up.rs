@@ -49,6 +49,7 @@ pub(crate) struct CatchUp {
 impl<R: Rules> Coordinator<R> {
     /// Sends a hello and the first page to a peer.
     pub(crate) fn say_hello(&mut self, peer: MemberIndex, answer: bool, step: &mut Step) {
+        self.tell_former_sources(peer, step);
         let hello = self.hello(answer);
         self.send(To::Member(peer), &Message::Hello(hello), step);
         self.send_page(peer, step);

@@ -1,5 +1,7 @@
 //! Closes events that expired or were cancelled or denied, if no approval for them can lead to a payment any more.
 //!
+//! A request first waits for its void (`void/lapsed.rs`).
+//!
 //! Their sessions would take memory without end, so a short note in the store replaces them. The note has what is
 //! needed to judge the event again if its evidence comes again. It is not a tombstone: other members may have approved
 //! the event without this signer's knowledge. Once one of them shows such an approval, the event is opened again.
@@ -23,9 +25,11 @@ const MAX_AWAITED: usize = 1_000;
 // has an equal share.
 const MAX_REOPENED: usize = 1_000;
 // How long an event stays open after its deadline, for messages that are still on their way.
-const LINGER: UnixSeconds = UnixSeconds(60);
+pub(crate) const LINGER: UnixSeconds = UnixSeconds(60);
 // An event also stays open this long in this process, so that a short jump of the clock closes nothing.
-const AT_LEAST_OPEN: Millis = Millis(60_000);
+pub(crate) const AT_LEAST_OPEN: Millis = Millis(60_000);
+// How long a request stays open after its deadline if no void comes about, for example because members are down.
+const AWAITS_VOID: UnixSeconds = UnixSeconds(7 * 86_400);
 // How long a denied event without a deadline stays open.
 const DENIED_KEPT: UnixSeconds = UnixSeconds(24 * 3_600);
 
@@ -124,7 +128,8 @@ impl<R: Rules> Coordinator<R> {
             None => session.seen.0.saturating_add(DENIED_KEPT.0),
         };
         let open_since = session.since.0.saturating_add(AT_LEAST_OPEN.0);
-        let due = self.now.utc.0 >= since && self.now.monotonic.0 >= open_since;
+        let awaits_void = if self.may_lapse(session) { AWAITS_VOID.0 } else { 0 };
+        let due = self.now.utc.0 >= since.saturating_add(awaits_void) && self.now.monotonic.0 >= open_since;
         if !due || self.may_still_end(event) {
             return None;
         }
@@ -256,6 +261,7 @@ impl Closed {
             | DenialCode::VolumeExceeded
             | DenialCode::Cancelled
             | DenialCode::Unproven
+            | DenialCode::IdOfOtherSource
             | DenialCode::Disputed => SessionState::Denied,
         }
     }

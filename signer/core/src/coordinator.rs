@@ -29,6 +29,7 @@ use crate::{
     own_messages::Sent,
     parents::ParentTransactions,
     peers::Peer,
+    policy::names::SourceNames,
     predecessor::Succession,
     proofs::Proofs,
     quarantine::{FirstStart, Past, Quarantine},
@@ -67,6 +68,7 @@ pub struct Coordinator<R: Rules = Strict> {
     pub(crate) config: ConfigDigest,
     pub(crate) policy: Policy,
     pub(crate) policy_digest: PolicyDigest,
+    pub(crate) source_names: SourceNames,
     pub(crate) timing: Timing,
     /// The clocks at the present input.
     pub(crate) now: Now,
@@ -193,6 +195,7 @@ impl<R: Rules> Coordinator<R> {
             policy,
             timing,
             now,
+            source_names: SourceNames::default(),
             epoch: 0,
             sequence: 0,
             sent: Sent::default(),
@@ -314,6 +317,7 @@ impl<R: Rules> Coordinator<R> {
                 self.policy = policy;
                 self.lacks_coins_until = None;
                 self.keep_deadlines(step);
+                self.keep_source_names(step);
                 self.check_confirmed_successor(step);
                 self.proofs.policy_changed(self.now.monotonic);
                 self.recall_spent();
@@ -340,6 +344,10 @@ impl<R: Rules> Coordinator<R> {
             Input::CoinsLost { event, reason } => self.on_coins_lost(event, reason, step),
             Input::EventPaid { event, reason } => self.on_event_paid(event, reason, step),
             Input::Unpaid { source, ids, reason } => self.on_unpaid(source, ids, reason, step),
+            Input::SourceNames(names) => {
+                self.keep_names(names, step);
+                Ok(())
+            }
             Input::DiskNearlyFull(is_full) => {
                 self.own_health.disk_nearly_full = is_full;
                 Ok(())

@@ -253,13 +253,14 @@ impl Case<'_> {
             (Some(deadline), Some(now)) => format!(" {} ago", duration(now.0.saturating_sub(deadline.0))),
             (_, _) => String::new(),
         };
-        let next = match self.event.approvals.is_empty() {
+        // Only a closed event has no source.
+        let next = match self.event.source.is_none() {
             true => {
                 "if it is still wanted, ask again under a new id, but only when every member shows it as expired or has \
                  forbidden it (`igra-signer forbid`), because a member that has not seen it yet may still pay it"
             }
             false => {
-                "the members void it (a bridge's message only if you cancel it), and when that is final, a \
+                "the members void it (a bridge's message only if you cancel it), for which the wallet needs a coin, and when that is final, a \
                  request with a new id can take its place"
             }
         };
@@ -296,6 +297,13 @@ impl Case<'_> {
                 ),
             ),
             DenialCode::HistoryMissing => (Reason::MaybePaid, self.without_history()),
+            DenialCode::IdOfOtherSource => (
+                Reason::Denied,
+                format!(
+                    "The source {actual} has used the same id, and may have paid it: look the id up there, and give a \
+                     second payment a new id."
+                ),
+            ),
             DenialCode::VolumeExceeded if self.event.state == SessionState::Held => (
                 Reason::Held,
                 format!(
@@ -357,8 +365,7 @@ impl Case<'_> {
     fn cancelled(&self, by: &str) -> Explanation {
         let (me, quorum) = (self.me(), self.group.quorum);
         let next = match (quorum, self.event.approvals.is_empty()) {
-            (..=1, true) => "so it ends here".to_owned(),
-            (..=1, false) => "so it ends when a transaction that voids it is final".to_owned(),
+            (..=1, _) => "so it ends when a transaction that voids it is final".to_owned(),
             (_, true) => {
                 format!("the other members can still pay it until {quorum} members in all have cancelled it")
             }
@@ -376,7 +383,7 @@ impl Case<'_> {
             return Explanation::new(
                 Reason::Contradicted,
                 "Members received different payments under its id, and too few of them the same one: cancel it at every member, and ask again \
-                 under a new id.",
+                 under a new id when it is void.",
             );
         }
         if let Some(Denial { code: DenialCode::Cancelled, actual, .. }) = &self.event.denial {

@@ -274,6 +274,8 @@ pub enum Input {
     },
     /// Whether the disk is so full that the edge takes no new events. The core only tells people and peers.
     DiskNearlyFull(bool),
+    /// An administrator gives the names of the sources from a history.
+    SourceNames(Vec<SourceName>),
 }
 
 /// How the virtual chain of this member's node changed since the last cursor.

@@ -178,12 +178,14 @@ impl<R: Rules> Coordinator<R> {
         if note.is_some() {
             self.write(Row::forget_closed(&key), step);
         }
-        let dates = Dates::of_unknown(note.as_ref(), self.now.utc);
+        let mut dates = Dates::of_unknown(note.as_ref(), self.now.utc);
+        dates.deadline = dates.deadline.or_else(|| self.deadline_by_peers(&key));
         let record = EventRecord { deadline: self.deadline_of(&event, dates), event, seen: dates.seen };
         step.writes.push(Row::event(&key, &record, from.is_none()));
         step.note(Note::EventTaken { event: key, source, amount, from });
         let mut session = Session::new(record, self.now.monotonic);
         session.proof_round = self.proofs.round;
+        session.lapsed_at = self.take_voices(&key);
         if let Some(note) = note.filter(|note| note.objection != Objection::default()) {
             step.writes.push(Row::objection(&key, &note.objection));
             session.objection = note.objection;

@@ -41,6 +41,8 @@ pub(crate) struct Peer {
     pub asked: bool,
     pub answered: Answered,
     pub told: Told,
+    /// Requests that have lapsed at it, and were not known here when it said so.
+    pub lapsed: BTreeSet<igra_tx::EventKey>,
 }
 
 impl<R: Rules> Coordinator<R> {
@@ -101,7 +103,10 @@ impl<R: Rules> Coordinator<R> {
         let peer = self.peers.entry(member).or_default();
         peer.told.last_heard = Some(self.now.utc);
         // Members of an earlier version do not know these kinds, which could not show them that they lost their store.
-        if matches!(kind, MessageKind::Health | MessageKind::Ability) {
+        if matches!(
+            kind,
+            MessageKind::Health | MessageKind::Ability | MessageKind::Lapsed | MessageKind::FormerSources
+        ) {
             return;
         }
         if envelope.len() <= MAX_SHOWN_BYTES && peer.newest.as_ref().is_none_or(|(last, _)| *last < heard) {
@@ -151,6 +156,8 @@ impl<R: Rules> Coordinator<R> {
             Message::History(page) => self.on_history(from, page, step),
             Message::Health(health) => self.on_health(from, health),
             Message::Ability(ability) => self.on_ability(from, at, ability),
+            Message::Lapsed(announce) => self.on_lapsed(from, announce, step),
+            Message::FormerSources(names) => self.on_former_sources(from, names, step),
             Message::Audit(head) => self.on_audit_head(from, at, head, envelope, step),
         }
     }

@@ -3,6 +3,7 @@
 
 pub(crate) mod deadline;
 mod denial;
+pub(crate) mod names;
 mod requests;
 
 use std::{

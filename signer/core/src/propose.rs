@@ -6,10 +6,10 @@ use std::{
 };
 
 use igra_group::{MemberIndex, Sompi};
-use igra_tx::{DraftError, EventKey, Outpoint, Proposal, ProposalId, ProposalKind};
+use igra_tx::{DraftError, EventKey, Outpoint, Proposal, ProposalId, ProposalKind, Purpose};
 
 use crate::{
-    Coordinator, DenialCode, Millis, Note, Step, To, Verdict,
+    Coordinator, DenialCode, Millis, Note, RefusalCode, Step, To, Verdict,
     chain::keys_of_both,
     explain::with_remedy,
     messages::{Message, Propose, Refuse},
@@ -25,6 +25,13 @@ const COINS_AGAIN: Millis = Millis(100);
 // So many characters of the cause of a refusal are kept.
 const MAX_DETAIL: usize = 100;
 
+/// Which voids may be proposed now. One review finds that out at most once.
+#[derive(Default)]
+struct VoidTurns {
+    contested: OnceCell<BTreeSet<EventKey>>,
+    lapsed_wait: OnceCell<bool>,
+}
+
 impl<R: Rules> Coordinator<R> {
     /// Looks at the waiting events that something changed for. Answers the proposals for them, and makes
     /// new ones if it is this signer's turn.
@@ -39,12 +46,12 @@ impl<R: Rules> Coordinator<R> {
         self.chain.on_its_way = Some(on_its_way);
         let free = available.checked_sub(on_its_way).unwrap_or(Sompi::ZERO);
         let (mut open, mut proposed_ids) = (BTreeSet::new(), Vec::new());
-        let voids_in_turn = OnceCell::new();
+        let turns = VoidTurns::default();
         for event in self.next_slice(goes_on) {
             // A payment of an event with live approvals shares a coin with them, so it may spend coins of signed
             // transactions.
             let available = if self.is_fresh(&event) { free } else { available };
-            let wanted = self.is_wanted_now(&event, available, &voids_in_turn, step);
+            let wanted = self.is_wanted_now(&event, available, &turns, step);
             if let Some(session) = self.sessions.get_mut(&event) {
                 session.note_payable(self.now.utc);
             }
@@ -53,7 +60,7 @@ impl<R: Rules> Coordinator<R> {
             }
             self.wanted.set(event, wanted.then(|| self.waits_since(&event)));
             let proposed = self.proposed_now(&event);
-            let fresh = wanted && proposed.is_none() && self.is_fresh(&event);
+            let fresh = wanted && proposed.is_none() && self.is_fresh(&event) && !self.needs_void(&event);
             self.unproposed.set(event, fresh.then(|| self.batch_ready_at(&event)));
             match proposed {
                 // This signer may agree to a void that it would not propose itself.
@@ -71,8 +78,14 @@ impl<R: Rules> Coordinator<R> {
             self.answer(id, self.views.view, step);
         }
         if self.views.proposer(&self.group) == self.me {
+            let is_lapsed = |event: &EventKey| self.is_fresh(event) && self.needs_void(event);
+            let (lapsed, mut open): (BTreeSet<EventKey>, BTreeSet<EventKey>) =
+                open.into_iter().partition(is_lapsed);
             open.extend(self.batch_candidates());
             self.propose_all(open.into_iter().collect(), step);
+            if !lapsed.is_empty() {
+                self.propose_void(step);
+            }
         }
         let internal = self.attend_internal(step);
         self.views.waiting = self.wanted.first().into_iter().chain(internal).min();
@@ -110,6 +123,7 @@ impl<R: Rules> Coordinator<R> {
                 && self.proposed_now(event).is_none()
                 && self.is_fresh(event)
                 && !self.awaits_proof(event)
+                && !self.needs_void(event)
         });
         proposed.into_iter().for_each(|event| self.unproposed.set(event, None));
         open
@@ -179,6 +193,17 @@ impl<R: Rules> Coordinator<R> {
         }
     }
 
+    /// Offers one void for requests that have lapsed without an approval.
+    fn propose_void(&mut self, step: &mut Step) {
+        let is_due = |event: &EventKey| {
+            self.is_fresh(event) && self.needs_void(event) && self.proposed_now(event).is_none()
+        };
+        let events =
+            self.next_void(&self.waiting.iter().copied().filter(is_due).take(4 * SLICE).collect::<Vec<_>>());
+        let drafted = self.draft(Purpose::Void(&events), &self.coins_of_others(&BTreeSet::new()), &[]);
+        self.propose_or_say_why(&events, drafted, step);
+    }
+
     /// When this signer next has to look at its batches. None if it is not its turn to propose.
     pub(crate) fn batch_deadline(&self) -> Option<Millis> {
         let deadlines = [self.ripening, self.next_batch_at(), self.lacks_coins_until];
@@ -194,7 +219,7 @@ impl<R: Rules> Coordinator<R> {
         &mut self,
         event: &EventKey,
         available: Sompi,
-        voids_in_turn: &OnceCell<BTreeSet<EventKey>>,
+        turns: &VoidTurns,
         step: &mut Step,
     ) -> bool {
         self.take_verdict(event, step);
@@ -209,10 +234,16 @@ impl<R: Rules> Coordinator<R> {
             return false;
         }
         if self.needs_void(event) {
-            let is_in_turn = || voids_in_turn.get_or_init(|| self.voids_in_turn()).contains(event);
+            let is_in_turn = || match self.is_fresh(event) {
+                true => !turns.lapsed_wait.get_or_init(|| self.must_void_wait(available)),
+                false => {
+                    !self.void_takes_turns(event)
+                        || turns.contested.get_or_init(|| self.voids_in_turn()).contains(event)
+                }
+            };
             return available > Sompi::ZERO
                 && self.has_quorum_in_reach(event, ProposalKind::Void)
-                && (!self.void_takes_turns(event) || is_in_turn());
+                && is_in_turn();
         }
         if self.is_split(event) {
             self.cannot_pay(
@@ -315,7 +346,14 @@ impl<R: Rules> Coordinator<R> {
         step.note(Note::Refused { proposal: id, code, detail: detail.clone(), outpoints: outpoints.clone() });
         let refuse = Refuse { proposal: id, view, code, detail, outpoints, events };
         self.take_refusal(self.me, &refuse);
+        // The proposer holds another payment of these events, and may not know that this signer does.
+        let differing = if code == RefusalCode::Check { refuse.events.clone() } else { Vec::new() };
         self.send(To::All, &Message::Refuse(refuse), step);
+        for event in differing {
+            if !self.is_contested(&event) {
+                self.announce(To::All, &event, step);
+            }
+        }
     }
 
     /// Remembers the refusal of a member, so that later proposals can avoid its cause.
@@ -329,6 +367,8 @@ impl<R: Rules> Coordinator<R> {
         for event in tracked.events.iter().filter(named) {
             let Some(session) = self.sessions.get_mut(event) else { continue };
             session.refusals.insert(from, (refuse.code, detail.clone()));
+            // It says so again if that still holds.
+            session.lapsed_at.remove(&from);
             if !refuse.events.is_empty() {
                 session.refused_by_name.insert(from, refuse.view);
             }

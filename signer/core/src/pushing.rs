@@ -64,14 +64,17 @@ impl<R: Rules> Coordinator<R> {
         Ok(())
     }
 
-    /// This signer's events in a range, as many as one digest may concern, the waiting ones first.
+    /// This signer's events in a range, as many as one digest may concern, the waiting ones first. Lapsed ones come
+    /// last, because they are told with every digest.
     fn ours_first(&self, range: (Bound<EventKey>, Bound<EventKey>)) -> Vec<EventKey> {
         let most = MAX_DIGEST_ENTRIES + MAX_PUSHED;
         let waiting: Vec<EventKey> = self.waiting.range(range).take(most).copied().collect();
         let rest = most - waiting.len();
         let others = self.open_keys(range, most).into_iter();
         let others = others.filter(|event| !self.waiting.contains(event)).take(rest);
-        waiting.iter().copied().chain(others).collect()
+        let (lapsed, waiting): (Vec<EventKey>, Vec<EventKey>) =
+            waiting.into_iter().partition(|event| self.has_lapsed(event));
+        waiting.into_iter().chain(others).chain(lapsed).collect()
     }
 
     fn push(&mut self, to: MemberIndex, event: EventKey, theirs: Option<&Entry>, step: &mut Step) {
@@ -81,6 +84,9 @@ impl<R: Rules> Coordinator<R> {
         };
         let has: BTreeMap<ProposalId, &KnownProposal> =
             entry.proposals.iter().map(|known| (known.proposal, known)).collect();
+        if self.has_lapsed(&event) {
+            self.show_evidence(To::Member(to), &event, Message::Lapsed, step);
+        }
         let ids: Vec<ProposalId> = self.tellable(&event).into_iter().map(|(id, _)| id).collect();
         for id in ids {
             self.push_proposal(to, event, id, has.get(&id).copied(), step);
@@ -151,11 +157,19 @@ impl<R: Rules> Coordinator<R> {
     }
 
     pub(crate) fn announce(&mut self, to: To, event: &EventKey, step: &mut Step) {
+        if !self.is_overdue(event) {
+            self.show_evidence(to, event, Message::Announce, step);
+        } else if self.has_lapsed(event) {
+            self.show_evidence(to, event, Message::Lapsed, step);
+        }
+    }
+
+    fn show_evidence(&mut self, to: To, event: &EventKey, message: fn(Announce) -> Message, step: &mut Step) {
         let known = self.sessions.get(event).map(|session| session.event.evidence.clone());
         let known = known.or_else(|| self.unloaded_event(event).map(|record| record.event.evidence));
         let Some(evidence) = known else { return };
         let announce = Announce { event: *event, evidence };
-        self.send(to, &Message::Announce(announce), step);
+        self.send(to, &message(announce), step);
     }
 
     /// Whether a peer's entry names something that this signer lacks.

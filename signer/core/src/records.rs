@@ -41,6 +41,7 @@ use crate::{
     audit::{AuditLog, PeerLog, Refusals},
     gaps::{Gaps, coins::Comparison, unpaid::LostHistory},
     halt::HaltOrders,
+    policy::names::SourceNames,
     predecessor::Succession,
     quarantine::{FirstStart, Past, Quarantine},
     statements::Statements,
@@ -120,6 +121,7 @@ pub struct Records {
     pub(crate) coins: BTreeSet<Outpoint>,
     pub(crate) comparison: Comparison,
     pub(crate) lost: Option<LostHistory>,
+    pub(crate) source_names: SourceNames,
     /// Whether the edge found that the store lacks writes that were synced.
     pub(crate) is_behind: bool,
     /// Whether an earlier version recorded that there is a gap, but perhaps not where.
@@ -326,6 +328,7 @@ const REFUSALS: &[u8] = b"refusals";
 const PEER_LOG: u8 = b'l';
 const COMPARISON: &[u8] = b"comparison";
 const LOST_HISTORY: &[u8] = b"lost_history";
+const SOURCE_NAMES: &[u8] = b"source_names";
 const COIN: u8 = b'o';
 const CURSOR: &[u8] = b"cursor";
 const ACCEPTED: u8 = b't';

@@ -56,6 +56,7 @@ impl<R: Rules> Coordinator<R> {
         // The policy may have changed since the last run.
         coordinator.proofs.begin_again();
         coordinator.keep_deadlines(&mut step);
+        coordinator.keep_source_names(&mut step);
         coordinator.ask_again(&mut step);
         coordinator.advance(true, &mut step);
         coordinator.begin_audit(&mut step);
@@ -79,7 +80,7 @@ impl<R: Rules> Coordinator<R> {
         (self.known_coins, self.lost) =
             (KnownCoins::restore(records.coins, records.comparison), records.lost);
         self.recall_coins(step);
-        self.statements = records.statements;
+        (self.statements, self.source_names) = (records.statements, records.source_names);
         if self.gaps != Gaps::default() {
             // Earlier versions kept a part of this in a record that is now written without it, so the gaps are written
             // again.

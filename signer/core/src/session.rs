@@ -79,6 +79,8 @@ pub(crate) struct Session {
     pub proof_round: u64,
     /// Members that say that a final transaction names it.
     pub final_claims: BTreeSet<MemberIndex>,
+    /// Members that say that it has lapsed at them.
+    pub lapsed_at: BTreeSet<MemberIndex>,
     /// The payment that each member holds for it, once it is known that they are not all the same.
     pub held_payments: BTreeMap<MemberIndex, HeldPayment>,
 }
@@ -104,6 +106,7 @@ impl Session {
             objection: Objection::default(),
             proof_round: 0,
             final_claims: BTreeSet::new(),
+            lapsed_at: BTreeSet::new(),
             held_payments: BTreeMap::new(),
         }
     }

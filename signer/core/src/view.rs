@@ -137,6 +137,8 @@ pub struct GroupView {
     pub quarantine: Option<QuarantineView>,
     /// Whether this signer goes on without its history, and holds the requests that nobody has called unpaid.
     pub lacks_history: bool,
+    /// The sources that this signer or a peer has or had.
+    pub known_sources: Vec<crate::SourceName>,
     /// The tags that the group's transactions carry for members in quarantine.
     pub tags: BTreeSet<Tag>,
     /// The group whose coins move here.
@@ -248,6 +250,7 @@ impl<R: Rules> Coordinator<R> {
             interventions: self.interventions.clone(),
             quarantine: self.quarantine_view(),
             lacks_history: self.lacks_history(),
+            known_sources: self.source_names.0.keys().cloned().collect(),
             tags: self.served_tags(),
             predecessor: self.predecessor_view(),
             successor: self.successor_view(),

@@ -3,6 +3,8 @@
 //! A void is a proposal for the event that pays only the group. Once it is final, the event can never be paid. The
 //! anchor rule holds for a void as for a payment, so at most one of the two is ever in the chain.
 
+mod lapsed;
+
 use borsh::{BorshDeserialize, BorshSerialize};
 use igra_tx::{EventKey, ProposalKind};
 use schemars::JsonSchema;
@@ -96,16 +98,19 @@ impl<R: Rules> Coordinator<R> {
         matches!(verdict, Verdict::Deny { .. }).then_some(VoidReason::Denied)
     }
 
-    /// Whether this signer proposes a void by itself. An approval must hold coins and volume for the event. The event
-    /// must also be cancelled, out of time, without a valid proof, or contradicted. A denial by this signer's own
-    /// policy is not enough, because the policy of other members may differ.
+    /// Whether this signer proposes a void by itself. If an approval holds coins and volume for the event, it must be
+    /// cancelled, out of time, without a valid proof, or contradicted. A denial by this signer's own policy is not enough,
+    /// because the policy of other members may differ. Any other event must have lapsed at a quorum.
     pub(crate) fn needs_void(&self, event: &EventKey) -> bool {
         // One approval is enough, because only a final transaction frees the member that gave it.
         let is_held = self.proposals.naming(event).any(|(_, tracked)| tracked.has_approvals());
         let pays_enough = |tracked: &TrackedProposal| {
             tracked.assembled.is_none_or(|transaction| !self.is_underpriced(&transaction))
         };
-        if !is_held || self.is_certified(event, ProposalKind::Void, pays_enough) {
+        if !is_held {
+            return self.has_lapsed_at_quorum(event);
+        }
+        if self.is_certified(event, ProposalKind::Void, pays_enough) {
             return false;
         }
         match self.void_reason(event) {

@@ -23,9 +23,6 @@ pub mod limits {
 
 const REQUEST_TAG: &str = "igra.dev 2026 request v1";
 const EVIDENCE_VERSION: u8 = 1;
-/// Requests are of one kind, whether they come from the API, a file or a custom resource. The same request over two of
-/// these ways is one event.
-const SOURCE_KIND: &str = "request";
 
 /// A payment that a client asks for.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
@@ -88,7 +85,7 @@ impl Request {
 
 /// The key of the event that a request of this source and id asks for.
 pub fn event_key(network: Network, source: &str, id: &str) -> EventKey {
-    EventKey::derive(network, SOURCE_KIND, source, id.as_bytes())
+    EventKey::of_request(network, source, id)
 }
 
 pub(crate) fn script_of(network: Network, address: &str) -> Result<Script, VerifyError> {

@@ -112,6 +112,8 @@ impl Checks {
                 | Message::History(_)
                 | Message::Health(_)
                 | Message::Ability(_)
+                | Message::Lapsed(_)
+                | Message::FormerSources(_)
                 | Message::Audit(_),
             ) => {}
             None => self.fail(format!("{member:?} sends a {kind:?} that does not read")),

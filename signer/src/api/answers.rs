@@ -13,8 +13,6 @@ use igra_tx::{EventKey, Outpoint, PayloadHash, ProposalId, ProposalKind, Tag, Tr
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use super::SourceNames;
-
 /// The identity of this signer.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
@@ -27,9 +25,6 @@ pub struct Identity {
     /// The address at which the group can be paid.
     pub address: String,
     pub version: &'static str,
-    /// The sources of requests that this member's policy has or ever had. An id is paid once under each of them.
-    #[schemars(with = "Vec<String>")]
-    pub sources: SourceNames,
     /// Names of the members in script order.
     #[serde(skip)]
     names: Vec<String>,
@@ -47,7 +42,6 @@ impl Identity {
             group: group.id(),
             address: group.wallet().address().to_string(),
             version: env!("CARGO_PKG_VERSION"),
-            sources: SourceNames::default(),
             names: group.members().iter().map(|member| member.name.clone()).collect(),
         })
     }
@@ -169,6 +163,8 @@ pub struct GroupAnswer {
     quarantine: Option<QuarantineView>,
     /// Whether this member goes on without its history, and holds the requests that nobody has called unpaid.
     lacks_history: bool,
+    /// The sources that the policy has or had. The member looks for a new id under each of them.
+    known_sources: Vec<igra_core::SourceName>,
     /// The tags that the group's transactions carry for members in quarantine.
     tags: BTreeSet<Tag>,
     /// The address to which the coins shall move by the policy, and whether this member's administrator confirmed it.
@@ -305,6 +301,7 @@ impl GroupAnswer {
             halt,
             quarantine,
             lacks_history,
+            known_sources,
             tags,
             successor,
             predecessor,
@@ -337,6 +334,7 @@ impl GroupAnswer {
             halt,
             quarantine,
             lacks_history,
+            known_sources,
             tags,
             successor,
             predecessor,

@@ -120,6 +120,10 @@ impl From<Denial> for ApiError {
             (DenialCode::DeadlinePassed, Ok(deadline), Ok(now)) => {
                 format!("its deadline passed at {deadline}; this member's clock showed {now}")
             }
+            (DenialCode::IdOfOtherSource, _, _) => format!(
+                "the source {actual} has used this id, and may have paid it: look the id up there, and give a second \
+                 payment a new id"
+            ),
             _ => format!("denied by the policy's rule {rule}: it is {actual}, allowed is {allowed}"),
         };
         Self::new(StatusCode::UNPROCESSABLE_ENTITY, code.as_str(), message)

@@ -9,7 +9,7 @@ use axum::{
     extract::{Query, State, rejection::QueryRejection},
     http::StatusCode,
 };
-use igra_core::{ClosedEvent, EndedEvent, Incomplete, Input};
+use igra_core::{ClosedEvent, EndedEvent, Incomplete, Input, SourceName};
 use igra_group::GroupId;
 use igra_tx::{EventKey, Script};
 use schemars::JsonSchema;
@@ -46,6 +46,8 @@ pub struct History {
     events: Vec<EndedEvent>,
     /// The events that were cancelled or came to nothing, in the same range of keys.
     closed: Vec<ClosedEvent>,
+    /// The names of all sources that the group has or had.
+    sources: Vec<SourceName>,
     next: Option<EventKey>,
 }
 
@@ -63,6 +65,8 @@ pub(super) struct Told {
     events: Vec<EndedEvent>,
     #[serde(default)]
     closed: Vec<ClosedEvent>,
+    #[serde(default)]
+    sources: Vec<String>,
     reason: String,
 }
 
@@ -109,7 +113,8 @@ pub async fn history(
     events.retain(|ended| next.is_none_or(|last| ended.event <= last));
     closed.retain(|closed| next.is_none_or(|last| closed.event <= last));
     let (through, incomplete) = (through.ok(), through.err());
-    Ok(Json(History { group: api.identity.group, through, incomplete, events, closed, next }))
+    let sources = api.handle.group().await?.known_sources;
+    Ok(Json(History { group: api.identity.group, through, incomplete, events, closed, sources, next }))
 }
 
 /// Takes a page of the history of the group's predecessor, or of this group.
@@ -120,7 +125,7 @@ pub async fn take_history(
 ) -> Result<Json<GroupAnswer>, ApiError> {
     let shape =
         "{\"events\": […], \"closed\": […], \"reason\": \"…\"}, with the lists of a page of /v1/history";
-    let Told { events: ended, closed, reason } = read(&body, shape)?;
+    let Told { events: ended, closed, sources, reason } = read(&body, shape)?;
     let reason = with_caller(caller.caller.as_deref(), &reason)?;
     tracing::warn!(
         ended = ended.len(),
@@ -128,6 +133,12 @@ pub async fn take_history(
         reason,
         "an administrator gives events not to be paid"
     );
+    if !sources.is_empty() {
+        let taken = obey(&api, Input::SourceNames(sources.into_iter().map(SourceName).collect())).await?;
+        if ended.is_empty() && closed.is_empty() {
+            return Ok(taken);
+        }
+    }
     if !closed.is_empty() {
         let taken = obey(&api, Input::ClosedElsewhere { closed, reason: reason.clone() }).await?;
         if ended.is_empty() {

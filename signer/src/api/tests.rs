@@ -227,6 +227,7 @@ impl Loop {
             halt: self.stopped.then(halt),
             quarantine: None,
             lacks_history: false,
+            known_sources: Vec::new(),
             tags: Default::default(),
             successor: None,
             predecessor: None,

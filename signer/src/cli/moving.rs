@@ -120,6 +120,8 @@ struct Page {
     /// An earlier version of the signer leaves these out.
     #[serde(default)]
     closed: Vec<ClosedEvent>,
+    #[serde(default)]
+    sources: Vec<String>,
     next: Option<String>,
 }
 
@@ -130,6 +132,9 @@ struct Page {
 enum Line {
     First {
         history_of: GroupId,
+        /// The names under which the events may have been paid.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        sources: Vec<String>,
     },
     Event(EndedEvent),
     Closed(ClosedEvent),
@@ -211,7 +216,7 @@ fn export(whom: &Whom, may_lack: bool, out: &mut impl Write) -> anyhow::Result<(
         );
     }
     let (mut events, mut closed) = (0, 0);
-    write_line(out, &Line::First { history_of: page.group })?;
+    write_line(out, &Line::First { history_of: page.group, sources: page.sources.clone() })?;
     loop {
         events += page.events.len() as u64;
         closed += page.closed.len() as u64;
@@ -265,10 +270,14 @@ fn import(whom: &Whom, file: &Path, wanted: Wanted, reason: &str) -> anyhow::Res
         serde_json::from_str::<Line>(&line)
             .with_context(|| format!("line {number} of {shown} is not part of a history"))
     });
-    let Some(Line::First { history_of }) = lines.next().transpose()? else {
+    let Some(Line::First { history_of, sources }) = lines.next().transpose()? else {
         bail!("{shown} is not the output of `igra-signer successor history`");
     };
     is_of_use(whom, history_of)?;
+    // A signer of an earlier version keeps no names, and would refuse the field.
+    if !sources.is_empty() && whom.get("/v1/group")?["knownSources"].is_array() {
+        whom.post("/v1/predecessor/history", json!({"events": [], "sources": sources, "reason": reason}))?;
+    }
     let mut waiting = Waiting::default();
     for line in lines {
         match line? {

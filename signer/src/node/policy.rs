@@ -21,7 +21,6 @@ use super::{
     reread::{Concern, Reread},
 };
 use crate::{
-    api::SourceNames,
     events::Verifier,
     metrics::{ErrorKind, Metrics, WatchedFile},
 };
@@ -233,24 +232,6 @@ pub(super) async fn watch(
                 concern.set(Some((CheckStatus::Warn, format!("{result}: {error}"))));
                 tracing::error!(error, "{result}");
             }
-        }
-    }
-}
-
-/// Notes the sources of the present policy. The returned task does the same for each later one.
-pub(super) fn note_sources(
-    names: SourceNames,
-    data_dir: &Path,
-    mut rules: tokio::sync::watch::Receiver<Rules>,
-) -> impl Future<Output = ()> + use<> {
-    let data_dir = data_dir.to_owned();
-    let note =
-        move |rules: &Rules| names.note(&data_dir, rules.policy.requests.keys().map(|name| name.0.clone()));
-    note(&rules.borrow_and_update());
-    async move {
-        while rules.changed().await.is_ok() {
-            let newest = rules.borrow_and_update().clone();
-            note(&newest);
         }
     }
 }

@@ -149,9 +149,7 @@ async fn start_edges(
     }
     let access = access(&config, &mut tasks, checks.tokens.clone(), &metrics);
     let (newest, newest_rules) = watch::channel(rules.clone());
-    let api = serving::api(&config, (&group, me), handle.clone(), &metrics, newest_rules.clone(), access)?;
-    let noting = policy::note_sources(api.identity.sources.clone(), &config.data_dir, newest_rules);
-    tasks.spawn("the note of the sources' names", noting);
+    let api = serving::api(&config, (&group, me), handle.clone(), &metrics, newest_rules, access)?;
     if let Some(events) = &config.events {
         let folder = Folder::new(events.folder.clone(), api.clone());
         tasks.spawn("the watch over the folder of events", folder::watch(folder, checks.folder.clone()));

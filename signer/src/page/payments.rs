@@ -291,6 +291,7 @@ fn sentence(denial: &Denial, network: Network, recipient: Option<&str>) -> Marku
             DenialCode::Cancelled => { "It was cancelled " bdi { (actual) } "." },
             DenialCode::Unproven => { "It lacks signatures of approvers (" (actual) ")." },
             DenialCode::HistoryMissing => { "It may have been paid in a part of the history that this member lacks." },
+            DenialCode::IdOfOtherSource => { "The source " bdi { (actual) } " has used the same id." },
             DenialCode::Disputed => { "It may have been paid while this member was away." },
         }
     }

@@ -38,6 +38,11 @@ impl EventKey {
         let parts = (network.as_str(), source_kind, origin, external_id);
         Self::from_bytes(tagged_hash(EVENT_KEY_TAG, &encoded(&parts)))
     }
+
+    /// The key of the request with this id of a source. It does not depend on the way by which the request came.
+    pub fn of_request(network: Network, source: &str, id: &str) -> Self {
+        Self::derive(network, "request", source, id.as_bytes())
+    }
 }
 
 impl PayloadHash {

@@ -58,7 +58,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: An m-of-n Kaspa multisig wallet and its signers. This version has 424 fields
+        description: An m-of-n Kaspa multisig wallet and its signers. This version has 423 fields
         properties:
           metadata:
             properties:
@@ -2058,13 +2058,6 @@ spec:
               readyMembers:
                 description: How many of the local members are ready, for example `2/3`. Members in other clusters are not counted.
                 type: string
-              requestSources:
-                description: |-
-                  The sources that take PaymentRequests, and all that did before. The operator sends no request whose id a former
-                  one has used.
-                items:
-                  type: string
-                type: array
               threshold:
                 description: m and n, for example `2-of-3`.
                 type: string

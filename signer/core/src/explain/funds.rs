@@ -27,7 +27,7 @@ impl Case<'_> {
                 };
                 let text = format!(
                     "The payment needs {amount} and fees on top, and the group has {usable}{dust}: pay {} or more to \
-                     {address}, or cancel it at every member and ask for at most {most} under a new id.",
+                     {address}, or cancel it at every member and ask for at most {most} under a new id when it is void.",
                     // A deposit must not be dust, and spending it costs a fee too.
                     less(amount, *most).saturating_add(Sompi(igra_group::SOMPI_PER_KAS / 10))
                 );

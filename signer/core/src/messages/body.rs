@@ -52,6 +52,10 @@ pub enum Message {
     Audit(AuditHead),
     /// Whether the sender would sign now, for people.
     Ability(Ability),
+    /// The sender would approve a void of this request. The receiver must not take it as one to pay.
+    Lapsed(Announce),
+    /// The receiver looks for the ids of new requests under these names too.
+    FormerSources(Vec<crate::SourceName>),
 }
 
 /// The first message to a peer.
@@ -359,6 +363,8 @@ impl Message {
             MessageKind::Health => Self::Health(read(bytes)?),
             MessageKind::Audit => Self::Audit(read(bytes)?),
             MessageKind::Ability => Self::Ability(read(bytes)?),
+            MessageKind::Lapsed => Self::Lapsed(read(bytes)?),
+            MessageKind::FormerSources => Self::FormerSources(read(bytes)?),
         })
     }
 
@@ -382,6 +388,8 @@ impl Message {
             Self::Health(body) => write(body),
             Self::Audit(body) => write(body),
             Self::Ability(body) => write(body),
+            Self::Lapsed(body) => write(body),
+            Self::FormerSources(body) => write(body),
         }
     }
 
@@ -405,6 +413,8 @@ impl Message {
             Self::Health(_) => MessageKind::Health,
             Self::Audit(_) => MessageKind::Audit,
             Self::Ability(_) => MessageKind::Ability,
+            Self::Lapsed(_) => MessageKind::Lapsed,
+            Self::FormerSources(_) => MessageKind::FormerSources,
         }
     }
 }

@@ -81,6 +81,10 @@ pub enum MessageKind {
     Audit,
     /// Whether the sender would sign now, for people.
     Ability,
+    /// A request that the sender has given up.
+    Lapsed,
+    /// Names that sources had before.
+    FormerSources,
 }
 
 /// The sender, the group, and the number of the message.
@@ -219,7 +223,7 @@ fn borsh_byte(network: Network) -> u8 {
 
 impl MessageKind {
     /// Every kind, in the order of their numbers in the wire format.
-    pub const ALL: [Self; 17] = [
+    pub const ALL: [Self; 19] = [
         Self::Hello,
         Self::Status,
         Self::Announce,
@@ -237,6 +241,8 @@ impl MessageKind {
         Self::Health,
         Self::Audit,
         Self::Ability,
+        Self::Lapsed,
+        Self::FormerSources,
     ];
 
     /// A label for metrics.
@@ -259,6 +265,8 @@ impl MessageKind {
             Self::Health => "health",
             Self::Audit => "audit",
             Self::Ability => "ability",
+            Self::Lapsed => "lapsed",
+            Self::FormerSources => "former_sources",
         }
     }
 }

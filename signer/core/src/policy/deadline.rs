@@ -49,6 +49,9 @@ impl<R: Rules> Coordinator<R> {
         beside: &[(EventKey, VolumeEntry)],
         now: UnixSeconds,
     ) -> Verdict {
+        if let Some(denial) = (!approved).then(|| self.repeat_of_other_source(event)).flatten() {
+            return Verdict::Deny { denial };
+        }
         let verdict = self.policy.verdict(event, dates.seen, true, &self.volumes, beside, now);
         let is_denied = matches!(verdict, Verdict::Deny { .. });
         let passed = self.deadline_of(event, dates).filter(|deadline| now > *deadline);

@@ -61,6 +61,8 @@ pub enum DenialCode {
     DestinationDenied,
     /// This member lacks a part of the group's history, and the event may have been paid in it.
     HistoryMissing,
+    /// The id was used for the same invoice under another source, which may be this one under its former name.
+    IdOfOtherSource,
 }
 
 impl Denial {
@@ -75,7 +77,7 @@ impl Denial {
 
 impl DenialCode {
     /// Every code.
-    pub const ALL: [Self; 13] = [
+    pub const ALL: [Self; 14] = [
         Self::SourceUnknown,
         Self::AmountZero,
         Self::AmountUnpayable,
@@ -89,6 +91,7 @@ impl DenialCode {
         Self::Disputed,
         Self::DestinationDenied,
         Self::HistoryMissing,
+        Self::IdOfOtherSource,
     ];
 
     /// The stable name in answers, metrics and the reference.
@@ -107,6 +110,7 @@ impl DenialCode {
             Self::Disputed => "disputed",
             Self::DestinationDenied => "destination_denied",
             Self::HistoryMissing => "history_missing",
+            Self::IdOfOtherSource => "id_of_other_source",
         }
     }
 }

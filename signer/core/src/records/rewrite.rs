@@ -29,6 +29,7 @@ impl Records {
             coins,
             comparison,
             lost,
+            source_names,
             is_behind: _,
             gap_somewhere: _,
             disputed,
@@ -69,6 +70,7 @@ impl Records {
         rows.extend(coins.iter().map(Row::coin));
         rows.extend((*comparison != Comparison::Over).then(|| Row::comparison(*comparison)));
         rows.extend(lost.iter().map(Row::lost_history));
+        rows.extend((!source_names.0.is_empty()).then(|| Row::source_names(source_names)));
         rows.extend(disputed.iter().map(|(event, by)| Row::disputed(event, by)));
         rows.extend(statements.iter().map(|((event, from), said)| Row::statement(event, *from, said)));
         rows.extend(parents.iter().map(|(id, record)| {

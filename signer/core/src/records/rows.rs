@@ -8,7 +8,7 @@ use super::{
     ACCEPTED, AUDIT, ApprovalRecord, BIRTH, COIN, COMPARISON, CURSOR, CertificateRecord, ChainRecord, Cursor,
     EPOCH, EQUIVOCATION, EventRecord, Family, GAP, HALT, HALT_ORDERS, INHERITANCE, INTERVENTIONS, LIVE,
     LOST_HISTORY, OutboxRecord, PARENT, PAST, PEER_LOG, ParentRecord, QUARANTINE, REFUSALS, Row, SIGNED,
-    STATEMENT, SUCCESSOR, Tombstone, UNSEEN, VERSION, dead_key, disputed_key,
+    SOURCE_NAMES, STATEMENT, SUCCESSOR, Tombstone, UNSEEN, VERSION, dead_key, disputed_key,
 };
 use crate::{
     AuditEntry, Equivocation, Halt, Intervention, RefusedEvent,
@@ -16,6 +16,7 @@ use crate::{
     closed::Closed,
     gaps::{Gaps, coins::Comparison, unpaid::LostHistory},
     halt::HaltOrders,
+    policy::names::SourceNames,
     predecessor::Succession,
     quarantine::{FirstStart, Past, Quarantine},
     statements::Statement,
@@ -263,6 +264,10 @@ impl Row {
 
     pub(crate) fn lost_history(lost: &LostHistory) -> Self {
         Self::promise(Family::Meta, LOST_HISTORY.to_vec(), lost)
+    }
+
+    pub(crate) fn source_names(names: &SourceNames) -> Self {
+        Self::promise(Family::Meta, SOURCE_NAMES.to_vec(), names)
     }
 
     pub(crate) fn disputed(event: &EventKey, by: &TransactionId) -> Self {

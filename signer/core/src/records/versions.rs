@@ -19,6 +19,7 @@ use crate::{
     closed::Closed,
     gaps::{Gap, Gaps, Known, coins::Comparison, unpaid::LostHistory},
     halt::HaltOrders,
+    policy::names::SourceNames,
     policy::{EMPTY_SINCE_8, EMPTY_SINCE_9},
     predecessor::{Succession, Word},
     quarantine::{FirstStart, Past, Quarantine},
@@ -49,6 +50,7 @@ impl Recorded for Proposal {}
 impl Recorded for Outpoint {}
 impl Recorded for Comparison {}
 impl Recorded for LostHistory {}
+impl Recorded for SourceNames {}
 impl Recorded for ApprovalRecord {}
 impl Recorded for CertificateRecord {}
 impl Recorded for OutboxRecord {}

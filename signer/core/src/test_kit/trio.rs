@@ -1,6 +1,6 @@
 //! Three signers that talk to each other, with a chain of ten blocks a second. Nothing is lost, and time is virtual.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use igra_group::{Depths, Group, MemberIndex, Sompi};
 use igra_tx::{Coin, EventKey, Outpoint, Proposal, ProposalKind, Script, TransactionId};
@@ -22,7 +22,7 @@ pub(crate) struct Trio {
     /// The accepted transactions, each with the time at which that happened.
     pub accepted: Vec<(u64, Proposal)>,
     pub elapsed_ms: u64,
-    down: Option<u8>,
+    down: BTreeSet<u8>,
     coins: BTreeMap<Outpoint, Coin>,
     /// Sender, receiver and message.
     on_the_wire: VecDeque<(u8, u8, Message)>,
@@ -45,7 +45,7 @@ impl Trio {
             members: (0..3).map(|me| Signer::of(group.clone(), me, policy.clone())).collect(),
             accepted: Vec::new(),
             elapsed_ms: 0,
-            down: None,
+            down: BTreeSet::new(),
             coins: coins.collect(),
             on_the_wire: VecDeque::new(),
             mempool: Vec::new(),
@@ -70,8 +70,25 @@ impl Trio {
     }
 
     pub(crate) fn kill(&mut self, member: u8) {
-        self.down = Some(member);
+        self.down.insert(member);
         (0..3).for_each(|other| self.give(other, Input::PeerDown(MemberIndex(member))));
+    }
+
+    /// The member goes on with all that it had.
+    pub(crate) fn revive(&mut self, member: u8) {
+        self.down.remove(&member);
+        for other in (0..3).filter(|other| *other != member) {
+            self.give(other, Input::PeerUp(MemberIndex(member)));
+            self.give(member, Input::PeerUp(MemberIndex(other)));
+        }
+    }
+
+    /// The members' clocks go on, without messages and blocks.
+    pub(crate) fn skip(&mut self, seconds: u64) {
+        for signer in &mut self.members {
+            signer.now.monotonic.0 += seconds * 1_000;
+            signer.now.utc.0 += seconds;
+        }
     }
 
     pub(crate) fn run(&mut self, ms: u64) {
@@ -124,8 +141,8 @@ impl Trio {
                 taken.push(proposal);
             }
         }
-        let down = self.down;
-        for member in (0..3).filter(|member| down != Some(*member)) {
+        let down = self.down.clone();
+        for member in (0..3).filter(|member| !down.contains(member)) {
             let signer = &mut self.members[usize::from(member)];
             let mut step = match taken.is_empty() {
                 true => signer.take(Input::Chain(tip_at(daa))),
@@ -141,15 +158,15 @@ impl Trio {
         let is_due =
             |signer: &Signer| signer.coordinator.next_deadline().is_some_and(|at| at <= signer.now.monotonic);
         let mut ticks = 0;
-        while self.down != Some(member) && is_due(&self.members[usize::from(member)]) {
+        while !self.down.contains(&member) && is_due(&self.members[usize::from(member)]) {
             self.give(member, Input::Tick);
             ticks += 1;
             assert!(ticks < 1_000, "member {member} never rests");
         }
     }
 
-    fn give(&mut self, member: u8, input: Input) {
-        if self.down != Some(member) {
+    pub(crate) fn give(&mut self, member: u8, input: Input) {
+        if !self.down.contains(&member) {
             let step = self.members[usize::from(member)].take(input);
             self.perform(member, step);
         }

@@ -143,7 +143,7 @@ fn a_refusal_names_every_event_that_the_proposal_pays_otherwise() {
 
     let sent = signer.hear(0, &propose(0, &proposal)).sent();
 
-    let [(_, Message::Refuse(refuse))] = sent.as_slice() else { panic!("{sent:?}") };
+    let [(_, Message::Refuse(refuse)), ..] = sent.as_slice() else { panic!("{sent:?}") };
     assert_eq!((refuse.code, refuse.detail.as_str()), (RefusalCode::Check, "amount"));
     assert_eq!(BTreeSet::from_iter(refuse.events.clone()), [1, 3].map(|id| key(&event(id))).into());
 }

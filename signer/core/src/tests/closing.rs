@@ -3,6 +3,9 @@
 use super::*;
 use crate::{InterventionKind, Step, UnixSeconds, messages::Announce};
 
+/// A request waits this many seconds for its void before it is closed.
+const WEEK: u64 = 7 * 86_400;
+
 /// A signer with an event whose deadline passed a while ago. The signer has taken an input since then.
 fn expired() -> (Signer, VerifiedEvent) {
     let (mut signer, event) = approver(Q3);
@@ -11,7 +14,7 @@ fn expired() -> (Signer, VerifiedEvent) {
 }
 
 fn pass(signer: &mut Signer) -> Step {
-    signer.now.utc = UnixSeconds(signer.now.utc.0 + 1_100);
+    signer.now.utc = UnixSeconds(signer.now.utc.0 + 1_100 + WEEK);
     signer.after(61_000)
 }
 
@@ -138,7 +141,7 @@ fn an_event_whose_approved_proposals_are_all_dead_is_closed_like_one_that_nobody
 #[test]
 fn a_clock_that_was_ahead_for_a_while_closes_nothing_for_good() {
     let (mut signer, event) = expired();
-    signer.now.utc = UnixSeconds(signer.now.utc.0 - 1_000);
+    signer.now.utc = UnixSeconds(signer.now.utc.0 - 1_000 - WEEK);
     let step = announces(&mut signer, &event);
     assert!(matches!(step.effects.as_slice(), [Effect::Verify { .. }]), "{step:?}");
     signer.take(Input::Verified { from: MemberIndex(0), event: event.clone() });
@@ -264,7 +267,7 @@ fn an_event_whose_evidence_is_refused_is_closed_and_can_still_be_voided_if_a_mem
 #[test]
 fn a_closed_event_that_is_proven_again_is_open_again() {
     let (mut signer, event) = unproven();
-    signer.now.utc = UnixSeconds(signer.now.utc.0 - 1_000);
+    signer.now.utc = UnixSeconds(signer.now.utc.0 - 1_000 - WEEK);
     assert_eq!(signer.take(Input::Event(event.clone())).ignored(), None);
     assert_eq!(state(&signer, &event), SessionState::Verified);
 }

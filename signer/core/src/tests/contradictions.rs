@@ -75,3 +75,14 @@ fn a_member_that_shows_another_payment_is_shown_this_signers_payment_once_in_a_w
     signer.after(crate::test_kit::TIMING.catch_up.0);
     assert_eq!(asked(hears_of(&mut signer, 0, &told_elsewhere(1))), 1);
 }
+
+#[test]
+fn a_member_that_refuses_another_payment_shows_its_own_because_the_first_announcements_may_be_lost() {
+    let mut signer = Signer::new(1, Q2);
+    signer.take(Input::Event(event(1)));
+
+    let step = signer.hear(0, &propose(0, &proposal_from(&signer, &told_elsewhere(1), 10)));
+
+    assert_eq!(step.refusals(), [RefusalCode::Check]);
+    assert!(step.sent().contains(&(To::All, announced(&event(1)))), "{step:?}");
+}

@@ -20,7 +20,7 @@ fn is_payable(signer: &mut Signer, event: &VerifiedEvent) -> bool {
 
 #[test]
 fn a_longer_deadline_does_not_revive_a_request_whether_it_is_open_or_closed() {
-    for (seconds, ms) in [(1_001, 0), (1_100, 61_000)] {
+    for (seconds, ms) in [(1_001, 0), (1_100, 61_000), (700_000, 61_000)] {
         let (mut signer, event) = approver(Q2);
         signer.now.utc.0 += seconds;
         signer.after(ms);

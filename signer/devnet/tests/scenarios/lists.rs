@@ -46,7 +46,7 @@ async fn a_list_is_paid_once_after_a_spreadsheet_saved_it_and_after_its_source_w
         assert_eq!(pay_list(&world, file, list, "").await.unwrap()["paidEarlier"], 2);
     }
     let refusal = pay(&world, "@ 5 --id 001").await.unwrap_err();
-    assert!(refusal.contains("was paid under the source devnet"), "{refusal}");
+    assert!(refusal.contains("the source devnet has used this id"), "{refusal}");
     assert_eq!(received(&world).await, ["5", "6"]);
 
     let report = pay_list(&world, "may.csv", &list.replace("002", "003"), "--allow-repeats").await.unwrap();

@@ -67,6 +67,32 @@ async fn a_member_that_was_stopped_while_an_id_was_paid_refuses_it_with_another_
     world.stop().await;
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes over a minute; cargo xtask test --all runs it"]
+async fn an_expired_request_is_not_paid_after_a_restore_from_before_it() {
+    let mut world = World::prepare(World::node().await, Plan::default()).await;
+    world.fleet.change_policy(|policy| policy.sources[0].deadline_seconds = 10).unwrap();
+    world.begin(&[AMOUNT]).await;
+    let old = keep_copies(&mut world, &[0, 1, 2]).await;
+    // The wallet lacks the fee.
+    world.post("first", 0).await;
+    world.until("first", 0, |view| view["state"] == "expired").await;
+    // Members wait a minute before they void it.
+    tokio::time::sleep(std::time::Duration::from_secs(55)).await;
+    world.until("first", 0, |view| view["state"] == "void").await;
+    world.fund(&[FUNDS]).await;
+    let replacement = world.pay("second", 0).await;
+
+    put_back(&mut world, &[0, 1, 2], &old).await;
+
+    for signer in [0, 1, 2] {
+        world.paid_at("second", signer).await;
+        assert_eq!(world.post("first", signer).await["state"], "void");
+    }
+    world.paid_once(&[replacement]).await;
+    world.stop().await;
+}
+
 async fn forgetful_world() -> World {
     let timing = TimingConfig { catch_up_interval_ms: 500, ..TimingConfig::default() };
     let node = Node::start(World::forgetful()).await.unwrap();

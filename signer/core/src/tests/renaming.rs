@@ -1,0 +1,137 @@
+//! Tests that a request is paid once although its source has got another name.
+
+use igra_group::Network;
+use igra_tx::Payment;
+
+use super::*;
+use crate::{Evidence, SourceName, SourceRules, test_kit::recipient};
+
+fn with_sources(names: &[&str]) -> Policy {
+    let rules = || SourceRules { deadline_seconds: 1_000, most_waiting: 100 };
+    Policy {
+        sources: names.iter().map(|name| (SourceName((*name).to_owned()), rules())).collect(),
+        anyone: true,
+        ..policy()
+    }
+}
+
+/// A request of 5 KAS as the verifier passes it on.
+fn request(source: &str, id: &str) -> VerifiedEvent {
+    let key = EventKey::derive(Network::Simnet, "request", source, id.as_bytes());
+    let (bytes, source) = (borsh::to_vec(&(1u8, source, id)).unwrap(), SourceName(source.to_owned()));
+    let payment = Payment { event: key, ..event(1).payment };
+    VerifiedEvent { payment, evidence: Evidence { source: source.clone(), bytes }, source, ..event(1) }
+}
+
+fn with_amount(mut request: VerifiedEvent, sompi: u64) -> VerifiedEvent {
+    request.payment.amount = Sompi(sompi);
+    request
+}
+
+/// A signer whose source `desk` has paid the id `7`.
+fn has_paid() -> Signer {
+    let mut signer = Signer::with_policy(1, Q2, with_sources(&["desk"]));
+    signer.take(Input::Event(request("desk", "7")));
+    signer.accept(1, 90, 1_000, &[&proposal_from(&signer, &request("desk", "7"), 10)]);
+    assert_eq!(state(&signer, &request("desk", "7")), SessionState::Paid);
+    signer
+}
+
+/// Whether the signer approves a payment of a request that another member has taken.
+fn approves(signer: &mut Signer, request: &VerifiedEvent) -> bool {
+    signer.take_and_sign(Input::Verified { from: MemberIndex(0), event: request.clone() });
+    signer.coordinator.validate(&proposal_from(signer, request, 20)).is_ok()
+}
+
+#[test]
+fn a_paid_id_is_refused_under_the_new_name_of_its_source_also_after_a_restart() {
+    let mut signer = has_paid();
+
+    signer.restart_under(with_sources(&["counter"]), crate::StoreWarnings::default());
+    signer.greeted();
+    signer.wallet_at(1_000, vec![coin(&signer.group, 20, 20)]);
+
+    let Intake::Denied(denial) = signer.coordinator.intake(&request("counter", "7"), signer.now) else {
+        panic!("it is taken")
+    };
+    assert_eq!((denial.code.as_str(), denial.actual.as_str()), ("id_of_other_source", "desk"));
+    assert!(!approves(&mut signer, &with_amount(request("counter", "7"), 600_000_000)));
+    assert!(approves(&mut signer, &request("counter", "8")));
+}
+
+#[test]
+fn it_is_refused_also_while_the_policy_has_both_names() {
+    let mut signer = has_paid();
+
+    signer.take_and_sign(Input::Policy(with_sources(&["desk", "counter"])));
+
+    assert!(!approves(&mut signer, &request("counter", "7")));
+}
+
+#[test]
+fn two_sources_may_use_one_id_for_different_payments() {
+    let mut signer = has_paid();
+    let mut elsewhere = request("shop", "7");
+    elsewhere.payment.recipient = recipient(2);
+
+    signer.take_and_sign(Input::Policy(with_sources(&["desk", "counter"])));
+    assert!(approves(&mut signer, &with_amount(request("counter", "7"), 600_000_000)));
+    signer.take_and_sign(Input::Policy(with_sources(&["shop"])));
+    assert!(approves(&mut signer, &elsewhere));
+}
+
+#[test]
+fn an_approved_request_goes_on_when_it_comes_again_under_another_name() {
+    let mut signer = Signer::with_policy(1, Q3, with_sources(&["desk", "counter"]));
+    let first = request("desk", "7");
+    signer.take(Input::Event(first.clone()));
+    signer.hear(0, &propose(0, &proposal_from(&signer, &first, 10)));
+
+    assert!(!approves(&mut signer, &request("counter", "7")));
+
+    assert_eq!(signer.coordinator.verdict_on(&key(&first)), Some(crate::Verdict::Allow));
+}
+
+#[test]
+fn a_member_with_a_new_store_learns_the_former_names_from_the_others() {
+    let mut old = has_paid();
+    old.take_and_sign(Input::Policy(with_sources(&["counter"])));
+    let mut new = Signer::with_policy(2, Q2, with_sources(&["counter"]));
+    new.accept(1, 90, 1_000, &[&proposal_from(&new, &request("desk", "7"), 10)]);
+
+    for (_, message) in old.take(Input::PeerUp(new.me)).sent() {
+        new.hear(1, &message);
+    }
+
+    assert!(!approves(&mut new, &request("counter", "7")));
+}
+
+#[test]
+fn a_store_without_names_finds_them_in_its_last_payments_and_a_history_brings_them_too() {
+    let mut upgraded = has_paid();
+    upgraded.rows.remove(&(Family::Meta, b"source_names".to_vec())).unwrap();
+    upgraded.restart_under(with_sources(&["counter"]), crate::StoreWarnings::default());
+    let mut new = Signer::with_policy(1, Q2, with_sources(&["counter"]));
+    new.accept(1, 90, 1_000, &[&proposal_from(&new, &request("desk", "7"), 10)]);
+    new.take(Input::SourceNames(upgraded.coordinator.view().known_sources));
+
+    for signer in [upgraded, new] {
+        assert!(matches!(signer.coordinator.intake(&request("counter", "7"), signer.now), Intake::Denied(_)));
+    }
+}
+
+#[test]
+fn of_two_requests_that_different_members_took_for_one_invoice_exactly_one_goes_on() {
+    let twins = [request("desk", "7"), request("counter", "7")];
+    let allowed = |order: [usize; 2]| {
+        let mut signer = Signer::with_policy(1, Q2, with_sources(&["desk", "counter"]));
+        for at in order {
+            approves(&mut signer, &twins[at]);
+        }
+        twins.each_ref().map(|twin| signer.coordinator.verdict_on(&key(twin)) == Some(crate::Verdict::Allow))
+    };
+
+    let [first, second] = allowed([0, 1]);
+
+    assert!(first != second && allowed([1, 0]) == [first, second]);
+}

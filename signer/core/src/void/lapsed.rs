@@ -1,0 +1,151 @@
+//! Brings requests that were given up to a void, also if nobody approved anything for them.
+//!
+//! After a deadline or a cancel, a person may ask for the payment under a new id. A store can be lost or restored, so the
+//! end of the old id has to be on the chain. Members tell each other which requests have lapsed at them. They propose a
+//! void only when q of them agree, so a member that is alone with its reason ends no view and binds no coin.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use igra_group::{MemberIndex, SOMPI_PER_KAS, Sompi};
+use igra_tx::{EventKey, MAX_PAYMENTS, ProposalKind};
+
+use crate::{
+    Coordinator, Ignored, Shortage, Step, UnixSeconds,
+    closed::{AT_LEAST_OPEN, LINGER},
+    messages::Announce,
+    rules::Rules,
+    session::Session,
+};
+
+// Maximum number of unknown requests that each peer may call lapsed. Beyond it, those with too few voices are
+// forgotten, and told again later.
+const MAX_UNKNOWN: usize = 1_000;
+// Far more than the fee of a void. With less, its draft could fail, and the members would end one view after another.
+const LEAST_FOR_VOID: Sompi = Sompi(SOMPI_PER_KAS / 10);
+
+impl<R: Rules> Coordinator<R> {
+    /// Whether a request was cancelled or ran out of time a minute ago, and this signer would approve its void.
+    pub(crate) fn has_lapsed(&self, event: &EventKey) -> bool {
+        let Some(session) = self.sessions.get(event) else { return false };
+        let cancelled = session.objection.cancelled.as_ref().map(|cancelled| cancelled.utc);
+        let since = self.deadline_of(&session.event, session.dates()).into_iter().chain(cancelled).min();
+        since.is_some_and(|since| since.0.saturating_add(LINGER.0) <= self.now.utc.0)
+            && session.since.0.saturating_add(AT_LEAST_OPEN.0) <= self.now.monotonic.0
+            && self.chain.was_synced
+            && self.may_promise(ProposalKind::Void).is_ok()
+            && self.awaits_only_void(event, session)
+    }
+
+    /// Whether a request's deadline has passed. A peer that learnt of it now would give it a new one, and might pay it.
+    pub(crate) fn is_overdue(&self, event: &EventKey) -> bool {
+        self.sessions.get(event).is_some_and(|session| {
+            self.deadline_of(&session.event, session.dates()).is_some_and(|deadline| deadline < self.now.utc)
+                && self.awaits_only_void(event, session)
+        })
+    }
+
+    fn awaits_only_void(&self, event: &EventKey, session: &Session) -> bool {
+        let approved = self.proposals.naming(event).filter(|(_, tracked)| tracked.has_approvals());
+        let mut bodies = approved.filter_map(|(_, tracked)| tracked.body.as_ref());
+        self.waiting.contains(event)
+            && self.may_lapse(session)
+            && !bodies.any(|body| body.kind == ProposalKind::Pay)
+    }
+
+    /// A bridge's message has no second id, and a request that may be paid already must not be voided.
+    pub(crate) fn may_lapse(&self, session: &Session) -> bool {
+        !session.event.evidence.is_of_bridge() && self.history_hold(&session.event).is_none()
+    }
+
+    /// Whether a request has lapsed here, and at enough members in reach for a void.
+    pub(crate) fn has_lapsed_at_quorum(&self, event: &EventKey) -> bool {
+        let Some(session) = self.sessions.get(event) else { return false };
+        self.is_quorum_in_reach(|member| *member == self.me || session.lapsed_at.contains(member))
+            && self.has_lapsed(event)
+    }
+
+    pub(crate) fn on_lapsed(
+        &mut self,
+        from: MemberIndex,
+        Announce { event, evidence }: Announce,
+        step: &mut Step,
+    ) -> Result<(), Ignored> {
+        if let Some(session) = self.sessions.get_mut(&event) {
+            if !session.lapsed_at.insert(from) {
+                return Err(Ignored::Duplicate);
+            }
+            self.recheck(event);
+            return Ok(());
+        }
+        if self.knows(&event) || self.has_ended(&event) || self.stays_closed(&event) {
+            return Err(Ignored::KnownEvent);
+        }
+        let mut told = std::mem::take(&mut self.peers.entry(from).or_default().lapsed);
+        if told.len() >= MAX_UNKNOWN {
+            // Those with enough voices may be with the verifier, and must not come back from it as new ones.
+            told.retain(|event| self.voices_for(event) >= self.may_lie());
+        }
+        told.extend((told.len() < MAX_UNKNOWN).then_some(event));
+        self.peers.entry(from).or_default().lapsed = told;
+        self.deadline_by_peers(&event).ok_or(Ignored::UnknownEvent)?;
+        self.verify(from, evidence, step)
+    }
+
+    /// A deadline in the past, if f + 1 members said that a request had lapsed before this signer knew it.
+    pub(crate) fn deadline_by_peers(&self, event: &EventKey) -> Option<UnixSeconds> {
+        (self.voices_for(event) > self.may_lie())
+            .then(|| UnixSeconds(self.now.utc.0.saturating_sub(LINGER.0)))
+    }
+
+    /// Takes the members that called a request lapsed before this signer knew it.
+    pub(crate) fn take_voices(&mut self, event: &EventKey) -> BTreeSet<MemberIndex> {
+        self.peers
+            .iter_mut()
+            .filter_map(|(member, peer)| peer.lapsed.remove(event).then_some(*member))
+            .collect()
+    }
+
+    fn voices_for(&self, event: &EventKey) -> usize {
+        self.peers.values().filter(|peer| peer.lapsed.contains(event)).count()
+    }
+
+    fn may_lie(&self) -> usize {
+        self.group.quorum().tolerates_lying(self.group.threshold()).into()
+    }
+
+    /// The events that share the next void: as many as fit, of those on which the same members agree. One member's refusal
+    /// of one event would stop it for all.
+    pub(crate) fn next_void(&self, lapsed: &[EventKey]) -> Vec<EventKey> {
+        let mut alike: BTreeMap<&BTreeSet<MemberIndex>, Vec<EventKey>> = BTreeMap::new();
+        for (event, session) in lapsed.iter().filter_map(|event| self.sessions.get_key_value(event)) {
+            alike.entry(&session.lapsed_at).or_default().push(*event);
+        }
+        let mut events = alike.into_values().max_by_key(Vec::len).unwrap_or_default();
+        events.truncate(MAX_PAYMENTS);
+        events
+    }
+
+    /// Whether the next void of lapsed requests has to wait. They go one at a time, leave the last coin to payments, and
+    /// need coins that are worth a fee.
+    pub(crate) fn must_void_wait(&self, available: Sompi) -> bool {
+        let needs_coin = |event: &EventKey| {
+            let lacks_funds = |session: &Session| matches!(session.shortage, Some(Shortage::Missing { .. }));
+            self.waits_to_be_paid(event) && !self.sessions.get(event).is_some_and(lacks_funds)
+        };
+        available < self.group.dust().saturating_add(LEAST_FOR_VOID)
+            || self.is_void_under_way()
+            || self.chain.view.spendable(&self.group).nth(1).is_none() && self.waiting.iter().any(needs_coin)
+    }
+
+    fn is_void_under_way(&self) -> bool {
+        let unspent = self.proposals.coins().keys().filter(|coin| !self.chain.spent.contains_key(coin));
+        let mut rivals = unspent.flat_map(|coin| self.proposals.spending(coin));
+        self.has_young_void()
+            || rivals.any(|(_, tracked)| {
+                tracked.body.as_ref().is_some_and(|body| body.kind == ProposalKind::Void)
+                    && tracked.is_live()
+                    && (tracked.view == Some(self.views.view) || self.may_be_taken(tracked))
+                    && !self.is_outspent(tracked)
+            })
+    }
+}
