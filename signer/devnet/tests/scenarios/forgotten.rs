@@ -62,12 +62,18 @@ async fn a_new_group_begins_once_its_members_were_told_what_the_old_one_paid() {
     let mut world = World::start_on(forgetful().await, Plan::default()).await;
     let before = world.pay("one", 0).await;
 
-    let afterwards = pay_after_a_move(&mut world, "two").await;
+    move_with_history(&mut world).await;
+    let afterwards = world.pay("two", 0).await;
 
-    // A history names no amount, so the member cannot confirm the request.
-    let again = world.fleet.signers[0].api.post_event(&world.request("one", AMOUNT)).await.unwrap().body;
-    assert_eq!(again["details"]["transaction"], before.as_str(), "{again}");
-    assert_eq!(again["code"], "payment_unknown");
+    // A history names no amount. The member knows it only if its node still showed the payment.
+    let ask =
+        async |amount| world.fleet.signers[0].api.post_event(&world.request("one", amount)).await.unwrap();
+    let (same, other) = (ask(AMOUNT).await.body, ask(Sompi(AMOUNT.0 + 1)).await.body);
+    let (named, refusal) = match same["state"] == "paid" {
+        true => (&same["transaction"], "event_replayed"),
+        false => (&same["details"]["transaction"], "payment_unknown"),
+    };
+    assert_eq!((named, &other["code"]), (&json!(before), &json!(refusal)), "{same} {other}");
     world.paid_once(&[before, afterwards]).await;
     world.stop().await;
 }
@@ -79,7 +85,13 @@ async fn a_payment_of_the_old_group_is_not_made_again_although_no_node_remembers
     let forgotten = world.pay("one", 0).await;
     world.forget().await;
 
-    let afterwards = pay_after_a_move(&mut world, "two").await;
+    move_with_history(&mut world).await;
+    // This node remembers so little that the new keys could be older, and could have paid before.
+    assert_eq!(world.post("two", 0).await["state"], "held");
+    for signer in &world.fleet.signers {
+        signer.command(&["unpaid", "--reason", "the new group never paid", "*"]).await.unwrap();
+    }
+    let afterwards = world.paid_at("two", 0).await;
 
     // The event may be shown as paid or refused. The payment after it shows that it was not paid again.
     let api = &world.fleet.signers[0].api;
@@ -183,8 +195,8 @@ async fn all_away(world: &mut World) {
     world.ready().await;
 }
 
-/// Replaces the group by a new one, moves the coins there and lets it pay an event. Returns the transaction.
-async fn pay_after_a_move(world: &mut World, id: &str) -> String {
+/// Replaces the group by a new one, and moves the coins and the history there.
+async fn move_with_history(world: &mut World) {
     let predecessor = Some(PredecessorConfig::of(&world.fleet.group));
     let old = world.replace_group(Plan { predecessor, coins: vec![], ..Plan::default() }).await;
     move_to(world, &old).await;
@@ -203,7 +215,6 @@ async fn pay_after_a_move(world: &mut World, id: &str) -> String {
         world.until_group(signer, |group| group["predecessor"]["begun"].is_number()).await;
     }
     old.stop().await.unwrap();
-    world.pay(id, 0).await
 }
 
 async fn forgetful() -> Node {
