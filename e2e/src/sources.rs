@@ -110,7 +110,7 @@ async fn a_treasury_pays_a_resource(shell: &Shell<'_>) -> Result<()> {
     );
 
     shell
-        .refused("sed s/12.5/99.5/ invoice-42.yaml | kubectl apply -f -", "only approvals can change")
+        .refused("sed 's/12[.]5/99.5/' invoice-42.yaml | kubectl apply -f -", "only approvals can change")
         .await?;
     shell.run("kubectl replace --force -f invoice-42.yaml; kubectl wait -f invoice-42.yaml --for=condition=Paid").await?;
     let late_approval = format!(
