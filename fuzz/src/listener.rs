@@ -249,6 +249,7 @@ impl Listener {
             | Message::Ability(_)
             | Message::Lapsed(_)
             | Message::FormerSources(_)
+            | Message::Reopen(_)
             | Message::Audit(_) => {}
         }
     }

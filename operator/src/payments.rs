@@ -96,9 +96,8 @@ impl Operator {
             // Another member may have taken it.
             Answer::Denied { refusal, .. } if refusal.code == OTHER_SOURCE => {
                 match members.look(&body, Answer::Silent(refusal.message.clone())).await {
-                    Heard::Nothing(_) | Heard::Never(_) if !payment::was_taken(request) => {
-                        Heard::Renamed(refusal.message)
-                    }
+                    Heard::Never(_) => Heard::Renamed(refusal.message),
+                    Heard::Nothing(_) if !payment::was_taken(request) => Heard::Renamed(refusal.message),
                     heard => heard,
                 }
             }

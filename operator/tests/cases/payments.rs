@@ -94,6 +94,16 @@ async fn remote(stage: &Stage) -> Result<()> {
         let status = group.reaches("git", "a", "unknown").await?;
 
         ensure!(status.to_string().contains("gamma runs in another cluster"), "{status}");
+        // A member took the repeat before it knew of the payment, and has closed it since.
+        let mut taken = paid();
+        (taken.1["state"], taken.1["transaction"]) = (json!("denied"), Value::Null);
+        group.say(&MEMBERS, "take books c", taken);
+        group.apply("books", "c", FUTURE).await?;
+        group.reaches("books", "c", "denied").await?;
+        group.say(&MEMBERS, "look books c", refusal(422, "deadline_passed"));
+        group.say(&MEMBERS, "take books c", refusal(422, "id_of_other_source"));
+        group.reaches("books", "c", "conflict").await?;
+
         group.say(&["beta"], "look git a", paid());
         group.reaches("git", "a", "paid").await.map(drop)
     };

@@ -12,13 +12,13 @@ use crate::{Coordinator, Verdict, VoidReason, rules::Rules, tracked::TrackedProp
 
 impl<R: Rules> Coordinator<R> {
     /// Whether q members could approve a payment of the event as this signer holds it, or a void. If some members are
-    /// known to be unable, only those count that can be reached.
+    /// known to be bound, only those count that can be reached.
     pub(crate) fn has_quorum_in_reach(&self, event: &EventKey, kind: ProposalKind) -> bool {
-        let mut unable = self.bound_to_spent_coins(event);
+        let mut bound = self.bound_to_spent_coins(event);
         if kind == ProposalKind::Pay {
-            unable.extend(self.told_otherwise(event));
+            bound.extend(self.told_otherwise(event));
         }
-        unable.is_empty() || self.is_quorum_in_reach(|member| !unable.contains(member))
+        bound.is_empty() || self.is_quorum_in_reach(|member| !bound.contains(member))
     }
 
     /// The members with a live approval for the event whose coins accepted transactions have all spent. The anchor rule

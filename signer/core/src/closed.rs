@@ -24,12 +24,15 @@ const MAX_AWAITED: usize = 1_000;
 // Maximum number of events that were opened again without a valid proof, because a peer showed an approval. Each peer
 // has an equal share.
 const MAX_REOPENED: usize = 1_000;
-// How long an event stays open after its deadline, for messages that are still on their way.
-pub(crate) const LINGER: UnixSeconds = UnixSeconds(60);
+// How long an event stays open after its deadline, for messages that are still on their way. Stored notes contain
+// it (`Closed::deadline`), so a change needs a new version of the records.
+const LINGER: UnixSeconds = UnixSeconds(60);
 // An event also stays open this long in this process, so that a short jump of the clock closes nothing.
 pub(crate) const AT_LEAST_OPEN: Millis = Millis(60_000);
 // How long a request stays open after its deadline if no void comes about, for example because members are down.
 const AWAITS_VOID: UnixSeconds = UnixSeconds(7 * 86_400);
+// A request also gets this long for its void after a start, and after it was opened again.
+const AWAITS_LATE_VOID: Millis = Millis(3_600_000);
 // How long a denied event without a deadline stays open.
 const DENIED_KEPT: UnixSeconds = UnixSeconds(24 * 3_600);
 
@@ -62,7 +65,7 @@ impl Reopened {
         self.awaited.values().any(|events| events.contains(event))
     }
 
-    fn await_evidence(&mut self, event: EventKey, from: MemberIndex) {
+    pub(crate) fn await_evidence(&mut self, event: EventKey, from: MemberIndex) {
         let events = self.awaited.entry(from).or_default();
         if events.contains(&event) {
             return;
@@ -127,12 +130,18 @@ impl<R: Rules> Coordinator<R> {
             Some(deadline) => deadline.0.saturating_add(LINGER.0),
             None => session.seen.0.saturating_add(DENIED_KEPT.0),
         };
-        let open_since = session.since.0.saturating_add(AT_LEAST_OPEN.0);
-        let awaits_void = if self.may_lapse(session) { AWAITS_VOID.0 } else { 0 };
-        let due = self.now.utc.0 >= since.saturating_add(awaits_void) && self.now.monotonic.0 >= open_since;
-        if !due || self.may_still_end(event) {
+        let is_due = |after_deadline: UnixSeconds, open: Millis| {
+            self.now.utc.0 >= since.saturating_add(after_deadline.0)
+                && self.now.monotonic.0 >= session.since.0.saturating_add(open.0)
+        };
+        if !is_due(UnixSeconds(0), AT_LEAST_OPEN) || self.may_still_end(event) {
             return None;
         }
+        let repeat = self.repeat_of_other_source(&session.event);
+        if repeat.is_none() && self.may_lapse(session) && !is_due(AWAITS_VOID, AWAITS_LATE_VOID) {
+            return None;
+        }
+        let denial = repeat.unwrap_or(denial);
         let (payload, seen) = (session.event.payment.payload, session.seen);
         let objection = session.objection.clone();
         let event = (may_be_paid || objection.unproven.is_some()).then(|| session.event.clone());

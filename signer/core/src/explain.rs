@@ -256,11 +256,11 @@ impl Case<'_> {
         // Only a closed event has no source.
         let next = match self.event.source.is_none() {
             true => {
-                "if it is still wanted, ask again under a new id, but only when every member shows it as expired or has \
-                 forbidden it (`igra-signer forbid`), because a member that has not seen it yet may still pay it"
+                "it has no void, so send it again under the same id, and when the \
+                 members have voided it (not so for a bridge's message), a request with a new id can take its place"
             }
             false => {
-                "the members void it (a bridge's message only if you cancel it), for which the wallet needs a coin, and when that is final, a \
+                "the members void it (a bridge's message only if you cancel it), for which the wallet needs coins for a fee, and when that is final, a \
                  request with a new id can take its place"
             }
         };

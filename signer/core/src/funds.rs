@@ -2,11 +2,14 @@
 
 use std::fmt;
 
-use igra_group::Sompi;
+use igra_group::{SOMPI_PER_KAS, Sompi};
 use igra_tx::{EventKey, Funds, Young};
 use serde::Serialize;
 
 use crate::{Coordinator, rules::Rules};
+
+// Far more than the fee for one input.
+const AMPLE_FEE: Sompi = Sompi(SOMPI_PER_KAS / 10);
 
 /// Why the group's coins cannot pay an event now.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -68,6 +71,11 @@ impl fmt::Display for Shortage {
 }
 
 impl<R: Rules> Coordinator<R> {
+    /// The amount that surely pays a fee and leaves change.
+    pub(crate) fn least_with_change(&self) -> Sompi {
+        self.group.dust().saturating_add(AMPLE_FEE)
+    }
+
     /// Whether a draft for the event is worth a try, if coins of this sum are free for it. Remembers why not, and
     /// whether coins have to be merged for it.
     pub(crate) fn has_funds(&mut self, event: &EventKey, available: Sompi) -> bool {

@@ -154,7 +154,10 @@ impl<R: Rules> Coordinator<R> {
             Intake::Full { .. } => return Err(Ignored::TooMany),
             Intake::Denied(_) if from.is_some() => return Err(Ignored::TooMany),
             Intake::Denied(denial) => {
-                self.turn_away(&event, denial, step);
+                self.turn_away(&event, denial.clone(), step);
+                if note.is_some() {
+                    self.reopen_for_void(event, &denial, step);
+                }
                 return Err(Ignored::Denied);
             }
         }
@@ -185,7 +188,7 @@ impl<R: Rules> Coordinator<R> {
         step.note(Note::EventTaken { event: key, source, amount, from });
         let mut session = Session::new(record, self.now.monotonic);
         session.proof_round = self.proofs.round;
-        session.lapsed_at = self.take_voices(&key);
+        session.lapsed_at = self.take_reporters(&key);
         if let Some(note) = note.filter(|note| note.objection != Objection::default()) {
             step.writes.push(Row::objection(&key, &note.objection));
             session.objection = note.objection;

@@ -57,6 +57,7 @@
 //! The examples in `signer/core/examples` continue from here and show complete payments.
 #![deny(missing_docs)]
 
+mod answer;
 mod approvals;
 mod archive;
 mod aside;
@@ -112,7 +113,9 @@ mod records;
 mod recovery_sweep;
 mod refused;
 mod replace;
+mod reserved;
 mod restore;
+mod review;
 #[doc(hidden)]
 pub mod rules;
 mod session;

@@ -105,7 +105,11 @@ impl<R: Rules> Coordinator<R> {
         // Members of an earlier version do not know these kinds, which could not show them that they lost their store.
         if matches!(
             kind,
-            MessageKind::Health | MessageKind::Ability | MessageKind::Lapsed | MessageKind::FormerSources
+            MessageKind::Health
+                | MessageKind::Ability
+                | MessageKind::Lapsed
+                | MessageKind::FormerSources
+                | MessageKind::Reopen
         ) {
             return;
         }
@@ -157,6 +161,7 @@ impl<R: Rules> Coordinator<R> {
             Message::Health(health) => self.on_health(from, health),
             Message::Ability(ability) => self.on_ability(from, at, ability),
             Message::Lapsed(announce) => self.on_lapsed(from, announce, step),
+            Message::Reopen(announce) => self.on_reopen(from, announce, step),
             Message::FormerSources(names) => self.on_former_sources(from, names, step),
             Message::Audit(head) => self.on_audit_head(from, at, head, envelope, step),
         }

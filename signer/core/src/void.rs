@@ -4,6 +4,7 @@
 //! anchor rule holds for a void as for a payment, so at most one of the two is ever in the chain.
 
 mod lapsed;
+mod reopen;
 
 use borsh::{BorshDeserialize, BorshSerialize};
 use igra_tx::{EventKey, ProposalKind};

@@ -114,6 +114,7 @@ impl Checks {
                 | Message::Ability(_)
                 | Message::Lapsed(_)
                 | Message::FormerSources(_)
+                | Message::Reopen(_)
                 | Message::Audit(_),
             ) => {}
             None => self.fail(format!("{member:?} sends a {kind:?} that does not read")),

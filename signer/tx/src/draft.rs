@@ -249,6 +249,8 @@ impl<'a> Order<'a> {
             }
             Purpose::Merge => {
                 let fit = Costs::of(self.group).most_inputs;
+                // The payment will spend the `fit - 1` largest coins and the merged one, so the next `fit` are merged.
+                // Of fewer coins, the smallest `fit` are. `Costs::merges` counts on this size.
                 let coins = at_most(2 * fit - 1, free().collect(), largest);
                 self.gather(&coins[coins.len().saturating_sub(fit)..], LEAST_CONSOLIDATED)
             }

@@ -197,7 +197,7 @@ impl<R: Rules> Coordinator<R> {
             let is_own = || self.accepted(&outpoint.transaction).is_some_and(|maker| maker.link.is_some());
             wallet.get(outpoint).is_some_and(|coin| {
                 let newest = if coin.coinbase { gap.from } else { gap.to };
-                coin.amount >= self.group.dust() && (coin.daa_score <= newest || is_own())
+                coin.amount >= self.least_with_change() && (coin.daa_score <= newest || is_own())
             })
         };
         let shown = wallet.keys().copied().collect();

@@ -56,6 +56,8 @@ pub enum Message {
     Lapsed(Announce),
     /// The receiver looks for the ids of new requests under these names too.
     FormerSources(Vec<crate::SourceName>),
+    /// A receiver that has closed this request opens it again, so that it gets a void.
+    Reopen(Announce),
 }
 
 /// The first message to a peer.
@@ -365,6 +367,7 @@ impl Message {
             MessageKind::Ability => Self::Ability(read(bytes)?),
             MessageKind::Lapsed => Self::Lapsed(read(bytes)?),
             MessageKind::FormerSources => Self::FormerSources(read(bytes)?),
+            MessageKind::Reopen => Self::Reopen(read(bytes)?),
         })
     }
 
@@ -390,6 +393,7 @@ impl Message {
             Self::Ability(body) => write(body),
             Self::Lapsed(body) => write(body),
             Self::FormerSources(body) => write(body),
+            Self::Reopen(body) => write(body),
         }
     }
 
@@ -415,6 +419,7 @@ impl Message {
             Self::Ability(_) => MessageKind::Ability,
             Self::Lapsed(_) => MessageKind::Lapsed,
             Self::FormerSources(_) => MessageKind::FormerSources,
+            Self::Reopen(_) => MessageKind::Reopen,
         }
     }
 }

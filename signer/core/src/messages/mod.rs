@@ -85,6 +85,8 @@ pub enum MessageKind {
     Lapsed,
     /// Names that sources had before.
     FormerSources,
+    /// A closed request that a client has sent again.
+    Reopen,
 }
 
 /// The sender, the group, and the number of the message.
@@ -223,7 +225,7 @@ fn borsh_byte(network: Network) -> u8 {
 
 impl MessageKind {
     /// Every kind, in the order of their numbers in the wire format.
-    pub const ALL: [Self; 19] = [
+    pub const ALL: [Self; 20] = [
         Self::Hello,
         Self::Status,
         Self::Announce,
@@ -243,6 +245,7 @@ impl MessageKind {
         Self::Ability,
         Self::Lapsed,
         Self::FormerSources,
+        Self::Reopen,
     ];
 
     /// A label for metrics.
@@ -267,6 +270,7 @@ impl MessageKind {
             Self::Ability => "ability",
             Self::Lapsed => "lapsed",
             Self::FormerSources => "former_sources",
+            Self::Reopen => "reopen",
         }
     }
 }

@@ -28,8 +28,8 @@ pub(crate) struct SourceNames(pub BTreeMap<SourceName, MemberIndex>);
 impl<R: Rules> Coordinator<R> {
     /// The denial of a request that repeats one of another source.
     ///
-    /// Two sources may well use the same ids. So under a source that the policy has, only the same recipient and amount
-    /// count, and under a former one the same recipient. An event whose payment is not known here always counts.
+    /// Two sources may well use the same ids. So under a source that the policy has, the same recipient and the same
+    /// amount count, and under a former one either of them. An event whose payment is not known here always counts.
     pub(crate) fn repeat_of_other_source(&self, event: &VerifiedEvent) -> Option<Denial> {
         let mut others = self.source_names.0.keys().filter(|name| **name != event.source).peekable();
         let id = others.peek().and_then(|_| event.evidence.request_id())?;
@@ -40,9 +40,10 @@ impl<R: Rules> Coordinator<R> {
                 return false;
             }
             match self.known_payment(&key) {
-                Some(first) => {
-                    first.recipient == asked.recipient && (is_former || first.amount == asked.amount)
+                Some(first) if is_former => {
+                    first.recipient == asked.recipient || first.amount == asked.amount
                 }
+                Some(first) => first.recipient == asked.recipient && first.amount == asked.amount,
                 None => self.has_note_of(&key),
             }
         };
@@ -50,7 +51,7 @@ impl<R: Rules> Coordinator<R> {
         Some(Denial::new(DenialCode::IdOfOtherSource, "sources", &source.0, "a new id"))
     }
 
-    /// If different members took the two, both are open here. One of them must go on, and all members choose the same.
+    /// Different members may have taken the same id under two sources. The lower key goes on, so all choose the same.
     fn goes_before(&self, event: &EventKey, twin: &EventKey) -> bool {
         event < twin && self.waiting.contains(event) && self.waiting.contains(twin) && self.is_fresh(twin)
     }
@@ -65,7 +66,7 @@ impl<R: Rules> Coordinator<R> {
             || self.chain.link(event).is_some()
             || self.disputed.contains_key(event)
             || self.own_approvals(event).next().is_some()
-            || self.closed(event).is_some()
+            || self.closed(event).is_some_and(|note| note.denial.code != DenialCode::IdOfOtherSource)
     }
 
     /// Records the sources of the present policy. Stores of earlier versions keep no names, but their open events and

@@ -15,7 +15,7 @@ fn expired() -> (Signer, VerifiedEvent) {
 
 fn pass(signer: &mut Signer) -> Step {
     signer.now.utc = UnixSeconds(signer.now.utc.0 + 1_100 + WEEK);
-    signer.after(61_000)
+    signer.after(3_600_000)
 }
 
 fn is_closed(signer: &Signer, event: &VerifiedEvent) -> bool {
@@ -61,12 +61,13 @@ fn evidence_that_comes_again_is_judged_by_the_time_when_it_was_first_seen() {
     let (mut signer, event) = expired();
     let Intake::Denied(denial) = signer.coordinator.intake(&event, signer.now) else { panic!("not denied") };
     assert_eq!(denial.code, DenialCode::DeadlinePassed);
-    assert_eq!(signer.take(Input::Event(event.clone())).ignored(), Some(Ignored::Denied));
     assert_eq!(announces(&mut signer, &event).ignored(), Some(Ignored::ClosedEvent));
     let verified = Input::Verified { from: MemberIndex(0), event: event.clone() };
     assert_eq!(signer.take(verified).ignored(), Some(Ignored::ClosedEvent));
     let other = event_of(1, 600_000_000);
     assert!(matches!(signer.coordinator.intake(&other, signer.now), Intake::Replayed { .. }));
+    assert_eq!(signer.take(Input::Event(event.clone())).ignored(), Some(Ignored::Denied));
+    assert_eq!(state(&signer, &event), SessionState::Expired);
 }
 
 #[test]
@@ -85,7 +86,7 @@ fn a_cancelled_event_stays_cancelled_when_it_is_opened_again() {
 }
 
 #[test]
-fn a_closed_event_is_opened_again_only_if_a_member_shows_an_approval_of_it() {
+fn a_closed_event_is_opened_by_a_digest_only_if_it_shows_an_approval_of_it() {
     let (mut signer, event) = expired();
     assert_eq!(tells_of(&mut signer, &event, 0).sent_kinds(), []);
     assert_eq!(announces(&mut signer, &event).ignored(), Some(Ignored::ClosedEvent));

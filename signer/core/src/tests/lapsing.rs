@@ -3,7 +3,10 @@
 use igra_tx::ProposalKind;
 
 use super::*;
-use crate::test_kit::{TIMING, Trio};
+use crate::{
+    messages::Announce,
+    test_kit::{TIMING, Trio},
+};
 
 const KAS: u64 = 100_000_000;
 /// More than the wallet has, so that the request waits.
@@ -131,4 +134,41 @@ fn voids_leave_the_only_coin_to_a_payment() {
 
     let kinds: Vec<ProposalKind> = trio.accepted.iter().map(|(_, proposal)| proposal.kind).take(3).collect();
     assert_eq!(kinds, [ProposalKind::Void, ProposalKind::Pay, ProposalKind::Void]);
+}
+
+/// A group that has closed a request, because it stood still for the week in which it would have voided it.
+fn closed_without_a_void(invoice: &VerifiedEvent) -> Trio {
+    let mut trio = trio();
+    trio.tell_all(invoice);
+    trio.run(1_000);
+    trio.skip(8 * 86_400);
+    trio.run(8_000);
+    assert!(trio.members.iter().all(|member| member.coordinator.sessions.is_empty()));
+    assert_eq!(voided(&trio), []);
+    trio
+}
+
+#[test]
+fn a_request_that_was_closed_without_a_void_gets_one_when_it_is_sent_again_also_while_a_member_is_down() {
+    let invoice = event_of(1, TOO_MUCH);
+    let mut trio = closed_without_a_void(&invoice);
+    assert!(trio.explained(1, &key(&invoice)).text.contains("send it again under the same id"));
+    trio.kill(0);
+
+    trio.tell(1, &invoice);
+    trio.run(1_000);
+    trio.skip(61);
+    trio.run(8_000);
+
+    assert_eq!(voided(&trio), [key(&invoice)]);
+}
+
+#[test]
+fn members_do_not_keep_a_request_open_for_each_other() {
+    let (mut signer, invoice) = approver(Q2);
+    signer.now.utc.0 += 8 * 86_400;
+    signer.after(3_600_000);
+    let lapsed = Announce { event: key(&invoice), evidence: invoice.evidence.clone() };
+
+    assert_eq!(signer.hear(0, &Message::Lapsed(lapsed)).ignored(), Some(Ignored::KnownEvent));
 }

@@ -71,7 +71,7 @@ fn it_is_refused_also_while_the_policy_has_both_names() {
 #[test]
 fn two_sources_may_use_one_id_for_different_payments() {
     let mut signer = has_paid();
-    let mut elsewhere = request("shop", "7");
+    let mut elsewhere = with_amount(request("shop", "7"), 700_000_000);
     elsewhere.payment.recipient = recipient(2);
 
     signer.take_and_sign(Input::Policy(with_sources(&["desk", "counter"])));
@@ -134,4 +134,44 @@ fn of_two_requests_that_different_members_took_for_one_invoice_exactly_one_goes_
     let [first, second] = allowed([0, 1]);
 
     assert!(first != second && allowed([1, 0]) == [first, second]);
+}
+
+#[test]
+fn a_corrected_address_does_not_make_a_paid_id_new() {
+    let mut signer = has_paid();
+    let mut corrected = request("counter", "7");
+    corrected.payment.recipient = recipient(2);
+
+    signer.take_and_sign(Input::Policy(with_sources(&["counter"])));
+
+    assert!(!approves(&mut signer, &corrected));
+}
+
+#[test]
+fn the_repeat_of_a_paid_id_gets_no_void_because_that_would_invite_a_new_id() {
+    let (mut signer, repeat) = (has_paid(), request("counter", "7"));
+    signer.take_and_sign(Input::Policy(with_sources(&["counter"])));
+    approves(&mut signer, &repeat);
+
+    signer.now.utc.0 += 1_100;
+    signer.after(61_000);
+
+    assert!(!signer.coordinator.has_lapsed(&key(&repeat)));
+    let denial = signer.coordinator.session(&key(&repeat)).unwrap().denial.unwrap();
+    assert_eq!(denial.code, DenialCode::IdOfOtherSource);
+}
+
+#[test]
+fn of_two_requests_for_one_invoice_that_both_expire_the_first_gets_its_void() {
+    let mut twins = [request("desk", "7"), request("counter", "7")];
+    twins.sort_by_key(key);
+    let mut signer = Signer::with_policy(1, Q2, with_sources(&["desk", "counter"]));
+    for twin in &twins {
+        approves(&mut signer, twin);
+    }
+
+    signer.now.utc.0 += 1_100;
+    signer.after(61_000);
+
+    assert_eq!(twins.each_ref().map(|twin| signer.coordinator.has_lapsed(&key(twin))), [true, false]);
 }

@@ -197,6 +197,18 @@ fn a_wallet_without_a_spendable_coin_does_not_show_that_nothing_was_paid_from_a_
 }
 
 #[test]
+fn a_coin_that_is_too_small_to_leave_change_does_not_show_that_either() {
+    let mut signer = Signer::new(1, Q2);
+    let small = vec![Coin { amount: signer.group.dust(), ..coin(&signer.group, 80, 1) }];
+    signer.wallet(small.clone());
+
+    comes_back(&mut signer, small);
+    nobody_answers(&mut signer);
+
+    assert_eq!(causes(&signer), [QuarantineCause::CoinsUnexplained]);
+}
+
+#[test]
 fn a_member_that_was_away_goes_on_without_a_quarantine_once_another_one_has_told_what_was_paid() {
     let mut signer = restored();
     signer.take(Input::PeerDown(MemberIndex(2)));

@@ -6,37 +6,37 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use igra_group::{MemberIndex, SOMPI_PER_KAS, Sompi};
+use igra_group::{MemberIndex, Sompi};
 use igra_tx::{EventKey, MAX_PAYMENTS, ProposalKind};
 
 use crate::{
-    Coordinator, Ignored, Shortage, Step, UnixSeconds,
-    closed::{AT_LEAST_OPEN, LINGER},
-    messages::Announce,
-    rules::Rules,
-    session::Session,
+    Coordinator, Ignored, Shortage, Step, UnixSeconds, closed::AT_LEAST_OPEN, messages::Announce,
+    rules::Rules, session::Session,
 };
 
-// Maximum number of unknown requests that each peer may call lapsed. Beyond it, those with too few voices are
+// How long after its deadline or its cancel a request lapses.
+const LAPSES_AFTER: UnixSeconds = UnixSeconds(60);
+// Maximum number of unknown requests that each peer may call lapsed. Beyond it, those with too few reports are
 // forgotten, and told again later.
 const MAX_UNKNOWN: usize = 1_000;
-// Far more than the fee of a void. With less, its draft could fail, and the members would end one view after another.
-const LEAST_FOR_VOID: Sompi = Sompi(SOMPI_PER_KAS / 10);
 
 impl<R: Rules> Coordinator<R> {
-    /// Whether a request was cancelled or ran out of time a minute ago, and this signer would approve its void.
+    /// Whether a request was cancelled or ran out of time at least [`LAPSES_AFTER`] ago, and this signer asks for its
+    /// void. The repeat of another source's request gets none, because a void invites a new id.
     pub(crate) fn has_lapsed(&self, event: &EventKey) -> bool {
         let Some(session) = self.sessions.get(event) else { return false };
         let cancelled = session.objection.cancelled.as_ref().map(|cancelled| cancelled.utc);
         let since = self.deadline_of(&session.event, session.dates()).into_iter().chain(cancelled).min();
-        since.is_some_and(|since| since.0.saturating_add(LINGER.0) <= self.now.utc.0)
+        since.is_some_and(|since| since.0.saturating_add(LAPSES_AFTER.0) <= self.now.utc.0)
             && session.since.0.saturating_add(AT_LEAST_OPEN.0) <= self.now.monotonic.0
             && self.chain.was_synced
             && self.may_promise(ProposalKind::Void).is_ok()
             && self.awaits_only_void(event, session)
+            && self.repeat_of_other_source(&session.event).is_none()
     }
 
-    /// Whether a request's deadline has passed. A peer that learnt of it now would give it a new one, and might pay it.
+    /// Whether a request's deadline has passed. A peer that learnt of it now would give it a new deadline, and might
+    /// pay it.
     pub(crate) fn is_overdue(&self, event: &EventKey) -> bool {
         self.sessions.get(event).is_some_and(|session| {
             self.deadline_of(&session.event, session.dates()).is_some_and(|deadline| deadline < self.now.utc)
@@ -82,8 +82,8 @@ impl<R: Rules> Coordinator<R> {
         }
         let mut told = std::mem::take(&mut self.peers.entry(from).or_default().lapsed);
         if told.len() >= MAX_UNKNOWN {
-            // Those with enough voices may be with the verifier, and must not come back from it as new ones.
-            told.retain(|event| self.voices_for(event) >= self.may_lie());
+            // Those that f + 1 peers report may be with the verifier. They must not get a new deadline when they come back.
+            told.retain(|event| self.reports_of(event) >= self.may_lie());
         }
         told.extend((told.len() < MAX_UNKNOWN).then_some(event));
         self.peers.entry(from).or_default().lapsed = told;
@@ -93,19 +93,19 @@ impl<R: Rules> Coordinator<R> {
 
     /// A deadline in the past, if f + 1 members said that a request had lapsed before this signer knew it.
     pub(crate) fn deadline_by_peers(&self, event: &EventKey) -> Option<UnixSeconds> {
-        (self.voices_for(event) > self.may_lie())
-            .then(|| UnixSeconds(self.now.utc.0.saturating_sub(LINGER.0)))
+        (self.reports_of(event) > self.may_lie())
+            .then(|| UnixSeconds(self.now.utc.0.saturating_sub(LAPSES_AFTER.0)))
     }
 
     /// Takes the members that called a request lapsed before this signer knew it.
-    pub(crate) fn take_voices(&mut self, event: &EventKey) -> BTreeSet<MemberIndex> {
+    pub(crate) fn take_reporters(&mut self, event: &EventKey) -> BTreeSet<MemberIndex> {
         self.peers
             .iter_mut()
             .filter_map(|(member, peer)| peer.lapsed.remove(event).then_some(*member))
             .collect()
     }
 
-    fn voices_for(&self, event: &EventKey) -> usize {
+    fn reports_of(&self, event: &EventKey) -> usize {
         self.peers.values().filter(|peer| peer.lapsed.contains(event)).count()
     }
 
@@ -132,7 +132,7 @@ impl<R: Rules> Coordinator<R> {
             let lacks_funds = |session: &Session| matches!(session.shortage, Some(Shortage::Missing { .. }));
             self.waits_to_be_paid(event) && !self.sessions.get(event).is_some_and(lacks_funds)
         };
-        available < self.group.dust().saturating_add(LEAST_FOR_VOID)
+        available < self.least_with_change()
             || self.is_void_under_way()
             || self.chain.view.spendable(&self.group).nth(1).is_none() && self.waiting.iter().any(needs_coin)
     }
