@@ -39,6 +39,9 @@ pub struct SignerGroupStatus {
     /// The name and generation of the last policy that all local members enforced, for example `treasury@3`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub policy_in_force: Option<String>,
+    /// The names that the sources of its policies ever had. Members refuse the ids of a former source, also with new volumes.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub known_sources: Vec<String>,
     /// The group's conditions, for example `Ready`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "brief::<Vec<Condition>>")]

@@ -32,6 +32,8 @@ pub struct Event {
     pub amount_sompi: Option<String>,
     #[serde(default)]
     pub memo: Option<String>,
+    /// Signers of earlier versions do not tell it.
+    pub id: Option<String>,
     #[serde(default)]
     pub payload_hash: Option<PayloadHash>,
     #[serde(default)]

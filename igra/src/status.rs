@@ -207,8 +207,9 @@ fn print_payments(Inside { waiting, more, .. }: &Inside) {
             event.amount_sompi.as_deref().and_then(|text| text.parse().ok()).map(Sompi).unwrap_or_default();
         let memo = event.memo.as_deref().filter(|memo| !memo.is_empty());
         let memo = memo.map(|memo| format!(" ({})", visible(memo))).unwrap_or_default();
+        let id = event.id.as_deref().map(|id| format!("{}: ", visible(id))).unwrap_or_default();
         println!(
-            "- {amount} to {}{memo}\n  {}",
+            "- {id}{amount} to {}{memo}\n  {}",
             event.recipient.as_deref().unwrap_or("?"),
             visible(event.why())
         );

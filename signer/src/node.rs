@@ -24,6 +24,7 @@ mod request;
 mod reread;
 mod resources;
 mod serving;
+mod source_names;
 mod standing;
 mod start;
 mod submitting;

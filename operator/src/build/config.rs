@@ -1,6 +1,6 @@
 //! Builds the ConfigMaps with a member's settings and its policy.
 
-use igra_config::{Auth, Config, GroupConfig, MemberConfig, PredecessorConfig};
+use igra_config::{Auth, Config, GroupConfig, MemberConfig, PredecessorConfig, SOURCE_NAMES_FILE};
 pub(super) use igra_crds::{PASSWORD_FILE, TOKENS_FILE};
 use k8s_openapi::api::core::v1::ConfigMap;
 
@@ -28,7 +28,8 @@ pub(super) struct Maps {
     /// Has what a signer reads when it starts. It never changes: other settings get a map with another name. So a member
     /// that restarts by itself does not take up settings that no other member has tried.
     pub start: ConfigMap,
-    /// Has what a signer follows while it runs: the policy and the settings of its log.
+    /// Has what a signer follows while it runs: the policy and the settings of its log. The former names of
+    /// sources are here too, because a rename should restart no member.
     pub live: ConfigMap,
 }
 
@@ -42,6 +43,7 @@ pub(super) fn maps(
     let start = config.to_yaml();
     let log = serde_yaml::to_string(&group.log).expect("the settings of a log can be written as YAML");
     let mut live = vec![(POLICY_FILE, group.policy.to_yaml()), (LOG_FILE, log)];
+    live.push((SOURCE_NAMES_FILE, group.former_sources.join("\n")));
     live.extend(volume_id.clone().map(|id| (VOLUME_ID, id)));
     // Pods that an earlier version of the operator made read all their settings here.
     live.push((CONFIG_FILE, Config { volume_id, log: group.log.clone(), ..config }.to_yaml()));

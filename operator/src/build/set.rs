@@ -6,6 +6,7 @@
 
 use std::collections::BTreeMap;
 
+use igra_config::SOURCE_NAMES_FILE;
 use igra_crds::{ImagePullPolicy, PodSettings};
 use k8s_openapi::{
     api::{
@@ -272,7 +273,10 @@ fn volumes(group: &ValidGroup, member: &ValidMember, local: &Local, start_config
             projected: Some(ProjectedVolumeSource {
                 sources: Some(vec![
                     from_config_map(start_config, &[config::CONFIG_FILE]),
-                    from_config_map(&live_config, &[config::POLICY_FILE, config::LOG_FILE]),
+                    from_config_map(
+                        &live_config,
+                        &[config::POLICY_FILE, config::LOG_FILE, SOURCE_NAMES_FILE],
+                    ),
                 ]),
                 ..ProjectedVolumeSource::default()
             }),

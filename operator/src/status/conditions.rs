@@ -95,8 +95,8 @@ fn available(facts: &Facts<'_>) -> Verdict {
         (ConditionStatus::True, Reason::QuorumReady, counted)
     } else if able >= quorum {
         let why = format!(
-            "{counted}; {holding} of the ready members hold every request, because it may have been paid. Name the ids that \
-             are new with igra-signer unpaid"
+            "{counted}; {holding} of the ready members hold every request, because it may have been paid. Say how new ids \
+             begin: igra-signer unpaid 'PREFIX*'"
         );
         (ConditionStatus::False, Reason::LacksHistory, why)
     } else if waiting > 0 && ready + remote >= quorum {

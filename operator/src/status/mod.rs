@@ -112,6 +112,7 @@ pub fn status(facts: &Facts<'_>) -> SignerGroupStatus {
             .find_map(|line| line.health.as_ref()?.balance)
             .map(|balance| balance.to_string()),
         policy_in_force: policy::in_force(facts),
+        known_sources: policy::known_sources(facts),
         conditions: conditions::all(facts).into_iter().chain(paused::condition(facts)).map(stamp).collect(),
         members,
     }
@@ -164,6 +165,7 @@ pub fn unreadable_group(why: &InvalidObject, old: &Value) -> SignerGroupStatus {
         conditions,
         group_id: old["groupId"].as_str().map(str::to_owned),
         address: old["address"].as_str().map(str::to_owned),
+        known_sources: serde_json::from_value(old["knownSources"].clone()).unwrap_or_default(),
         ..SignerGroupStatus::default()
     }
 }

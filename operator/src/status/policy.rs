@@ -1,5 +1,7 @@
 //! Says whether a policy is in force: in the status of each group that names it, and in its own.
 
+use std::collections::BTreeSet;
+
 use igra_config::health::POLICY;
 use igra_crds::{ConditionStatus, ConditionType, GroupPolicy, GroupPolicyStatus, Reason, SignerGroup};
 use k8s_openapi::jiff::Timestamp;
@@ -106,6 +108,14 @@ pub(super) fn in_force(facts: &Facts<'_>) -> Option<String> {
         ConditionStatus::True => facts.policy.map(revision),
         ConditionStatus::False | ConditionStatus::Unknown => facts.old?.policy_in_force.clone(),
     }
+}
+
+/// The sources of a valid policy, and those of the status before.
+pub(super) fn known_sources(facts: &Facts<'_>) -> Vec<String> {
+    let valid = facts.policy.filter(|_| facts.policy_hash.is_some());
+    let present = valid.iter().flat_map(|policy| &policy.spec.sources).map(|source| &source.name);
+    let old = facts.old.iter().flat_map(|old| &old.known_sources);
+    Vec::from_iter(BTreeSet::from_iter(present.chain(old).cloned()))
 }
 
 pub(super) fn approvers_required(facts: &Facts<'_>) -> Verdict {

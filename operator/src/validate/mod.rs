@@ -47,6 +47,8 @@ pub struct ValidGroup {
     /// In the order of the specification.
     pub members: Vec<ValidMember>,
     pub policy: PolicyFile,
+    /// The sources that earlier policies of the group had, and this one lacks.
+    pub former_sources: Vec<String>,
     pub image: String,
     pub image_pull_policy: Option<ImagePullPolicy>,
     pub api_port: u16,
@@ -132,6 +134,7 @@ pub fn validate(
             owner: owner_of(object),
             group,
             members: members.into_iter().flatten().collect(),
+            former_sources: former_sources(object, &policy),
             policy,
             image,
             image_pull_policy: spec.image_pull_policy,
@@ -149,6 +152,11 @@ pub fn validate(
         }),
         (_, _, _) => Err(problems.0),
     }
+}
+
+fn former_sources(object: &SignerGroup, policy: &PolicyFile) -> Vec<String> {
+    let known = object.status.iter().flat_map(|status| &status.known_sources);
+    known.filter(|name| policy.sources.iter().all(|source| source.name != **name)).cloned().collect()
 }
 
 /// The wallet and its terms, if they are valid. They depend neither on the policy nor on running signers.

@@ -118,6 +118,8 @@ async fn renamed(stage: &Stage) -> Result<()> {
     ground.merge::<GroupPolicy>("treasury", json!({"spec": {"sources": [source("books")]}})).await?;
     let case = async {
         group.run(&[true; 3]).await?;
+        let live = ground.api::<k8s_openapi::api::core::v1::ConfigMap>().get("treasury-alpha").await?;
+        ensure!(json!(live.data)["source-names"] == "git", "a new volume would not learn the former name");
         group.say(&MEMBERS, "take git a", refusal(403, "forbidden"));
         group.say(&["alpha"], "take books a", refusal(422, "id_of_other_source"));
         group.say(&["beta", "gamma"], "take books a", paid());

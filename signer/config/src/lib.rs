@@ -61,7 +61,7 @@ pub use hex_bytes::{HexBytes, HexError};
 pub use host_port::{HostPort, HostPortError};
 pub use policy::{
     AmountRule, Approver, ApproverScheme, BatchRule, ConsolidateRule, DestinationRule, FeeRule, InternalFees,
-    PolicyFile, Scope, VolumeRule, Window,
+    PolicyFile, SOURCE_NAMES_FILE, Scope, VolumeRule, Window,
     hyperlane::{Decoder, ExitRule, HyperlaneSource},
     layerzero::{LayerZeroSource, VerifierRule},
     source::{ApiSource, MAX_VALIDATORS, SourceKind, SourceRule},

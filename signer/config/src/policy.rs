@@ -16,6 +16,9 @@ use sha2::{Digest, Sha256};
 
 use crate::{ConfigError, Problem, SourceKind, SourceRule, load};
 
+/// The file beside the policy with the former names of its sources, one on each line.
+pub const SOURCE_NAMES_FILE: &str = "source-names";
+
 /// The fewest coins that a consolidation spends.
 const LEAST_CONSOLIDATED: u32 = 8;
 

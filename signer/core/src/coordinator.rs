@@ -346,6 +346,7 @@ impl<R: Rules> Coordinator<R> {
             Input::Unpaid { source, ids, reason } => self.on_unpaid(source, ids, reason, step),
             Input::SourceNames(names) => {
                 self.keep_names(names, step);
+                self.recheck_all();
                 Ok(())
             }
             Input::DiskNearlyFull(is_full) => {

@@ -300,8 +300,8 @@ impl Case<'_> {
             DenialCode::IdOfOtherSource => (
                 Reason::Denied,
                 format!(
-                    "The source {actual} has used the same id, and may have paid it: look the id up there, and give a \
-                     second payment a new id."
+                    "The source {actual} has used the same id, and may have paid it: look it up with `igra-signer debug \
+                     inspect-request --source {actual} --id ID`, and give a second payment a new id."
                 ),
             ),
             DenialCode::VolumeExceeded if self.event.state == SessionState::Held => (
@@ -374,7 +374,13 @@ impl Case<'_> {
                  members have to cancel it"
             ),
         };
-        Explanation::new(Reason::Cancelled, format!("It was cancelled at {me} {by}, and {next}."))
+        let doubt = match self.group.lacks_history {
+            true => {
+                "; if its id was not called unpaid, it may have been paid in the history that is lost, and gets no void"
+            }
+            false => "",
+        };
+        Explanation::new(Reason::Cancelled, format!("It was cancelled at {me} {by}, and {next}{doubt}."))
     }
 
     /// Nothing stands against it, but money or members are missing.

@@ -27,6 +27,8 @@ pub struct SessionView {
     /// The source that asked for it. None for an event that has ended or was closed, and for one that only the chain
     /// shows.
     pub source: Option<SourceName>,
+    /// The id that the client gave a request. None for a bridge's message, and once the evidence is gone.
+    pub id: Option<String>,
     /// The amount in sompi.
     pub amount: Option<Sompi>,
     /// The recipient's address, or the script in hex if there is no address for it.
@@ -305,6 +307,7 @@ impl<R: Rules> Coordinator<R> {
             event: *event,
             state: self.state_of(event),
             source: None,
+            id: None,
             amount: None,
             recipient: None,
             memo: None,
@@ -354,6 +357,7 @@ impl<R: Rules> Coordinator<R> {
 
     fn noted(&self, event: &EventKey, note: &Closed) -> SessionView {
         SessionView {
+            id: note.event.as_ref().and_then(|kept| kept.evidence.request_id()),
             payload: note.known_payload(),
             first_seen: Some(note.seen),
             denial: Some(note.denial.clone()),
@@ -367,6 +371,7 @@ impl<R: Rules> Coordinator<R> {
         let missing = lost.iter().chain(&blank.missing_coins).copied();
         let view = SessionView {
             source: Some(told.source.clone()),
+            id: told.evidence.request_id(),
             amount: Some(told.payment.amount),
             recipient: Some(self.shown(&told.payment.recipient)),
             memo: Some(told.memo.clone()),

@@ -121,8 +121,8 @@ impl From<Denial> for ApiError {
                 format!("its deadline passed at {deadline}; this member's clock showed {now}")
             }
             (DenialCode::IdOfOtherSource, _, _) => format!(
-                "the source {actual} has used this id, and may have paid it: look the id up there, and give a second \
-                 payment a new id"
+                "the source {actual} has used this id, and may have paid it: look it up with `igra-signer debug \
+                 inspect-request --source {actual} --id ID`, and give a second payment a new id"
             ),
             _ => format!("denied by the policy's rule {rule}: it is {actual}, allowed is {allowed}"),
         };

@@ -258,6 +258,7 @@ fn session(event: &VerifiedEvent) -> SessionView {
         event: event.payment.event,
         state: SessionState::Verified,
         source: Some(event.source.clone()),
+        id: event.evidence.request_id(),
         amount: Some(event.payment.amount),
         recipient: event.payment.recipient.to_address(Network::Simnet),
         memo: Some(event.memo.clone()),

@@ -2,7 +2,7 @@
 
 use axum::{Json, body::Bytes, extract::State};
 use igra_core::{Ignored, Input, SourceName};
-use igra_events::limits::{ID_BYTES, SOURCE_BYTES};
+use igra_events::limits::ID_BYTES;
 use schemars::JsonSchema;
 use serde::Deserialize;
 
@@ -40,8 +40,10 @@ pub async fn take(
             format!("name at least one id; each has 1 to {ID_BYTES} visible ASCII characters, no blanks");
         return Err(ApiError::bad_request("invalid_id", "ids", message));
     }
-    if !source.as_deref().is_none_or(is_source) {
-        let message = format!("a source has 1 to {SOURCE_BYTES} bytes, none of them control characters");
+    let known = api.handle.group().await?.known_sources;
+    if let Some(source) = source.as_ref().filter(|source| known.iter().all(|name| name.0 != **source)) {
+        let message =
+            format!("the policy has no source {source:?}: correct the name, or add the source first");
         return Err(ApiError::bad_request("unknown_source", "source", message));
     }
     tracing::warn!(source, ids = ids.len(), reason, "an administrator says that ids were not paid");
@@ -58,8 +60,4 @@ pub async fn take(
 
 fn is_id(id: &str) -> bool {
     (1..=ID_BYTES).contains(&id.len()) && id.bytes().all(|byte| byte.is_ascii_graphic())
-}
-
-fn is_source(name: &str) -> bool {
-    (1..=SOURCE_BYTES).contains(&name.len()) && !name.chars().any(char::is_control)
 }

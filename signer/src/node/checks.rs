@@ -88,8 +88,7 @@ impl Checks {
             Check::timed("clock", async { clock(self.chain.get().clock_ahead) }).await,
         ];
         if self.standing.lacks_history() {
-            let message =
-                "holds every request, because it may have been paid: see igra-signer quarantine status";
+            let message = "holds every request that nobody has called unpaid, because it may have been paid: see igra-signer quarantine status";
             checks.push(Check::timed(HISTORY, async { (CheckStatus::Warn, message.to_owned()) }).await);
         }
         if let Some(verdict) = self.folder.get() {

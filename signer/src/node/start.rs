@@ -3,7 +3,7 @@
 use std::{collections::VecDeque, future::Future, sync::Arc, time::Duration};
 
 use igra_config::Config;
-use igra_core::{Coordinator, Millis, Records, StoreWarnings, Timing, UnixSeconds};
+use igra_core::{Coordinator, Input, Millis, Records, SourceName, StoreWarnings, Timing, UnixSeconds};
 use igra_group::{Group, MemberIndex};
 use tokio::{sync::watch, task::spawn_blocking, time::timeout};
 
@@ -20,6 +20,7 @@ use super::{
     reread::{Concern, Reread},
     resources,
     serving::{self, Serving},
+    source_names,
     standing::Standing,
     submitting::{Submitting, submitting},
     tasks::Tasks,
@@ -60,6 +61,7 @@ struct Ready {
     transport_key: TransportKey,
     rules: Rules,
     policy_file: Reread,
+    source_names: Vec<SourceName>,
 }
 
 pub(super) async fn start(config: Config) -> Result<Started, RunError> {
@@ -84,7 +86,8 @@ fn ready(config: Config) -> Result<Ready, RunError> {
     let transport_key = TransportKey::read(&config.keys.transport_key_file)?;
     transport_key.check_member(&group, me)?;
     let (rules, policy_file) = Rules::load(&config.policy_file, &Setting::of(&config, &group))?;
-    Ok(Ready { config, group, me, signing_key, transport_key, rules, policy_file })
+    let source_names = source_names::read(&config.policy_file)?;
+    Ok(Ready { config, group, me, signing_key, transport_key, rules, policy_file, source_names })
 }
 
 /// Opens and reads the store on another thread, because that blocks for long if the store is large.
@@ -110,7 +113,7 @@ async fn start_edges(
     health: Health,
     metrics: Metrics,
 ) -> Result<Started, RunError> {
-    let Ready { config, group, me, signing_key, transport_key, rules, policy_file } = ready;
+    let Ready { config, group, me, signing_key, transport_key, rules, policy_file, source_names } = ready;
     let mut tasks = Tasks::default();
     let (handle, requests) = ApiHandle::new();
     let (senders, arrivals) = Arrivals::new(requests);
@@ -157,7 +160,7 @@ async fn start_edges(
     serving.open_api(&config, api)?;
 
     let heartbeat = Heartbeat::new();
-    let own = Own { config, group, me, signing_key, transport_key, rules };
+    let own = Own { config, group, me, signing_key, transport_key, rules, source_names };
     let edges = Edges {
         gossip: gossip.handle(),
         submitting,
@@ -193,6 +196,7 @@ struct Own {
     signing_key: SigningKey,
     transport_key: TransportKey,
     rules: Rules,
+    source_names: Vec<SourceName>,
 }
 
 /// The handles of the edges that the loop needs.
@@ -218,6 +222,7 @@ async fn begin(own: Own, store: Store, records: Records, edges: Edges) -> Result
         signing_key,
         transport_key,
         rules: Rules { policy, verifier, volumes: _, file_hash: _ },
+        source_names,
     } = own;
     let Edges { gossip, submitting, watching, audited, disk, rules, heartbeat, standing, pace, metrics } =
         edges;
@@ -259,6 +264,7 @@ async fn begin(own: Own, store: Store, records: Records, edges: Edges) -> Result
     };
     let mut turn = Turn::default();
     let _ = turn.add(step, &signer.metrics);
+    let _ = signer.input(Input::SourceNames(source_names), &mut turn);
     signer.finish(turn).await?;
     let view = signer.coordinator.view();
     signer.show_standing(&view);

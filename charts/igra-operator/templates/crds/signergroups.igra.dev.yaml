@@ -58,7 +58,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: An m-of-n Kaspa multisig wallet and its signers. This version has 423 fields
+        description: An m-of-n Kaspa multisig wallet and its signers. This version has 424 fields
         properties:
           metadata:
             properties:
@@ -1990,6 +1990,11 @@ spec:
               groupId:
                 description: The group's id, in hex. It is known before any pod runs.
                 type: string
+              knownSources:
+                description: The names that the sources of its policies ever had. Members refuse the ids of a former source, also with new volumes.
+                items:
+                  type: string
+                type: array
               members:
                 description: One line for each local member.
                 items:

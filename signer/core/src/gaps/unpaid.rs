@@ -58,9 +58,13 @@ impl<R: Rules> Coordinator<R> {
         self.lost_history().is_some_and(|lost| !lost.names(None, ANY.to_owned()))
     }
 
-    /// Whether no request is paid here, because each one may have been paid in a gap.
+    /// Whether no new request is paid here, because each one may have been paid in a gap. Single ids do not end that.
     pub(crate) fn holds_every_request(&self) -> bool {
-        self.awaits_history() || self.lost_history().is_some_and(|lost| lost.unpaid.is_empty())
+        let frees_new_ids = |(source, id): &(Option<SourceName>, String)| {
+            id.ends_with(ANY) && source.as_ref().is_none_or(|source| self.policy.sources.contains_key(source))
+        };
+        self.awaits_history()
+            || self.lost_history().is_some_and(|lost| !lost.unpaid.iter().any(frees_new_ids))
     }
 
     /// Records that this signer goes on without its history up to a DAA score. Ids that were named before no longer

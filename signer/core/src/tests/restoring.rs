@@ -266,9 +266,11 @@ fn a_person_names_unpaid_requests_by_id_by_the_beginning_of_their_ids_or_by_key(
 }
 
 #[test]
-fn a_member_that_holds_every_request_is_not_able_until_a_person_names_some() {
+fn a_member_that_holds_every_request_is_not_able_until_a_person_says_how_new_ids_begin() {
     let mut signer = released();
     let trouble = |signer: &Signer| signer.coordinator.troubles()[usize::from(signer.me.0)];
+    unpaid(&mut signer, None, &["invoice-1"]);
+    unpaid(&mut signer, Some("misspelt"), &["2027-*"]);
     assert_eq!(trouble(&signer), Some(crate::Trouble::LacksHistory));
 
     unpaid(&mut signer, None, &["2027-*"]);

@@ -1,6 +1,6 @@
 //! Tests of requests that come again at members that did not see them paid.
 
-use igra_config::TimingConfig;
+use igra_config::{SOURCE_NAMES_FILE, TimingConfig};
 use igra_devnet::Node;
 use igra_group::Sompi;
 use serde_json::{Value, json};
@@ -32,6 +32,11 @@ async fn two_restored_members_pay_nothing_twice_while_the_third_stays_down() {
     for id in ["old-1", "new-1"] {
         assert_eq!(world.post(id, 0).await["state"], "held");
     }
+    let held = world.fleet.signers[0].command(&["debug", "list-sessions"]).await.unwrap();
+    assert!(held.contains("old-1") && held.contains("new-1"), "{held}");
+    let misspelt =
+        world.fleet.signers[0].command(&["unpaid", "--reason", "anna", "--source", "dsek", "*"]).await;
+    assert!(format!("{:#}", misspelt.unwrap_err()).contains("has no source \"dsek\""));
     world
         .eventually(async || {
             let health = world.fleet.signers[0].api.health().await.unwrap().body.to_string();
@@ -47,6 +52,29 @@ async fn two_restored_members_pay_nothing_twice_while_the_third_stays_down() {
         "history_missing"
     );
     world.paid_once(&[before, afterwards]).await;
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn members_that_all_lost_their_stores_refuse_an_old_id_under_the_new_name_of_its_source() {
+    let mut world = World::start(Plan::default()).await;
+    let paid = world.pay("one", 0).await;
+    let mut again = world.request("one", AMOUNT);
+    let former = std::mem::replace(&mut again["source"], json!("counter"));
+    for signer in &mut world.fleet.signers {
+        signer.stop().await.unwrap();
+        std::fs::remove_dir_all(&signer.data_dir).unwrap();
+        let policy_file = signer.change_config(|_| {}).unwrap().policy_file;
+        std::fs::write(policy_file.with_file_name(SOURCE_NAMES_FILE), former.as_str().unwrap()).unwrap();
+    }
+    world.fleet.change_policy(|policy| policy.sources[0].name = "counter".to_owned()).unwrap();
+    world.fleet.start_signers().unwrap();
+    world.ready().await;
+
+    let answer = world.fleet.signers[0].api.post_event(&again).await.unwrap();
+
+    assert_eq!((answer.status.as_u16(), &answer.body["code"]), (422, &json!("id_of_other_source")));
+    world.paid_once(&[paid]).await;
     world.stop().await;
 }
 

@@ -114,6 +114,7 @@ fn facts(event: &Value) -> Facts {
     facts.add("amount", amount(&text("amountSompi")));
     facts.add("recipient", text("recipient"));
     facts.add("source", text("source"));
+    facts.add("id", text("id"));
     facts.add("memo", text("memo"));
     facts.add("first seen", moment("firstSeen"));
     facts.add("deadline", moment("deadline"));

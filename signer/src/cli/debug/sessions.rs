@@ -122,7 +122,8 @@ fn last(page: &[Value]) -> anyhow::Result<Option<EventKey>> {
 }
 
 fn table(events: &[Value]) -> Table {
-    let mut table = Table::new(["EVENT", "STATE", "AMOUNT", "SOURCE", "FIRST SEEN", "APPROVALS", "WHY NOT"]);
+    let mut table =
+        Table::new(["EVENT", "STATE", "AMOUNT", "SOURCE", "ID", "FIRST SEEN", "APPROVALS", "WHY NOT"]);
     for event in events {
         let text = |field: &str| event[field].as_str().unwrap_or_default().to_owned();
         let denied = event["denial"]["code"].as_str().map(str::to_owned);
@@ -131,6 +132,7 @@ fn table(events: &[Value]) -> Table {
             text("state"),
             amount(&text("amountSompi")),
             text("source"),
+            text("id"),
             event["firstSeen"].as_u64().map(|at| time(UnixSeconds(at))).unwrap_or_default(),
             event["approvals"].as_array().map_or(0, Vec::len).to_string(),
             denied.unwrap_or_else(|| text("blocked")),
