@@ -121,7 +121,14 @@ pub fn read(file: &Path, desk: &Desk, options: &list::Options) -> Result<(Vec<Pa
     }
     notes.iter().for_each(|note| progress.warn(note));
     ensure!(!lines.is_empty(), "{} has no payments", file.display());
-    let (mut payments, mut problems) = (Vec::with_capacity(lines.len()), Vec::new());
+    let (mut payments, mut problems) = (Vec::new(), Vec::new());
+    payments.try_reserve_exact(lines.len()).with_context(|| {
+        format!(
+            "the memory is too small for {} lines: split {} into shorter lists",
+            lines.len(),
+            file.display()
+        )
+    })?;
     for Line { number, request } in lines {
         match request {
             Ok(request) => payments.push(Payment::new(number, request, network)),

@@ -85,7 +85,7 @@ impl<R: Rules> Coordinator<R> {
         let obstacle = || self.merging.obstacle();
         session.shortage = shortage(&funds, amount, available, obstacle);
         let enough = session.shortage.is_none();
-        if funds.needs_merge_for(amount) {
+        if amount <= funds.rewards.most_without && funds.at_once.is_some_and(|at_once| amount > at_once.now) {
             self.merging.events.insert(*event);
         }
         enough

@@ -4,9 +4,9 @@
 //! payment itself, and its fee counts against the limit of internal fees. The group makes one merge after the other,
 //! and stops as soon as its largest coins are enough.
 
-use std::collections::BTreeSet;
+use std::{cmp::Reverse, collections::BTreeSet};
 
-use igra_tx::{DraftError, EventKey, Outpoint, ProposalId, ProposalKind, Purpose};
+use igra_tx::{DraftError, EventKey, MAX_INPUTS, Outpoint, Proposal, ProposalId, ProposalKind, Purpose};
 
 use crate::{Coordinator, Millis, internal::Wanted, rules::Rules, tracked::TrackedProposal};
 
@@ -16,7 +16,7 @@ const DRAFT_AGAIN: Millis = Millis(1_000);
 /// The payments that wait for a merge.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Merging {
-    /// The events that needed one when they were last looked at.
+    /// The events that needed one, or the result of one, when they were last looked at.
     pub events: BTreeSet<EventKey>,
     /// When the last draft failed, and the obstacle if it does not pass by itself.
     failed: Option<(Millis, Option<String>)>,
@@ -42,6 +42,25 @@ impl<R: Rules> Coordinator<R> {
         // The wallet may have changed since the events were looked at.
         let funds = unpaid.peek().map(|_| self.chain.funds_now(&self.group));
         funds.is_some_and(|funds| unpaid.any(|event| funds.needs_merge_for(self.amount_of(event))))
+    }
+
+    /// Drafts a batch from the smaller coins if a payment waits for the largest ones and the smaller ones are enough.
+    /// Otherwise a stream of payments would keep the merged coins under way.
+    pub(crate) fn draft_beside_merge(
+        &self,
+        events: &[EventKey],
+        avoid: &BTreeSet<Outpoint>,
+    ) -> (Vec<EventKey>, Result<Proposal, DraftError>) {
+        if !self.merging.events.is_empty() {
+            let mut coins: Vec<_> = self.chain.view.coins.values().collect();
+            coins.sort_unstable_by_key(|coin| (Reverse(coin.amount), coin.outpoint));
+            let largest = coins.iter().take(MAX_INPUTS).map(|coin| coin.outpoint);
+            let drafted = self.draft_batch(events, &largest.chain(avoid.iter().copied()).collect());
+            if drafted.1.is_ok() {
+                return drafted;
+            }
+        }
+        self.draft_batch(events, avoid)
     }
 
     /// Drafts the next merge, once the wallet shows the result of the last one.

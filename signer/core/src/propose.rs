@@ -43,6 +43,10 @@ impl<R: Rules> Coordinator<R> {
                 continue;
             }
             let chosen = self.choose(&event).map(|draft| self.mined(draft));
+            // If the other transaction takes the coin, each member that approved this one is bound until that is final.
+            if chosen.as_ref().is_ok_and(|proposal| self.refuse_reserved(proposal).is_err()) {
+                continue;
+            }
             self.propose_or_say_why(&[event], chosen, step);
         }
         let batches = self.batches(fresh);
@@ -67,7 +71,7 @@ impl<R: Rules> Coordinator<R> {
                 if yields {
                     avoid.extend(&to_sweep);
                 }
-                let (tried, drafted) = self.draft_batch(&batch, &avoid);
+                let (tried, drafted) = self.draft_beside_merge(&batch, &avoid);
                 match &drafted {
                     Ok(proposal) => self.wait_behind(proposal.id()),
                     Err(error) => {

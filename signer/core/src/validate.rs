@@ -209,7 +209,7 @@ impl<R: Rules> Coordinator<R> {
     /// Refuses coins that this signer promised to a transaction for other events, for one round of views. The chain
     /// accepts only one of two signed transactions that share a coin, and the events of the other one then wait until
     /// it is dead. With a longer reservation, a promise that comes to nothing could hold up everything else.
-    fn refuse_reserved(&self, proposal: &Proposal) -> Result<(), Refusal> {
+    pub(crate) fn refuse_reserved(&self, proposal: &Proposal) -> Result<(), Refusal> {
         let round = u64::from(self.group.threshold().members());
         let is_fresh = |tracked: &TrackedProposal| {
             tracked.own.as_ref().is_some_and(|own| self.views.view <= own.view.saturating_add(round))

@@ -304,6 +304,20 @@ fn events_that_contend_for_a_coin_are_paid_together() {
     assert!(both.shares_input_with(&theirs));
 }
 
+#[test]
+fn events_that_cannot_stay_together_are_not_proposed_on_one_coin() {
+    let (mut signer, events) = (batching(1, 1, 0), [event(1), event(2)]);
+    events.iter().for_each(|event| drop(signer.take(Input::Event(event.clone()))));
+    let theirs = batch_of(&signer, &events);
+    signer.hear(2, &approve(&signer, 2, 1, &theirs));
+    signer.hear(2, &Message::Body(crate::messages::Body { proposal: borsh::to_vec(&theirs).unwrap() }));
+
+    let step = signer.after(1_000);
+
+    // A member that approved a second one would be bound to a spent coin until the first one is final.
+    assert_eq!(events_of(&step), [1]);
+}
+
 /// A proposal for several events from the coin of 30 KAS.
 fn batch_of(signer: &Signer, events: &[VerifiedEvent]) -> Proposal {
     let coins = [coin(&signer.group, 30, 30)];

@@ -48,6 +48,20 @@ fn small_payments_go_on_while_the_group_merges_coins() {
 }
 
 #[test]
+fn a_stream_of_small_payments_does_not_keep_the_merged_coins_from_the_large_one() {
+    let (mut trio, large) = (Trio::new(&usual(), &[3 * KAS; 600]), event_of(999, 657 * KAS));
+    trio.tell_all(&large);
+
+    for id in 0..40 {
+        trio.tell_all(&event_of(id, 2 * KAS));
+        trio.run(200);
+    }
+
+    assert!(trio.paid_at(&key(&large)).is_some(), "{}", trio.explained(1, &key(&large)));
+    assert!((0..35).all(|id| trio.paid_at(&key(&event(id))).is_some()));
+}
+
+#[test]
 fn merging_stops_at_the_limit_of_internal_fees_and_says_so() {
     let fees = FeeWindow { max: Sompi(KAS / 4), seconds: 3_600 };
     let policy = Policy { internal: InternalRules { fees, ..InternalRules::default() }, ..usual() };
