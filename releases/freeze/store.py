@@ -10,15 +10,15 @@ from group import MEMBERS, until
 
 def end_events(group):
     """Each id says what becomes of its event."""
-    deadline = int(time.time()) + 15
-    group.submit("expired", 901, deadline=deadline)
-    group.submit("cancelled-and-closed", 902, deadline=deadline)
-    group.cancel("cancelled-and-closed")
+    group.submit("voided", 901, deadline=int(time.time()) + 15)
+    # Only a note stays of a request that is forbidden after its refusal.
+    key = group.submit("cancelled-and-closed", 4_001)["details"]["event"]
+    group.events["cancelled-and-closed"] = {"key": key, "request": None}
+    group.ask("POST /v1/events/{key}/forbid", {"reason": "sent by mistake"}, key)
     assert group.submit("refused", 4_000)["code"] == "amount_above_max"
     group.submit("paid", 5, memo="rent, October")
     group.await_state("paid", "paid")
-    # A minute after its deadline an event is closed, and only a note of it stays.
-    until("two events to be closed", lambda: group.ask("GET /v1/group")["liveSessions"] == 0)
+    group.await_state("voided", "void")
     # A start moves RocksDB's log into tables, so the store has both.
     group.scrapes.append(group.admin("/metrics")[1])
     group.stop("alpha")

@@ -22,7 +22,9 @@ fn the_audit_log_in_the_store_and_its_daily_files_are_whole_and_say_the_same() {
 
         // The files may lack the last entries, which the next start adds.
         frozen::assert_kept(&json!(written), &json!(stored[..written.len()]), &format!("{release:?}"));
-        for fact in ["policy", "taken", "refused", "approved", "final", "cancelled", "closed"] {
+        let closed = member.answers["events"].get("expired").map(|_| "closed");
+        for fact in ["policy", "taken", "refused", "approved", "final", "cancelled"].into_iter().chain(closed)
+        {
             assert!(written.iter().any(|entry| entry["fact"] == fact), "{release:?}: {fact}");
         }
         for (report, entries) in reports.iter().zip([stored, written]) {

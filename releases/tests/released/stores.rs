@@ -16,8 +16,8 @@ use serde_json::{Value, json};
 use crate::{frozen, member::Member};
 
 /// The id of each event, its state in a signer without node and peers, its KAS, and the code of its denial. Only a note
-/// stays of a closed event, and it has no amount.
-const EVENTS: [(&str, &str, Option<u64>, Option<&str>); 9] = [
+/// stays of a closed event, and it has no amount. A store has one of the last two.
+const EVENTS: [(&str, &str, Option<u64>, Option<&str>); 10] = [
     ("paid", "paid", Some(5), None),
     ("settled", "accepted", Some(7), None),
     ("submitted", "assembled", Some(11), None),
@@ -27,6 +27,7 @@ const EVENTS: [(&str, &str, Option<u64>, Option<&str>); 9] = [
     ("cancelled", "denied", Some(904), Some("cancelled")),
     ("cancelled-and-closed", "denied", None, Some("cancelled")),
     ("expired", "expired", None, Some("deadline_passed")),
+    ("voided", "void", Some(901), None),
 ];
 
 #[test]
@@ -34,7 +35,10 @@ fn every_event_is_as_its_program_left_it() {
     for release in frozen::having("member") {
         let member = Member::of(&release);
         let (core, identity, _) = restored(&member);
-        for (id, state, kas, denial) in EVENTS {
+        let events =
+            Vec::from_iter(EVENTS.into_iter().filter(|(id, ..)| member.answers["events"].get(id).is_some()));
+        assert_eq!(events.len(), EVENTS.len() - 1, "{release:?}");
+        for (id, state, kas, denial) in events {
             let (old, place) = (&member.answers["events"][id]["answer"], format!("{release:?}: {id}"));
             let session = core.session(&old["event"].as_str().unwrap().parse().unwrap()).expect(&place);
 
