@@ -94,16 +94,6 @@ async fn remote(stage: &Stage) -> Result<()> {
         let status = group.reaches("git", "a", "unknown").await?;
 
         ensure!(status.to_string().contains("gamma runs in another cluster"), "{status}");
-        // A member took the repeat before it knew of the payment, and has closed it since.
-        let mut taken = paid();
-        (taken.1["state"], taken.1["transaction"]) = (json!("denied"), Value::Null);
-        group.say(&MEMBERS, "take books c", taken);
-        group.apply("books", "c", FUTURE).await?;
-        group.reaches("books", "c", "denied").await?;
-        group.say(&MEMBERS, "look books c", refusal(422, "deadline_passed"));
-        group.say(&MEMBERS, "take books c", refusal(422, "id_of_other_source"));
-        group.reaches("books", "c", "conflict").await?;
-
         group.say(&["beta"], "look git a", paid());
         group.reaches("git", "a", "paid").await.map(drop)
     };
@@ -118,7 +108,7 @@ async fn renamed(stage: &Stage) -> Result<()> {
     ground.merge::<GroupPolicy>("treasury", json!({"spec": {"sources": [source("books")]}})).await?;
     let case = async {
         group.run(&[true; 3]).await?;
-        let live = ground.api::<k8s_openapi::api::core::v1::ConfigMap>().get("treasury-alpha").await?;
+        let live = ground.api::<ConfigMap>().get("treasury-alpha").await?;
         ensure!(json!(live.data)["source-names"] == "git", "a new volume would not learn the former name");
         group.say(&MEMBERS, "take git a", refusal(403, "forbidden"));
         group.say(&["alpha"], "take books a", refusal(422, "id_of_other_source"));
@@ -128,6 +118,16 @@ async fn renamed(stage: &Stage) -> Result<()> {
         group.apply("books", "a", FUTURE).await?;
         group.reaches("books", "a", "conflict").await?;
         ensure!(group.times("beta take books a") == 0, "it was sent to a member that knows less");
+
+        // A member took the repeat before it knew of the payment, and has closed it since.
+        let mut taken = paid();
+        (taken.1["state"], taken.1["transaction"]) = (json!("denied"), Value::Null);
+        group.say(&MEMBERS, "take books c", taken);
+        group.apply("books", "c", FUTURE).await?;
+        group.reaches("books", "c", "denied").await?;
+        group.say(&MEMBERS, "look books c", refusal(422, "deadline_passed"));
+        group.say(&MEMBERS, "take books c", refusal(422, "id_of_other_source"));
+        group.reaches("books", "c", "conflict").await?;
 
         group.say(&["beta"], "look git a", paid());
         for (source, id) in [("git", "a"), ("books", "b")] {
