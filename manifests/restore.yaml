@@ -15,8 +15,9 @@ spec:
     seccompProfile: {type: RuntimeDefault}
   containers:
   - name: restore
-    # Any image that has tar.
+    # Any image that has tar. One under igra.dev/ must never be pulled, because that domain is not ours.
     image: igra.dev/signer:0.1.0
+    imagePullPolicy: Never
     command: [sleep, 1h]
     securityContext:
       allowPrivilegeEscalation: false

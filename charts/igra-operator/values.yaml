@@ -1,5 +1,5 @@
 image:
-  # The operator's image.
+  # The operator's image. A name under igra.dev/ is never pulled: see Images.
   repository: igra.dev/operator
   # By default the chart's appVersion.
   tag: ""

@@ -117,7 +117,7 @@ pub struct SignerGroupSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 512))]
     pub image: Option<String>,
-    /// The `imagePullPolicy` of the signer's container.
+    /// The `imagePullPolicy` of the signer's container. An image under `igra.dev/` is never pulled.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub image_pull_policy: Option<ImagePullPolicy>,
     #[serde(default, skip_serializing_if = "Option::is_none")]

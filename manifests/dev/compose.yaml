@@ -16,9 +16,16 @@
 # payments.
 name: igra-dev
 
+# One service builds each image. None is pulled, because that domain is not ours.
+x-devnet: &devnet
+  image: igra.dev/devnet:dev
+  pull_policy: never
+  user: "0:0"
+  stop_grace_period: 30s
+
 x-signer: &signer
   image: igra.dev/signer:dev
-  build: {context: ../.., target: signer}
+  pull_policy: never
   # Docker creates volumes that belong to root.
   user: "0:0"
   environment:
@@ -30,13 +37,12 @@ x-signer: &signer
 
 services:
   # A Kaspa node on simnet with a miner and a faucet.
-  kaspad: &devnet
-    image: igra.dev/devnet:dev
+  kaspad:
+    <<: *devnet
     build: {context: ../.., target: devnet}
-    user: "0:0"
+    pull_policy: build
     command: [node, "--rpc-listen=0.0.0.0:16510", "--control=0.0.0.0:16511", "--data=/chain"]
     volumes: ["chain:/chain"]
-    stop_grace_period: 30s
 
   # Makes the members' keys and configurations once, and then ends.
   keys:
@@ -46,6 +52,8 @@ services:
 
   alpha:
     <<: *signer
+    build: {context: ../.., target: signer}
+    pull_policy: build
     command: [run, "--config=/group/alpha/config.yaml"]
     ports: ["127.0.0.1:8080:8080"]
   beta:
@@ -66,7 +74,6 @@ services:
     - --faucet=http://kaspad:16511
     - --source=client
     - --recipient=kaspasim:qznfp9k9c7t6kfj09uwl5zjyrlfradjy5x7ytqgfurtntkjlygp97za27qtcg
-    volumes: []
 
   prometheus:
     image: docker.io/prom/prometheus:v2.42.0

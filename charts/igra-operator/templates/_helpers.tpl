@@ -39,9 +39,14 @@ securityContext:
 {{- end }}
 {{- end -}}
 
+{{/* Not empty for an image that is loaded by hand. That domain is not ours, so nothing is pulled from it. */}}
+{{- define "igra-operator.isLocal" -}}
+{{ if hasPrefix "igra.dev/" . }}yes{{ end }}
+{{- end -}}
+
 {{- define "igra-operator.container" -}}
 image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
-imagePullPolicy: {{ .Values.image.pullPolicy }}
+imagePullPolicy: {{ include "igra-operator.isLocal" .Values.image.repository | empty | ternary .Values.image.pullPolicy "Never" }}
 resources: {{- toYaml .Values.resources | nindent 2 }}
 securityContext:
   allowPrivilegeEscalation: false

@@ -250,6 +250,22 @@ mod tests {
     }
 
     #[test]
+    fn an_image_with_the_default_name_is_never_pulled() {
+        let policy = |image: &str, wanted: Value| {
+            let group = samples::group(|group| group["spec"]["imagePullPolicy"] = wanted);
+            let valid = validate(&group, Some(&samples::policy(|_| {})), &SignerImages::only(image)).unwrap();
+            let volumes = BTreeMap::from([("alpha".to_owned(), "claim-uid".to_owned())]);
+            let set = one(&first_objects(&valid, &volumes), Kind::StatefulSet, "treasury-alpha");
+            set["spec"]["template"]["spec"]["containers"][0]["imagePullPolicy"].clone()
+        };
+
+        assert_eq!(policy("igra.dev/signer:0.1.0", Value::Null), "Never");
+        assert_eq!(policy("igra.dev/signer:0.1.0", json!("Always")), "Never");
+        assert_eq!(policy("example.org/signer:0.1.0", json!("Always")), "Always");
+        assert_eq!(policy("example.org/signer:0.1.0", Value::Null), Value::Null);
+    }
+
+    #[test]
     fn only_a_members_own_pod_mounts_its_key() {
         for member in ["alpha", "beta", "gamma"] {
             let name = format!("treasury-{member}");

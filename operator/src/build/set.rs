@@ -33,6 +33,9 @@ use crate::{
     wallets::wallet_of,
 };
 
+/// Images with such a name are loaded by hand, and never pulled. The domain is not ours, and its owner could supply the
+/// program that gets the keys. The chart's `_helpers.tpl` has the same rule.
+const LOCAL_IMAGES: &str = "igra.dev/";
 /// The user and group of the signer's image.
 const USER: i64 = 65532;
 /// The file's owner and group may read it, others may not.
@@ -180,7 +183,7 @@ fn container(group: &ValidGroup, member: &ValidMember, local: &Local) -> Contain
     Container {
         name: names::SIGNER_CONTAINER.to_owned(),
         image: Some(group.image.clone()),
-        image_pull_policy: group.image_pull_policy.map(pull_policy),
+        image_pull_policy: pull_policy(group),
         args: Some(["run", "--config", &config].map(str::to_owned).to_vec()),
         env: Some(variables(group, member)),
         ports: Some(vec![
@@ -356,13 +359,14 @@ fn resources(given: &Resources) -> ResourceRequirements {
     }
 }
 
-fn pull_policy(policy: ImagePullPolicy) -> String {
-    match policy {
+fn pull_policy(group: &ValidGroup) -> Option<String> {
+    let is_local = group.image.starts_with(LOCAL_IMAGES);
+    let name = match is_local.then_some(ImagePullPolicy::Never).or(group.image_pull_policy)? {
         ImagePullPolicy::Always => "Always",
         ImagePullPolicy::IfNotPresent => "IfNotPresent",
         ImagePullPolicy::Never => "Never",
-    }
-    .to_owned()
+    };
+    Some(name.to_owned())
 }
 
 pub(super) fn selector(labels: BTreeMap<String, String>) -> LabelSelector {

@@ -39,6 +39,18 @@ fn everything_that_the_compose_file_names_exists() {
     }
 }
 
+#[test]
+fn each_of_our_images_is_built_once_and_never_pulled() {
+    let services = ComposeFile::load().services;
+    let ours = Vec::from_iter(services.values().filter(|service| service.image.starts_with("igra.dev/")));
+    assert_eq!(ours.len(), 6);
+    for service in &ours {
+        let builders = ours.iter().filter(|other| other.image == service.image && other.build.is_some());
+        let policy = if service.build.is_some() { "build" } else { "never" };
+        assert_eq!((builders.count(), service.pull_policy.as_deref()), (1, Some(policy)), "{service:?}");
+    }
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_group_of_the_compose_file_pays_and_every_panel_of_the_dashboards_has_data() {
     let mut machine = Machine::new();

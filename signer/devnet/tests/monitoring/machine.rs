@@ -32,6 +32,7 @@ pub struct ComposeFile {
 pub struct Service {
     pub image: String,
     pub build: Option<Build>,
+    pub pull_policy: Option<String>,
     pub user: Option<String>,
     pub environment: BTreeMap<String, String>,
     pub command: Vec<String>,
