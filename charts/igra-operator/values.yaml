@@ -52,6 +52,23 @@ nodeSelector: {}
 tolerations: []
 # The PriorityClass of the operator's pods.
 priorityClassName: ""
+# The affinity of the operator's pods.
+affinity: {}
+# By default the replicas avoid each other's machine. An entry without labelSelector gets that of the operator's pods.
+topologySpreadConstraints: []
+# Settings for the operator's pods, on top of those that the level restricted asks for. The image's user is 65532.
+securityContext: {}
+# The same for the operator's container, whose file system is read-only.
+containerSecurityContext: {}
+
+# Labels for the chart's objects, except the definitions.
+commonLabels: {}
+# Labels for the operator's pods.
+podLabels: {}
+# Annotations for the operator's pods.
+podAnnotations: {}
+# Annotations for the operator's Deployment.
+deploymentAnnotations: {}
 
 serviceMonitor:
   # Scrapes the operator. Needs the Prometheus operator.

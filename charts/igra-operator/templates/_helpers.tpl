@@ -12,11 +12,27 @@ app.kubernetes.io/name: igra-operator
 app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end -}}
 
-{{- define "igra-operator.labels" -}}
+{{- define "igra-operator.ownLabels" -}}
 {{ include "igra-operator.selector" . }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
-helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
+helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
+{{- end -}}
+
+{{/* The labels of an object. Takes root, and the user's labels for this object as more. Selectors need ours, so they win. */}}
+{{- define "igra-operator.labelsWith" -}}
+{{- $own := include "igra-operator.ownLabels" .root | fromYaml }}
+{{- merge $own (.more | default dict) (.root.Values.commonLabels | default dict) | toYaml }}
+{{- end -}}
+
+{{- define "igra-operator.labels" -}}
+{{ include "igra-operator.labelsWith" (dict "root" .) }}
+{{- end -}}
+
+{{/* A security context. Takes our settings as usual, and the user's as given. The defaults are not in values.yaml, because
+an upgrade with --reuse-values would lack them. */}}
+{{- define "igra-operator.security" -}}
+securityContext: {{ mergeOverwrite .usual (.given | default dict) | toJson }}
 {{- end -}}
 
 {{/* The operator and its test run in the same kind of pod. */}}
@@ -27,12 +43,10 @@ enableServiceLinks: false
 {{- with .Values.imagePullSecrets }}
 imagePullSecrets: {{- toYaml . | nindent 2 }}
 {{- end }}
-securityContext:
-  runAsNonRoot: true
-  runAsUser: 65532
-  runAsGroup: 65532
-  seccompProfile: {type: RuntimeDefault}
-{{- range $field := list "nodeSelector" "tolerations" "priorityClassName" }}
+{{- /* The image names its user, and OpenShift chooses another one. */}}
+{{- $usual := dict "runAsNonRoot" true "seccompProfile" (dict "type" "RuntimeDefault") }}
+{{ include "igra-operator.security" (dict "usual" $usual "given" .Values.securityContext) }}
+{{- range $field := list "nodeSelector" "affinity" "tolerations" "priorityClassName" }}
 {{- with get $.Values $field }}
 {{ $field }}: {{ toJson . }}
 {{- end }}
@@ -48,10 +62,8 @@ securityContext:
 image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
 imagePullPolicy: {{ include "igra-operator.isLocal" .Values.image.repository | empty | ternary .Values.image.pullPolicy "Never" }}
 resources: {{- toYaml .Values.resources | nindent 2 }}
-securityContext:
-  allowPrivilegeEscalation: false
-  readOnlyRootFilesystem: true
-  capabilities: {drop: [ALL]}
+{{- $usual := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) }}
+{{ include "igra-operator.security" (dict "usual" $usual "given" .Values.containerSecurityContext) }}
 {{- end -}}
 
 {{- define "igra-operator.reach" -}}

@@ -4,11 +4,7 @@ kind: ConfigMap
 metadata:
   name: {{ include "igra-operator.name" . }}-dashboards
   namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "igra-operator.labels" . | nindent 4 }}
-    {{- with .Values.dashboards.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+  labels: {{- include "igra-operator.labelsWith" (dict "root" . "more" .Values.dashboards.labels) | nindent 4 }}
 data:
   {{- range $file, $_ := .Files.Glob "monitoring/dashboards/*.json" }}
   igra-{{ base $file }}: |

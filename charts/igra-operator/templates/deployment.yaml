@@ -4,6 +4,9 @@ metadata:
   name: {{ include "igra-operator.name" . }}
   namespace: {{ .Release.Namespace }}
   labels: {{- include "igra-operator.labels" . | nindent 4 }}
+  {{- with .Values.deploymentAnnotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
 spec:
   replicas: {{ .Values.replicas }}
   # Operators of two versions must not take turns, because each would restart the signers with its own settings.
@@ -12,15 +15,18 @@ spec:
     matchLabels: {{- include "igra-operator.selector" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- include "igra-operator.labels" . | nindent 8 }}
+      labels: {{- include "igra-operator.labelsWith" (dict "root" . "more" .Values.podLabels) | nindent 8 }}
+      {{- with .Values.podAnnotations }}
+      annotations: {{ toJson . }}
+      {{- end }}
     spec:
       {{- include "igra-operator.pod" . | nindent 6 }}
+      {{- $usual := dict "maxSkew" 1 "topologyKey" "kubernetes.io/hostname" "whenUnsatisfiable" "ScheduleAnyway" }}
+      {{- $own := dict "labelSelector" (dict "matchLabels" (include "igra-operator.selector" . | fromYaml)) }}
       topologySpreadConstraints:
-      - maxSkew: 1
-        topologyKey: kubernetes.io/hostname
-        whenUnsatisfiable: ScheduleAnyway
-        labelSelector:
-          matchLabels: {{- include "igra-operator.selector" . | nindent 12 }}
+      {{- range .Values.topologySpreadConstraints | default (list $usual) }}
+      - {{ hasKey . "labelSelector" | ternary . (merge (dict) . $own) | toJson }}
+      {{- end }}
       containers:
       - name: operator
         {{- include "igra-operator.container" . | nindent 8 }}

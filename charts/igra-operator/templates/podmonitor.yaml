@@ -5,11 +5,7 @@ kind: PodMonitor
 metadata:
   name: {{ include "igra-operator.name" . }}-signers
   namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "igra-operator.labels" . | nindent 4 }}
-    {{- with .Values.podMonitor.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+  labels: {{- include "igra-operator.labelsWith" (dict "root" . "more" .Values.podMonitor.labels) | nindent 4 }}
 spec:
   {{- with .Values.watchNamespaces }}
   namespaceSelector: {matchNames: {{ toJson . }}}

@@ -4,11 +4,7 @@ kind: PrometheusRule
 metadata:
   name: {{ include "igra-operator.name" . }}
   namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "igra-operator.labels" . | nindent 4 }}
-    {{- with .Values.prometheusRule.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+  labels: {{- include "igra-operator.labelsWith" (dict "root" . "more" .Values.prometheusRule.labels) | nindent 4 }}
 spec:
   {{- .Files.Get "monitoring/rules.yaml" | nindent 2 }}
 {{- end }}

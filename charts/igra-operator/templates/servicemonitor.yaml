@@ -15,11 +15,7 @@ kind: ServiceMonitor
 metadata:
   name: {{ include "igra-operator.name" . }}
   namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "igra-operator.labels" . | nindent 4 }}
-    {{- with .Values.serviceMonitor.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+  labels: {{- include "igra-operator.labelsWith" (dict "root" . "more" .Values.serviceMonitor.labels) | nindent 4 }}
 spec:
   selector:
     matchLabels: {{- include "igra-operator.selector" . | nindent 6 }}

@@ -1,6 +1,7 @@
 //! The test cases and what they share: a namespace for each case, the samples, and an operator with the chart's rights.
 
 mod admission;
+mod chart;
 mod crashes;
 mod fleet;
 mod guards;
@@ -47,6 +48,7 @@ pub fn all() -> Vec<(&'static str, Case)> {
     cases.extend(unreadable::cases());
     cases.extend(settings::cases());
     cases.extend(admission::cases());
+    cases.extend(chart::cases());
     cases.extend(rollback::cases());
     cases.extend(crashes::cases());
     cases
