@@ -345,6 +345,10 @@ pub struct AuditSpec {
     /// collector takes it. The entries say who was paid, how much, and who approved it.
     #[serde(default)]
     pub stdout: bool,
+    /// While true, each member writes its audit log to daily files in `/var/lib/igra/audit` too. They are on its volume,
+    /// and stay there until you move them away.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub files: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

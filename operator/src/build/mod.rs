@@ -371,6 +371,13 @@ mod tests {
     }
 
     #[test]
+    fn the_daily_audit_files_are_on_the_volume_beside_the_store() {
+        let config = start_config(&built(|group| group["spec"]["audit"] = json!({"files": true})), "alpha");
+
+        assert_eq!(config["audit"], json!({"dir": format!("{}/audit", config["dataDir"].as_str().unwrap())}));
+    }
+
+    #[test]
     fn only_the_files_that_a_signer_reads_are_mounted_from_a_secret() {
         let pod =
             one(&built(|_| {}), Kind::StatefulSet, "treasury-alpha")["spec"]["template"]["spec"].clone();

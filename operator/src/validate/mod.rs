@@ -25,6 +25,8 @@ pub use policy::{is_unlimited, pays_nothing};
 
 /// The same maximum as that of `RateLimitSpec` in `crds/src/group.rs`.
 const MAX_RATE: u32 = 1_000_000;
+/// The folder of the daily audit files, on a member's volume.
+const AUDIT_DIR: &str = "/var/lib/igra/audit";
 
 /// One thing that is wrong with a group, and the field where it is.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -312,8 +314,8 @@ fn log(LogSpec { level, format }: LogSpec) -> LogConfig {
 }
 
 /// Daily files would be on the member's volume, and would be lost with it.
-fn audit(AuditSpec { stdout }: AuditSpec) -> AuditConfig {
-    AuditConfig { dir: None, stdout }
+fn audit(AuditSpec { stdout, files }: AuditSpec) -> AuditConfig {
+    AuditConfig { dir: files.then(|| AUDIT_DIR.into()), stdout }
 }
 
 fn image(spec: &SignerGroupSpec, images: &SignerImages, problems: &mut Problems) -> Option<String> {
