@@ -119,7 +119,7 @@ pub struct GroupPolicyStatus {
     /// The generation of the specification that this status describes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub observed_generation: Option<i64>,
-    /// The policy's conditions: `Accepted` and `Programmed`.
+    /// The policy's conditions, for example `Accepted` and `Programmed`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "brief::<Vec<Condition>>")]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["type".into()]))]
@@ -133,7 +133,8 @@ pub enum ConditionType {
     Valid,
     /// Enough members are ready to approve payments.
     Available,
-    /// All local members are ready, and run with the present settings and policy.
+    /// All local members are ready, and run with the present settings and policy. For the other resources it sums up
+    /// their conditions.
     Ready,
     /// This cluster alone cannot pay.
     TrustDistributed,
@@ -157,6 +158,8 @@ pub enum ConditionType {
     Paid,
     /// The deprecated `spec.paused` is set. Only a group that was paused once has this condition.
     Paused,
+    /// The resource does not get ready until a person does something. Otherwise it lacks this condition.
+    Stalled,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, AsRefStr, IntoStaticStr)]

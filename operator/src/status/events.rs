@@ -20,6 +20,7 @@ pub fn events(old: Option<&SignerGroupStatus>, new: &SignerGroupStatus) -> Vec<E
     let is_known = |condition: &&Condition| condition.reason != Reason::NotReported.as_ref();
     new.conditions
         .iter()
+        .filter(|condition| condition.type_ != ConditionType::Stalled.as_ref())
         .filter(is_news)
         .filter(is_known)
         .map(|condition| event(condition, is_warning(condition, old, new)))
@@ -32,7 +33,12 @@ pub fn payment_events(old: Option<&PaymentRequestStatus>, new: &PaymentRequestSt
     let is_news = |paid: &&Condition| {
         old.is_none_or(|old| has_changed(paid, &old.conditions) || is_warning && old.state != new.state)
     };
-    new.conditions.iter().filter(is_news).map(|paid| event(paid, is_warning)).collect()
+    ConditionType::Paid
+        .among(&new.conditions)
+        .into_iter()
+        .filter(is_news)
+        .map(|paid| event(paid, is_warning))
+        .collect()
 }
 
 fn has_changed(new: &Condition, old: &[Condition]) -> bool {

@@ -5,6 +5,7 @@ mod events;
 mod paused;
 pub mod payment;
 mod policy;
+mod summary;
 #[cfg(test)]
 mod tests;
 
@@ -23,6 +24,7 @@ use kube::core::error_boundary::InvalidObject;
 use serde_json::Value;
 
 pub(crate) use self::policy::policy_status_beside;
+use self::summary::summarised;
 pub use self::{
     events::{events, payment_events},
     policy::{policy_status, revision},
@@ -113,7 +115,7 @@ pub fn status(facts: &Facts<'_>) -> SignerGroupStatus {
             .map(|balance| balance.to_string()),
         policy_in_force: policy::in_force(facts),
         known_sources: policy::known_sources(facts),
-        conditions: conditions::all(facts).into_iter().chain(paused::condition(facts)).map(stamp).collect(),
+        conditions: summarised(conditions::all(facts).into_iter().chain(paused::condition(facts)).map(stamp)),
         members,
     }
 }
@@ -159,7 +161,7 @@ fn settings(line: &Line, rollout: Option<&Step>, old: Option<&SignerGroupStatus>
 /// The status of a group that this version of the operator cannot read.
 pub fn unreadable_group(why: &InvalidObject, old: &Value) -> SignerGroupStatus {
     let conditions =
-        [ConditionType::Valid, ConditionType::Ready].map(|type_| unreadable(type_, why)).to_vec();
+        summarised([ConditionType::Valid, ConditionType::Ready].map(|type_| unreadable(type_, why)));
     SignerGroupStatus {
         observed_generation: why.metadata.generation,
         conditions,
@@ -174,9 +176,9 @@ pub fn unreadable_group(why: &InvalidObject, old: &Value) -> SignerGroupStatus {
 pub fn unreadable_policy(why: &InvalidObject) -> GroupPolicyStatus {
     GroupPolicyStatus {
         observed_generation: why.metadata.generation,
-        conditions: [ConditionType::Accepted, ConditionType::Programmed]
-            .map(|type_| unreadable(type_, why))
-            .to_vec(),
+        conditions: summarised(
+            [ConditionType::Accepted, ConditionType::Programmed].map(|type_| unreadable(type_, why)),
+        ),
     }
 }
 

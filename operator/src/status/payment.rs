@@ -7,7 +7,7 @@ use k8s_openapi::jiff::Timestamp;
 use kube::core::error_boundary::InvalidObject;
 use serde::Deserialize;
 
-use super::stamped;
+use super::{stamped, summarised};
 use crate::fetch::strict;
 
 // Five states of the operator, and six of `SessionState` in the core, whose names are stable.
@@ -112,7 +112,7 @@ pub fn status(request: &PaymentRequest, heard: Heard, now: Timestamp) -> Payment
         PENDING => (ConditionStatus::Unknown, Reason::Pending, message),
         _ => (ConditionStatus::Unknown, Reason::UnderWay, message),
     };
-    let conditions = vec![stamped(ConditionType::Paid, verdict, generation, &new.conditions, now)];
+    let conditions = summarised([stamped(ConditionType::Paid, verdict, generation, &new.conditions, now)]);
     PaymentRequestStatus { observed_generation: generation, conditions, ..new }
 }
 
@@ -205,7 +205,7 @@ pub fn unreadable(why: &InvalidObject) -> PaymentRequestStatus {
     let verdict = (ConditionStatus::Unknown, Reason::Unreadable, message);
     let paid =
         stamped(ConditionType::Paid, verdict, why.metadata.generation, &old.conditions, Timestamp::now());
-    PaymentRequestStatus { state: UNKNOWN.to_owned(), conditions: vec![paid], ..old }
+    PaymentRequestStatus { state: UNKNOWN.to_owned(), conditions: summarised([paid]), ..old }
 }
 
 pub fn was_taken(request: &PaymentRequest) -> bool {

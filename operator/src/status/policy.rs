@@ -10,7 +10,7 @@ use kube::ResourceExt;
 use super::{
     Facts, Sync, Verdict,
     conditions::{described, names, words},
-    stamped,
+    stamped, summarised,
 };
 use crate::validate::{self, Problem};
 
@@ -58,7 +58,9 @@ pub(crate) fn policy_status_beside(
     let conditions = [(ConditionType::Accepted, accepted), (ConditionType::Programmed, programmed)];
     GroupPolicyStatus {
         observed_generation: generation,
-        conditions: conditions.map(|(type_, verdict)| stamped(type_, verdict, generation, old, now)).to_vec(),
+        conditions: summarised(
+            conditions.map(|(type_, verdict)| stamped(type_, verdict, generation, old, now)),
+        ),
     }
 }
 
