@@ -12,10 +12,10 @@ metadata:
   name: igra-operator
   namespace: igra-system
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
 spec:
   podSelector:
@@ -47,10 +47,10 @@ metadata:
   name: igra-operator
   namespace: igra-system
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
 spec:
   maxUnavailable: 1
@@ -67,10 +67,10 @@ metadata:
   name: igra-operator
   namespace: igra-system
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
 automountServiceAccountToken: false
 ---
@@ -709,7 +709,7 @@ spec:
             description: Whether signers can enforce the policy.
             properties:
               conditions:
-                description: 'The policy''s conditions: `Accepted` and `Programmed`.'
+                description: The policy's conditions, for example `Accepted` and `Programmed`.
                 items:
                   properties:
                     lastTransitionTime:
@@ -1013,7 +1013,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: An m-of-n Kaspa multisig wallet and its signers. This version has 424 fields
+        description: An m-of-n Kaspa multisig wallet and its signers. This version has 425 fields
         properties:
           metadata:
             properties:
@@ -1096,6 +1096,11 @@ spec:
               audit:
                 description: Copies of each local member's audit log outside of its volume. A change takes effect when a pod is replaced.
                 properties:
+                  files:
+                    description: |-
+                      While true, each member writes its audit log to daily files in `/var/lib/igra/audit` too. They are on its volume,
+                      and stay there until you move them away.
+                    type: boolean
                   stdout:
                     default: false
                     description: |-
@@ -1193,7 +1198,7 @@ spec:
                 minLength: 1
                 type: string
               imagePullPolicy:
-                description: The `imagePullPolicy` of the signer's container.
+                description: The `imagePullPolicy` of the signer's container. An image under `igra.dev/` is never pulled.
                 enum:
                 - Always
                 - IfNotPresent
@@ -3059,10 +3064,10 @@ kind: ClusterRole
 metadata:
   name: igra-operator
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
 rules:
 - apiGroups: [igra.dev]
@@ -3111,10 +3116,10 @@ kind: ClusterRoleBinding
 metadata:
   name: igra-operator
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -3132,10 +3137,10 @@ metadata:
   name: igra-operator-election
   namespace: igra-system
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
 rules:
 - apiGroups: [coordination.k8s.io]
@@ -3153,10 +3158,10 @@ metadata:
   name: igra-operator-election
   namespace: igra-system
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -3174,10 +3179,10 @@ metadata:
   name: igra-operator
   namespace: igra-system
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
 spec:
   replicas: 2
@@ -3190,42 +3195,29 @@ spec:
   template:
     metadata:
       labels:
-        app.kubernetes.io/name: igra-operator
         app.kubernetes.io/instance: igra
-        app.kubernetes.io/version: "0.1.0"
         app.kubernetes.io/managed-by: Helm
+        app.kubernetes.io/name: igra-operator
+        app.kubernetes.io/version: 0.1.0
         helm.sh/chart: igra-operator-0.1.0
     spec:
       serviceAccountName: igra-operator
       automountServiceAccountToken: true
       enableServiceLinks: false
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        seccompProfile: {type: RuntimeDefault}
+      securityContext: {"runAsNonRoot":true,"seccompProfile":{"type":"RuntimeDefault"}}
       topologySpreadConstraints:
-      - maxSkew: 1
-        topologyKey: kubernetes.io/hostname
-        whenUnsatisfiable: ScheduleAnyway
-        labelSelector:
-          matchLabels:
-            app.kubernetes.io/name: igra-operator
-            app.kubernetes.io/instance: igra
+      - {"labelSelector":{"matchLabels":{"app.kubernetes.io/instance":"igra","app.kubernetes.io/name":"igra-operator"}},"maxSkew":1,"topologyKey":"kubernetes.io/hostname","whenUnsatisfiable":"ScheduleAnyway"}
       containers:
       - name: operator
         image: "igra.dev/operator:0.1.0"
-        imagePullPolicy: IfNotPresent
+        imagePullPolicy: Never
         resources:
           limits:
             memory: 128Mi
           requests:
             cpu: 20m
             memory: 32Mi
-        securityContext:
-          allowPrivilegeEscalation: false
-          readOnlyRootFilesystem: true
-          capabilities: {drop: [ALL]}
+        securityContext: {"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true}
         args:
         - run
         - --refuse-unknown-fields
@@ -3253,10 +3245,10 @@ kind: ValidatingAdmissionPolicy
 metadata:
   name: signer-pods.igra-operator.igra-system
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
 spec:
   matchConstraints:
@@ -3319,10 +3311,10 @@ kind: ValidatingAdmissionPolicy
 metadata:
   name: own-objects.igra-operator.igra-system
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
 spec:
   matchConstraints:
@@ -3347,10 +3339,10 @@ kind: ValidatingAdmissionPolicy
 metadata:
   name: own-claims.igra-operator.igra-system
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
 spec:
   matchConstraints:
@@ -3375,10 +3367,10 @@ kind: ValidatingAdmissionPolicy
 metadata:
   name: delete-group.igra-operator.igra-system
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
@@ -3399,10 +3391,10 @@ kind: ValidatingAdmissionPolicy
 metadata:
   name: delete-namespace.igra-operator.igra-system
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
@@ -3431,10 +3423,10 @@ kind: ValidatingAdmissionPolicy
 metadata:
   name: delete-volumes.igra-operator.igra-system
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
@@ -3458,10 +3450,10 @@ kind: ValidatingAdmissionPolicy
 metadata:
   name: delete-keys.igra-operator.igra-system
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
@@ -3487,10 +3479,10 @@ kind: ValidatingAdmissionPolicy
 metadata:
   name: delete-definition.igra-operator.igra-system
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
@@ -3515,10 +3507,10 @@ kind: ValidatingAdmissionPolicy
 metadata:
   name: older-definition.igra-operator.igra-system
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
@@ -3548,10 +3540,10 @@ kind: ValidatingAdmissionPolicy
 metadata:
   name: older-operator.igra-operator.igra-system
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
@@ -3583,10 +3575,10 @@ kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: signer-pods.igra-operator.igra-system
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
 spec:
   policyName: signer-pods.igra-operator.igra-system
@@ -3598,10 +3590,10 @@ kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: own-objects.igra-operator.igra-system
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
 spec:
   policyName: own-objects.igra-operator.igra-system
@@ -3613,10 +3605,10 @@ kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: own-claims.igra-operator.igra-system
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
 spec:
   policyName: own-claims.igra-operator.igra-system
@@ -3628,10 +3620,10 @@ kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: delete-group.igra-operator.igra-system
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
@@ -3644,10 +3636,10 @@ kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: delete-namespace.igra-operator.igra-system
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
@@ -3661,10 +3653,10 @@ kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: delete-volumes.igra-operator.igra-system
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
@@ -3678,10 +3670,10 @@ kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: delete-keys.igra-operator.igra-system
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
@@ -3694,10 +3686,10 @@ kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: delete-definition.igra-operator.igra-system
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
@@ -3710,10 +3702,10 @@ kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: older-definition.igra-operator.igra-system
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
@@ -3726,10 +3718,10 @@ kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: older-operator.igra-operator.igra-system
   labels:
-    app.kubernetes.io/name: igra-operator
     app.kubernetes.io/instance: igra
-    app.kubernetes.io/version: "0.1.0"
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
     helm.sh/chart: igra-operator-0.1.0
   annotations: {helm.sh/resource-policy: keep}
 spec:

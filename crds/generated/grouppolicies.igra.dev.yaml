@@ -630,7 +630,7 @@ spec:
             description: Whether signers can enforce the policy.
             properties:
               conditions:
-                description: 'The policy''s conditions: `Accepted` and `Programmed`.'
+                description: The policy's conditions, for example `Accepted` and `Programmed`.
                 items:
                   properties:
                     lastTransitionTime:

@@ -53,7 +53,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: An m-of-n Kaspa multisig wallet and its signers. This version has 424 fields
+        description: An m-of-n Kaspa multisig wallet and its signers. This version has 425 fields
         properties:
           metadata:
             properties:
@@ -136,6 +136,11 @@ spec:
               audit:
                 description: Copies of each local member's audit log outside of its volume. A change takes effect when a pod is replaced.
                 properties:
+                  files:
+                    description: |-
+                      While true, each member writes its audit log to daily files in `/var/lib/igra/audit` too. They are on its volume,
+                      and stay there until you move them away.
+                    type: boolean
                   stdout:
                     default: false
                     description: |-
@@ -233,7 +238,7 @@ spec:
                 minLength: 1
                 type: string
               imagePullPolicy:
-                description: The `imagePullPolicy` of the signer's container.
+                description: The `imagePullPolicy` of the signer's container. An image under `igra.dev/` is never pulled.
                 enum:
                 - Always
                 - IfNotPresent
