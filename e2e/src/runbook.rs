@@ -94,11 +94,11 @@ pub(crate) fn inspection(stage: &Stage) -> Result<String> {
     Ok(line.context("the section has no command that inspects a request")?.to_owned())
 }
 
-/// The commands in the section "Orders".
+/// The commands in the section "Orders", for the source that this group has.
 fn commands(stage: &Stage) -> Result<Vec<String>> {
     let section = section(stage, "reference/orders.md", "## Orders")?;
     let lines = section.lines().filter(|line| line.starts_with("kubectl exec "));
-    Ok(lines.map(str::to_owned).collect())
+    Ok(lines.map(|line| line.replace("--source desk", "--source treasury-api")).collect())
 }
 
 /// The text under a heading.
