@@ -22,7 +22,6 @@ use crate::{
     Ignored, Input, MessageKind, Millis, Now, Policy, Records, Row, SourceName, SourceRules, Step,
     StoreWarnings, Timing, To, UnixSeconds, VerifiedEvent, WalletUpdate,
     messages::{self, EndedEvent, Header, Hello, Message, Standing},
-    session::Session,
 };
 
 pub(crate) use trio::{HOP_MS, Trio};
@@ -239,12 +238,18 @@ impl Signer {
 
     /// If the step asks the verifier about a known event, the verifier gives the same answer as last time.
     pub(crate) fn prove_again(&mut self, step: &mut Step) {
-        let mut at = 0;
+        let (mut at, mut index) = (0, None);
         while let Some(effect) = step.effects.get(at) {
             at += 1;
             let Effect::Verify { from, evidence } = effect else { continue };
-            let known = |session: &&Session| *from == self.me && session.event.evidence == *evidence;
-            let Some(session) = self.coordinator.sessions.values().find(known) else { continue };
+            if *from != self.me {
+                continue;
+            }
+            let sessions = &self.coordinator.sessions;
+            let index: &std::collections::BTreeMap<_, _> = index.get_or_insert_with(|| {
+                sessions.iter().rev().map(|(key, session)| (session.event.evidence.clone(), *key)).collect()
+            });
+            let Some(session) = index.get(evidence).and_then(|key| sessions.get(key)) else { continue };
             let (from, event) = (self.me, session.event.clone());
             let next = self.take(match session.objection.unproven.clone() {
                 None => Input::Verified { from, event },
