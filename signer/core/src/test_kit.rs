@@ -3,7 +3,7 @@
 mod disk;
 mod trio;
 
-use std::sync::Arc;
+use std::{collections::BTreeMap, sync::Arc};
 
 use disk::Disk;
 use ed25519_dalek::{Signer as _, SigningKey};
@@ -246,7 +246,7 @@ impl Signer {
                 continue;
             }
             let sessions = &self.coordinator.sessions;
-            let index: &std::collections::BTreeMap<_, _> = index.get_or_insert_with(|| {
+            let index: &BTreeMap<_, _> = index.get_or_insert_with(|| {
                 sessions.iter().rev().map(|(key, session)| (session.event.evidence.clone(), *key)).collect()
             });
             let Some(session) = index.get(evidence).and_then(|key| sessions.get(key)) else { continue };

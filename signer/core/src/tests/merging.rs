@@ -127,13 +127,18 @@ fn meet(members: &mut [Signer; 2]) -> Talk {
 
 /// A member that has these events in its records.
 fn knowing(me: u8, events: std::ops::Range<u64>) -> Signer {
+    let mut roomy = policy();
+    // A member takes no more events from its peers than their sources may have waiting.
+    roomy.sources.values_mut().for_each(|source| source.most_waiting = 100_000);
     let mut signer = Signer::new(me, Q3);
     for id in events {
         let record = EventRecord { event: event(id), seen: UnixSeconds(1_000_000), deadline: None };
         let row = Row::event(&key(&record.event), &record, true);
         signer.rows.insert((row.family, row.key), row.value.unwrap());
     }
-    signer.restart();
+    let mut started = signer.restart_under(roomy, crate::StoreWarnings::default());
+    signer.prove_again(&mut started);
+    signer.greeted();
     signer.take(Input::NodeDown);
     signer
 }

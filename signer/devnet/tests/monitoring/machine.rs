@@ -151,7 +151,9 @@ impl Machine {
     }
 
     fn command(&mut self, service: &str) -> Command {
-        let program = match self.file.services[service].build.as_ref().map(|build| build.target.as_str()) {
+        let services = &self.file.services;
+        let mut alike = services.values().filter(|other| other.image == services[service].image);
+        let program = match alike.find_map(|other| other.build.as_ref()).map(|build| build.target.as_str()) {
             Some("devnet") => PathBuf::from(env!("CARGO_BIN_EXE_igra-devnet")),
             Some("signer") => signer_binary(None).unwrap(),
             other => panic!("{service} has no image of ours, but {other:?}"),
