@@ -94,8 +94,7 @@ async fn a_new_group_reads_only_the_last_hour_of_100_000_blocks() {
 
     let start = Instant::now();
     world.fleet.start_signers().unwrap();
-    // An unoptimised node on a busy machine needs minutes to hand an hour of blocks to three signers.
-    world.fleet.await_ready(Duration::from_secs(900)).await.unwrap();
+    world.ready().await;
     println!("ready after {:.1} s", start.elapsed().as_secs_f64());
 
     for signer in &world.fleet.signers {
