@@ -313,7 +313,6 @@ fn log(LogSpec { level, format }: LogSpec) -> LogConfig {
     LogConfig { level: level.map_or(default.level, str::to_owned), format: format.unwrap_or(default.format) }
 }
 
-/// Daily files would be on the member's volume, and would be lost with it.
 fn audit(AuditSpec { stdout, files }: AuditSpec) -> AuditConfig {
     AuditConfig { dir: files.then(|| AUDIT_DIR.into()), stdout }
 }
