@@ -11,6 +11,8 @@ FROM docker.io/library/rust:1.95-bookworm AS builder
 RUN apt-get update \
  && apt-get install --yes --no-install-recommends clang-14 libclang-14-dev libprotobuf-dev protobuf-compiler \
  && rm -rf /var/lib/apt/lists/*
+# clang compiles RocksDB a third faster than g++.
+ENV CC=clang-14 CXX=clang++-14
 WORKDIR /source
 COPY . .
 RUN cargo build --release --locked --package igra-operator --package igra-signer \

@@ -54,6 +54,12 @@ enum Task {
         #[arg(long)]
         check: bool,
     },
+    /// Run cargo with the build folder and the libraries of the other commands, so that nothing is compiled twice.
+    Cargo {
+        /// For example: test --workspace --test devnet lists::
+        #[arg(required = true, trailing_var_arg = true, allow_hyphen_values = true)]
+        arguments: Vec<String>,
+    },
     /// Manage a one-node Kubernetes cluster on this machine, for development. Needs root.
     #[command(subcommand)]
     Cluster(ClusterTask),
@@ -135,6 +141,7 @@ impl Cli {
             Task::Coverage(coverage) => coverage.run(&places),
             Task::Bench(bench) => measure(&places, &bench),
             Task::Gen { check } => generate_files(&places, check),
+            Task::Cargo { arguments } => run_cargo(&places, &arguments),
             Task::Cluster(task) => task.run(&places),
         }
     }
@@ -170,11 +177,13 @@ fn set_up(places: &Places, without_cluster: bool) -> Result<()> {
 }
 
 fn play(places: &Places, e2e: &E2e) -> Result<()> {
-    let tools = setup::setup(places, Scope::Cluster)?;
+    let usual = setup::setup(places, Scope::Cluster)?;
+    let tools =
+        e2e.kubernetes.map_or(Ok(usual), |version| setup::provide_kubernetes_version(places, version))?;
     workspace::build(
         places,
         &["igra", "igra-devnet", "igra-e2e", "igra-operator", "igra-signer"],
-        "20 minutes",
+        workspace::first_build(places),
     )?;
     scenarios::run_on_new_cluster(places, &tools, e2e)
 }
@@ -221,9 +230,14 @@ fn measure(places: &Places, bench: &Bench) -> Result<()> {
 
 fn generate_files(places: &Places, check: bool) -> Result<()> {
     setup::provide_packages(places, Scope::Build)?;
-    workspace::build(places, &["igra-operator", "igra-signer"], "20 minutes")?;
+    workspace::build(places, &["igra-operator", "igra-signer"], workspace::first_build(places))?;
     let tools = setup::provide_kubernetes(places, Scope::Build)?;
     generate::run(places, &tools, check)
+}
+
+fn run_cargo(places: &Places, arguments: &[String]) -> Result<()> {
+    setup::provide_packages(places, Scope::Build)?;
+    streamed(&mut workspace::cargo(places, &arguments.iter().map(String::as_str).collect::<Vec<_>>()))
 }
 
 fn load(places: &Places, name: &str, archives: Vec<PathBuf>) -> Result<()> {

@@ -76,19 +76,17 @@ impl Demo {
 
     fn without_cluster(&self, places: &Places) -> Result<()> {
         setup::provide_packages(places, Scope::Build)?;
-        workspace::build(places, &PAYMENT, "20 minutes")?;
+        workspace::build(places, &PAYMENT, workspace::first_build(places))?;
         pay_without_cluster(places, self.keep)
     }
 
     fn on_our_own(&self, places: &Places) -> Result<()> {
         setup::provide_packages(places, Scope::Cluster)?;
-        workspace::build(places, &PAYMENT, "20 minutes")?;
-        if !setup::has_kubernetes(places)? {
-            // At the first start, show a payment as early as possible, because building Kubernetes takes minutes.
+        workspace::build(places, &PAYMENT, workspace::first_build(places))?;
+        if !setup::has_kubernetes(places) {
+            // At the first start, show a payment as early as possible, because the cluster needs some minutes more.
             pay_without_cluster(places, false)?;
-            say(
-                "this payment was made without a cluster; the same follows on a cluster when Kubernetes is built",
-            );
+            say("this payment was made without a cluster; the same follows on a cluster");
         }
         workspace::build(places, &CLUSTER, "2 minutes")?;
         let tools = setup::provide_kubernetes(places, Scope::Cluster)?;
@@ -108,7 +106,11 @@ impl Demo {
     fn on_the_current(&self, places: &Places) -> Result<()> {
         let (tools, kubeconfig) = (Tools::installed()?, current_kubeconfig()?);
         setup::provide_packages(places, Scope::Build)?;
-        workspace::build(places, &[&PAYMENT[..], &["igra", "igra-e2e"]].concat(), "21 minutes")?;
+        workspace::build(
+            places,
+            &[&PAYMENT[..], &["igra", "igra-e2e"]].concat(),
+            workspace::first_build(places),
+        )?;
         let stage = Stage {
             kubeconfig,
             operator_image: self.operator_image.clone().context("--operator-image is needed")?,
@@ -128,7 +130,7 @@ impl Demo {
         }
         let tools = Tools::installed()?;
         setup::provide_packages(places, Scope::Images)?;
-        workspace::build(places, &[&PAYMENT[..], &CLUSTER].concat(), "21 minutes")?;
+        workspace::build(places, &[&PAYMENT[..], &CLUSTER].concat(), workspace::first_build(places))?;
         let images = images::make(places)?;
         let kind = KindCluster::up(places, self.keep)?;
         kind.load(&images)?;

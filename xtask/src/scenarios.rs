@@ -14,7 +14,7 @@ use crate::images::{self, Images};
 use crate::places::{self, Places};
 use crate::programs::{Interrupted, command, streamed, streamed_noting};
 use crate::progress::say;
-use crate::setup::{self, Tools};
+use crate::setup::{self, Kubernetes, Tools};
 use crate::workspace;
 
 /// Another name of the signer's image, so that a scenario can change a group's image.
@@ -33,6 +33,9 @@ pub struct E2e {
     /// Instead, install this commit, and upgrade to the present code while a group pays.
     #[arg(long, value_name = "COMMIT", conflicts_with_all = ["name", "all"])]
     pub upgrade_from: Option<String>,
+    /// The version of Kubernetes [default: 1.34 with conda-forge, otherwise 1.35].
+    #[arg(long, value_enum, value_name = "VERSION")]
+    pub kubernetes: Option<Kubernetes>,
 }
 
 /// The cluster on which a scenario runs, with its images.

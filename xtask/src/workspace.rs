@@ -10,13 +10,17 @@ use anyhow::{Result, bail};
 
 use crate::far::Counted;
 use crate::places::Places;
-use crate::programs::{Long, command, last_lines, watched};
+use crate::programs::{Long, command, last_lines, on_path, watched};
 use crate::progress::{say, shown};
+use crate::setup;
 
 /// The arguments of every check of the whole workspace.
 pub const WHOLE: [&str; 3] = ["--workspace", "--all-targets", "--locked"];
 
-/// A cargo command in the workspace.
+/// clang compiles RocksDB a third faster than g++.
+const COMPILERS: [(&str, &str); 2] = [("CC", "clang-14"), ("CXX", "clang++-14")];
+
+/// A cargo command in the workspace. Unless it builds for release, it takes the RocksDB that setup has installed.
 pub fn cargo(places: &Places, arguments: &[&str]) -> Command {
     let program = std::env::var_os("CARGO").unwrap_or_else(|| OsString::from("cargo"));
     let mut cargo = command(program, arguments);
@@ -27,7 +31,17 @@ pub fn cargo(places: &Places, arguments: &[&str]) -> Command {
             cargo.env_remove(name);
         }
     }
+    cargo.envs(COMPILERS.into_iter().filter(|(name, compiler)| is_unset(name) && on_path(compiler)));
+    if arguments.contains(&"--release") {
+        cargo.env_remove("ROCKSDB_LIB_DIR").env_remove("ROCKSDB_STATIC");
+    } else if let Some(folder) = setup::rocksdb_folder(places).filter(|_| is_unset("ROCKSDB_LIB_DIR")) {
+        cargo.env("ROCKSDB_LIB_DIR", folder).env("ROCKSDB_STATIC", "1");
+    }
     cargo
+}
+
+fn is_unset(variable: &str) -> bool {
+    std::env::var_os(variable).is_none()
 }
 
 /// Whether cargo has set this variable only because it runs xtask. Build scripts watch some of these variables. If they
@@ -44,6 +58,11 @@ pub fn counted(cargo: &mut Command, log: &Path, name: &str, usual: Option<&str>)
     // Only the progress bar for terminals says how much is done.
     cargo.env("CARGO_TERM_PROGRESS_WHEN", "always").env("CARGO_TERM_PROGRESS_WIDTH", "100");
     watched(cargo, log, &Long { name, usual, counted: Counted::Cargo })
+}
+
+/// How long the first build of the Kaspa node and the signer takes on two cores.
+pub fn first_build(places: &Places) -> &'static str {
+    if setup::rocksdb_folder(places).is_some() { "7 minutes" } else { "17 minutes" }
 }
 
 /// Compiles programs and only what they need, with the dev profile.

@@ -1,17 +1,17 @@
 //! Builds Kubernetes and helm from their Go modules. They are built once, as one file, and kept in the tool cache by
 //! version.
 
+use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Instant;
-use std::{env, fs};
 
 use anyhow::{Context, Result};
 
+use super::finish;
 use super::go_toolchain::{self, Go};
-use super::{Scope, Tools, finish};
 use crate::far::Counted;
-use crate::places::{self, Places};
-use crate::programs::{Long, folder_on_path, logged, text_of, watched};
+use crate::places::Places;
+use crate::programs::{Long, logged, text_of, watched};
 use crate::progress::{say, shown};
 
 const KUBERNETES: &str = "1.35.4";
@@ -19,27 +19,22 @@ const HELM: &str = "4.1.4";
 const USUAL: &str = "10 minutes";
 
 /// The programs for tests against an API server. The first three are those that the convention of envtest promises.
-const API_SERVER: [&str; 4] = ["etcd", "kube-apiserver", "kubectl", "kube-controller-manager"];
+pub const API_SERVER: [&str; 4] = ["etcd", "kube-apiserver", "kubectl", "kube-controller-manager"];
 /// The other programs that a node needs.
-const NODE: [&str; 4] = ["kube-scheduler", "kubelet", "kube-proxy", "coredns"];
+pub const NODE: [&str; 4] = ["kube-scheduler", "kubelet", "kube-proxy", "coredns"];
 
-/// Returns the programs in `KUBEBUILDER_ASSETS`, if that folder has all that `scope` needs. Otherwise returns those in
-/// the cache, and builds them if they are missing.
-pub fn provide(places: &Places, scope: Scope) -> Result<Tools> {
-    if let Some(tools) = given(scope) {
-        return Ok(tools);
-    }
+/// Returns the folder of the programs, and builds them if they are missing.
+pub fn provide(places: &Places) -> Result<PathBuf> {
     let folder = cached(places)?;
     if !folder.exists() {
         build(places, &folder)?;
     }
-    point(places, "kube", &folder)?;
-    Ok(Tools { helm: folder.join("helm"), kubernetes: folder })
+    Ok(folder)
 }
 
 /// Whether [`provide`] has nothing to build.
-pub fn has_kubernetes(places: &Places) -> Result<bool> {
-    Ok(env::var_os("KUBEBUILDER_ASSETS").is_some() || cached(places)?.exists())
+pub fn is_built(places: &Places) -> Result<bool> {
+    Ok(cached(places)?.exists())
 }
 
 fn cached(places: &Places) -> Result<PathBuf> {
@@ -48,25 +43,6 @@ fn cached(places: &Places) -> Result<PathBuf> {
 
 fn module(places: &Places) -> PathBuf {
     places.root.join("xtask/kube")
-}
-
-/// The programs in `KUBEBUILDER_ASSETS`. The folder of envtest has no helm, so helm may also be the one on the path.
-fn given(scope: Scope) -> Option<Tools> {
-    let kubernetes = PathBuf::from(env::var_os("KUBEBUILDER_ASSETS")?);
-    let needed = match scope {
-        Scope::Build | Scope::Images => API_SERVER.to_vec(),
-        Scope::Cluster => [API_SERVER, NODE].concat(),
-    };
-    let mut lacking: Vec<_> =
-        needed.into_iter().filter(|program| !kubernetes.join(program).is_file()).collect();
-    let own = kubernetes.join("helm").is_file().then(|| kubernetes.clone());
-    let helm = own.or_else(|| folder_on_path("helm"));
-    if let (true, Some(folder)) = (lacking.is_empty(), &helm) {
-        return Some(Tools { helm: folder.join("helm"), kubernetes });
-    }
-    lacking.extend(helm.is_none().then_some("helm"));
-    say(format!("setup: KUBEBUILDER_ASSETS lacks {}; using the tool cache", lacking.join(", ")));
-    None
 }
 
 fn build(places: &Places, folder: &Path) -> Result<()> {
@@ -113,18 +89,6 @@ fn link_flags() -> String {
     ];
     let set = settings.map(|(name, value)| format!("-X k8s.io/component-base/version.{name}={value}"));
     format!("-s -w -X helm.sh/helm/v4/internal/version.version=v{HELM} {}", set.join(" "))
-}
-
-/// Makes the link `current/NAME` in the cache to the current version, for people and for `KUBEBUILDER_ASSETS`.
-fn point(places: &Places, name: &str, folder: &Path) -> Result<()> {
-    let link = places::made(places.cache.join("current"))?.join(name);
-    if fs::read_link(&link).is_ok_and(|target| target == folder) {
-        return Ok(());
-    }
-    let fresh = link.with_extension("new");
-    let _none_is_fine = fs::remove_file(&fresh);
-    std::os::unix::fs::symlink(folder, &fresh)?;
-    fs::rename(&fresh, &link).with_context(|| format!("could not write {}", link.display()))
 }
 
 /// A hash that changes with the files of the module and with the flags of its build.

@@ -1,10 +1,13 @@
 //! `cargo xtask setup`: installs or builds the tools that a machine lacks. It is quick if nothing is missing.
 
+mod conda;
 mod container_images;
 mod go_programs;
 mod go_toolchain;
+mod kubernetes;
 mod packages;
 mod prometheus;
+mod rocksdb;
 mod ruff;
 mod rust_tools;
 
@@ -20,8 +23,10 @@ use crate::progress::{say, shown};
 use crate::signals;
 
 pub use container_images::{ImageStore, PAUSE};
-pub use go_programs::{fnv1a, has_kubernetes};
+pub use go_programs::fnv1a;
+pub use kubernetes::{Kubernetes, has_kubernetes};
 pub use prometheus::folder as prometheus_folder;
+pub use rocksdb::folder as rocksdb_folder;
 pub use ruff::provide as provide_ruff;
 pub use rust_tools::{NIGHTLY, provide_deny, provide_fuzz, provide_llvm_cov};
 
@@ -81,7 +86,7 @@ pub fn setup(places: &Places, scope: Scope) -> Result<Tools> {
     Ok(tools)
 }
 
-/// Installs Debian packages. Those of [`Scope::Build`] are enough to compile the workspace.
+/// Installs Debian packages and RocksDB. Those of [`Scope::Build`] are enough to compile the workspace.
 ///
 /// # Errors
 /// This user may not install packages, or may not create a cluster.
@@ -93,16 +98,26 @@ pub fn provide_packages(places: &Places, scope: Scope) -> Result<()> {
         );
     }
     let _lock = lock(places)?;
-    packages::provide(places, scope)
+    packages::provide(places, scope)?;
+    rocksdb::provide(places)
 }
 
-/// Builds the Kubernetes programs and helm.
+/// Installs or builds the Kubernetes programs and helm.
 ///
 /// # Errors
 /// The build failed.
 pub fn provide_kubernetes(places: &Places, scope: Scope) -> Result<Tools> {
     let _lock = lock(places)?;
-    go_programs::provide(places, scope)
+    kubernetes::provide(places, scope)
+}
+
+/// The same for one version.
+///
+/// # Errors
+/// This machine cannot get that version.
+pub fn provide_kubernetes_version(places: &Places, version: Kubernetes) -> Result<Tools> {
+    let _lock = lock(places)?;
+    kubernetes::provide_version(places, version)
 }
 
 /// Makes the base image and the pause image.

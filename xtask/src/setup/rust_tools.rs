@@ -6,12 +6,13 @@ use std::time::Instant;
 
 use anyhow::{Result, bail};
 
+use super::conda::Environment;
 use super::finish;
 use crate::places::{self, Places};
 use crate::programs::{command, logged, on_path, succeeds};
 use crate::progress::{say, shown};
 
-const CARGO_DENY: &str = "0.20.2";
+const CARGO_DENY: &str = "0.19.0";
 const CARGO_FUZZ: &str = "0.13.2";
 const CARGO_LLVM_COV: &str = "0.9.0";
 /// The toolchain for building fuzz targets. Only a nightly one can count branches.
@@ -43,12 +44,16 @@ fn present(component: &str) -> bool {
     succeeds(&mut command(program, &["--version"]))
 }
 
-/// Provides cargo-deny. It is built once and kept in the tool cache by version.
+/// Provides cargo-deny, from conda-forge or compiled.
 pub fn provide_deny(places: &Places) -> Result<PathBuf> {
-    provide_tool(places, "cargo-deny", CARGO_DENY, 4)
+    let (name, package) = (format!("cargo-deny-{CARGO_DENY}"), format!("cargo-deny={CARGO_DENY}"));
+    match (Environment { name: &name, packages: &[&package] }).provide(places)? {
+        Some(prefix) => Ok(prefix.join("bin/cargo-deny")),
+        None => provide_tool(places, "cargo-deny", CARGO_DENY, 4),
+    }
 }
 
-/// Provides cargo-fuzz in the same way, and the nightly toolchain that it needs.
+/// Provides cargo-fuzz, and the nightly toolchain that it needs.
 pub fn provide_fuzz(places: &Places) -> Result<PathBuf> {
     if !succeeds(&mut command("rustup", &["run", NIGHTLY, "rustc", "--version"])) {
         if !on_path("rustup") {
@@ -65,7 +70,7 @@ pub fn provide_fuzz(places: &Places) -> Result<PathBuf> {
     provide_tool(places, "cargo-fuzz", CARGO_FUZZ, 1)
 }
 
-/// Provides cargo-llvm-cov in the same way, and the LLVM programs that read its counts.
+/// Provides cargo-llvm-cov, and the LLVM programs that read its counts.
 pub fn provide_llvm_cov(places: &Places) -> Result<PathBuf> {
     // Without rustup, the user names the LLVM programs in these variables, and cargo-llvm-cov finds them there.
     if std::env::var_os("LLVM_COV").is_none() {
@@ -79,6 +84,7 @@ pub fn provide_llvm_cov(places: &Places) -> Result<PathBuf> {
     provide_tool(places, "cargo-llvm-cov", CARGO_LLVM_COV, 1)
 }
 
+/// Builds a tool once, and keeps it in the cache by version.
 fn provide_tool(places: &Places, tool: &str, version: &str, minutes: u32) -> Result<PathBuf> {
     let folder = places.cache.join(format!("{tool}-{version}"));
     if !folder.exists() {

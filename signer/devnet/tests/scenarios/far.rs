@@ -1,5 +1,6 @@
 //! Tests of groups whose node is far away, lags, or has a long history, on a chain of ten blocks a second.
 
+use std::io::Write;
 use std::time::{Duration, Instant};
 
 use igra_devnet::{Distance, Node, NodeOptions, Signer};
@@ -95,7 +96,9 @@ async fn a_new_group_reads_only_the_last_hour_of_100_000_blocks() {
     let start = Instant::now();
     world.fleet.start_signers().unwrap();
     world.ready().await;
-    println!("ready after {:.1} s", start.elapsed().as_secs_f64());
+    // Unlike `println!`, this is shown although the test passes.
+    writeln!(std::io::stderr(), "100 000 blocks: ready after {:.1} s", start.elapsed().as_secs_f64())
+        .unwrap();
 
     for signer in &world.fleet.signers {
         let log = std::fs::read_to_string(&signer.log_file).unwrap();
