@@ -14,6 +14,7 @@ mod cluster;
 mod confirm;
 mod desk;
 mod earlier;
+mod fees;
 mod follow;
 mod halt;
 mod init;

@@ -12,7 +12,7 @@ use serde_json::json;
 use crate::{
     Output,
     desk::{Desk, From},
-    earlier,
+    earlier, fees,
     follow::{self, Event, Likeness, SAME_ID, is_done},
     manifest, payouts,
     progress::Progress,
@@ -97,7 +97,7 @@ impl Pay {
         if known.iter().any(|event| is_done(event.state)) {
             let event = earlier::confirmed(&desk, &request, known)?;
             progress.warn(format!("{id} was paid earlier, so nothing is paid now"));
-            return self.show(&event, id, true);
+            return self.show(&fees::complete(&mut desk.signers, event).await, id, true);
         }
         // Another member would take it, and then the members would contradict each other.
         let is_other = |event: &Event| event.likeness(&request, desk.wallet.network) == Likeness::Other;
@@ -116,6 +116,7 @@ impl Pay {
         if !timeout.is_zero() {
             event = follow::until_settled(&mut desk.signers, event.event, timeout, &progress).await?;
             event = earlier::confirm(&mut desk, &request, event).await?;
+            event = fees::complete(&mut desk.signers, event).await;
         }
         self.show(&event, id, paid_earlier)
     }

@@ -103,6 +103,7 @@ pub async fn pay(
     // The report says what is still under way when the time is over.
     let _ = tokio::time::timeout(timeout, follow(&mut desk, &mut payments)).await;
     known::confirm(&mut payments, &mut desk).await;
+    known::complete_fees(&mut payments, &mut desk.signers).await;
     results.write(&payments)?;
     let report = Report::of(&payments);
     report.print(&results.file, began.elapsed(), output);

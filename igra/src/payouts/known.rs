@@ -12,7 +12,7 @@ use super::{
 };
 use crate::{
     desk::Desk,
-    earlier,
+    earlier, fees,
     follow::{Event, Likeness},
     progress::Progress,
     signer::Signer,
@@ -114,5 +114,19 @@ async fn find_under(source: &str, payments: &mut [Payment], desk: &mut Desk) -> 
 async fn ask_if_there(member: &mut [Signer], asked: Vec<(EventKey, usize)>, known: impl FnMut(usize, Event)) {
     if let Err(error) = batches::look_up(member, asked, known).await {
         Progress::new().warn(format!("{error:#}"));
+    }
+}
+
+/// Finds the fees that the members which were asked did not know, for the lines that this run has settled.
+pub async fn complete_fees(payments: &mut [Payment], signers: &mut [Signer]) {
+    let mut lacking = Vec::from_iter(
+        payments
+            .iter_mut()
+            .filter(|payment| payment.is_settled() && !payment.paid_earlier && payment.fee.is_none()),
+    );
+    let wanted = lacking.iter().filter_map(|payment| Some((payment.transaction.clone()?, payment.key)));
+    let found = fees::find(signers, wanted.collect()).await;
+    for payment in &mut lacking {
+        payment.fee = payment.transaction.as_ref().and_then(|transaction| found.get(transaction)?.fee());
     }
 }

@@ -92,6 +92,7 @@ async fn a_payment_succeeds_only_if_it_is_the_one_that_was_paid() {
     let again = pay(&world, &format!("@ 5 --id {id}")).await.unwrap();
 
     assert_eq!((&again["paidEarlier"], &again["transaction"]), (&json!(true), &first["transaction"]));
+    assert_eq!(again["feeSompi"], first["feeSompi"]);
     assert_eq!(received(&world).await, ["5"]);
     world.stop().await;
 }
