@@ -34,7 +34,7 @@ use tokio::{
     task::JoinSet,
 };
 
-pub use birthday::CLOCKS_DIFFER;
+pub use birthday::{CLOCKS_DIFFER, READ_BEFORE};
 pub use breaker::{Breaker, BreakerSettings, BreakerState, Permit};
 pub use clock::{CLOCK_TOLERANCE, shows_time};
 pub use error::{NodeError, Refusal};

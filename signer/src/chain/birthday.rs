@@ -3,6 +3,9 @@
 //! The key signed nothing there, so the core needs nothing from it. But only the key's file says so, and a wrong date
 //! must not hide a payment that the node still shows. So nothing is skipped if the wallet has coins. A group with a
 //! predecessor skips nothing either, because it must know what the predecessor paid.
+//!
+//! The clock that dated the key may have been ahead. So every first start waits until the chain has reached the moment up
+//! to which a later one would skip.
 
 use std::time::{Duration, Instant};
 
@@ -21,6 +24,9 @@ use super::{
 /// How far the clock that dated the key may be ahead of the network's, in seconds.
 pub const CLOCKS_DIFFER: u64 = 3_600;
 
+/// Reading begins this long before the key was made, in seconds. On the main network that is 6 000 blocks.
+pub const READ_BEFORE: u64 = 600;
+
 /// How long blocks are skipped before the node's state is checked again.
 const BITE: Duration = Duration::from_secs(2);
 
@@ -38,6 +44,11 @@ pub(super) fn is_before(place: &Place, born: UnixSeconds) -> bool {
     place.made.0.saturating_add(CLOCKS_DIFFER) <= born.0
 }
 
+/// Whether the key is sure to have signed nothing up to this time, because a first start waits until it is past.
+pub(super) fn is_too_early(time: UnixSeconds, born: UnixSeconds) -> bool {
+    time.0.saturating_add(READ_BEFORE) <= born.0
+}
+
 /// Moves on from a block that is older than the key. It asks only for hashes, and for one header of each batch of them.
 pub(super) async fn skip(line: &Line, mut place: Place, born: UnixSeconds) -> Result<Skipped, NodeError> {
     let start = Instant::now();
@@ -46,7 +57,7 @@ pub(super) async fn skip(line: &Line, mut place: Place, born: UnixSeconds) -> Re
         let Some((last, earlier)) = batch.split_last() else { return Ok(Skipped::All(place)) };
         let (end, next) = join!(accepted::place_of(line, *last), hashes_after(line, *last));
         let end = end?;
-        if !is_before(&end, born) {
+        if !is_too_early(end.made, born) {
             return Ok(Skipped::All(last_before(line, earlier, born).await?.unwrap_or(place)));
         }
         if start.elapsed() > BITE {
@@ -73,7 +84,7 @@ async fn last_before(
     while !blocks.is_empty() {
         let middle = blocks.len() / 2;
         let place = accepted::place_of(line, blocks[middle]).await?;
-        match is_before(&place, born) {
+        match is_too_early(place.made, born) {
             true => (found, blocks) = (Some(place), &blocks[middle + 1..]),
             false => blocks = &blocks[..middle],
         }

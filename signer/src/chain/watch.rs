@@ -10,6 +10,7 @@ use backoff::{ExponentialBackoff, ExponentialBackoffBuilder, backoff::Backoff};
 use igra_core::{BlockId, ChainUpdate, Input, UnixSeconds};
 use igra_group::{Group, Network};
 use igra_tx::kaspa;
+use kaspa_consensus_core::Hash;
 use kaspa_grpc_client::GrpcClient;
 use kaspa_rpc_core::{GetBlockDagInfoResponse, GetServerInfoResponse, api::rpc::RpcApi};
 use tokio::{sync::mpsc, time::sleep};
@@ -195,8 +196,7 @@ impl Watch {
         let (last_block, latency_ms) = (self.place.map(|place| place.made), self.node.latency_ms());
         let mut health = NodeHealth { is_read, coins_error, last_block, latency_ms, ..health.clone() };
         if let Some(last_block) = last_block.filter(|_| health.is_ready() && shows_time(self.network)) {
-            let clock = UnixSeconds(UNIX_EPOCH.elapsed().map_or(0, |since| since.as_secs()));
-            health.clock_ahead = self.clock.compare(clock, last_block, Instant::now());
+            health.clock_ahead = self.clock.compare(clock(), last_block, Instant::now());
         }
         self.health.set(health);
     }
@@ -274,7 +274,9 @@ impl Watch {
             return Ok(Next::WhenSynced);
         }
         let Some((from, born)) = self.skipped.zip(self.born) else {
-            let place = accepted::place_of(line, dag_info(line).await?.pruning_point_hash).await?;
+            let info = dag_info(line).await?;
+            self.await_birthday(line, info.sink).await?;
+            let place = accepted::place_of(line, info.pruning_point_hash).await?;
             let may_skip = !self.has_predecessor && self.is_before_birthday(&place);
             let skips = may_skip && self.coins.are_none(line).await?;
             self.history = Some(History::after(place.daa_score));
@@ -328,7 +330,8 @@ impl Watch {
     /// missing.
     async fn take_place(&mut self, place: Place, health: &NodeHealth, restarted: bool) -> Result<Next, Stop> {
         let gapless = accepted::hash(&place.block) == kaspa::params(self.network).genesis.hash;
-        let since_birthday = gapless || self.is_before_birthday(&place);
+        let has_skipped = self.skipped.take().is_some();
+        let since_birthday = gapless || has_skipped || self.is_before_birthday(&place);
         let (daa_score, virtual_daa) = (place.daa_score, health.virtual_daa);
         tracing::info!(block = %place.block, daa_score, gapless, since_birthday, virtual_daa, "beginning to read the chain");
         (self.unknown_since, self.began_at, self.pages) = (None, Some(place.block), Pages::default());
@@ -336,6 +339,18 @@ impl Watch {
         let update = ChainUpdate { restarted, gapless, since_birthday, ..update_at(place, virtual_daa) };
         self.tell_chain(place, update).await?;
         Ok(Next::Now)
+    }
+
+    async fn await_birthday(&self, line: &Line, sink: Hash) -> Result<(), NodeError> {
+        let Some(born) = self.born else { return Ok(()) };
+        let now = if shows_time(self.network) { accepted::place_of(line, sink).await?.made } else { clock() };
+        match birthday::is_too_early(now, born) {
+            true => Err(NodeError::NotReady(
+                "its chain has not reached the date of this member's key. If the clock that dated the key was ahead, \
+                 that ends within an hour",
+            )),
+            false => Ok(()),
+        }
     }
 
     fn is_before_birthday(&self, place: &Place) -> bool {
@@ -411,4 +426,8 @@ impl From<NodeError> for Stop {
     fn from(error: NodeError) -> Self {
         Self::Node(error)
     }
+}
+
+fn clock() -> UnixSeconds {
+    UnixSeconds(UNIX_EPOCH.elapsed().map_or(0, |since| since.as_secs()))
 }

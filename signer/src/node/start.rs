@@ -282,8 +282,8 @@ pub(super) fn timing(config: &Config) -> Timing {
     }
 }
 
-/// Checks the date of a key. If it is a little in the future, the clock that wrote it was fast, and the key counts as
-/// made now. If it is further in the future, that clock was wrong, and the date says nothing.
+/// Checks the date of a key. If it is a little in the future, the clock that wrote it was fast, and a first start
+/// waits. If it is further in the future, that clock was wrong, and the date says nothing.
 fn birthday(born: UnixSeconds, now: UnixSeconds) -> Option<UnixSeconds> {
     if born.0 > now.0.saturating_add(CLOCKS_DIFFER) {
         tracing::warn!(
@@ -293,7 +293,7 @@ fn birthday(born: UnixSeconds, now: UnixSeconds) -> Option<UnixSeconds> {
         );
         return None;
     }
-    Some(born.min(now))
+    Some(born)
 }
 
 /// A switch for tests, which show with it that the group pays without gossip.
@@ -342,11 +342,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_key_that_a_fast_clock_dated_was_made_now_and_one_from_the_future_has_no_date() {
+    fn a_key_that_a_fast_clock_dated_keeps_its_date_and_one_from_the_far_future_has_none() {
         let now = UnixSeconds(1_800_000_000);
         let from_now = |seconds: i64| birthday(UnixSeconds(now.0.saturating_add_signed(seconds)), now);
         assert_eq!(from_now(-60), Some(UnixSeconds(now.0 - 60)));
-        assert_eq!([0, 60, 3_600].map(from_now), [Some(now); 3]);
+        assert_eq!(from_now(3_600), Some(UnixSeconds(now.0 + 3_600)));
         assert_eq!(from_now(3_601), None);
     }
 }

@@ -6,7 +6,7 @@ use igra_config::health::ChainRead;
 use igra_core::{ChainUpdate, Input, UnixSeconds};
 use igra_devnet::{Distance, Node, NodeOptions};
 use igra_group::{Group, Predecessor};
-use igra_signer::chain::{Beginning, CLOCKS_DIFFER};
+use igra_signer::chain::{Beginning, READ_BEFORE};
 use kaspa_consensus_core::Hash;
 
 use crate::{FUNDS, edge::Edge, genesis, owners::Owners};
@@ -32,7 +32,7 @@ async fn only_a_new_group_skips_to_its_birthday_and_the_others_read_in_long_page
         (skipping[0].gapless, skipping[0].since_birthday, skipping[0].restarted),
         (false, true, false)
     );
-    assert_eq!(skipping[0].cursor_daa, last_before(&node, born - CLOCKS_DIFFER).await);
+    assert_eq!(skipping[0].cursor_daa, last_before(&node, born - READ_BEFORE).await);
 
     for (group, born, why) in [
         (&funded.group, Some(born), "the date of a key whose wallet has coins may be wrong"),
@@ -56,6 +56,19 @@ async fn only_a_new_group_skips_to_its_birthday_and_the_others_read_in_long_page
     edge.ready().await;
     assert_eq!(ChainRead::in_message(&health.message()), None);
     edge.chain.shutdown().await;
+    node.stop().await.unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_key_that_a_fast_clock_dated_is_not_used_in_the_time_that_a_later_start_would_skip() {
+    let (node, owners) = (Node::start(NodeOptions::default()).await.unwrap(), Owners::new());
+    node.fund(&owners.address(), FUNDS).await.unwrap();
+    let now = || UNIX_EPOCH.elapsed().unwrap().as_secs();
+    let skipped_until = now() + 3;
+
+    first_start(&node, &owners.group, Some(skipped_until + READ_BEFORE)).await;
+
+    assert!(now() > skipped_until);
     node.stop().await.unwrap();
 }
 

@@ -81,10 +81,10 @@ async fn a_node_that_lags_is_waited_for_and_the_chain_is_not_read_again() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes half an hour; cargo xtask test --all runs it"]
-async fn a_new_group_reads_only_the_last_hour_of_100_000_blocks() {
+#[ignore = "takes ten minutes; cargo xtask test --all runs it"]
+async fn a_new_group_reads_only_the_last_minutes_of_100_000_blocks() {
     const APART: Duration = Duration::from_millis(100);
-    const HOUR: u64 = 36_000;
+    const TEN_MINUTES: u64 = 6_000;
     let options =
         NodeOptions { block_interval: Some(APART), memory: Some(1_080_000), ..NodeOptions::default() };
     let node = Node::start_in_the_past(options).await.unwrap();
@@ -104,7 +104,7 @@ async fn a_new_group_reads_only_the_last_hour_of_100_000_blocks() {
         let log = std::fs::read_to_string(&signer.log_file).unwrap();
         let began = log.lines().find(|line| line.contains("beginning to read the chain")).unwrap();
         let daa_score = began.split_whitespace().find_map(|field| field.strip_prefix("daa_score="));
-        assert!(daa_score.unwrap().parse::<u64>().unwrap() + HOUR + 2 >= tip, "{began}");
+        assert!(daa_score.unwrap().parse::<u64>().unwrap() + TEN_MINUTES + 2 >= tip, "{began}");
     }
     world.stop().await;
 }
