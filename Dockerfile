@@ -15,6 +15,8 @@ RUN apt-get update \
 ENV CC=clang-14 CXX=clang++-14
 WORKDIR /source
 COPY . .
+# For --version. The build context has no git.
+ARG IGRA_COMMIT
 RUN cargo build --release --locked --package igra-operator --package igra-signer \
  && mkdir /binaries \
  && cp target/release/igra-operator target/release/igra-signer /binaries/

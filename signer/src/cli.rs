@@ -31,7 +31,7 @@ pub(crate) use {
 
 /// A member of a Kaspa threshold-signing group.
 #[derive(Debug, Parser)]
-#[command(name = "igra-signer", version, arg_required_else_help = true)]
+#[command(name = "igra-signer", version = igra_version::VERSION, arg_required_else_help = true)]
 struct Cli {
     #[command(subcommand)]
     command: Command,
