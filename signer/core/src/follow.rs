@@ -263,7 +263,8 @@ impl<R: Rules> Coordinator<R> {
         let tombstone =
             Tombstone { transaction, kind, daa_score, utc: self.now.utc, payment: payment.clone(), fee };
         self.write(Row::tombstone(&event, &tombstone), step);
-        self.ended.add(event, tombstone.utc);
+        let id = session.as_ref().and_then(|session| session.event.evidence.request_id());
+        self.ended.add(event, tombstone.utc, id);
         step.writes.push(Row::forget_event(&event));
         self.forget_statements(&event, step);
         self.forget_doubt(&event, step);

@@ -40,13 +40,13 @@ pub struct Excerpt {
     pub total: usize,
 }
 
-/// Events that ended lately, the last one first.
+/// Events that ended lately, the last one first. A tombstone lacks the id of the request, so it is kept here.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Ended(VecDeque<(UnixSeconds, EventKey)>);
+pub(crate) struct Ended(VecDeque<(UnixSeconds, EventKey, Option<String>)>);
 
 impl Ended {
-    pub(crate) fn add(&mut self, event: EventKey, at: UnixSeconds) {
-        self.0.push_front((at, event));
+    pub(crate) fn add(&mut self, event: EventKey, at: UnixSeconds, id: Option<String>) {
+        self.0.push_front((at, event, id));
         self.0.truncate(MAX_ENDED);
     }
 }
@@ -86,7 +86,14 @@ impl<R: Rules> Coordinator<R> {
                 total: newest().flat_map(events_of).count(),
                 events: self.shown_all(accepted),
             },
-            ended: self.ended.0.iter().filter_map(|(at, event)| Some((*at, self.session(event)?))).collect(),
+            ended: self
+                .ended
+                .0
+                .iter()
+                .filter_map(|(at, event, id)| {
+                    Some((*at, SessionView { id: id.clone(), ..self.session(event)? }))
+                })
+                .collect(),
             denied: self.shown_all(first(denied).map(|Reverse((_, event))| event)),
             refused: self.refused.latest.iter().cloned().collect(),
         }
@@ -102,7 +109,7 @@ impl<R: Rules> Coordinator<R> {
     /// Restores the events that ended lately from the transactions in memory.
     pub(crate) fn recall_ended(&mut self) {
         let events = self.chain.latest_final().flat_map(events_of);
-        let ended = events.filter_map(|event| Some((self.tombstone(&event)?.utc, event)));
+        let ended = events.filter_map(|event| Some((self.tombstone(&event)?.utc, event, None)));
         self.ended = Ended(ended.take(MAX_ENDED).collect());
     }
 

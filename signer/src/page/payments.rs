@@ -213,7 +213,7 @@ fn is_stuck(reason: Reason, waits: u64) -> bool {
     }
 }
 
-/// The payment's amount, recipient and memo.
+/// The payment's amount, recipient, id and memo.
 fn payment(view: &SessionView) -> Markup {
     html! {
         th scope="row" {
@@ -223,6 +223,7 @@ fn payment(view: &SessionView) -> Markup {
                 None => (words::id(&view.event.to_string())),
             }
             @if let Some(recipient) = &view.recipient { small { span.spoken { "to " } (words::id(recipient)) } }
+            @if let Some(id) = view.id.as_deref().map(visible) { small.own { span.spoken { "id " } bdi { (id) } } }
             @if let Some(memo) = view.memo.as_ref().filter(|memo| !memo.is_empty()).map(|memo| visible(memo)) {
                 small.memo title=(memo) { bdi { (memo) } }
             }

@@ -87,7 +87,7 @@ fn busy() -> Trio {
     }
     trio.pass(HOUR);
     for (source, place, kas, memo) in [
-        ("payroll", 2, "48250.5", "Salaries for December"),
+        ("payroll", 2, "48250.12345678", "Salaries for December"),
         ("invoices", 3, "81900", "Invoice 2026-118, servers until March"),
         ("invoices", 4, "26100.75", "Invoice 2026-121"),
     ] {

@@ -7,7 +7,7 @@ use tokio::time::{sleep, timeout};
 
 use super::{OPEN, READ, busy, driver::Browser, empty, serve, sick, tokens};
 
-const PHONE: u32 = 390;
+const PHONE: u32 = 375;
 const DESK: u32 = 1_280;
 
 /// If it names a folder, a picture of each page goes there.
@@ -44,6 +44,18 @@ const TOO_WIDE: &str = r#"
     return [...whole, ...wide.map(element => element.outerHTML.slice(0, 200))];
 "#;
 
+/// Finds texts that reach out of their cell of a table, and so lie on the next one.
+const OVERPRINTED: &str = r#"
+    return [...document.querySelectorAll("th, td")]
+        .filter(cell => cell.scrollWidth > cell.clientWidth).map(cell => cell.innerText);
+"#;
+
+/// Finds payments that do not show the id under which they were asked for.
+const WITHOUT_ID: &str = r#"
+    return [...document.querySelectorAll(".payments tbody th")]
+        .map(cell => cell.innerText).filter(text => !/request-\d+/.test(text));
+"#;
+
 /// Finds what a person with a screen reader or a keyboard would miss.
 const UNTOLD: &str = r#"
     const untold = [], all = selector => [...document.querySelectorAll(selector)];
@@ -70,7 +82,13 @@ async fn everybody_can_read_the_page_on_any_screen_by_day_and_by_night() {
             browser.look(width, dark).await;
             browser.open(&format!("http://{}/", served.address)).await;
             keep(&browser, &format!("{name}-{width}-{}", if dark { "dark" } else { "light" })).await;
-            for (what, script) in [("faint", FAINT), ("too wide", TOO_WIDE), ("untold", UNTOLD)] {
+            for (what, script) in [
+                ("faint", FAINT),
+                ("too wide", TOO_WIDE),
+                ("overprinted", OVERPRINTED),
+                ("without id", WITHOUT_ID),
+                ("untold", UNTOLD),
+            ] {
                 assert_eq!(browser.run(script).await, json!([]), "{what} at {width}, dark: {dark}, {name}");
             }
         }
