@@ -5,6 +5,7 @@
 
 mod admin;
 mod answers;
+mod audit;
 mod auth;
 mod budgets;
 mod connection;

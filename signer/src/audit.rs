@@ -4,6 +4,7 @@ mod copies;
 mod files;
 mod line;
 mod reading;
+mod search;
 mod stdout;
 #[cfg(test)]
 mod tests;
@@ -13,5 +14,7 @@ pub use copies::{Copies, CopyError};
 pub use files::{Files, FilesError};
 pub use line::{FORMAT, Line};
 pub use reading::{FileLines, stored};
+pub(crate) use search::{Concerned, first_since};
+pub use search::{Found, Search};
 pub use stdout::{Stdout, StdoutError};
 pub use words::{in_words, visible};

@@ -25,6 +25,7 @@ mod reread;
 mod resources;
 mod serving;
 mod source_names;
+mod spans;
 mod standing;
 mod start;
 mod submitting;
@@ -283,6 +284,11 @@ impl Signer {
             Request::Closed { after, limit, answer } => {
                 turn.answer(answer, self.coordinator.closed_events(after, limit));
             }
+            Request::Audit { search, answer } => {
+                let store = self.store.reader();
+                let page = move || answer.send(search.page(&store).map_err(|error| in_one_line(&error)));
+                drop(tokio::task::spawn_blocking(page));
+            }
             Request::BackUp { folder, answer } => {
                 drop(tokio::spawn(back_up(self.store.clone(), folder, answer)))
             }
@@ -310,6 +316,7 @@ impl Signer {
         self.show_watched();
         self.show_audited();
         self.pace.show(self.coordinator.backlog());
+        self.performer.spans.learn(&turn.effects, |proposal| self.coordinator.proposal(proposal));
         self.performer.perform(turn.effects, &mut self.own);
         turn.answers.into_iter().for_each(|answer| answer());
         Ok(())

@@ -197,6 +197,11 @@ impl<R: Rules> Coordinator<R> {
         }
     }
 
+    /// The events of a proposal that is still in memory, and its transaction if this signer has the body.
+    pub fn proposal(&self, id: &igra_tx::ProposalId) -> Option<(Vec<EventKey>, Option<TransactionId>)> {
+        self.proposals.get(id).map(|tracked| (tracked.events.clone(), tracked.transaction))
+    }
+
     /// Sessions in ascending order of their event keys, after the given one, at most `limit`.
     pub fn sessions(&self, after: Option<EventKey>, limit: usize) -> Vec<SessionView> {
         let range = (after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded);

@@ -12,7 +12,8 @@ use super::routes::{self, Callers, Route};
 use crate::events::VerifyCode;
 
 /// Codes of refusals that are in no other list.
-const OWN_CODES: [&str; 22] = [
+const OWN_CODES: [&str; 23] = [
+    "audit_unreadable",
     "backup_failed",
     "body_too_large",
     "busy",

@@ -13,7 +13,7 @@ use serde_json::Value;
 use super::{
     Api,
     answers::{EventAnswer, GroupAnswer, HaltAnswer, Identity, Page, Receipt},
-    budgets, handlers, moving, openapi, orders, request_state, rpc, store, unpaid, without_token,
+    audit, budgets, handlers, moving, openapi, orders, request_state, rpc, store, unpaid, without_token,
 };
 use crate::{
     events::{RequestJson, Submission},
@@ -115,6 +115,13 @@ pub fn all() -> Vec<Route> {
         Route::get("/v1/identity", handlers::identity, Read, "Which member this is").gives::<Identity>(),
         Route::get("/v1/budget", budgets::list, Read, "What each volume of the policy has left")
             .gives::<budgets::Budgets>(),
+        Route::get("/v1/audit", audit::list, Read, "This member's audit log, the oldest entry first")
+            .query(&[
+                ("after", "The `next` of the page before"),
+                ("since", "Only entries from this time on, in seconds since 1970"),
+                ("event", "Only entries about the event with this key"),
+            ])
+            .gives::<audit::AuditPage>(),
         Route::post("/v1/simulate", budgets::simulate, Submit, "What would happen to a payment now")
             .takes::<Submission>()
             .gives::<budgets::Simulated>(),

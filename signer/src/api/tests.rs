@@ -87,6 +87,7 @@ impl Loop {
                 Request::Overview { answer } => drop(answer),
                 Request::Group { answer } => drop(answer.send(self.group())),
                 Request::History { after, limit, answer } => drop(answer.send(self.history(after, limit))),
+                Request::Audit { answer, .. } => drop(answer.send(Ok(Default::default()))),
                 Request::BackUp { answer, .. } => drop(answer.send(Ok(()))),
                 Request::Compact { answer } => drop(answer.send(())),
                 Request::Closed { after, answer, .. } => drop(answer.send(self.closed(after))),

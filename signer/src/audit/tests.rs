@@ -271,3 +271,21 @@ fn a_journal_without_entries_makes_no_lines() {
     files(folder.path(), &Rows::new()).write_up_to(0).unwrap();
     assert_eq!(numbers(folder.path()), [] as [u64; 0]);
 }
+
+#[tokio::test]
+async fn the_pages_of_a_search_have_each_wanted_entry_once() {
+    let folder = tempfile::tempdir().unwrap();
+    let store = store(folder.path(), 6_000).await.reader();
+    let all_pages = |event| {
+        let (mut places, mut next) = (Vec::new(), Some(0));
+        while let Some(after) = next {
+            let found = super::Search { after, since: None, event }.page(&store).unwrap();
+            places.extend(found.entries.iter().map(|(place, _)| *place));
+            next = found.next;
+        }
+        places
+    };
+
+    assert_eq!(all_pages(None), Vec::from_iter(1..=6_000));
+    assert_eq!(all_pages(Some(EventKey::from_bytes([7; 32]))), Vec::from_iter((7..=6_000).step_by(256)));
+}

@@ -1,7 +1,6 @@
 //! `igra-signer audit`: shows the audit log, or checks that nothing in it is missing or changed.
 
 use std::{
-    collections::BTreeSet,
     io::{self, BufWriter, Write, stdout},
     path::{Path, PathBuf},
     time::{Duration, UNIX_EPOCH},
@@ -10,12 +9,12 @@ use std::{
 use anyhow::{Context, bail};
 use clap::Args;
 use igra_config::{Config, defaults::CONFIG_FILE};
-use igra_core::{AuditCheck, AuditEntry, AuditFact, AuditHead, Family};
-use igra_tx::{EventKey, ProposalId};
+use igra_core::{AuditCheck, AuditEntry, AuditHead, UnixSeconds};
+use igra_tx::EventKey;
 use serde_json::json;
 
 use crate::{
-    audit::{FileLines, Line, in_words, stored},
+    audit::{Concerned, FileLines, Line, first_since, in_words, stored},
     cli::Output,
     store::{Store, StoreReader},
 };
@@ -73,7 +72,7 @@ impl Audit {
         if self.verify {
             return self.report(verify_store(&store)?);
         }
-        let first = since.map_or(Ok(1), |since| first_since(&store, since))?;
+        let first = since.map_or(Ok(1), |since| first_since(&store, UnixSeconds(since)))?;
         let names: Vec<String> = config.group()?.members().iter().map(|member| member.name.clone()).collect();
         let found = stored(&store, first).map(|entry| -> anyhow::Result<Found> { Ok(entry?) });
         self.print(found, since, &names)
@@ -93,11 +92,7 @@ impl Audit {
             let entry = AuditEntry::read(&value);
             // After the first recent entry all others are recent, even if the clock was set back.
             is_recent |= entry.as_ref().is_none_or(|entry| since.is_none_or(|since| entry.utc.0 >= since));
-            let is_asked = match (&mut concerned, &entry) {
-                (Some(concerned), Some(entry)) => concerned.by(&entry.fact),
-                (Some(_), None) => false,
-                (None, _) => true,
-            };
+            let is_asked = concerned.as_mut().is_none_or(|concerned| concerned.is_in(&value));
             if !is_recent || !is_asked {
                 continue;
             }
@@ -138,31 +133,6 @@ fn is_closed(written: io::Result<()>) -> io::Result<bool> {
     }
 }
 
-/// Follows one event through the log. Some entries name only its proposal.
-struct Concerned {
-    event: EventKey,
-    proposals: BTreeSet<ProposalId>,
-}
-
-impl Concerned {
-    fn new(event: EventKey) -> Self {
-        Self { event, proposals: BTreeSet::new() }
-    }
-
-    fn by(&mut self, fact: &AuditFact<'_>) -> bool {
-        if let AuditFact::Signed { proposal } = fact {
-            return self.proposals.contains(proposal);
-        }
-        let is_named = fact.events().contains(&self.event);
-        if let AuditFact::Approved { proposal, .. } = fact
-            && is_named
-        {
-            self.proposals.insert(*proposal);
-        }
-        is_named
-    }
-}
-
 /// The newest entry, and what is wrong.
 type Verified = (AuditHead, Vec<String>);
 
@@ -194,20 +164,4 @@ fn verify_files(dir: &Path) -> anyhow::Result<Verified> {
 
 fn lines(dir: &Path) -> anyhow::Result<FileLines> {
     FileLines::open(dir).with_context(|| format!("could not read {}", dir.display()))
-}
-
-/// Finds the first entry that was written at this time or later, by binary search.
-fn first_since(store: &StoreReader, since: u64) -> anyhow::Result<u64> {
-    let (mut low, mut high) = (1, AuditHead::recorded(store).number + 1);
-    while low < high {
-        let middle = low + (high - low) / 2;
-        let entry = store.value(Family::Audit, &AuditEntry::key(middle))?;
-        let entry = entry.as_deref().and_then(AuditEntry::read);
-        if entry.is_some_and(|entry| entry.utc.0 < since) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    Ok(low)
 }

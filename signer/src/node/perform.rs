@@ -10,7 +10,7 @@ use igra_group::{Group, MemberIndex};
 use igra_tx::Proposal;
 use rand::RngCore;
 
-use super::{notes, submitting::Submitting};
+use super::{notes, spans::Spans, submitting::Submitting};
 use crate::{
     chain::Submission,
     disk::Disk,
@@ -31,6 +31,7 @@ pub(super) struct Performer {
     pub(super) verifier: Arc<Verifier>,
     pub(super) disk: Disk,
     pub(super) metrics: Metrics,
+    pub(super) spans: Spans,
 }
 
 impl Performer {
@@ -82,6 +83,7 @@ impl Performer {
     }
 
     fn sign(&self, proposal: &Proposal) -> Input {
+        let _span = self.spans.of_proposal(&proposal.id()).entered();
         let timer = self.metrics.signature_creation.start_timer();
         let signed = igra_tx::sign(&self.group, proposal, self.me, |hash| self.signing_key.sign(hash));
         timer.observe_duration();
@@ -103,7 +105,7 @@ impl Performer {
         if let Some(member) = approver(note, self.me).and_then(|member| self.group.member(member)) {
             self.metrics.group.approved(&member.name);
         }
-        notes::log(note);
+        self.spans.of_note(note).in_scope(|| notes::log(note));
     }
 }
 

@@ -14,6 +14,7 @@ use tokio::{
 };
 
 use super::pace::Pace;
+use crate::audit::{Found, Search};
 
 /// The most requests in the queue. With more, callers hear that the signer is busy.
 pub const QUEUE: usize = 256;
@@ -75,6 +76,11 @@ pub enum Request {
         after: Option<EventKey>,
         limit: usize,
         answer: oneshot::Sender<Vec<ClosedEvent>>,
+    },
+    /// A page of the audit log. Answered with an error if the store cannot be read there.
+    Audit {
+        search: Search,
+        answer: oneshot::Sender<Result<Found, String>>,
     },
     /// Copies the store into a new folder. Answered with an error if that fails.
     BackUp {
@@ -204,6 +210,11 @@ impl ApiHandle {
     /// See [`Request::Closed`].
     pub async fn closed(&self, after: Option<EventKey>, limit: usize) -> Result<Vec<ClosedEvent>, NoAnswer> {
         self.ask(|answer| Request::Closed { after, limit, answer }).await
+    }
+
+    /// See [`Request::Audit`].
+    pub async fn audit(&self, search: Search) -> Result<Result<Found, String>, NoAnswer> {
+        self.ask(|answer| Request::Audit { search, answer }).await
     }
 
     /// See [`Request::BackUp`].

@@ -241,6 +241,7 @@ async fn begin(own: Own, store: Store, records: Records, edges: Edges) -> Result
         verifier,
         disk: disk.clone(),
         metrics: metrics.clone(),
+        spans: Default::default(),
     };
     let (own, suspected) = (VecDeque::new(), warnings != StoreWarnings::default() || store.is_behind());
     let mut signer = Signer {

@@ -24,6 +24,11 @@ pub struct StoreReader {
 }
 
 impl Store {
+    /// Reads this store, and returns errors instead of ending the process. It shows later writes too.
+    pub(crate) fn reader(&self) -> StoreReader {
+        StoreReader { db: self.db.clone(), dir: self.dir.clone(), identity: self.identity.clone() }
+    }
+
     /// Opens the store in this folder for reading, even while a signer runs on it. Changes no file. Blocks until
     /// RocksDB has replayed the log.
     ///
