@@ -462,3 +462,48 @@ tests:
           Changes of SignerGroups and GroupPolicies have no effect until the operator runs again. Signers continue to pay
           by the rules that they have.
         runbook: docs/runbook.md#the-operator-is-down
+
+# All payments of the desk take between 30 s and a minute. The shop is quick, except for a hundred that were held.
+- interval: 1m
+  input_series:
+  - {series: 'igra_event_phase_duration_seconds_bucket{namespace="treasury", group="desk", member="alpha", phase="submitted", le="30"}', values: 0+0x40}
+  - {series: 'igra_event_phase_duration_seconds_bucket{namespace="treasury", group="desk", member="alpha", phase="submitted", le="60"}', values: 0+2x40}
+  - {series: 'igra_event_phase_duration_seconds_bucket{namespace="treasury", group="desk", member="alpha", phase="submitted", le="+Inf"}', values: 0+2x40}
+  - {series: 'igra_event_phase_duration_seconds_bucket{namespace="treasury", group="shop", member="alpha", phase="submitted", le="30"}', values: 0+2x40}
+  - {series: 'igra_event_phase_duration_seconds_bucket{namespace="treasury", group="shop", member="alpha", phase="submitted", le="60"}', values: 0+2x40}
+  - {series: 'igra_event_phase_duration_seconds_bucket{namespace="treasury", group="shop", member="alpha", phase="submitted", le="+Inf"}', values: 0+2x10 122+2x30}
+  alert_rule_test:
+  - {alertname: IgraGroupSlow, eval_time: 15m, exp_alerts: []}
+  - alertname: IgraGroupSlow
+    eval_time: 35m
+    exp_alerts:
+    - exp_labels: {namespace: treasury, group: desk, severity: warning}
+      exp_annotations:
+        summary: Group desk pays slowly
+        description: Half of the payments of treasury/desk take more than 45s from the request to the Kaspa node.
+        runbook: docs/runbook.md#a-group-is-slow
+
+# Alpha cannot write its audit files, and its node misses calls. Beta had a burst of errors, and its node is down.
+- interval: 1m
+  input_series:
+  - {series: 'igra_errors_total{namespace="treasury", group="desk", member="alpha", kind="audit"}', values: 0+3x40}
+  - {series: 'igra_errors_total{namespace="treasury", group="desk", member="beta", kind="api"}', values: 0+0x10 50+0x30}
+  - {series: 'igra_rpc_requests_total{namespace="treasury", group="desk", member="alpha", outcome="silent"}', values: 0+6x40}
+  - {series: 'igra_rpc_requests_total{namespace="treasury", group="desk", member="beta", outcome="unreachable"}', values: 0+6x40}
+  - {series: 'igra_node_synced{namespace="treasury", group="desk", member="alpha"}', values: 1+0x40}
+  - {series: 'igra_node_synced{namespace="treasury", group="desk", member="beta"}', values: 0+0x40}
+  alert_rule_test:
+  - {alertname: IgraErrorRateHigh, eval_time: 9m, exp_alerts: []}
+  - alertname: IgraErrorRateHigh
+    eval_time: 22m
+    exp_alerts:
+    - exp_labels: {namespace: treasury, group: desk, member: alpha, kind: audit, severity: warning}
+      exp_annotations:
+        summary: Signer alpha of group desk has many errors
+        description: The signer alpha of treasury/desk has 3 errors of the kind audit a minute.
+        runbook: docs/runbook.md#a-signer-has-many-errors
+    - exp_labels: {namespace: treasury, group: desk, member: alpha, kind: node, severity: warning}
+      exp_annotations:
+        summary: Signer alpha of group desk has many errors
+        description: The signer alpha of treasury/desk has 6 errors of the kind node a minute.
+        runbook: docs/runbook.md#a-signer-has-many-errors

@@ -30,6 +30,21 @@ groups:
         within ten minutes. Payments waiting: {{ $value }}.
       runbook: docs/runbook.md#payments-are-stuck
 
+  # Held payments that go on at midnight have waited long too, but they are over within minutes.
+  - alert: IgraGroupSlow
+    expr: |
+      histogram_quantile(0.5,
+        sum by (namespace, group, le) (rate(igra_event_phase_duration_seconds_bucket{phase="submitted"}[10m]))
+      ) > 30
+    for: 20m
+    labels: {severity: warning}
+    annotations:
+      summary: Group {{ $labels.group }} pays slowly
+      description: >-
+        Half of the payments of {{ $labels.namespace }}/{{ $labels.group }} take more than
+        {{ humanizeDuration $value }} from the request to the Kaspa node.
+      runbook: docs/runbook.md#a-group-is-slow
+
   - alert: IgraFundsMissing
     expr: max by (namespace, group) (igra_open_events{state="lacks_funds"}) > 0
     for: 5m
@@ -193,6 +208,26 @@ groups:
         The Kaspa node of the signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} is down, not
         synced, or shows no new blocks.
       runbook: docs/runbook.md#a-kaspa-node-is-down-or-not-synced
+
+  # A node that is down altogether has the alert above.
+  - alert: IgraErrorRateHigh
+    expr: |
+      60 * (
+        sum by (namespace, group, member, kind) (rate(igra_errors_total[5m]))
+        or label_replace(
+          sum by (namespace, group, member) (rate(igra_rpc_requests_total{outcome=~"unreachable|silent"}[5m]))
+          and on (namespace, group, member) max_over_time(igra_node_synced[5m]) == 1,
+          "kind", "node", "", ""
+        )
+      ) > 1
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: Signer {{ $labels.member }} of group {{ $labels.group }} has many errors
+      description: >-
+        The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} has {{ humanize $value }} errors
+        of the kind {{ $labels.kind }} a minute.
+      runbook: docs/runbook.md#a-signer-has-many-errors
 
   - alert: IgraClockWrong
     expr: igra_clock_error_seconds > 60

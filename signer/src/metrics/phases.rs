@@ -9,7 +9,7 @@ use igra_core::Note;
 use igra_tx::{EventKey, TransactionId};
 use prometheus::{Histogram, HistogramVec, Registry};
 
-use crate::metrics::build::{long_histogram, long_histograms};
+use crate::metrics::build::{histogram, long_histogram, long_histograms};
 
 /// The most events that are timed at once. Further ones are not timed.
 const MAX_EVENTS: usize = 10_000;
@@ -18,8 +18,10 @@ const MAX_EVENTS: usize = 10_000;
 pub struct Phases {
     durations: HistogramVec,
     finalization: Histogram,
+    submission: Histogram,
     taken: BTreeMap<EventKey, Instant>,
-    transactions: BTreeMap<TransactionId, Vec<EventKey>>,
+    /// Those that are not submitted yet: their events, and when they had enough signatures.
+    transactions: BTreeMap<TransactionId, (Vec<EventKey>, Instant)>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,6 +45,11 @@ impl Phases {
                 "finalization_duration_seconds",
                 "From an event being taken here to final.",
             ),
+            submission: histogram(
+                registry,
+                "submission_duration_seconds",
+                "From a transaction's last signature to the Kaspa node's answer to its submission.",
+            ),
             taken: BTreeMap::new(),
             transactions: BTreeMap::new(),
         }
@@ -55,10 +62,11 @@ impl Phases {
             Note::Approved { events, .. } => self.reached(Phase::Approved, events, now),
             Note::Assembled { events, transaction, .. } => {
                 self.reached(Phase::Assembled, events, now);
-                self.transactions.insert(*transaction, events.clone());
+                self.transactions.insert(*transaction, (events.clone(), now));
             }
             Note::Submitted { transaction, .. } => {
-                let events = self.transactions.remove(transaction).unwrap_or_default();
+                let Some((events, assembled)) = self.transactions.remove(transaction) else { return };
+                self.submission.observe(now.saturating_duration_since(assembled).as_secs_f64());
                 self.reached(Phase::Submitted, &events, now);
             }
             Note::Accepted { events, .. } => self.reached(Phase::Accepted, events, now),
@@ -171,7 +179,7 @@ mod tests {
 
         let sum = |phase: &str| phases.durations.with_label_values(&[phase]).get_sample_sum();
         assert_eq!((sum("assembled"), sum("submitted"), sum("final")), (2.0, 3.0, 60.0));
-        assert_eq!(phases.finalization.get_sample_sum(), 60.0);
+        assert_eq!((phases.submission.get_sample_sum(), phases.finalization.get_sample_sum()), (1.0, 60.0));
         assert!(phases.taken.is_empty() && phases.transactions.is_empty());
     }
 
