@@ -34,7 +34,9 @@ spec:
     - {port: 6443, protocol: TCP}
     - {port: 8443, protocol: TCP}
     - {port: 16443, protocol: TCP}
-  - ports: [{port: 9090, protocol: TCP}, {port: api, protocol: TCP}]
+  # Each group chooses the port of its API. Cilium drops a rule with a named port if another pod gives the name another
+  # number. A signer has no other TCP ports than these two.
+  - ports: [{protocol: TCP}]
     to:
     - namespaceSelector: {}
       podSelector:
@@ -1013,7 +1015,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: An m-of-n Kaspa multisig wallet and its signers. This version has 425 fields
+        description: An m-of-n Kaspa multisig wallet and its signers. This version has 433 fields
         properties:
           metadata:
             properties:
@@ -1732,6 +1734,28 @@ spec:
                             priorityClassName:
                               description: The PriorityClass of the pod.
                               type: string
+                            securityContext:
+                              description: The user and the groups of the pod. Without it, all are 65532. On OpenShift write `{}`, so that it chooses them.
+                              properties:
+                                fsGroup:
+                                  description: The group that may read the keys and write to the volume. A signer cannot start without one.
+                                  format: int64
+                                  maximum: 2147483647
+                                  minimum: 0
+                                  type: integer
+                                runAsGroup:
+                                  description: The group of the signer's process.
+                                  format: int64
+                                  maximum: 2147483647
+                                  minimum: 0
+                                  type: integer
+                                runAsUser:
+                                  description: The user of the signer's process.
+                                  format: int64
+                                  maximum: 2147483647
+                                  minimum: 1
+                                  type: integer
+                              type: object
                             tolerations:
                               description: See `kubectl explain pod.spec.tolerations`.
                               items:
@@ -2589,6 +2613,28 @@ spec:
                   priorityClassName:
                     description: The PriorityClass of the pod.
                     type: string
+                  securityContext:
+                    description: The user and the groups of the pod. Without it, all are 65532. On OpenShift write `{}`, so that it chooses them.
+                    properties:
+                      fsGroup:
+                        description: The group that may read the keys and write to the volume. A signer cannot start without one.
+                        format: int64
+                        maximum: 2147483647
+                        minimum: 0
+                        type: integer
+                      runAsGroup:
+                        description: The group of the signer's process.
+                        format: int64
+                        maximum: 2147483647
+                        minimum: 0
+                        type: integer
+                      runAsUser:
+                        description: The user of the signer's process.
+                        format: int64
+                        maximum: 2147483647
+                        minimum: 1
+                        type: integer
+                    type: object
                   tolerations:
                     description: See `kubectl explain pod.spec.tolerations`.
                     items:
@@ -3057,6 +3103,23 @@ spec:
     storage: true
     subresources:
       status: {}
+---
+# Source: igra-operator/templates/rbac-view.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: igra-operator-view
+  labels:
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: igra-operator-0.1.0
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+rules:
+- apiGroups: [igra.dev]
+  resources: [signergroups, grouppolicies, paymentrequests]
+  verbs: [get, list, watch]
 ---
 # Source: igra-operator/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1

@@ -9,6 +9,7 @@ spec:
   automountServiceAccountToken: false
   securityContext:
     runAsNonRoot: true
+    # These three must be those of the signer. On OpenShift, remove them.
     runAsUser: 65532
     runAsGroup: 65532
     fsGroup: 65532

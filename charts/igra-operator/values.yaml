@@ -71,7 +71,7 @@ podAnnotations: {}
 deploymentAnnotations: {}
 
 serviceMonitor:
-  # Scrapes the operator. Needs the Prometheus operator.
+  # Scrapes the operator, and the signers of all managed groups. Needs the Prometheus operator.
   enabled: false
   # The labels by which your Prometheus selects it.
   labels: {}
@@ -79,7 +79,7 @@ serviceMonitor:
   interval: 30s
 
 podMonitor:
-  # Scrapes the signers of all managed groups. Needs the Prometheus operator.
+  # Scrapes the signers by their pods, and then serviceMonitor does not. Needs the Prometheus operator.
   enabled: false
   # The labels by which your Prometheus selects it.
   labels: {}

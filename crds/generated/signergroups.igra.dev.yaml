@@ -53,7 +53,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: An m-of-n Kaspa multisig wallet and its signers. This version has 425 fields
+        description: An m-of-n Kaspa multisig wallet and its signers. This version has 433 fields
         properties:
           metadata:
             properties:
@@ -772,6 +772,28 @@ spec:
                             priorityClassName:
                               description: The PriorityClass of the pod.
                               type: string
+                            securityContext:
+                              description: The user and the groups of the pod. Without it, all are 65532. On OpenShift write `{}`, so that it chooses them.
+                              properties:
+                                fsGroup:
+                                  description: The group that may read the keys and write to the volume. A signer cannot start without one.
+                                  format: int64
+                                  maximum: 2147483647
+                                  minimum: 0
+                                  type: integer
+                                runAsGroup:
+                                  description: The group of the signer's process.
+                                  format: int64
+                                  maximum: 2147483647
+                                  minimum: 0
+                                  type: integer
+                                runAsUser:
+                                  description: The user of the signer's process.
+                                  format: int64
+                                  maximum: 2147483647
+                                  minimum: 1
+                                  type: integer
+                              type: object
                             tolerations:
                               description: See `kubectl explain pod.spec.tolerations`.
                               items:
@@ -1629,6 +1651,28 @@ spec:
                   priorityClassName:
                     description: The PriorityClass of the pod.
                     type: string
+                  securityContext:
+                    description: The user and the groups of the pod. Without it, all are 65532. On OpenShift write `{}`, so that it chooses them.
+                    properties:
+                      fsGroup:
+                        description: The group that may read the keys and write to the volume. A signer cannot start without one.
+                        format: int64
+                        maximum: 2147483647
+                        minimum: 0
+                        type: integer
+                      runAsGroup:
+                        description: The group of the signer's process.
+                        format: int64
+                        maximum: 2147483647
+                        minimum: 0
+                        type: integer
+                      runAsUser:
+                        description: The user of the signer's process.
+                        format: int64
+                        maximum: 2147483647
+                        minimum: 1
+                        type: integer
+                    type: object
                   tolerations:
                     description: See `kubectl explain pod.spec.tolerations`.
                     items:

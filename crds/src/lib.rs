@@ -22,7 +22,7 @@ pub use group::{
 };
 pub use network::{ExposeSpec, ExposeType, GossipSpec, MemberExpose, NetworkPolicySpec};
 pub use payment::{ApprovalSpec, PaymentRequest, PaymentRequestSpec, PaymentRequestStatus, Refusal};
-pub use pod::{PodSettings, ResourceAmounts, ResourcesSpec};
+pub use pod::{PodSettings, PodUser, ResourceAmounts, ResourcesSpec};
 pub use policy::{
     AmountSpec, ApiSourceSpec, ApproverSchemeName, ApproverSpec, BatchSpec, ConsolidateSpec,
     DestinationsSpec, FeeSpec, GroupPolicy, GroupPolicySpec, InternalFeesSpec, ScopeName, SourceSpec,

@@ -41,6 +41,27 @@ pub struct PodSettings {
     /// The PriorityClass of the pod.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub priority_class_name: Option<String>,
+    /// The user and the groups of the pod. Without it, all are 65532. On OpenShift write `{}`, so that it chooses them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub security_context: Option<PodUser>,
+}
+
+/// The ids under which a signer runs. The platform or the image chooses those that are left out.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct PodUser {
+    /// The user of the signer's process.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 2_147_483_647))]
+    pub run_as_user: Option<i64>,
+    /// The group of the signer's process.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 0, max = 2_147_483_647))]
+    pub run_as_group: Option<i64>,
+    /// The group that may read the keys and write to the volume. A signer cannot start without one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 0, max = 2_147_483_647))]
+    pub fs_group: Option<i64>,
 }
 
 /// CPU and memory of a signer's container.
@@ -82,6 +103,7 @@ impl PodSettings {
                 .topology_spread_constraints
                 .or(group.topology_spread_constraints),
             priority_class_name: self.priority_class_name.or(group.priority_class_name),
+            security_context: self.security_context.or(group.security_context),
         }
     }
 }

@@ -1,11 +1,16 @@
 //! The operator's HTTP server for health and metrics: `/livez`, `/readyz` and `/metrics`.
 
-use std::{net::SocketAddr, sync::Arc, time::Instant};
+use std::{
+    net::{Ipv4Addr, Ipv6Addr, SocketAddr},
+    sync::Arc,
+    time::Instant,
+};
 
 use axum::{Router, extract::State, http::StatusCode, routing::get};
+use tokio::net::TcpListener;
 
 use crate::{
-    fetch::{Cache, Watch},
+    fetch::{Cache, Scopes},
     fleet::{self, Facts},
     metrics::Metrics,
 };
@@ -14,7 +19,7 @@ use crate::{
 pub(crate) struct Admin {
     pub metrics: Arc<Metrics>,
     pub cache: Arc<Cache>,
-    pub watches: Vec<Arc<Watch>>,
+    pub watches: Scopes,
 }
 
 impl Admin {
@@ -25,24 +30,29 @@ impl Admin {
             .route("/readyz", get(readyz))
             .route("/metrics", get(metrics))
             .with_state(self);
-        let listener = tokio::net::TcpListener::bind(address).await?;
+        let listener = match TcpListener::bind(address).await {
+            Err(_) if address.ip() == Ipv6Addr::UNSPECIFIED => {
+                TcpListener::bind((Ipv4Addr::UNSPECIFIED, address.port())).await?
+            }
+            listener => listener?,
+        };
         tracing::info!(address = %listener.local_addr()?, "admin server listens");
         axum::serve(listener, router).await
     }
 }
 
 async fn livez(State(admin): State<Admin>) -> (StatusCode, String) {
-    answer(admin.watches.iter().find_map(|watch| watch.why_dead(Instant::now())))
+    answer(admin.watches.open().find_map(|watch| watch.why_dead(Instant::now())))
 }
 
 /// A standby is ready too.
 async fn readyz(State(admin): State<Admin>) -> (StatusCode, String) {
-    answer(admin.watches.iter().find_map(|watch| watch.why_not_ready(Instant::now())))
+    answer(admin.watches.open().find_map(|watch| watch.why_not_ready(Instant::now())))
 }
 
 async fn metrics(State(Admin { metrics, cache, watches }): State<Admin>) -> String {
     // While the cache of pods is being filled, it would seem that no signer runs.
-    if !watches.iter().all(|watch| watch.is_filled()) {
+    if !watches.are_filled() {
         return metrics.text(&Facts::default());
     }
     metrics.text(&fleet::facts(&cache.groups.store.state(), &cache.signers.running()))

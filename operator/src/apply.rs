@@ -20,6 +20,7 @@ use crate::{
     fetch::{Cache, Key, catch_up},
     metrics::Metrics,
     reconcile::Operator,
+    restored,
     validate::ValidGroup,
 };
 
@@ -82,6 +83,13 @@ impl Applier<'_> {
     pub async fn apply_over(&self, intent: &Intent, live: Option<&DynamicObject>) -> Result<Applied, Error> {
         let Some(live) = live else { return self.write(intent, &intent.object).await };
         let live_json = as_json(intent.kind, live);
+        if restored::is_restored(&live_json) {
+            match self.take_back(intent).await {
+                // The admission policy refuses what the restore has brought. It is reported below.
+                Err(error) if error.class() == Class::Invalid => {}
+                taken => return taken,
+            }
+        }
         let added = differ::foreign_pod_field(&intent.object, &live_json);
         let unchanged = Applied {
             uid: uid_of(live),
@@ -118,6 +126,16 @@ impl Applier<'_> {
             }
         }
         errors
+    }
+
+    async fn take_back(&self, intent: &Intent) -> Result<Applied, Error> {
+        let (api, name) = (self.api(intent.kind), &intent.name);
+        let what = || format!("could not take back the restored {} {name}", intent.kind.as_str());
+        // The cache lacks most of the managed fields.
+        let whole = request(what(), api.get(name)).await?;
+        let patch = Patch::Merge(restored::takeover(&as_json(intent.kind, &whole)));
+        request(what(), api.patch(name, &PatchParams::default(), &patch)).await?;
+        self.write(intent, &intent.object).await
     }
 
     async fn write(&self, intent: &Intent, body: &Value) -> Result<Applied, Error> {

@@ -13,7 +13,7 @@ use crate::{Election, Options, SignerImages, check::check, crd_files, plan, run}
 
 /// Runs Kaspa threshold-signing groups (SignerGroups) on Kubernetes.
 #[derive(Debug, Parser)]
-#[command(name = "igra-operator", version)]
+#[command(name = "igra-operator", version = igra_version::VERSION)]
 pub struct Cli {
     #[command(subcommand)]
     command: Command,
@@ -31,8 +31,8 @@ enum Command {
         allow_signer_image: Vec<String>,
         #[command(flatten)]
         reach: Reach,
-        /// The address for /livez, /readyz and /metrics.
-        #[arg(long, default_value = "0.0.0.0:8081")]
+        /// The address for /livez, /readyz and /metrics. [::] takes IPv4 too, also on a machine without IPv6.
+        #[arg(long, default_value = "[::]:8081")]
         admin: SocketAddr,
         #[arg(long, value_enum, default_value = "json")]
         log_format: LogFormat,
@@ -149,6 +149,8 @@ async fn connect() -> anyhow::Result<Client> {
     // The operator has its own back-off for each class of error.
     config.default_retry = false;
     config.connect_timeout = Some(Duration::from_secs(10));
+    // A watch ends sooner. Without a limit, a list over a dead connection would wait for ever.
+    config.read_timeout = Some(Duration::from_secs(300));
     Client::try_from(config).context("could not create a client")
 }
 

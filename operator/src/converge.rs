@@ -48,7 +48,8 @@ pub(crate) async fn apply_all(
 ) -> Outcome {
     let mut outcome = Outcome::default();
     let uids = apply_claims(applier, &mut outcome).await;
-    let wanted = build::objects(applier.group, &uids, observed);
+    let observed = Observed { is_ipv6: is_ipv6(applier).await, ..observed.clone() };
+    let wanted = build::objects(applier.group, &uids, &observed);
     for intent in &wanted {
         // A pod does not need its Service, so a failed Service does not hold back the StatefulSet.
         let member = intent.member().filter(|_| intent.kind != Kind::Service);
@@ -129,6 +130,17 @@ fn must_wait(applier: &Applier<'_>, intent: &Intent, pod: Option<&Pod>) -> bool 
         && template_hash(&live.data) != Some(wanted)
         && is_controlled_by(&live, &applier.group.owner.uid)
         && foreign_pod_field(&intent.object, &as_json(intent.kind, &live)).is_none()
+}
+
+/// Whether the API server gives IPv6 to the group's Services. None of them asks for a family.
+async fn is_ipv6(applier: &Applier<'_>) -> bool {
+    let services =
+        || applier.cache.objects(Kind::Service, &Key::new(&applier.group.namespace, &applier.group.name));
+    if services().is_empty() {
+        // It is applied again with all other objects, and an error is reported then.
+        let _ = applier.apply(&build::gossip_service(applier.group)).await;
+    }
+    services().iter().any(|service| service.data["spec"]["ipFamilies"][0] == "IPv6")
 }
 
 /// Returns the UIDs of the claims by member. A member has none if its claim is missing, deleted, or somebody else's.

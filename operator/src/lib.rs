@@ -26,6 +26,7 @@ mod plan;
 pub mod quantity;
 mod reconcile;
 mod report;
+mod restored;
 pub mod rights;
 pub mod rollout;
 mod run;

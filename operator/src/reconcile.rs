@@ -18,7 +18,7 @@ use crate::{
     apply::{Applier, request},
     build::{self, KASPA_PORTS, Kind, Observed},
     converge::{self, Outcome},
-    fetch::{Cache, FoundGroup, FoundPolicy, Key},
+    fetch::{Cache, FoundGroup, FoundPolicy, Key, Scopes},
     members::{self, Line},
     metrics::Metrics,
     rollout::{self, Step, Terms},
@@ -38,6 +38,7 @@ pub(crate) struct Operator {
     pub cache: Arc<Cache>,
     pub metrics: Arc<Metrics>,
     pub images: SignerImages,
+    pub watches: Scopes,
 }
 
 pub(crate) async fn reconcile_group(
@@ -256,6 +257,7 @@ impl Operator {
                 .filter_map(|port| port.parse().ok())
                 .collect(),
             remote_able: (!reports.is_empty()).then(|| object.spec.members.iter().filter(is_able).count()),
+            ..Observed::default()
         }
     }
 

@@ -100,7 +100,9 @@ mod tests {
     fn the_chart_grants_exactly_the_rights_that_are_used() {
         let documents = serde_yaml::Deserializer::from_str(include_str!("../../manifests/install.yaml"));
         let documents: Vec<Value> = documents.map(|one| Value::deserialize(one).unwrap()).collect();
-        let role = documents.iter().find(|document| document["kind"] == "ClusterRole").unwrap();
+        let is_ours =
+            |role: &&Value| role["kind"] == "ClusterRole" && role["metadata"]["name"] == "igra-operator";
+        let role = documents.iter().find(is_ours).unwrap();
         let used: BTreeSet<_> =
             used().map(|right| [right.group, right.resource, right.verb].map(str::to_owned)).collect();
         assert_eq!(granted(role), used);

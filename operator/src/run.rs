@@ -59,11 +59,12 @@ pub async fn run(client: Client, options: Options, stop: impl Future<Output = ()
         let Some(address) = address else { return pending().await };
         admin.serve(address).await.with_context(|| format!("could not serve on {address}"))
     };
-    let operator = Arc::new(Operator { client: client.clone(), cache, metrics, images });
+    let operator =
+        Arc::new(Operator { client: client.clone(), cache, metrics, images, watches: watches.clone() });
     let mut candidate = election.map(|election| Candidate::new(client.clone(), election));
     let work = async {
         log_missing_rights(&client, &scopes).await;
-        while !watches.iter().all(|watch| watch.is_filled()) {
+        while !watches.are_filled() {
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
         match &mut candidate {
@@ -141,7 +142,12 @@ async fn control<K, F>(
         .with_config(controller::Config::default().concurrency(CONCURRENCY))
         .reconcile_on(resources.open_queue())
         .run(
-            reconcile,
+            |object: Arc<K>, operator: Arc<Operator>| async move {
+                match operator.watches.are_filled_in(object.meta().namespace.clone()) {
+                    true => reconcile(object, operator).await,
+                    false => Ok(Action::requeue(Duration::from_secs(1))),
+                }
+            },
             |object, error, operator| failures.count(Key::of(&*object), error, &operator),
             operator.clone(),
         );

@@ -73,6 +73,26 @@ resources: {{- toYaml .Values.resources | nindent 2 }}
 {{- end }}
 {{- end -}}
 
+{{/* How a monitor finds and scrapes the signers. Takes root, monitor, and the name of the list as endpoints. Alerts and
+dashboards need the labels that are set here. */}}
+{{- define "igra-operator.signers" -}}
+{{- with .root.Values.watchNamespaces -}}
+namespaceSelector: {matchNames: {{ toJson . }}}
+{{- else -}}
+namespaceSelector: {any: true}
+{{- end }}
+selector:
+  matchLabels: {app.kubernetes.io/name: igra-signer}
+{{ .endpoints }}:
+- port: admin
+  path: /metrics
+  interval: {{ .monitor.interval | default "30s" }}
+  relabelings:
+  - {targetLabel: job, replacement: igra-signer}
+  - {sourceLabels: [__meta_kubernetes_pod_label_igra_dev_group], targetLabel: group}
+  - {sourceLabels: [__meta_kubernetes_pod_label_igra_dev_member], targetLabel: member}
+{{- end -}}
+
 {{/* The binding of an admission policy, and the head of the policy. Takes root, name, keep and paramRef. */}}
 {{- define "igra-operator.admission" -}}
 {{- $name := printf "%s.%s.%s" .name (include "igra-operator.name" .root) .root.Release.Namespace }}

@@ -19,7 +19,9 @@ spec:
     {{- range .Values.networkPolicy.apiServerPorts }}
     - {port: {{ . }}, protocol: TCP}
     {{- end }}
-  - ports: [{port: 9090, protocol: TCP}, {port: api, protocol: TCP}]
+  # Each group chooses the port of its API. Cilium drops a rule with a named port if another pod gives the name another
+  # number. A signer has no other TCP ports than these two.
+  - ports: [{protocol: TCP}]
     to:
     - namespaceSelector: {}
       podSelector:

@@ -1,10 +1,12 @@
 //! Builds the ConfigMaps with a member's settings and its policy.
 
+use std::net::{IpAddr, SocketAddr};
+
 use igra_config::{Auth, Config, GroupConfig, MemberConfig, PredecessorConfig, SOURCE_NAMES_FILE};
 pub(super) use igra_crds::{PASSWORD_FILE, TOKENS_FILE};
 use k8s_openapi::api::core::v1::ConfigMap;
 
-use super::{names, owned};
+use super::{Observed, names, owned};
 use crate::{
     differ,
     validate::{Local, Place, RateLimit, ValidGroup, ValidMember},
@@ -38,8 +40,9 @@ pub(super) fn maps(
     member: &ValidMember,
     local: &Local,
     volume_id: Option<String>,
+    observed: &Observed,
 ) -> Maps {
-    let config = config(group, member, local);
+    let config = config(group, member, local, observed);
     let start = config.to_yaml();
     let log = serde_yaml::to_string(&group.log).expect("the settings of a log can be written as YAML");
     let mut live = vec![(POLICY_FILE, group.policy.to_yaml()), (LOG_FILE, log)];
@@ -72,8 +75,9 @@ fn config_map(
 
 /// The settings that a signer reads when it starts. They do not have the id of the volume, because a new volume must not
 /// restart the pod that has just begun to use it.
-fn config(group: &ValidGroup, member: &ValidMember, local: &Local) -> Config {
-    let any = |port: u16| std::net::SocketAddr::from(([0, 0, 0, 0], port));
+fn config(group: &ValidGroup, member: &ValidMember, local: &Local, observed: &Observed) -> Config {
+    let all = if observed.is_ipv6 { IpAddr::from([0; 16]) } else { IpAddr::from([0; 4]) };
+    let any = |port: u16| SocketAddr::new(all, port);
     let mut config = shared(group).config(&member.name, DATA_DIR, KEYS_DIR, "");
     config.kaspa_node.endpoints = local.endpoints.clone();
     config.gossip.listen = any(group.gossip_port);

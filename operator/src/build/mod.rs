@@ -61,13 +61,15 @@ pub struct Intent {
     pub object: Value,
 }
 
-/// The facts about running signers on which a group's objects depend.
+/// The facts about the cluster and the running signers on which a group's objects depend.
 #[derive(Clone, Debug, Default)]
 pub struct Observed {
     /// The ports of the Kaspa nodes that the pods use. During a change, they may differ from those of the group.
     pub kaspa_ports: BTreeSet<u16>,
     /// How many members in other clusters can approve payments. `None` if no local signer has reported that.
     pub remote_able: Option<usize>,
+    /// Whether IPv6 is the first family of the cluster. Probes and DNS then use only the IPv6 address of a pod.
+    pub is_ipv6: bool,
 }
 
 impl Intent {
@@ -136,6 +138,11 @@ pub fn claim(group: &ValidGroup, member: &ValidMember, storage: &Storage) -> Int
     intent(Kind::PersistentVolumeClaim, storage::claim(group, member, storage))
 }
 
+/// Builds the Service with the names of the pods. It is written early too, because it shows the cluster's IP family.
+pub(crate) fn gossip_service(group: &ValidGroup) -> Intent {
+    intent(Kind::Service, network::gossip_service(group))
+}
+
 /// Builds all objects of a group that has none yet. `volumes` is as for [`objects`].
 pub fn first_objects(group: &ValidGroup, volumes: &BTreeMap<String, String>) -> Vec<Intent> {
     let claims = group.local_members().map(|(member, local)| claim(group, member, &local.storage));
@@ -144,16 +151,14 @@ pub fn first_objects(group: &ValidGroup, volumes: &BTreeMap<String, String>) -> 
 
 /// Builds all objects except the claims. `volumes` has the UID of each member's claim, by the member's name.
 pub fn objects(group: &ValidGroup, volumes: &BTreeMap<String, String>, observed: &Observed) -> Vec<Intent> {
-    let mut intents = vec![
-        intent(Kind::Service, network::gossip_service(group)),
-        intent(Kind::Service, network::api_service(group)),
-    ];
+    let mut intents = vec![gossip_service(group), intent(Kind::Service, network::api_service(group))];
     if group.local_members().next().is_some() {
         intents.push(intent(Kind::PodDisruptionBudget, network::budget(group, observed)));
         intents.extend(network_policy::of(group, observed).map(|policy| intent(Kind::NetworkPolicy, policy)));
     }
     for (member, local) in group.local_members() {
-        let Maps { start, live } = config::maps(group, member, local, volumes.get(&member.name).cloned());
+        let Maps { start, live } =
+            config::maps(group, member, local, volumes.get(&member.name).cloned(), observed);
         let start = intent(Kind::ConfigMap, start);
         intents.push(intent(Kind::ServiceAccount, set::account(group, member)));
         intents.push(intent(Kind::ConfigMap, live));

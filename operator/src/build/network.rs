@@ -13,16 +13,19 @@ use super::{Observed, names, owned};
 use crate::validate::{Local, ValidGroup, ValidMember};
 
 /// A headless Service, which gives each pod a DNS name. Pods that are not ready have one too, because signers must find
-/// each other before they are ready.
+/// each other before they are ready. The chart's ServiceMonitor finds all signers by its second port.
 pub(super) fn gossip_service(group: &ValidGroup) -> Service {
-    let port = port(names::GOSSIP_PORT_NAME, "UDP", group.gossip_port);
+    let ports = vec![
+        port(names::GOSSIP_PORT_NAME, "UDP", group.gossip_port),
+        port(names::ADMIN_PORT_NAME, "TCP", names::ADMIN_PORT),
+    ];
     service(
         group,
         names::gossip_service_name(&group.name),
         ServiceSpec {
             cluster_ip: Some("None".to_owned()),
             publish_not_ready_addresses: Some(true),
-            ports: Some(vec![port]),
+            ports: Some(ports),
             ..ServiceSpec::default()
         },
     )

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use igra_config::SOURCE_NAMES_FILE;
-use igra_crds::{ImagePullPolicy, PodSettings};
+use igra_crds::{ImagePullPolicy, PodSettings, PodUser};
 use k8s_openapi::{
     api::{
         apps::v1::{StatefulSet, StatefulSetSpec, StatefulSetUpdateStrategy},
@@ -37,7 +37,7 @@ use crate::{
 /// program that gets the keys. The chart's `_helpers.tpl` has the same rule.
 const LOCAL_IMAGES: &str = "igra.dev/";
 /// The user and group of the signer's image.
-const USER: i64 = 65532;
+const USER: PodUser = PodUser { run_as_user: Some(65532), run_as_group: Some(65532), fs_group: Some(65532) };
 /// The file's owner and group may read it, others may not.
 const SECRET_MODE: i32 = 0o440;
 
@@ -120,7 +120,9 @@ fn pod(group: &ValidGroup, member: &ValidMember, local: &Local, start_config: &s
         affinity,
         topology_spread_constraints,
         priority_class_name,
+        security_context,
     } = *local.pod.clone();
+    let PodUser { run_as_user, run_as_group, fs_group } = security_context.unwrap_or(USER);
     let mut affinity = affinity.unwrap_or_default();
     affinity.pod_anti_affinity.get_or_insert_with(|| apart(group));
     PodSpec {
@@ -132,9 +134,9 @@ fn pod(group: &ValidGroup, member: &ValidMember, local: &Local, start_config: &s
         termination_grace_period_seconds: Some(30),
         security_context: Some(PodSecurityContext {
             run_as_non_root: Some(true),
-            run_as_user: Some(USER),
-            run_as_group: Some(USER),
-            fs_group: Some(USER),
+            run_as_user,
+            run_as_group,
+            fs_group,
             fs_group_change_policy: Some("OnRootMismatch".to_owned()),
             seccomp_profile: Some(SeccompProfile {
                 type_: "RuntimeDefault".to_owned(),

@@ -3,6 +3,7 @@
 
 mod packed;
 mod resources;
+mod scopes;
 mod slim;
 pub(crate) mod strict;
 mod watch;
@@ -23,7 +24,7 @@ use tokio::{
 };
 
 use self::packed::Packed;
-pub(crate) use self::{resources::Resources, watch::Watch};
+pub(crate) use self::{resources::Resources, scopes::Scopes, watch::Watch};
 use crate::{
     build::{GROUP_LABEL, Kind, MANAGED_BY, MANAGED_BY_LABEL, MEMBER_LABEL, START_CONFIG},
     members::is_seen,
@@ -65,7 +66,7 @@ pub(crate) struct Cache {
 /// The watches that fill a cache. They end when this value is dropped.
 pub(crate) struct Watches {
     pub cache: Arc<Cache>,
-    pub all: Vec<Arc<Watch>>,
+    pub all: Scopes,
     pub tasks: JoinSet<()>,
     metrics: Arc<Metrics>,
 }
@@ -95,19 +96,19 @@ impl Watches {
     /// Starts the watches of each scope. A scope is a namespace, or `None` for the whole cluster.
     pub fn start(client: &Client, scopes: &[Option<&str>], metrics: Arc<Metrics>) -> Self {
         let mut this =
-            Self { cache: Arc::new(Cache::new()), all: Vec::new(), tasks: JoinSet::new(), metrics };
+            Self { cache: Arc::new(Cache::new()), all: Scopes::default(), tasks: JoinSet::new(), metrics };
         let ours = format!("{MANAGED_BY_LABEL}={MANAGED_BY}");
         for &scope in scopes {
             this.add_ours("SignerGroup", client, scope, Cache::keep_group);
             this.add_ours("GroupPolicy", client, scope, Cache::keep_policy);
             this.add_ours("PaymentRequest", client, scope, Cache::keep_payment);
-            this.add("Pod", api(client, scope), GROUP_LABEL, Cache::keep_pod);
+            this.add("Pod", scope, api(client, scope), GROUP_LABEL, Cache::keep_pod);
             for kind in Kind::ALL {
                 let api = match scope {
                     Some(namespace) => kind.api(client, namespace),
                     None => Api::all_with(client.clone(), &kind.api_resource()),
                 };
-                this.add(kind.as_str(), api, &ours, move |cache, key, object| {
+                this.add(kind.as_str(), scope, api, &ours, move |cache, key, object| {
                     cache.keep_object(kind, key, object)
                 });
             }
@@ -130,12 +131,13 @@ impl Watches {
             Some(namespace) => Api::namespaced_with(client.clone(), namespace, &resource),
             None => Api::all_with(client.clone(), &resource),
         };
-        self.add(kind, api, "", move |cache, key, object| keep(cache, key, object.map(strict::read)));
+        self.add(kind, scope, api, "", move |cache, key, object| keep(cache, key, object.map(strict::read)));
     }
 
     fn add<K>(
         &mut self,
         kind: &'static str,
+        scope: Option<&str>,
         api: Api<K>,
         labels: &str,
         keep: impl Fn(&Cache, Key, Option<K>) + Send + 'static,
@@ -143,7 +145,7 @@ impl Watches {
         K: Resource + Clone + DeserializeOwned + fmt::Debug + Send + 'static,
     {
         let (watch, cache) = (Watch::new(kind), self.cache.clone());
-        self.all.push(watch.clone());
+        self.all.add(scope, watch.clone());
         self.tasks.spawn(
             watch.run(api, labels.to_owned(), self.metrics.clone(), move |key, object| {
                 keep(&cache, key, object)

@@ -51,6 +51,7 @@ struct Failure {
     first: Instant,
     last: Instant,
     error: String,
+    is_forbidden: bool,
 }
 
 impl Watch {
@@ -93,7 +94,7 @@ impl Watch {
                 Err(error) => {
                     metrics.watch_error(self.kind);
                     tracing::warn!(kind = self.kind, %error, "a watch failed and is started again");
-                    self.note_failure(error.to_string(), Instant::now());
+                    self.note_failure(error.to_string(), is_forbidden(&error), Instant::now());
                 }
             }
         }
@@ -101,6 +102,15 @@ impl Watch {
 
     pub fn is_filled(&self) -> bool {
         locked(&self.state).is_filled
+    }
+
+    /// Whether its last try was refused for a missing right.
+    pub fn is_forbidden(&self) -> bool {
+        let is_current = |failure: &Failure| failure.last.elapsed() < MAX_BACKOFF;
+        locked(&self.state)
+            .failure
+            .as_ref()
+            .is_some_and(|failure| failure.is_forbidden && is_current(failure))
     }
 
     pub fn why_not_ready(&self, now: Instant) -> Option<String> {
@@ -113,18 +123,28 @@ impl Watch {
         self.failure_longer_than(DEAD_AFTER, now)
     }
 
-    fn note_failure(&self, error: String, now: Instant) {
+    fn note_failure(&self, error: String, is_forbidden: bool, now: Instant) {
         let failure = &mut locked(&self.state).failure;
         let first = failure.take().filter(|old| now - old.last < MAX_BACKOFF).map_or(now, |old| old.first);
-        *failure = Some(Failure { first, last: now, error });
+        *failure = Some(Failure { first, last: now, error, is_forbidden });
     }
 
     fn failure_longer_than(&self, limit: Duration, now: Instant) -> Option<String> {
         let state = locked(&self.state);
-        let Failure { first, last, error } = state.failure.as_ref()?;
+        let Failure { first, last, error, .. } = state.failure.as_ref()?;
         (now - *last < MAX_BACKOFF && *last - *first >= limit)
             .then(|| format!("the watch of {} fails: {error}", self.kind))
     }
+}
+
+fn is_forbidden(error: &watcher::Error) -> bool {
+    matches!(
+        error,
+        watcher::Error::InitialListFailed(kube::Error::Api(status))
+            | watcher::Error::WatchStartFailed(kube::Error::Api(status))
+            | watcher::Error::WatchFailed(kube::Error::Api(status))
+            | watcher::Error::WatchError(status) if status.is_forbidden()
+    )
 }
 
 #[cfg(test)]
@@ -137,7 +157,9 @@ mod tests {
         let at = |seconds| start + Duration::from_secs(seconds);
         for (every, asked, is_dead) in [(30, 601, true), (200, 601, false), (30, 700, false)] {
             let watch = Watch::new("Pod");
-            (0..=600).step_by(every).for_each(|second| watch.note_failure("refused".to_owned(), at(second)));
+            (0..=600)
+                .step_by(every)
+                .for_each(|second| watch.note_failure("refused".to_owned(), false, at(second)));
             assert_eq!(watch.why_dead(at(asked)).is_some(), is_dead, "every {every} s, asked at {asked} s");
         }
     }

@@ -8,6 +8,7 @@ mod guards;
 mod health;
 mod keys;
 mod payments;
+mod platforms;
 mod refusals;
 mod repair;
 mod rollback;
@@ -49,6 +50,7 @@ pub fn all() -> Vec<(&'static str, Case)> {
     cases.extend(settings::cases());
     cases.extend(admission::cases());
     cases.extend(chart::cases());
+    cases.extend(platforms::cases());
     cases.extend(rollback::cases());
     cases.extend(crashes::cases());
     cases

@@ -4,6 +4,7 @@ mod chart;
 
 use std::{
     env, fs,
+    net::SocketAddr,
     path::{Path, PathBuf},
     process::{Child, Command, Stdio},
     time::{Duration, Instant},
@@ -24,7 +25,7 @@ pub const PATIENCE: Duration = Duration::from_secs(60);
 
 /// The users that the API server knows, each after its token.
 const USERS: &str = "admin,admin,1,system:masters\noperator,system:serviceaccount:igra-system:igra-operator,2\n\
-    tenant,system:serviceaccount:tenant:igra-operator,4\nnobody,nobody,3\n";
+    tenant,system:serviceaccount:tenant:igra-operator,4\nlodger,system:serviceaccount:lodger:igra-operator,5\nnobody,nobody,3\n";
 
 pub struct Server {
     url: String,
@@ -70,9 +71,18 @@ pub fn programs() -> Result<PathBuf> {
 impl Server {
     /// Starts etcd and the API server, and waits until the API server is ready.
     pub async fn start(programs: &Path) -> Result<Self> {
+        Self::start_on(programs, "127.0.0.1", "10.96.0.0/16").await
+    }
+
+    /// The same on this address of loopback, and with these addresses for Services.
+    pub async fn start_on(programs: &Path, address: &str, services: &str) -> Result<Self> {
         let (etcd, peer, api) = (free_port()?.port(), free_port()?.port(), free_port()?.port());
         let folder = tempfile::tempdir()?;
-        let mut server = Self { url: format!("https://127.0.0.1:{api}"), folder, programs: Vec::new() };
+        let mut server = Self {
+            url: format!("https://{}", SocketAddr::new(address.parse()?, api)),
+            folder,
+            programs: Vec::new(),
+        };
         server.write("tokens.csv", USERS)?;
         for user in ["admin", "operator"] {
             server.write(&format!("{user}.yaml"), &kubeconfig(&server.url, user))?;
@@ -95,14 +105,17 @@ impl Server {
             &[
                 ("etcd-servers", format!("http://127.0.0.1:{etcd}")),
                 ("secure-port", api.to_string()),
-                ("bind-address", "127.0.0.1".to_owned()),
+                ("bind-address", address.to_owned()),
+                // Loopback cannot be the endpoint of a Service, and nothing here uses that of the API server.
+                ("advertise-address", address.to_owned()),
+                ("endpoint-reconciler-type", "none".to_owned()),
                 ("cert-dir", server.path("certificates")),
                 ("token-auth-file", server.path("tokens.csv")),
                 ("authorization-mode", "RBAC".to_owned()),
                 ("service-account-issuer", "https://kubernetes.default.svc".to_owned()),
                 ("service-account-key-file", server.path("account.key")),
                 ("service-account-signing-key-file", server.path("account.key")),
-                ("service-cluster-ip-range", "10.96.0.0/16".to_owned()),
+                ("service-cluster-ip-range", services.to_owned()),
             ],
         )?;
         server.wait_until_ready().await?;

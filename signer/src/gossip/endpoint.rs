@@ -3,7 +3,7 @@
 use std::{
     collections::{BTreeMap, BTreeSet},
     fmt,
-    net::SocketAddr,
+    net::{Ipv4Addr, Ipv6Addr, SocketAddr},
     time::Duration,
 };
 
@@ -12,7 +12,7 @@ use iroh::{
     Endpoint, EndpointId, SecretKey,
     address_lookup::memory::MemoryLookup,
     endpoint::{
-        AfterHandshakeOutcome, Connection, EndpointHooks, IdleTimeout, QuicTransportConfig, VarInt,
+        AfterHandshakeOutcome, BindOpts, Connection, EndpointHooks, IdleTimeout, QuicTransportConfig, VarInt,
         presets::Minimal,
     },
 };
@@ -44,17 +44,21 @@ pub(super) fn ids(
     peers.iter().map(id).collect()
 }
 
-/// Binds the UDP socket.
+/// Binds the UDP socket. `[::]` takes IPv4 too, as it does for TCP.
 pub(super) async fn bind(
     listen: SocketAddr,
     secret: &[u8; 32],
     admission: Admission,
     lookup: &MemoryLookup,
 ) -> Result<Endpoint, GossipError> {
-    Endpoint::builder(Minimal)
-        .secret_key(SecretKey::from_bytes(secret))
-        .clear_ip_transports()
-        .bind_addr(listen)
+    let builder = Endpoint::builder(Minimal).secret_key(SecretKey::from_bytes(secret)).clear_ip_transports();
+    let mut builder = builder.bind_addr(listen);
+    if listen.ip() == Ipv6Addr::UNSPECIFIED {
+        let also = SocketAddr::from((Ipv4Addr::UNSPECIFIED, listen.port()));
+        let if_possible = BindOpts::default().set_is_required(false);
+        builder = builder.and_then(|builder| builder.bind_addr_with_opts(also, if_possible));
+    }
+    builder
         .map_err(|source| GossipError::Address { listen, source })?
         .address_lookup(lookup.clone())
         .hooks(admission)

@@ -130,6 +130,25 @@ async fn each_of_three_hears_each_other() {
 }
 
 #[tokio::test]
+async fn a_member_that_listens_on_all_of_ipv6_talks_to_members_of_both_families() {
+    let (places, mut nodes) = (Places::default(), Vec::new());
+    for (me, listen) in (0..).zip(["[::]:0", "[::1]:0", "127.0.0.1:0"]) {
+        // Only the first one dials, so that all traffic goes to loopback.
+        let resolver = if me == 0 { places.resolver() } else { knows_nobody() };
+        let settings = Settings { listen: listen.parse().unwrap(), ..settings(me, 3, resolver) };
+        nodes.push(start(me, settings, &places).await);
+    }
+
+    for other in [1, 2] {
+        nodes[0].send(To::Member(MemberIndex(other)), b"question");
+        nodes[usize::from(other)].hears(b"question").await;
+        nodes[usize::from(other)].send(To::Member(MemberIndex(0)), &[other]);
+        nodes[0].hears(&[other]).await;
+    }
+    stop(nodes).await;
+}
+
+#[tokio::test]
 async fn a_message_to_one_is_heard_by_that_one_alone() {
     let (mut nodes, _places) = group(3, false).await;
     nodes[0].send(To::Member(MemberIndex(1)), b"for one");
