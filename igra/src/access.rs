@@ -30,11 +30,15 @@ impl Access {
         Ok(Self { folder: configuration()?.join(folder) })
     }
 
-    /// Makes what is missing.
-    pub fn make(&self, network: Network) -> Result<()> {
+    /// Makes what is missing, also an administrator's token for each of these members.
+    pub fn make(&self, network: Network, administered: &[&str]) -> Result<()> {
         fs::create_dir_all(&self.folder)
             .with_context(|| format!("could not make {}", self.folder.display()))?;
-        for name in [TOKEN, HALT_TOKEN] {
+        for name in [TOKEN, HALT_TOKEN]
+            .map(str::to_owned)
+            .into_iter()
+            .chain(administered.iter().map(|member| admin_file(member)))
+        {
             let file = self.folder.join(name);
             if !file.exists() {
                 write_new(&file, &new_token())?;
@@ -49,7 +53,7 @@ impl Access {
 
     /// The token with which this person sends payments and reads the group's state.
     pub fn token(&self) -> Result<Zeroizing<String>> {
-        self.read(TOKEN, "submit,read")
+        self.read(TOKEN, "")
     }
 
     /// The same for a group whose API may be open. Fails if the folder has neither a token nor a key.
@@ -60,7 +64,16 @@ impl Access {
 
     /// The token that halts signers, and does nothing else.
     pub fn halt_token(&self) -> Result<Zeroizing<String>> {
-        self.read(HALT_TOKEN, "halt")
+        self.read(HALT_TOKEN, "")
+    }
+
+    /// The token for orders to one member. Each member has its own, because a member could use what it is shown.
+    pub fn admin_token(&self, member: &str) -> Result<Zeroizing<String>> {
+        self.read(&admin_file(member), " --admin")
+    }
+
+    pub fn admin_token_made(&self, member: &str) -> Option<std::time::SystemTime> {
+        fs::metadata(self.folder.join(admin_file(member))).ok()?.modified().ok()
     }
 
     /// The key with which this person approves payments, if there is one.
@@ -72,18 +85,22 @@ impl Access {
         Ok(Some(ApproverKey::read(ApproverScheme::Schnorr, &file)?))
     }
 
-    fn read(&self, name: &str, roles: &str) -> Result<Zeroizing<String>> {
+    fn read(&self, name: &str, flag: &str) -> Result<Zeroizing<String>> {
         let file = self.folder.join(name);
         match fs::read(&file).map(Zeroizing::new) {
             Ok(bytes) => Ok(Zeroizing::new(igra_config::text::decode(&bytes).trim().to_owned())),
             Err(error) if error.kind() == ErrorKind::NotFound => bail!(
-                "you have no token for this group on this machine: {} is not there. Whoever runs the group can make one \
-                 with `igra-signer token --name YOU --role {roles}`, and add its entry to the Secret with the tokens",
+                "you have no token for this on this machine: {} is not there. `igra access{flag}` makes it, and prints \
+                 a card that the person who runs the group gives to `igra token add{flag}`",
                 file.display()
             ),
             Err(error) => Err(error).with_context(|| format!("could not read {}", file.display())),
         }
     }
+}
+
+fn admin_file(member: &str) -> String {
+    format!("admin-{member}.token")
 }
 
 /// `IGRA_HOME`, or `igra` in the user's configuration folder.

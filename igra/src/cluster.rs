@@ -1,6 +1,6 @@
 //! Connects to the cluster of the kubeconfig, and finds the group that a command is about.
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, anyhow, bail};
 use clap::Args;
 use igra_crds::{GroupPolicy, SignerGroup};
 use k8s_openapi::api::core::v1::Namespace;
@@ -11,14 +11,25 @@ use kube::{
 };
 use serde_json::json;
 
+/// The name of a group, as the first argument or after `--group`.
+#[derive(Args, Clone, Debug)]
+pub struct GroupName {
+    /// The group; `init` and `join` also name its namespace so [default: the only one]
+    #[arg(value_name = "GROUP")]
+    first: Option<String>,
+    /// The same as an option
+    #[arg(long, value_name = "NAME", conflicts_with = "first")]
+    group: Option<String>,
+}
+
 /// Where the group is.
 #[derive(Args, Clone, Debug)]
 pub struct Target {
     /// The group's namespace [default: the one that has the group]
-    #[arg(short, long, value_name = "NAMESPACE")]
+    #[arg(short, long, value_name = "NAMESPACE", global = true)]
     pub namespace: Option<String>,
     /// The context of the kubeconfig [default: the current one]
-    #[arg(long, value_name = "NAME")]
+    #[arg(long, value_name = "NAME", global = true)]
     context: Option<String>,
 }
 
@@ -27,6 +38,17 @@ pub struct Target {
 pub struct Cluster {
     pub client: Client,
     pub namespace: String,
+}
+
+impl GroupName {
+    pub fn given(&self) -> Option<&str> {
+        self.first.as_deref().or(self.group.as_deref())
+    }
+
+    /// For commands that make the group.
+    pub fn required(&self) -> Result<String> {
+        self.given().map(str::to_owned).context("the group needs a name, for example: treasury")
+    }
 }
 
 impl Target {
@@ -38,22 +60,21 @@ impl Target {
         Ok(cluster)
     }
 
-    /// Finds a group by its name, or the only group that there is. If no namespace is given, looks first in the one of
-    /// the kubeconfig, and then in all.
+    /// Finds a group by its name, or the only group that there is. If no namespace is given, looks in the one of the
+    /// kubeconfig, then in all, and then in the one with the group's name. A person may lack the right for some of them.
     pub async fn group(&self, name: Option<&str>) -> Result<(Cluster, SignerGroup)> {
         let (client, default) = self.client().await?;
         let namespace = self.namespace.clone().unwrap_or(default);
         let cluster = Cluster { client: client.clone(), namespace };
-        cluster.check_definitions().await?;
-        let list = name.map_or_else(ListParams::default, |name| {
-            ListParams::default().fields(&format!("metadata.name={name}"))
-        });
-        let mut found = cluster.groups().list(&list).await?.items;
-        if found.is_empty() && self.namespace.is_none() {
-            // Not everybody may look into all namespaces.
-            found =
-                Api::<SignerGroup>::all(client).list(&list).await.map(|all| all.items).unwrap_or_default();
+        let mut places = vec![cluster.groups()];
+        if self.namespace.is_none() {
+            places.push(Api::all(client.clone()));
+            places.extend(name.map(|name| Api::namespaced(client, name)));
         }
+        let found = first_groups(&places, name).await.map_err(|error| match &self.namespace {
+            None if is_forbidden(&error) => error.context("could not find the group without --namespace"),
+            _ => error,
+        })?;
         let place = |group: &SignerGroup| {
             format!("{} in namespace {}", group.name_any(), group.namespace().unwrap_or_default())
         };
@@ -109,8 +130,12 @@ impl Cluster {
     /// signers are. Returns whether it is new.
     pub async fn make_namespace(&self) -> Result<bool> {
         let api: Api<Namespace> = Api::all(self.client.clone());
-        if api.get_opt(&self.namespace).await?.is_some() {
-            return Ok(false);
+        match api.get_opt(&self.namespace).await {
+            Ok(None) => {}
+            Ok(Some(_)) => return Ok(false),
+            // A person whose rights are all inside of the namespace has got it from somebody else.
+            Err(kube::Error::Api(status)) if status.is_forbidden() => return Ok(false),
+            Err(error) => return Err(error.into()),
         }
         let namespace = serde_json::from_value(json!({
             "metadata": {
@@ -124,15 +149,45 @@ impl Cluster {
         Ok(true)
     }
 
+    /// Whether the cluster is OpenShift, which chooses the user of each pod.
+    pub async fn assigns_users(&self) -> Result<bool> {
+        let known = self.client.list_api_groups().await.context("could not list the cluster's APIs")?;
+        Ok(known.groups.iter().any(|group| group.name == "security.openshift.io"))
+    }
+
     /// Fails with advice if the operator was never installed.
     async fn check_definitions(&self) -> Result<()> {
         let listed = self.groups().list_metadata(&ListParams::default().limit(1)).await;
-        let is_unknown = matches!(&listed, Err(kube::Error::Api(status)) if status.is_not_found());
-        ensure!(
-            !is_unknown,
+        listed.map(drop).map_err(listing_failed)
+    }
+}
+
+/// The groups of the first place that has any. Fails if there are none, and the first place is closed to this person.
+async fn first_groups(places: &[Api<SignerGroup>], name: Option<&str>) -> Result<Vec<SignerGroup>> {
+    let list = name.map_or_else(ListParams::default, |name| {
+        ListParams::default().fields(&format!("metadata.name={name}"))
+    });
+    let mut first = None;
+    for place in places {
+        match place.list(&list).await.map(|found| found.items).map_err(listing_failed) {
+            Ok(found) if !found.is_empty() => return Ok(found),
+            Err(error) if !is_forbidden(&error) => return Err(error),
+            nothing => first = first.or(Some(nothing)),
+        }
+    }
+    first.unwrap_or(Ok(Vec::new()))
+}
+
+fn listing_failed(error: kube::Error) -> anyhow::Error {
+    match error {
+        kube::Error::Api(status) if status.is_not_found() => anyhow!(
             "this cluster does not know SignerGroups, so install the operator first: \
              helm upgrade --install igra charts/igra-operator --namespace igra-system --create-namespace"
-        );
-        listed.map(drop).context("could not list the groups")
+        ),
+        error => anyhow::Error::new(error).context("could not list the groups"),
     }
+}
+
+fn is_forbidden(error: &anyhow::Error) -> bool {
+    matches!(error.downcast_ref(), Some(kube::Error::Api(status)) if status.is_forbidden())
 }

@@ -14,6 +14,6 @@ pub fn ask(question: &str, yes: bool) -> Result<()> {
     std::io::stderr().flush()?;
     let mut answer = String::new();
     std::io::stdin().lock().read_line(&mut answer)?;
-    ensure!(matches!(answer.trim(), "y" | "Y" | "yes"), "nothing was signed");
+    ensure!(matches!(answer.trim(), "y" | "Y" | "yes"), "nothing was done");
     Ok(())
 }

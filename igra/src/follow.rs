@@ -3,6 +3,7 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, bail};
+use igra_config::text::visible;
 use igra_core::SessionState;
 use igra_events::Request;
 use igra_group::{Network, Sompi};
@@ -67,6 +68,8 @@ pub struct Denial {
 
 #[derive(Clone, Debug, Deserialize, Serialize)]
 pub struct Explanation {
+    #[serde(default)]
+    pub reason: String,
     pub text: String,
 }
 
@@ -81,6 +84,16 @@ impl Event {
     /// Why the payment is where it is.
     pub fn why(&self) -> &str {
         self.explanation.as_ref().map_or("", |explanation| &explanation.text)
+    }
+
+    /// Id, amount, recipient and memo in one line.
+    pub fn summary(&self) -> String {
+        let amount =
+            self.amount_sompi.as_deref().and_then(|text| text.parse().ok()).map(Sompi).unwrap_or_default();
+        let memo = self.memo.as_deref().filter(|memo| !memo.is_empty());
+        let memo = memo.map(|memo| format!(" ({memo})")).unwrap_or_default();
+        let id = self.id.as_deref().map(|id| format!("{id}: ")).unwrap_or_default();
+        visible(&format!("{id}{amount} to {}{memo}", self.recipient.as_deref().unwrap_or("?"))).to_string()
     }
 
     pub fn fee(&self) -> Option<Sompi> {

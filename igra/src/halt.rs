@@ -2,20 +2,27 @@
 
 use anyhow::{Result, bail};
 use clap::Args;
+use kube::ResourceExt;
 use serde_json::{Value, json};
 
-use crate::{access::Access, cluster::Target, progress::Progress, request::Wallet, signer::Signer};
+use crate::{
+    cluster::{GroupName, Target},
+    in_words,
+    progress::Progress,
+    reach::Reached,
+    signer::Signer,
+};
 
 pub const EXAMPLES: &str = "Examples:
   igra halt --reason \"anna: the desk's laptop was stolen\"
 
-A halted member signs nothing more, even after a restart. Payments that were signed before may still go through. To go on,
-run this in the pod of each member: igra-signer halt clear --reason TEXT";
+A halted member signs nothing more, even after a restart. Payments that were signed before may still go through. `igra resume` lets
+the members go on.";
 
 #[derive(Args, Debug)]
 pub struct Halt {
-    /// The group [default: the only one]
-    group: Option<String>,
+    #[command(flatten)]
+    group: GroupName,
     /// Why, beginning with your name
     #[arg(long, value_name = "TEXT")]
     reason: String,
@@ -25,36 +32,31 @@ pub struct Halt {
 
 impl Halt {
     pub async fn run(self) -> Result<()> {
-        let (cluster, group) = self.target.group(self.group.as_deref()).await?;
-        let name = group.metadata.name.clone().unwrap_or_default();
-        let token = Access::to(&name, Wallet::of(&group)?.group)?.halt_token()?;
-        let progress = Progress::new();
-        let local = group.spec.members.iter().filter(|member| member.local.is_some());
-        let asked = local.map(async |member| {
-            // Also members that are not ready, because they may still sign.
-            let mut signer = Signer::of(&cluster, &group, &member.name, &token);
-            (&member.name, signer.post::<Value>("/v1/halt", &json!({"reason": self.reason})).await)
+        let (cluster, group) = self.target.group(self.group.given()).await?;
+        let (reached, progress) = (Reached::of(cluster, group)?, Progress::new());
+        let token = reached.access.halt_token()?;
+        let asked = reached.local().into_iter().map(async |member| {
+            let mut signer = Signer::of(&reached.cluster, &reached.group, member, &token);
+            (member, signer.post::<Value>("/v1/halt", &json!({"reason": self.reason})).await)
         });
         let mut running = Vec::new();
         for (member, halted) in futures::future::join_all(asked).await {
             match halted {
                 Ok(_) => progress.done(format!("{member} is halted")),
                 Err(error) => {
-                    progress.warn(format!("{member}: {error:#}"));
-                    running.push(member.as_str());
+                    progress.warn(format!("{member}: {}", in_words(&error)));
+                    running.push(member);
                 }
             }
         }
-        for member in group.spec.members.iter().filter(|member| member.remote.is_some()) {
-            progress
-                .warn(format!("{} runs in another cluster and is not halted: tell its owner", member.name));
-        }
+        reached.warn_of_remote_members(&progress, "is not halted");
         if !running.is_empty() {
             bail!(
-                "{} may still sign. To stop every member in any case: kubectl patch signergroup {name} -n {} --type merge \
+                "{} may still sign. To stop every member in any case: kubectl patch signergroup {} -n {} --type merge \
                  --patch '{{\"spec\": {{\"suspend\": true}}}}'",
                 running.join(", "),
-                cluster.namespace
+                reached.group.name_any(),
+                reached.cluster.namespace
             );
         }
         Ok(())

@@ -1,10 +1,10 @@
 //! `igra init`: makes a group, from an empty namespace to signers that are ready.
 
-use std::{path::PathBuf, time::Duration};
+use std::{collections::BTreeMap, path::PathBuf, time::Duration};
 
 use anyhow::{Context, Result, ensure};
 use clap::Args;
-use igra_config::{HostPort, Role, TokenEntry, TokenHash};
+use igra_config::{HostPort, TokenHash};
 use igra_crds::{GroupPolicy, SignerGroup, TOKENS_FILE};
 use igra_group::{Depths, Group, Member, MemberKey, Network, SignatureScheme};
 use igra_keys::{ApproverKey, Entry, PublicWallet};
@@ -16,7 +16,8 @@ use serde_json::{Value, json};
 use crate::{
     Output,
     access::Access,
-    cluster::{Cluster, Target},
+    card::{Card, person},
+    cluster::{Cluster, GroupName, Target},
     keys::{self, KeyPlaces, secret_name},
     members::{self, Joined, KeysAre},
     passphrase::Passphrase,
@@ -41,8 +42,13 @@ const FIRST_DAY_KAS: &str = "1000";
 
 #[derive(Args, Debug)]
 pub struct Init {
-    /// The group's name, also that of its namespace if --namespace is not given
+    #[command(flatten)]
+    group: GroupName,
+    #[arg(skip)]
     name: String,
+    /// Whether the cluster chooses the user of each pod.
+    #[arg(skip)]
+    has_assigned_users: bool,
     /// The Kaspa network: mainnet, testnet-10, devnet or simnet
     #[arg(long, value_name = "NETWORK")]
     network: Network,
@@ -78,6 +84,9 @@ pub struct Init {
     /// Give each local member a Service for members in other clusters. A NodePort gets the port of its entry's address
     #[arg(long, value_name = "TYPE", value_parser = ["LoadBalancer", "NodePort"])]
     expose: Option<String>,
+    /// An annotation for these Services, for example the kind of a cloud's load balancer; repeat it for more
+    #[arg(long, value_name = "KEY=VALUE", requires = "expose", value_parser = annotation)]
+    expose_annotation: Vec<(String, String)>,
     #[command(flatten)]
     target: Target,
     /// How long to wait until the group is ready, counted anew while members advance in reading the chain; 0s does not wait
@@ -88,10 +97,12 @@ pub struct Init {
 }
 
 impl Init {
-    pub async fn run(self) -> Result<()> {
+    pub async fn run(mut self) -> Result<()> {
+        self.name = self.group.required()?;
         self.check()?;
         let progress = Progress::new();
         let cluster = self.target.connect(&self.name).await?;
+        self.has_assigned_users = cluster.assigns_users().await?;
         let places = KeyPlaces {
             cluster: &cluster,
             group: &self.name,
@@ -143,7 +154,7 @@ impl Init {
 
     /// Makes the tokens and the policy. Both outlive a group, so those of an earlier one may be there.
     async fn give_access(&self, cluster: &Cluster, access: &Access, progress: &Progress) -> Result<()> {
-        access.make(self.network)?;
+        access.make(self.network, &[])?;
         let (name, namespace) = (self.tokens_name(), &cluster.namespace);
         if !create(&cluster.api(), &self.tokens(access)?).await? {
             let file = cluster
@@ -266,19 +277,7 @@ false => progress.warn(format!("the group uses a policy that was there already. 
 
     /// The Secret with the hashes of this person's tokens.
     fn tokens(&self, access: &Access) -> Result<Secret> {
-        let entry = |name: String, token: &str, roles: &[Role]| TokenEntry {
-            name,
-            member: None,
-            hash: TokenHash::of(token.as_bytes()),
-            roles: roles.to_vec(),
-            in_clear: false,
-        };
-        let name = self.approver_name();
-        let stop = format!("{name}-halt");
-        let tokens = [
-            entry(name, &access.token()?, &[Role::Submit, Role::Read]),
-            entry(stop, &access.halt_token()?, &[Role::Halt]),
-        ];
+        let tokens = Card::of(self.approver_name(), String::new(), access, &[])?.entries();
         let file = serde_yaml::to_string(&json!({"tokens": tokens}))?;
         object(json!({
             "metadata": {"name": self.tokens_name()},
@@ -340,7 +339,11 @@ false => progress.warn(format!("the group uses a policy that was there already. 
             spec["storage"]["storageClassName"] = class.as_str().into();
         }
         if let Some(type_) = &self.expose {
-            spec["gossip"] = json!({"expose": {"type": type_}});
+            let annotations = BTreeMap::from_iter(self.expose_annotation.iter().cloned());
+            spec["gossip"] = json!({"expose": {"type": type_, "annotations": annotations}});
+        }
+        if self.has_assigned_users {
+            spec["pod"] = json!({"securityContext": {}});
         }
         if self.network == Network::Simnet {
             // A node on simnet makes blocks only when it is asked to.
@@ -350,17 +353,7 @@ false => progress.warn(format!("the group uses a policy that was there already. 
     }
 
     fn approver_name(&self) -> String {
-        let login = std::env::var("USER").unwrap_or_default();
-        let name: String = self
-            .approver
-            .clone()
-            .unwrap_or(login)
-            .to_lowercase()
-            .chars()
-            .filter(|letter| letter.is_ascii_lowercase() || letter.is_ascii_digit() || *letter == '-')
-            .collect();
-        let name = name.trim_matches('-');
-        if name.is_empty() { "owner".to_owned() } else { name.to_owned() }
+        person(self.approver.as_deref())
     }
 
     /// Waits until the group is ready, compares its address with the one that was computed here, and says what to do
@@ -414,6 +407,11 @@ Next:
         );
         Ok(())
     }
+}
+
+fn annotation(text: &str) -> Result<(String, String), &'static str> {
+    let (key, value) = text.split_once('=').ok_or("it is KEY=VALUE")?;
+    Ok((key.to_owned(), value.to_owned()))
 }
 
 /// Turns JSON into an object. A field that is misspelled here would be found by a test on a real API server.

@@ -9,7 +9,7 @@ use igra_group::Network;
 use igra_keys::{Entry, kaspawallet::FromKaspawallet};
 
 use crate::{
-    cluster::Target,
+    cluster::{GroupName, Target},
     keys::{KeyPlaces, member_name},
     members,
     passphrase::Passphrase,
@@ -26,8 +26,8 @@ Move the backup offline after `igra init`, which adds all entries to it.";
 
 #[derive(Args, Debug)]
 pub struct Join {
-    /// The group's name, also that of its namespace if --namespace is not given
-    group: String,
+    #[command(flatten)]
+    group: GroupName,
     /// The member's name
     #[arg(long, value_name = "NAME", value_parser = member_name)]
     member: String,
@@ -50,13 +50,13 @@ pub struct Join {
 
 impl Join {
     pub async fn run(self) -> Result<()> {
-        let name = &self.member;
+        let (group, name) = (self.group.required()?, &self.member);
         let progress = Progress::new();
-        let cluster = self.target.connect(&self.group).await?;
+        let cluster = self.target.connect(&group).await?;
         cluster.make_namespace().await?;
         let places = KeyPlaces {
             cluster: &cluster,
-            group: &self.group,
+            group: &group,
             network: self.network,
             folder: &self.backup,
             passphrase: &self.passphrase,

@@ -10,6 +10,10 @@ extern crate anstream;
 
 mod access;
 mod approve;
+mod audit;
+mod budget;
+mod cancel;
+mod card;
 mod cluster;
 mod confirm;
 mod desk;
@@ -26,21 +30,28 @@ mod passphrase;
 mod pay;
 mod payouts;
 mod progress;
+mod reach;
 mod ready;
 mod request;
 mod restore;
+mod resume;
 mod rules;
 mod signer;
 mod status;
+mod token;
+mod why;
 
 use std::process::ExitCode;
 
 use clap::{CommandFactory, Parser, Subcommand, ValueEnum};
 use clap_complete::{Shell, generate};
 
+/// The end of an error about a missing right in Kubernetes.
+const RIGHTS: &str = "docs/reference/people.md lists the rights of each role";
+
 /// Make groups of signers on Kubernetes, look at them, and pay from them.
 #[derive(Debug, Parser)]
-#[command(name = "igra", version, arg_required_else_help = true)]
+#[command(name = "igra", version = igra_version::VERSION, arg_required_else_help = true)]
 struct Cli {
     #[command(subcommand)]
     command: Command,
@@ -69,6 +80,27 @@ enum Command {
     /// Stop all payments now, at every member of this cluster.
     #[command(after_help = halt::EXAMPLES)]
     Halt(halt::Halt),
+    /// Let the halted members of this cluster go on.
+    #[command(after_help = resume::EXAMPLES)]
+    Resume(resume::Resume),
+    /// Say what a payment waits for.
+    #[command(after_help = why::EXAMPLES)]
+    Why(why::Why),
+    /// Ask the members of this cluster never to make a payment.
+    #[command(after_help = cancel::EXAMPLES)]
+    Cancel(cancel::Cancel),
+    /// Show how much the group may still pay.
+    #[command(after_help = budget::EXAMPLES)]
+    Budget(budget::Budget),
+    /// Show a member's audit log.
+    #[command(after_help = audit::EXAMPLES)]
+    Audit(audit::Audit),
+    /// Make your tokens and your approver key for a group that exists.
+    #[command(after_help = card::EXAMPLES)]
+    Access(card::NewCard),
+    /// List, add and remove the tokens of people and programs.
+    #[command(after_help = token::EXAMPLES)]
+    Token(token::Token),
     /// Print a script with which a shell completes these commands.
     Completions { shell: Shell },
 }
@@ -93,6 +125,13 @@ fn main() -> ExitCode {
         Command::Pay(pay) => block_on(pay.run()),
         Command::Approve(approve) => block_on(approve.run()),
         Command::Halt(halt) => block_on(halt.run()),
+        Command::Resume(resume) => block_on(resume.run()),
+        Command::Why(why) => block_on(why.run()),
+        Command::Cancel(cancel) => block_on(cancel.run()),
+        Command::Budget(budget) => block_on(budget.run()),
+        Command::Audit(audit) => block_on(audit.run()),
+        Command::Access(card) => block_on(card.run()),
+        Command::Token(token) => block_on(token.run()),
         Command::Completions { shell } => {
             let mut script = Vec::new();
             generate(shell, &mut Cli::command(), "igra", &mut script);
@@ -114,7 +153,12 @@ fn in_words(error: &anyhow::Error) -> String {
     let mut words = Vec::new();
     for cause in error.chain() {
         if let Some(kube::Error::Api(status)) = cause.downcast_ref() {
-            words.push(status.message.clone());
+            let is_about_rights = status.is_forbidden() && status.message.contains(" cannot ");
+            words.push(if is_about_rights {
+                format!("{} ({RIGHTS})", status.message)
+            } else {
+                status.message.clone()
+            });
             break;
         }
         words.push(cause.to_string());
@@ -133,5 +177,16 @@ mod tests {
     #[test]
     fn the_command_line_is_consistent() {
         Cli::command().debug_assert();
+    }
+
+    #[test]
+    fn every_command_takes_the_group_as_an_option() {
+        for command in Cli::command().get_subcommands().filter(|command| command.get_name() != "completions")
+        {
+            assert!(
+                command.get_arguments().any(|argument| argument.get_long() == Some("group")),
+                "{command}"
+            );
+        }
     }
 }

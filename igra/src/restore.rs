@@ -25,6 +25,9 @@ pub struct Restore {
     /// The backup of one member
     #[arg(value_name = "FILE")]
     backup: PathBuf,
+    /// Refuse a backup of another group
+    #[arg(long, value_name = "NAME")]
+    group: Option<String>,
     /// Print the Secret, with the keys in clear, instead of making it in the cluster
     #[arg(long)]
     print: bool,
@@ -40,6 +43,11 @@ pub struct Restore {
 impl Restore {
     pub async fn run(self) -> Result<()> {
         let backup = Backup::read(&self.backup)?;
+        ensure!(
+            self.group.as_ref().is_none_or(|group| *group == backup.group),
+            "the backup is of the group {}",
+            backup.group
+        );
         let secrets =
             keys::open(&backup, &self.passphrase).with_context(|| self.backup.display().to_string())?;
         let name = secret_name(&backup.group, &backup.member);

@@ -1,8 +1,12 @@
 //! Calls the API of a signer: through the API server of its cluster, as `kubectl port-forward` does, or at its URL.
 
-use std::{fmt, str::FromStr, time::Duration};
+use std::{
+    fmt,
+    str::FromStr,
+    time::{Duration, SystemTime},
+};
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, anyhow, bail, ensure};
 use http_body_util::{BodyExt, Limited};
 use hyper::{
     Method, Request, StatusCode, Uri,
@@ -23,12 +27,14 @@ use tokio::{
 };
 use zeroize::Zeroizing;
 
-use crate::cluster::Cluster;
+use crate::{cluster::Cluster, progress::Progress};
 
 /// For one call, until its whole answer is there.
 const PATIENCE: Duration = Duration::from_secs(15);
 /// How often one call waits a second for the signer's rate limit.
 const MAX_PAUSES: usize = 3;
+/// Kubernetes brings a changed Secret into the pods within this time.
+const TOKENS_ARRIVE: Duration = Duration::from_secs(150);
 const MAX_ANSWER_BYTES: usize = 8 * 1024 * 1024;
 
 /// The signer of one member.
@@ -37,6 +43,8 @@ pub struct Signer {
     route: Route,
     token: Option<Zeroizing<String>>,
     connection: Option<Connection>,
+    /// Until then the signer may not know the token yet.
+    token_is_new_until: Option<SystemTime>,
 }
 
 /// The host and the port of a signer's API.
@@ -165,12 +173,29 @@ impl Signer {
     pub fn of(cluster: &Cluster, group: &SignerGroup, member: &str, token: &Zeroizing<String>) -> Self {
         let (pods, pod) = (Box::new(cluster.api()), format!("{}-{member}-0", group.name_any()));
         let route = Route::Pod { pods, pod, port: group.spec.api.port };
-        Self { member: member.to_owned(), route, token: Some(token.clone()), connection: None }
+        Self {
+            member: member.to_owned(),
+            route,
+            token: Some(token.clone()),
+            connection: None,
+            token_is_new_until: None,
+        }
     }
 
     /// It is called by its URL until it has told its name.
     pub fn at(url: &Url, token: Option<Zeroizing<String>>) -> Self {
-        Self { member: url.0.clone(), route: Route::Direct(url.clone()), token, connection: None }
+        Self {
+            member: url.0.clone(),
+            route: Route::Direct(url.clone()),
+            token,
+            connection: None,
+            token_is_new_until: None,
+        }
+    }
+
+    /// Makes calls wait until the signer knows a token that was made at this time.
+    pub fn with_token_of(self, made: Option<SystemTime>) -> Self {
+        Self { token_is_new_until: made.map(|made| made + TOKENS_ARRIVE), ..self }
     }
 
     pub async fn get<T: DeserializeOwned>(&mut self, path: &str) -> Result<T> {
@@ -220,6 +245,13 @@ impl Signer {
             Err(_) if had_connection => self.try_once(&method, path, body.clone()).await,
             answer => answer,
         };
+        if self.awaits_token(&answer) {
+            Progress::new().warn(format!("waiting until {} knows your new token", self.member));
+        }
+        while self.awaits_token(&answer) {
+            tokio::time::sleep(Duration::from_secs(2)).await;
+            answer = self.try_once(&method, path, body.clone()).await;
+        }
         for _ in 0..MAX_PAUSES {
             if matches!(answer, Ok((StatusCode::TOO_MANY_REQUESTS, _))) {
                 tokio::time::sleep(Duration::from_secs(1)).await;
@@ -232,9 +264,17 @@ impl Signer {
             let mut refused: Refused = serde_json::from_slice(&text)
                 .with_context(|| format!("the signer of {} answers {status}", self.member))?;
             refused.status = status.as_u16();
+            if status == StatusCode::UNAUTHORIZED && matches!(self.route, Route::Pod { .. }) {
+                refused.message += ". A token works about a minute after `igra token add`";
+            }
             return Err(refused.into());
         }
         serde_json::from_slice(&text).context("could not read the signer's answer: is it of another version?")
+    }
+
+    fn awaits_token(&self, answer: &Result<(StatusCode, Vec<u8>)>) -> bool {
+        matches!(answer, Ok((StatusCode::UNAUTHORIZED, _)))
+            && self.token_is_new_until > Some(SystemTime::now())
     }
 
     async fn try_once(
@@ -267,7 +307,7 @@ impl Signer {
             let answer = connection.sender.send_request(request).await?;
             let status = answer.status();
             let text = Limited::new(answer.into_body(), MAX_ANSWER_BYTES).collect().await;
-            let text = text.map_err(|error| anyhow::anyhow!("{error}"))?.to_bytes().to_vec();
+            let text = text.map_err(|error| anyhow!("{error}"))?.to_bytes().to_vec();
             anyhow::Ok((connection, status, text))
         };
         let (connection, status, text) = timeout(PATIENCE, exchange).await.context("no answer in time")??;

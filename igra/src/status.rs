@@ -11,12 +11,11 @@ use serde_json::{Value, json};
 
 use crate::{
     Output,
-    access::Access,
-    cluster::{Cluster, Target},
+    cluster::{Cluster, GroupName, Target},
     follow::{Event, open_events},
+    reach::Reached,
     ready::condition,
-    request::Wallet,
-    signer::{Signer, first_answer},
+    signer::first_answer,
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -33,8 +32,8 @@ const MAX_PAGES: usize = 100;
 
 #[derive(Args, Debug)]
 pub struct Status {
-    /// The group [default: the only one]
-    group: Option<String>,
+    #[command(flatten)]
+    group: GroupName,
     #[command(flatten)]
     target: Target,
     #[arg(long, value_enum, default_value_t)]
@@ -69,7 +68,7 @@ struct Inside {
 
 impl Status {
     pub async fn run(self) -> Result<()> {
-        let (cluster, group) = self.target.group(self.group.as_deref()).await?;
+        let (cluster, group) = self.target.group(self.group.given()).await?;
         let inside = look_inside(&cluster, &group).await;
         let status = group.status.clone().unwrap_or_default();
         if has_unseen_change(&cluster, &group).await {
@@ -105,15 +104,7 @@ async fn has_unseen_change(cluster: &Cluster, group: &SignerGroup) -> bool {
 }
 
 async fn look_inside(cluster: &Cluster, group: &SignerGroup) -> Result<Inside> {
-    let name = group.metadata.name.clone().unwrap_or_default();
-    let token = Access::to(&name, Wallet::of(group)?.group)?.token()?;
-    // A halted member is not ready, and still knows the money and the payments.
-    let mut members: Vec<&MemberStatus> = group.status.iter().flat_map(|status| &status.members).collect();
-    members.sort_by_key(|member| !member.ready);
-    let signers = &mut members
-        .iter()
-        .map(|member| Signer::of(cluster, group, &member.name, &token))
-        .collect::<Vec<_>>();
+    let signers = &mut Reached::of(cluster.clone(), group.clone())?.readers(&[])?;
     let seen = first_answer(signers, "/v1/group").await?;
     let mut keys = Vec::new();
     let saw_all = open_events(signers, MAX_PAGES, |event| {
@@ -203,16 +194,7 @@ fn print_payments(Inside { waiting, more, .. }: &Inside) {
     }
     println!("\nPayments that wait:");
     for event in waiting {
-        let amount =
-            event.amount_sompi.as_deref().and_then(|text| text.parse().ok()).map(Sompi).unwrap_or_default();
-        let memo = event.memo.as_deref().filter(|memo| !memo.is_empty());
-        let memo = memo.map(|memo| format!(" ({})", visible(memo))).unwrap_or_default();
-        let id = event.id.as_deref().map(|id| format!("{}: ", visible(id))).unwrap_or_default();
-        println!(
-            "- {id}{amount} to {}{memo}\n  {}",
-            event.recipient.as_deref().unwrap_or("?"),
-            visible(event.why())
-        );
+        println!("- {}\n  {}", event.summary(), visible(event.why()));
     }
     if *more {
         println!("There may be more than these: the group's web page counts all.");

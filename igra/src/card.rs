@@ -1,0 +1,107 @@
+//! `igra access`: makes a person's tokens and approver key, and prints the card with which the group lets them in.
+
+use std::collections::BTreeMap;
+
+use anyhow::{Context, Result};
+use clap::Args;
+use igra_config::{Role, TokenEntry, TokenHash};
+use serde::{Deserialize, Serialize};
+
+use crate::{access::Access, progress::Progress, reach::Reach};
+
+pub const EXAMPLES: &str = "Examples:
+  igra access --name bo > bo.yaml
+  igra access --admin | igra token add --admin -
+
+Your tokens and your approver key are made in ~/.config/igra, unless they are there, and never leave this machine. The
+printed card has no secret. Give it to the person who runs the group, for `igra token add`.";
+
+#[derive(Args, Debug)]
+pub struct NewCard {
+    /// Your name in the group's records [default: your login]
+    #[arg(long, value_name = "NAME")]
+    name: Option<String>,
+    /// Also make an administrator's token for each member of this cluster, for `cancel` and `resume`
+    #[arg(long)]
+    admin: bool,
+    #[command(flatten)]
+    reach: Reach,
+}
+
+/// The public side of a person's access.
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct Card {
+    pub name: String,
+    /// The wallet for which it was made.
+    pub group_id: String,
+    pub approver_key: String,
+    api_token: TokenHash,
+    halt_token: TokenHash,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub admin_tokens: BTreeMap<String, TokenHash>,
+}
+
+impl NewCard {
+    pub async fn run(self) -> Result<()> {
+        let group = self.reach.open().await?;
+        let administered = if self.admin { group.local() } else { Vec::new() };
+        group.access.make(group.wallet.network, &administered)?;
+        let name = person(self.name.as_deref());
+        let card = Card::of(name, group.wallet.group.to_string(), &group.access, &administered)?;
+        Progress::new().done(format!("your tokens and your key are in {}", group.access.folder.display()));
+        print!("{}", serde_yaml::to_string(&card)?);
+        Ok(())
+    }
+}
+
+impl Card {
+    pub fn of(name: String, group_id: String, access: &Access, administered: &[&str]) -> Result<Self> {
+        let admin =
+            |member: &&str| Ok((member.to_string(), TokenHash::of(access.admin_token(member)?.as_bytes())));
+        Ok(Self {
+            name,
+            group_id,
+            approver_key: access.approver()?.context("the approver's key is gone")?.public_key(),
+            api_token: TokenHash::of(access.token()?.as_bytes()),
+            halt_token: TokenHash::of(access.halt_token()?.as_bytes()),
+            admin_tokens: administered.iter().map(admin).collect::<Result<_>>()?,
+        })
+    }
+
+    /// The entries for the group's file of tokens.
+    pub fn entries(&self) -> Vec<TokenEntry> {
+        let entry = |name: &str, member: Option<&String>, hash: &TokenHash, roles: &[Role]| TokenEntry {
+            name: name.to_owned(),
+            member: member.cloned(),
+            hash: *hash,
+            roles: roles.to_vec(),
+            in_clear: false,
+        };
+        let usual = [
+            entry(&self.name, None, &self.api_token, &[Role::Submit, Role::Read]),
+            entry(&halt_name(&self.name), None, &self.halt_token, &[Role::Halt]),
+        ];
+        let admin = self
+            .admin_tokens
+            .iter()
+            .map(|(member, hash)| entry(&self.name, Some(member), hash, &[Role::Admin]));
+        usual.into_iter().chain(admin).collect()
+    }
+}
+
+/// The name of a person's token that can only halt.
+pub fn halt_name(person: &str) -> String {
+    format!("{person}-halt")
+}
+
+/// The given name, or the login, in the form that a policy allows.
+pub fn person(given: Option<&str>) -> String {
+    let name = given.map_or_else(|| std::env::var("USER").unwrap_or_default(), str::to_owned).to_lowercase();
+    let name: String = name
+        .chars()
+        .filter(|letter| letter.is_ascii_lowercase() || letter.is_ascii_digit() || *letter == '-')
+        .collect();
+    let name = name.trim_matches('-');
+    if name.is_empty() { "owner".to_owned() } else { name.to_owned() }
+}

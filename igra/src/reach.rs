@@ -1,0 +1,99 @@
+//! Finds a group in the cluster, and reaches the signers of its members with this person's tokens.
+
+use anyhow::{Result, ensure};
+use clap::Args;
+use igra_crds::SignerGroup;
+use kube::ResourceExt;
+
+use crate::{
+    access::Access,
+    cluster::{Cluster, Target},
+    progress::Progress,
+    request::Wallet,
+    signer::Signer,
+};
+
+/// Which group a command is about.
+#[derive(Args, Debug)]
+pub struct Reach {
+    /// The group [default: the only one]
+    #[arg(long, value_name = "NAME", global = true)]
+    group: Option<String>,
+    #[command(flatten)]
+    target: Target,
+}
+
+/// A group, and this person's access to it.
+pub struct Reached {
+    pub cluster: Cluster,
+    pub group: SignerGroup,
+    pub wallet: Wallet,
+    pub access: Access,
+}
+
+impl Reach {
+    /// The cluster and the group, which the operator may have refused.
+    pub async fn find(&self) -> Result<(Cluster, SignerGroup)> {
+        self.target.group(self.group.as_deref()).await
+    }
+
+    pub async fn open(&self) -> Result<Reached> {
+        let (cluster, group) = self.find().await?;
+        Reached::of(cluster, group)
+    }
+}
+
+impl Reached {
+    pub fn of(cluster: Cluster, group: SignerGroup) -> Result<Self> {
+        let wallet = Wallet::of(&group)?;
+        let access = Access::to(&group.name_any(), wallet.group)?;
+        Ok(Self { cluster, group, wallet, access })
+    }
+
+    /// The members of this cluster, the ready ones first. One that is not ready may still answer, and sign.
+    pub fn local(&self) -> Vec<&str> {
+        let statuses = || self.group.status.iter().flat_map(|status| &status.members);
+        let local = self.group.spec.members.iter().filter(|member| member.local.is_some());
+        let mut names: Vec<&str> = local.map(|member| member.name.as_str()).collect();
+        names.sort_by_key(|name| !statuses().any(|status| status.name == *name && status.ready));
+        names
+    }
+
+    /// The same, or only those that are named.
+    pub fn chosen(&self, named: &[String]) -> Result<Vec<&str>> {
+        let mut local = self.local();
+        for name in named {
+            ensure!(
+                local.contains(&name.as_str()),
+                "this cluster runs no member {name}, only {}",
+                local.join(", ")
+            );
+        }
+        local.retain(|member| named.is_empty() || named.iter().any(|name| name == member));
+        Ok(local)
+    }
+
+    /// The signers of these members, with the token that reads.
+    pub fn readers(&self, named: &[String]) -> Result<Vec<Signer>> {
+        let token = self.access.token()?;
+        let signer = |member| Signer::of(&self.cluster, &self.group, member, &token);
+        Ok(self.chosen(named)?.into_iter().map(signer).collect())
+    }
+
+    /// The signers of these members, each with its administrator's token.
+    pub fn administered(&self, named: &[String]) -> Result<Vec<Signer>> {
+        let signer = |member| {
+            let signer = Signer::of(&self.cluster, &self.group, member, &self.access.admin_token(member)?);
+            Ok(signer.with_token_of(self.access.admin_token_made(member)))
+        };
+        self.chosen(named)?.into_iter().map(signer).collect()
+    }
+
+    /// Says of each member in another cluster that an order has not reached it.
+    pub fn warn_of_remote_members(&self, progress: &Progress, consequence: &str) {
+        for member in self.group.spec.members.iter().filter(|member| member.remote.is_some()) {
+            progress
+                .warn(format!("{} runs in another cluster and {consequence}: tell its owner", member.name));
+        }
+    }
+}

@@ -1,0 +1,168 @@
+//! `igra token`: lists, adds and removes the tokens of a group's API.
+
+mod secret;
+
+use std::{
+    io::{Read, stdin},
+    path::{Path, PathBuf},
+};
+
+use anyhow::{Context, Result, ensure};
+use clap::{Args, Subcommand, ValueEnum};
+use igra_config::{Role, TokenEntry, TokenHash, text::visible};
+use igra_keys::new_token;
+use serde_json::json;
+
+use self::secret::Tokens;
+use crate::{
+    Output,
+    card::{Card, halt_name, person},
+    progress::Progress,
+    reach::Reach,
+    request::Wallet,
+};
+
+pub const EXAMPLES: &str = "Examples:
+  igra token new shop --role submit,read > shop.token
+  igra token add bo.yaml
+  igra token list
+  igra token remove bo
+
+The group keeps only the hashes of tokens, in a Secret. Signers follow a change within about a minute.";
+
+const DELAY: &str = "the signers follow within about a minute";
+
+#[derive(Args, Debug)]
+pub struct Token {
+    #[command(subcommand)]
+    action: Action,
+    #[command(flatten)]
+    reach: Reach,
+}
+
+#[derive(Debug, Subcommand)]
+enum Action {
+    /// Make a token for a program, and print it. It is kept nowhere else.
+    New {
+        /// The name of its user, for logs and records
+        name: String,
+        /// What it may do
+        #[arg(long, value_enum, value_name = "ROLE", value_delimiter = ',', required = true)]
+        role: Vec<MayDo>,
+    },
+    /// Let a person in, by the card that `igra access` has printed.
+    Add {
+        /// The card, or - for standard input
+        #[arg(value_name = "FILE")]
+        card: PathBuf,
+        /// Agree that the person becomes an administrator
+        #[arg(long)]
+        admin: bool,
+    },
+    /// Show who has tokens, and what they may do.
+    List {
+        #[arg(long, value_enum, default_value_t)]
+        output: Output,
+    },
+    /// Withdraw all tokens of a person or a program.
+    Remove {
+        /// The name, as `list` shows it
+        name: String,
+    },
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+enum MayDo {
+    /// Ask for payments
+    Submit,
+    /// Look at the group, its payments and its audit log
+    Read,
+    /// Halt any member
+    Halt,
+}
+
+impl Token {
+    pub async fn run(self) -> Result<()> {
+        let (cluster, group) = self.reach.find().await?;
+        let (mut tokens, progress) = (Tokens::read(&cluster, &group).await?, Progress::new());
+        match self.action {
+            Action::New { name, role } => {
+                ensure!(name == person(Some(&name)), "a name has only small letters, digits and -");
+                let token = new_token();
+                let (hash, roles) =
+                    (TokenHash::of(token.as_bytes()), role.into_iter().map(Role::from).collect());
+                tokens.add(&TokenEntry { name: name.clone(), member: None, hash, roles, in_clear: false })?;
+                tokens.write().await?;
+                std::println!("{}", *token);
+                progress.done(format!("the token of {name}; {DELAY}"));
+            }
+            Action::Add { card, admin } => {
+                let card = read_card(&card)?;
+                let name = &card.name;
+                ensure!(
+                    card.group_id == Wallet::of(&group)?.group.to_string(),
+                    "the card is for another group"
+                );
+                ensure!(
+                    *name == person(Some(name)),
+                    "the card's name may have only small letters, digits and -"
+                );
+                ensure!(
+                    admin || card.admin_tokens.is_empty(),
+                    "this card makes {name} an administrator, who can overrule signers: add --admin if you agree"
+                );
+                card.entries().iter().try_for_each(|entry| tokens.add(entry))?;
+                tokens.write().await?;
+                progress.done(format!("the tokens of {name}; {DELAY}"));
+                progress.done(format!(
+                    "to ask for payments, {name} must be among the approvers of the policy and of a source: \
+                     {{name: {name}, scheme: schnorr, publicKey: {}}}",
+                    card.approver_key
+                ));
+            }
+            Action::List { output } => list(&tokens.entries()?, output),
+            Action::Remove { name } => {
+                let removed = tokens.remove(&[name.clone(), halt_name(&name)]);
+                if removed == 0 {
+                    progress.warn(format!("{name} has no token: `igra token list` shows all names"));
+                    return Ok(());
+                }
+                tokens.write().await?;
+                progress
+                    .done(format!("removed the tokens of {name}; {DELAY}. An approver stays in the policy"));
+            }
+        }
+        Ok(())
+    }
+}
+
+fn read_card(file: &Path) -> Result<Card> {
+    let mut bytes = Vec::new();
+    match file.as_os_str() == "-" {
+        true => drop(stdin().read_to_end(&mut bytes)?),
+        false => bytes = std::fs::read(file).with_context(|| format!("could not read {}", file.display()))?,
+    }
+    serde_yaml::from_str(&igra_config::text::decode(&bytes))
+        .with_context(|| format!("{} is not a card that `igra access` has printed", file.display()))
+}
+
+fn list(entries: &[TokenEntry], output: Output) {
+    if output == Output::Json {
+        return println!("{}", json!({"tokens": entries}));
+    }
+    for TokenEntry { name, member, roles, .. } in entries {
+        let roles = Vec::from_iter(roles.iter().map(|role| role.as_str())).join(", ");
+        let at = member.as_ref().map(|member| format!(" at {member}")).unwrap_or_default();
+        println!("{}", visible(&format!("{name:<20} {roles}{at}")));
+    }
+}
+
+impl From<MayDo> for Role {
+    fn from(role: MayDo) -> Self {
+        match role {
+            MayDo::Submit => Self::Submit,
+            MayDo::Read => Self::Read,
+            MayDo::Halt => Self::Halt,
+        }
+    }
+}

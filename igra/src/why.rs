@@ -1,0 +1,174 @@
+//! `igra why`: finds a payment by its id, and shows what each member knows of it.
+
+use std::collections::BTreeSet;
+
+use anyhow::{Result, bail, ensure};
+use clap::Args;
+use futures::future::join_all;
+use igra_config::text::visible;
+use igra_events::event_key;
+use igra_group::Network;
+use igra_tx::EventKey;
+use serde_json::{Value, json};
+
+use crate::{
+    Output,
+    follow::Event,
+    reach::Reach,
+    signer::{Refused, Signer},
+};
+
+pub const EXAMPLES: &str = "Examples:
+  igra why invoice-17
+  igra why invoice-17 --source desk --output json
+
+Each member of this cluster says what the payment waits for, and what would move it.";
+
+#[derive(Args, Debug)]
+pub struct Why {
+    #[command(flatten)]
+    which: Which,
+    #[command(flatten)]
+    reach: Reach,
+    #[arg(long, value_enum, default_value_t)]
+    output: Output,
+}
+
+/// Which payment is meant.
+#[derive(Args, Debug)]
+pub struct Which {
+    /// The payment's id, or the key of its event
+    #[arg(value_name = "PAYMENT")]
+    pub payment: String,
+    /// The source under which it was asked for [default: the one that has the id]
+    #[arg(long, value_name = "NAME")]
+    pub source: Option<String>,
+}
+
+/// A payment, as the members show it.
+pub struct Payment {
+    pub key: EventKey,
+    source: Option<String>,
+    /// Each member's answer. `None` if it does not know the payment.
+    answers: Vec<(String, Result<Option<Event>>)>,
+}
+
+impl Why {
+    pub async fn run(self) -> Result<()> {
+        let group = self.reach.open().await?;
+        self.which.find(group.wallet.network, &mut group.readers(&[])?).await?.print(self.output);
+        Ok(())
+    }
+}
+
+impl Which {
+    /// The event's key. With a source, or given as a key, it needs no member that knows the payment.
+    pub async fn key(&self, network: Network, signers: &mut [Signer]) -> Result<EventKey> {
+        if let Some(source) = &self.source {
+            return Ok(event_key(network, source, &self.payment));
+        }
+        let found = self.find(network, signers).await;
+        found.map(|payment| payment.key).or_else(|error| self.payment.parse().map_err(|_| error))
+    }
+
+    /// Fails unless the members know exactly one such payment.
+    pub async fn find(&self, network: Network, signers: &mut [Signer]) -> Result<Payment> {
+        let sources = match &self.source {
+            Some(source) => BTreeSet::from([source.clone()]),
+            None => known_sources(signers).await?,
+        };
+        let as_id =
+            sources.iter().map(|source| (event_key(network, source, &self.payment), Some(source.clone())));
+        let as_key = self.payment.parse().ok().map(|key| (key, None));
+        let mut payments = Vec::new();
+        for (key, source) in as_id.chain(as_key) {
+            payments.push(Payment::ask(key, source, signers).await);
+        }
+        let (mut known, unknown): (Vec<_>, Vec<_>) =
+            payments.into_iter().partition(|payment| payment.events().next().is_some());
+        let names = Vec::from_iter(known.iter().filter_map(|payment| payment.source.as_deref()));
+        ensure!(
+            known.len() <= 1,
+            "the sources {} each have this id: choose one with --source",
+            names.join(" and ")
+        );
+        if let Some(payment) = known.pop() {
+            return Ok(payment);
+        }
+        let silent =
+            unknown.into_iter().flat_map(|payment| payment.answers).find_map(|(_, answer)| answer.err());
+        if let Some(error) = silent {
+            return Err(error.context("the members that answer do not know the payment, but another one may"));
+        }
+        bail!(
+            "no member here knows a payment {0} (sources: {1}). A request that was refused at once is only in the audit log: \
+             igra audit --payment {0} --source NAME",
+            self.payment,
+            Vec::from_iter(sources).join(", ")
+        )
+    }
+}
+
+impl Payment {
+    pub async fn ask(key: EventKey, source: Option<String>, signers: &mut [Signer]) -> Self {
+        let path = format!("/v1/events/{key}");
+        let answers = signers.iter_mut().map(async |signer| {
+            let answer = match signer.get(&path).await {
+                Err(error) if Refused::is(&error, "unknown_event") => Ok(None),
+                answer => answer.map(Some),
+            };
+            (signer.member.clone(), answer)
+        });
+        Self { key, source, answers: join_all(answers).await }
+    }
+
+    pub async fn ask_again(self, signers: &mut [Signer]) -> Self {
+        Self::ask(self.key, self.source, signers).await
+    }
+
+    /// The views of the members that know it.
+    pub fn events(&self) -> impl Iterator<Item = &Event> {
+        self.answers.iter().filter_map(|(_, answer)| answer.as_ref().ok()?.as_ref())
+    }
+
+    pub fn print(&self, output: Output) {
+        if output == Output::Json {
+            return println!("{}", self.as_json());
+        }
+        if let Some(event) = self.events().find(|event| event.recipient.is_some()) {
+            println!("{}", event.summary());
+        }
+        println!("event {}", self.key);
+        if let Some(transaction) = self.events().find_map(|event| event.transaction.as_deref()) {
+            println!("transaction {}", visible(transaction));
+        }
+        for (member, answer) in &self.answers {
+            let text = match answer {
+                Ok(Some(event)) => {
+                    format!("{}. {}", json!(event.state).as_str().unwrap_or_default(), event.why())
+                }
+                Ok(None) => "does not know it".to_owned(),
+                Err(error) => crate::in_words(error),
+            };
+            println!("\n{member}: {}", visible(&text));
+        }
+    }
+
+    fn as_json(&self) -> Value {
+        let answer = |(member, answer): &(String, Result<Option<Event>>)| match answer {
+            Ok(event) => json!({"member": member, "event": event}),
+            Err(error) => json!({"member": member, "error": crate::in_words(error)}),
+        };
+        json!({"event": self.key, "source": self.source, "members": Vec::from_iter(self.answers.iter().map(answer))})
+    }
+}
+
+/// The sources that any member has or remembers. Fails if no member answers.
+async fn known_sources(signers: &mut [Signer]) -> Result<BTreeSet<String>> {
+    let mut groups = join_all(signers.iter_mut().map(|signer| signer.get::<Value>("/v1/group"))).await;
+    if groups.iter().all(Result::is_err) {
+        groups.pop().transpose()?;
+    }
+    let names = groups.iter().flatten().filter_map(|group| group["knownSources"].as_array()).flatten();
+    Ok(names.filter_map(|name| Some(name.as_str()?.to_owned())).collect())
+}
