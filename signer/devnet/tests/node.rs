@@ -115,3 +115,21 @@ async fn a_coin_outlives_the_memory_of_its_transaction_and_a_new_start() {
 fn forgetful() -> NodeOptions {
     NodeOptions { memory: Some(SHORTEST_MEMORY), ..NodeOptions::default() }
 }
+
+#[test]
+fn kaspad_takes_the_arguments_of_the_sample_as_signers_need_them() {
+    let set = include_str!("../../../manifests/samples/kaspad.yaml").rsplit("\n---\n").next().unwrap();
+    let set: serde_json::Value = serde_yaml::from_str(set).unwrap();
+    let container = &set["spec"]["template"]["spec"]["containers"][0];
+    let given = container["args"].as_array().unwrap().iter().map(|argument| argument.as_str().unwrap());
+
+    let arguments = kaspad_lib::args::Args::parse(["kaspad"].into_iter().chain(given)).unwrap();
+
+    assert_eq!(arguments.network().to_string(), "testnet-10");
+    assert!(arguments.utxoindex);
+    let port = &container["ports"][0]["containerPort"];
+    assert_eq!(arguments.rpclisten.unwrap().to_string(), format!("0.0.0.0:{port}"));
+    assert!(
+        container["image"].as_str().unwrap().ends_with(&format!(":v{}", kaspa_core::kaspad_env::version()))
+    );
+}
