@@ -56,6 +56,11 @@ impl Environment {
         Ok(this)
     }
 
+    /// The folder with the Prometheus operator, its definitions and its Prometheus.
+    pub fn prometheus_operator(&self) -> Result<PathBuf> {
+        path("IGRA_PROMETHEUS_OPERATOR")
+    }
+
     /// The same settings for the second cluster.
     pub fn second(&self) -> Result<Self> {
         Ok(Self {

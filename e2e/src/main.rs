@@ -1,10 +1,10 @@
-//! The program `igra-e2e`, with the commands `demo`, `test` and `upgrade`. `cargo xtask` starts it.
+//! The program `igra-e2e`, with the commands `demo`, `test`, `upgrade` and `first-day`. `cargo xtask` starts it.
 
-use std::fs;
+use std::{fs, path::PathBuf};
 
 use anyhow::Result;
 use clap::Parser;
-use igra_e2e::{demo, environment::Environment, scenarios, upgrade};
+use igra_e2e::{demo, environment::Environment, first_day, scenarios, upgrade};
 
 /// The demo and the end-to-end tests. Start them with `cargo xtask demo` and `cargo xtask test`.
 #[derive(Parser)]
@@ -21,6 +21,13 @@ enum Command {
     },
     /// Upgrade from an earlier version while a group pays.
     Upgrade,
+    /// Install from packages, and follow the page for the first day.
+    FirstDay {
+        /// The folder with the packages.
+        packages: PathBuf,
+        /// An igra that cargo has installed from a git URL.
+        from_git: PathBuf,
+    },
     /// Run the end-to-end scenarios, one after the other.
     Test {
         /// Also run those that take more than a minute.
@@ -43,6 +50,7 @@ async fn main() -> Result<()> {
     let done = match command {
         Command::Demo { keep, clean_up } => demo::play(environment, keep, clean_up).await,
         Command::Upgrade => upgrade::play(environment).await,
+        Command::FirstDay { packages, from_git } => first_day::play(environment, &packages, &from_git).await,
         Command::Test { all, only } => scenarios::test(environment, all, only.as_deref()).await,
     };
     if let Err(error) = &done {

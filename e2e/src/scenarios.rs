@@ -11,7 +11,7 @@ use crate::{
     fleet::{self, Fleet, MEMBERS, Wish, condition_of},
     hanging,
     host::{HostProcess, Signal},
-    leader, mistakes, process,
+    leader, mistakes, monitors, people, process,
     progress::Progress,
     rolling, runbook, sources,
     stage::{GROUP, OPERATOR_NAMESPACE, Stage},
@@ -35,6 +35,15 @@ pub async fn test(environment: Environment, all: bool, only: Option<&str>) -> Re
     run.long("a list of 10 000 payments", sources::a_long_list_arrives(stage)).await;
     run.short("bad requests are refused", bad_requests_are_refused(stage)).await;
     run.short("Prometheus finds the signers", watching::signers_are_scraped(stage)).await;
+    run.long("the Prometheus operator accepts the monitors", monitors::every_pod_is_scraped_once(stage))
+        .await;
+    run.short("people: a colleague gets in and out", people::a_colleague_gets_in_and_out(stage)).await;
+    run.short(
+        "people: an administrator cancels and resumes",
+        people::an_administrator_cancels_and_resumes(stage),
+    )
+    .await;
+    run.long("signers run under a user that the platform assigns", any_user_will_do(stage)).await;
     run.short("the orders in the docs", runbook::orders_work(stage)).await;
     run.short("a signer killed before it answers", a_signer_killed_before_it_answers(stage)).await;
     run.short("a wrong key in a Secret", a_wrong_key_shows_in_the_status(stage)).await;
@@ -207,6 +216,21 @@ async fn a_wrong_key_shows_in_the_status(stage: &Stage) -> Result<String> {
     .await?;
     stage.kubectl.remove_group(namespace, name).await?;
     Ok(message)
+}
+
+/// The ids are of the kind that OpenShift chooses. The volumes have files of the usual user already.
+async fn any_user_will_do(stage: &Stage) -> Result<String> {
+    let (name, user) = ("assigned", 1_000_650_000);
+    let fleet = stage.two_of_two(name).await?;
+    fleet.change(json!({"pod": {"securityContext": {"runAsUser": user, "fsGroup": user}}})).await?;
+    fleet.wait_for_change().await?;
+    for member in &MEMBERS[..2] {
+        let id =
+            stage.kubectl.run(&["exec", &fleet.pod(member), "--namespace", name, "--", "id", "-u"]).await?;
+        ensure!(id.trim() == user.to_string(), "{member} runs as {id}");
+    }
+    stage.kubectl.remove_group(name, name).await?;
+    Ok(format!("Ready as user {user}"))
 }
 
 async fn an_invalid_group_is_refused(stage: &Stage) -> Result<String> {

@@ -9,9 +9,11 @@ use crate::checks::Test;
 use crate::cluster::{self, Cluster};
 use crate::coverage::Coverage;
 use crate::demo::Demo;
+use crate::first_day;
 use crate::fuzz::Fuzz;
 use crate::generate;
 use crate::images;
+use crate::package::Package;
 use crate::places::Places;
 use crate::programs::{command, streamed};
 use crate::scenarios::{self, E2e};
@@ -44,6 +46,7 @@ enum Task {
     Sim(Sim),
     /// Search all schedules of small groups for double payments and for states in which a payment is stuck for good.
     Prove(Prove),
+    Package(Package),
     Fuzz(Fuzz),
     Coverage(Coverage),
     /// Measure how fast a group pays (release build).
@@ -137,6 +140,7 @@ impl Cli {
             Task::E2e(e2e) => play(&places, &e2e),
             Task::Sim(sim) => simulate(&places, &sim),
             Task::Prove(prove) => search(&places, &prove),
+            Task::Package(package) => package.run(&places),
             Task::Fuzz(fuzz) => fuzz.run(&places),
             Task::Coverage(coverage) => coverage.run(&places),
             Task::Bench(bench) => measure(&places, &bench),
@@ -185,7 +189,10 @@ fn play(places: &Places, e2e: &E2e) -> Result<()> {
         &["igra", "igra-devnet", "igra-e2e", "igra-operator", "igra-signer"],
         workspace::first_build(places),
     )?;
-    scenarios::run_on_new_cluster(places, &tools, e2e)
+    match &e2e.packages {
+        Some(packages) => first_day::run(places, &tools, packages),
+        None => scenarios::run_on_new_cluster(places, &tools, e2e),
+    }
 }
 
 fn simulate(places: &Places, sim: &Sim) -> Result<()> {

@@ -119,6 +119,7 @@ impl Demo {
             folder: places::made(places.run("current"))?,
             second_kubeconfig: None,
             earlier: None,
+            prometheus_operator: None,
         };
         say(format!("pods must reach this machine at {} (--host-ip changes that)", stage.host_address));
         scenarios::run(places, &tools, &stage, &self.arguments())
@@ -142,6 +143,7 @@ impl Demo {
             folder: places::made(places.run("kind"))?,
             second_kubeconfig: None,
             earlier: None,
+            prometheus_operator: None,
         };
         scenarios::run(places, &tools, &stage, &self.arguments())
     }

@@ -86,12 +86,19 @@ fn chart_folder(places: &Places) -> PathBuf {
 }
 
 fn install_manifest(places: &Places, tools: &Tools) -> Result<Generated> {
-    let rendered = output(command(&tools.helm, &RELEASE).arg(chart_folder(places)))?;
+    Ok(Generated {
+        file: places.root.join("manifests/install.yaml"),
+        text: rendered(tools, &chart_folder(places))?,
+    })
+}
+
+/// The objects of a chart with its default values, for people without helm.
+pub fn rendered(tools: &Tools, chart: &Path) -> Result<String> {
+    let objects = output(command(&tools.helm, &RELEASE).arg(chart))?;
     let head = "# Rendered from charts/igra-operator by `cargo xtask gen`; not to be edited.\n";
     // Helm creates the namespace by a flag. kubectl needs it as an object, which must come first.
     let namespace = format!("---\napiVersion: v1\nkind: Namespace\nmetadata:\n  name: {NAMESPACE}\n");
-    let text = format!("{head}{namespace}{rendered}");
-    Ok(Generated { file: places.root.join("manifests/install.yaml"), text })
+    Ok(format!("{head}{namespace}{objects}"))
 }
 
 /// Writes the files that differ, unless `check` is set. Returns their names.

@@ -53,8 +53,22 @@ pub fn make(places: &Places) -> Result<Images> {
     Ok(images)
 }
 
+/// Makes the image of a release from a folder with the programs. `time` is in seconds since 1970.
+pub fn make_release(
+    places: &Places,
+    programs: &Path,
+    target: &str,
+    name: &str,
+    time: &str,
+    archive: &Path,
+) -> Result<()> {
+    check_libc()?;
+    setup::provide_base_image(places)?;
+    build(places, programs, target, name, &["--timestamp", time], |store| store.export_oci(name, archive))
+}
+
 /// Removes the symbols from a binary. They are two thirds of a dev build and would make the image slow to load.
-fn strip(from: &Path, to: &Path) -> Result<()> {
+pub fn strip(from: &Path, to: &Path) -> Result<()> {
     output(command("strip", &["-o"]).arg(to).arg(from)).map(drop)
 }
 
@@ -69,21 +83,29 @@ fn image(places: &Places, context: &Path, target: &str) -> Result<Image> {
     let name = format!("igra.dev/{target}:dev-{mark}");
     if !archive.exists() {
         forget_older(&folder, target)?;
-        build(places, context, target, &name, &archive)?;
+        let unfinished = archive.with_extension("unfinished");
+        let _none_is_fine = fs::remove_file(&unfinished);
+        build(places, context, target, &name, &[], |store| store.export(&name, &unfinished))?;
+        fs::rename(&unfinished, &archive)
+            .with_context(|| format!("could not write {}", archive.display()))?;
     }
     Ok(Image { name, archive })
 }
 
-fn build(places: &Places, context: &Path, target: &str, name: &str, archive: &Path) -> Result<()> {
+fn build(
+    places: &Places,
+    context: &Path,
+    target: &str,
+    name: &str,
+    options: &[&str],
+    export: impl FnOnce(&ImageStore) -> Result<()>,
+) -> Result<()> {
     let store = ImageStore::of(places);
     let mut build = store.buildah(&["build", "--isolation", "chroot", "--pull-never", "--target", target]);
-    build.args(["--build-arg", "BINARIES=prebuilt", "--tag", name, "--file"]);
+    build.args(options).args(["--build-arg", "BINARIES=prebuilt", "--tag", name, "--file"]);
     build.arg(places.root.join("Dockerfile")).arg(context);
     logged(&mut build, &places.logs()?.join(format!("image-{target}.log")), &format!("image {target}"))?;
-    let unfinished = archive.with_extension("unfinished");
-    let _none_is_fine = fs::remove_file(&unfinished);
-    store.export(name, &unfinished)?;
-    fs::rename(&unfinished, archive).with_context(|| format!("could not write {}", archive.display()))?;
+    export(&store)?;
     // Only the archive is used, so the copy in the store is removed.
     output(&mut store.buildah(&["rmi", "--force", name]))?;
     store.tidy()

@@ -23,6 +23,9 @@ const NEXT_SIGNER: &str = "igra.dev/signer:next";
 /// The name of the scenario in `e2e/src/scenarios.rs` that needs a second cluster.
 const TWO_CLUSTERS: &str = "members in two clusters pay together";
 
+/// The name of the one that needs the Prometheus operator.
+const MONITORS: &str = "the Prometheus operator accepts the monitors";
+
 #[derive(Args, Debug, Default)]
 pub struct E2e {
     /// Run only the scenarios whose name contains this text.
@@ -33,6 +36,9 @@ pub struct E2e {
     /// Instead, install this commit, and upgrade to the present code while a group pays.
     #[arg(long, value_name = "COMMIT", conflicts_with_all = ["name", "all"])]
     pub upgrade_from: Option<String>,
+    /// Instead, install the packages in this folder, and follow the page for the first day.
+    #[arg(long, value_name = "FOLDER", conflicts_with_all = ["name", "all", "upgrade_from"])]
+    pub packages: Option<PathBuf>,
     /// The version of Kubernetes [default: 1.34 with conda-forge, otherwise 1.35].
     #[arg(long, value_enum, value_name = "VERSION")]
     pub kubernetes: Option<Kubernetes>,
@@ -50,6 +56,7 @@ pub struct Stage {
     pub folder: PathBuf,
     pub second_kubeconfig: Option<PathBuf>,
     pub earlier: Option<Earlier>,
+    pub prometheus_operator: Option<PathBuf>,
 }
 
 impl Stage {
@@ -58,14 +65,21 @@ impl Stage {
         cluster.import(&images.operator.archive)?;
         cluster.import(&images.signer.archive)?;
         cluster.tag(&images.signer.name, NEXT_SIGNER)?;
+        let (operator_image, signer_image) = (images.operator.name.clone(), images.signer.name.clone());
+        Ok(Stage { operator_image, signer_image, ..Stage::bare(cluster)? })
+    }
+
+    /// A cluster of our own, for a scenario that finds its images by itself.
+    pub fn bare(cluster: &Cluster) -> Result<Stage> {
         Ok(Stage {
             kubeconfig: cluster.kubeconfig(),
-            operator_image: images.operator.name.clone(),
-            signer_image: images.signer.name.clone(),
+            operator_image: String::new(),
+            signer_image: String::new(),
             host_address: cluster.host_address(),
             folder: places::made(cluster.logs().join("scenarios"))?,
             second_kubeconfig: None,
             earlier: None,
+            prometheus_operator: None,
         })
     }
 
@@ -76,11 +90,13 @@ impl Stage {
 
 /// Runs the program on a cluster that is there only for this run.
 pub fn run_on_new_cluster(places: &Places, tools: &Tools, e2e: &E2e) -> Result<()> {
+    let runs = |long: &str| e2e.name.as_ref().map_or(e2e.all, |part| long.contains(part));
+    let prometheus_operator =
+        runs(MONITORS).then(|| setup::provide_prometheus_operator(places)).transpose()?;
     let images = images::make(places)?;
     let cluster = Cluster::up(places, tools, "test")?;
-    let mut stage = Stage::on(&cluster, &images)?;
-    let needs_two = e2e.name.as_ref().map_or(e2e.all, |part| TWO_CLUSTERS.contains(part));
-    let second = needs_two.then(|| Cluster::up(places, tools, "second")).transpose()?;
+    let mut stage = Stage { prometheus_operator, ..Stage::on(&cluster, &images)? };
+    let second = runs(TWO_CLUSTERS).then(|| Cluster::up(places, tools, "second")).transpose()?;
     if let Some(second) = &second {
         cluster.connect(second)?;
         stage.second_kubeconfig = Some(Stage::on(second, &images)?.kubeconfig);
@@ -139,6 +155,7 @@ fn program(places: &Places, tools: &Tools, stage: &Stage, arguments: &[&str]) ->
         .env("IGRA_FAILURE_FILE", stage.failure_file())
         .env("IGRA_RUN_DIR", &stage.folder);
     program.envs(stage.second_kubeconfig.iter().map(|file| ("IGRA_SECOND_KUBECONFIG", file)));
+    program.envs(stage.prometheus_operator.iter().map(|folder| ("IGRA_PROMETHEUS_OPERATOR", folder)));
     if let Some(Earlier { chart, images }) = &stage.earlier {
         program
             .env("IGRA_EARLIER_CHART", chart)

@@ -91,7 +91,7 @@ impl Test {
         let alone = self.only.as_deref().and_then(|only| STEPS.iter().find(|step| step.name == only));
         STEPS.iter().filter(move |step| match alone {
             Some(alone) => step.name == alone.name || (step.name == "build" && alone.needs != Needs::Nothing),
-            None => true,
+            None => self.all || !step.is_long,
         })
     }
 

@@ -7,11 +7,13 @@ use anyhow::{Result, bail};
 
 use super::{Bench, duplicates, unused};
 use crate::chart_readme;
+use crate::first_day;
 use crate::generate;
+use crate::package::Package;
 use crate::places;
 use crate::programs::{Interrupted, command, logged, output, succeeds, text_of};
 use crate::scenarios::{self, E2e};
-use crate::setup;
+use crate::setup::{self, Environment};
 use crate::workspace::{self, WHOLE};
 
 /// One check.
@@ -19,6 +21,8 @@ pub struct Step {
     pub name: &'static str,
     pub about: &'static str,
     pub needs: Needs,
+    /// It runs only with `--all`, or if it is named.
+    pub is_long: bool,
     pub run: fn(&Bench) -> Result<Report>,
 }
 
@@ -40,10 +44,11 @@ pub enum Report {
 }
 
 /// All checks. Setup runs before them and is not in this list.
-pub const STEPS: [Step; 12] = [
+pub const STEPS: [Step; 14] = [
     step("format", "cargo fmt --check", Needs::Nothing, format),
     step("crates", "no second copy of a large crate, no unused crate", Needs::Nothing, crates),
     step("ruff", "no warnings in Python scripts", Needs::Nothing, ruff),
+    step("workflow", "actionlint", Needs::Nothing, workflow),
     step("build", "the whole workspace", Needs::Nothing, build),
     step("clippy", "no warnings", Needs::Build, clippy),
     step("tests", "unit, property, against a real API server", Needs::Build, tests),
@@ -53,6 +58,7 @@ pub const STEPS: [Step; 12] = [
     step("docs", "rustdoc without warnings", Needs::Build, docs),
     step("deny", "licences and sources of crates", Needs::Nothing, deny),
     step("end-to-end", "scenarios on a cluster", Needs::Cluster, end_to_end),
+    Step { is_long: true, ..step("packages", "the first day, from the packages", Needs::Cluster, packages) },
 ];
 
 const fn step(
@@ -61,7 +67,7 @@ const fn step(
     needs: Needs,
     run: fn(&Bench) -> Result<Report>,
 ) -> Step {
-    Step { name, about, needs, run }
+    Step { name, about, needs, is_long: false, run }
 }
 
 fn format(bench: &Bench) -> Result<Report> {
@@ -82,6 +88,19 @@ fn crates(bench: &Bench) -> Result<Report> {
 fn ruff(bench: &Bench) -> Result<Report> {
     let program = setup::provide_ruff(bench.places)?;
     whole_output(bench, "ruff", &mut command(program, &["check", "--no-cache"]))
+}
+
+fn workflow(bench: &Bench) -> Result<Report> {
+    const ACTIONLINT: Environment =
+        Environment { name: "actionlint-1.7.11", packages: &["actionlint=1.7.11"] };
+    match ACTIONLINT.provide(bench.places)? {
+        Some(prefix) => whole_output(
+            bench,
+            "workflow",
+            &mut command(prefix.join("bin/actionlint"), &[".github/workflows/ci.yaml"]),
+        ),
+        None => Ok(Report::Counted("not looked at, because actionlint comes from conda-forge".to_owned())),
+    }
 }
 
 fn build(bench: &Bench) -> Result<Report> {
@@ -191,6 +210,13 @@ fn advisories(bench: &Bench, program: &Path) -> Result<String> {
 
 fn end_to_end(bench: &Bench) -> Result<Report> {
     scenarios::run_on_new_cluster(bench.places, bench.tools, &E2e { all: bench.all, ..E2e::default() })?;
+    Ok(Report::Passed)
+}
+
+fn packages(bench: &Bench) -> Result<Report> {
+    let package = Package::trial(bench.places);
+    package.run(bench.places)?;
+    first_day::run(bench.places, bench.tools, &package.out)?;
     Ok(Report::Passed)
 }
 

@@ -51,6 +51,13 @@ impl ImageStore {
         output(&mut self.buildah(&["push", "--quiet", image, &target])).map(drop)
     }
 
+    /// Writes an image as a compressed OCI archive.
+    pub fn export_oci(&self, image: &str, archive: &Path) -> Result<()> {
+        let target = format!("oci-archive:{}:{image}", archive.display());
+        output(&mut self.buildah(&["push", "--quiet", "--disable-compression=false", image, &target]))
+            .map(drop)
+    }
+
     /// Removes the remains of builds: a container and an unnamed image for each stage.
     pub fn tidy(&self) -> Result<()> {
         output(&mut self.buildah(&["rm", "--all"]))?;

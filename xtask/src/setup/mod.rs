@@ -7,6 +7,7 @@ mod go_toolchain;
 mod kubernetes;
 mod packages;
 mod prometheus;
+mod prometheus_operator;
 mod rocksdb;
 mod ruff;
 mod rust_tools;
@@ -22,6 +23,7 @@ use crate::programs::folder_on_path;
 use crate::progress::{say, shown};
 use crate::signals;
 
+pub use conda::Environment;
 pub use container_images::{ImageStore, PAUSE};
 pub use go_programs::fnv1a;
 pub use kubernetes::{Kubernetes, has_kubernetes};
@@ -118,6 +120,15 @@ pub fn provide_kubernetes(places: &Places, scope: Scope) -> Result<Tools> {
 pub fn provide_kubernetes_version(places: &Places, version: Kubernetes) -> Result<Tools> {
     let _lock = lock(places)?;
     kubernetes::provide_version(places, version)
+}
+
+/// Builds the Prometheus operator. Returns its folder.
+///
+/// # Errors
+/// The build failed, or this machine cannot use conda-forge.
+pub fn provide_prometheus_operator(places: &Places) -> Result<PathBuf> {
+    let _lock = lock(places)?;
+    prometheus_operator::provide(places)
 }
 
 /// Makes the base image and the pause image.

@@ -1,0 +1,156 @@
+//! What people do with `igra` alone, and with only the rights in Kubernetes that the docs name.
+
+use std::{fs, path::PathBuf};
+
+use anyhow::{Context, Result, ensure};
+use reqwest::StatusCode;
+use serde_json::{Value, json};
+use tokio::process::Command;
+
+use crate::{
+    api::Ask,
+    fleet::{MEMBERS, igra},
+    process::{output, refused},
+    proxy::Proxy,
+    runbook,
+    scenarios::submit,
+    stage::{GROUP, Stage},
+    wait::until,
+};
+
+/// A person with an account in the cluster, behind a proxy.
+struct Colleague<'a> {
+    stage: &'a Stage,
+    kubeconfig: PathBuf,
+    proxy: Proxy,
+}
+
+pub async fn a_colleague_gets_in_and_out(stage: &Stage) -> Result<String> {
+    let bo = Colleague::new(stage).await?;
+    let card = stage.environment.run_dir.join("bo.yaml");
+    output(&mut owner(stage, &["pay", &stage.recipient, "4.5", "--id", "e2e-rent"])).await?;
+
+    refused(&mut bo.igra(&["access"]), r#"cannot list resource "signergroups""#).await?;
+    bo.grant("view", "--clusterrole").await?;
+    fs::write(&card, bo.eventually(&["access", "--name", "bo"]).await?)?;
+    refused(&mut bo.igra(&["token", "list"]), r#"cannot get resource "secrets""#).await?;
+    refused(&mut bo.igra(&["budget"]), r#"cannot get resource "pods/portforward""#).await?;
+    stage.kubectl.run(&["delete", "rolebinding", "view", "--namespace", GROUP]).await?;
+    bo.grant("igra-user", "--role").await?;
+    for _ in 0..2 {
+        output(owner(stage, &["token", "add"]).arg(&card)).await?;
+    }
+
+    for member in MEMBERS {
+        bo.eventually(&["budget", "--member", member]).await?;
+    }
+    let budget = output(&mut bo.igra(&["budget"])).await?;
+    ensure!(budget.contains("day: ") && budget.contains(" of 5000 KAS left"), "{budget}");
+    let why = output(&mut bo.igra(&["why", "e2e-rent"])).await?;
+    ensure!(why.starts_with("e2e-rent: 4.5 KAS to "), "{why}");
+    let audit = output(&mut bo.igra(&["audit", "--payment", "e2e-rent", "--since", "1h"])).await?;
+    ensure!(audit.contains("4.5 KAS") && audit.contains("accepted") && !audit.contains("policy "), "{audit}");
+    refused(&mut bo.igra(&["why", "e2e-nothing"]), "no member here knows").await?;
+    refused(&mut bo.igra(&["resume", "--reason", "mine"]), "`igra access --admin` makes it").await?;
+
+    let token = output(&mut owner(stage, &["token", "new", "till", "--role", "submit"])).await?;
+    refused(&mut owner(stage, &["token", "new", "till", "--role", "read"]), "has another token").await?;
+    output(&mut owner(stage, &["token", "remove", "bo"])).await?;
+    until("the signers to follow the tokens", 120, async || {
+        let (status, _) = stage.api.post("{}", Some(token.trim())).await?;
+        let is_out = refused(&mut bo.igra(&["budget"]), "unauthorized").await;
+        Ok(if status == StatusCode::BAD_REQUEST {
+            is_out.map_err(|error| error.to_string())
+        } else {
+            Err(status.to_string())
+        })
+    })
+    .await?;
+    ensure!(bo.proxy.tunnels() > 0, "igra went around the proxy");
+    Ok(format!("each missing right was named; {} connections through the proxy", bo.proxy.tunnels()))
+}
+
+pub async fn an_administrator_cancels_and_resumes(stage: &Stage) -> Result<String> {
+    let card = stage.environment.run_dir.join("admin.yaml");
+    fs::write(&card, output(&mut owner(stage, &["access", "--admin"])).await?)?;
+    refused(owner(stage, &["token", "add"]).arg(&card), "add --admin if you agree").await?;
+    output(owner(stage, &["token", "add", "--admin"]).arg(&card)).await?;
+    // Only alpha gets the request, and the others cannot approve it.
+    for member in ["beta", "gamma"] {
+        let halt =
+            format!("kubectl exec -n {GROUP} {} -- igra-signer halt --reason e2e", stage.fleet.pod(member));
+        runbook::run(stage, &halt, "").await?;
+    }
+    let ask = Ask { id: "e2e-mistake", recipient: &stage.recipient, sompi: 1_300_000_000 };
+    submit(&stage.member_api("alpha").await?, &ask).await?;
+
+    for _ in 0..2 {
+        output(&mut owner(stage, &["cancel", ask.id, "--reason", "sent by mistake"])).await?;
+    }
+    refused(&mut owner(stage, &["resume", "--reason", "over"]), "add --yes").await?;
+    for _ in 0..2 {
+        output(&mut owner(stage, &["resume", "--reason", "over", "--yes"])).await?;
+    }
+
+    stage.fleet.condition("Ready", "True", 60).await?;
+    output(&mut owner(stage, &["pay", &stage.recipient, "1.4", "--id", "e2e-after"])).await?;
+    refused(&mut owner(stage, &["cancel", "e2e-after", "--reason", "late"]), "it is too late").await?;
+    let why: Value =
+        serde_json::from_str(&output(&mut owner(stage, &["why", ask.id, "--output", "json"])).await?)?;
+    let mut members = why["members"].as_array().into_iter().flatten();
+    let is_stopped = |member: &Value| {
+        member["event"]["denial"]["code"] == "cancelled" || member["event"]["state"] == "void"
+    };
+    ensure!(members.all(is_stopped), "{why}");
+    let coins = stage.node.coins(&stage.recipient).await?;
+    ensure!(coins.iter().all(|(_, sompi)| *sompi != ask.sompi), "the cancelled payment was made");
+    Ok("without kubectl exec; a second run of each changed nothing".to_owned())
+}
+
+/// The person who has made the group.
+fn owner(stage: &Stage, arguments: &[&str]) -> Command {
+    let mut igra = igra(&stage.environment, GROUP);
+    igra.args(arguments).args(["--group", GROUP]);
+    igra
+}
+
+impl<'a> Colleague<'a> {
+    async fn new(stage: &'a Stage) -> Result<Self> {
+        let kubectl = &stage.kubectl;
+        let roles = stage.environment.samples.join("roles.yaml");
+        kubectl.run(&["apply", "--namespace", GROUP, "--filename", &roles.to_string_lossy()]).await?;
+        kubectl.run(&["create", "serviceaccount", "bo", "--namespace", GROUP]).await?;
+        let token = kubectl.run(&["create", "token", "bo", "--namespace", GROUP]).await?;
+        let mut config = kubectl.json(&["config", "view", "--minify", "--flatten"]).await?;
+        config["users"][0]["user"] = json!({"token": token.trim()});
+        let server = config["clusters"][0]["cluster"]["server"].as_str().context("no server")?;
+        let proxy = Proxy::to(server.trim_start_matches("https://")).await?;
+        let kubeconfig = stage.environment.run_dir.join("bo.kubeconfig");
+        fs::write(&kubeconfig, config.to_string())?;
+        Ok(Self { stage, kubeconfig, proxy })
+    }
+
+    async fn grant(&self, role: &str, kind: &str) -> Result<()> {
+        let account = format!("--serviceaccount={GROUP}:bo");
+        self.stage
+            .kubectl
+            .run(&["create", "rolebinding", role, kind, role, &account, "--namespace", GROUP])
+            .await
+            .map(drop)
+    }
+
+    fn igra(&self, arguments: &[&str]) -> Command {
+        let mut igra = igra(&self.stage.environment, "bo");
+        igra.env("KUBECONFIG", &self.kubeconfig).env("HTTPS_PROXY", self.proxy.url());
+        igra.env_remove("NO_PROXY").env_remove("no_proxy").args(arguments).args(["--group", GROUP]);
+        igra
+    }
+
+    /// Rights and tokens need a moment.
+    async fn eventually(&self, arguments: &[&str]) -> Result<String> {
+        until("the colleague to be let in", 120, async || {
+            Ok(output(&mut self.igra(arguments)).await.map_err(|error| error.to_string()))
+        })
+        .await
+    }
+}

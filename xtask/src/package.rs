@@ -1,0 +1,168 @@
+//! `cargo xtask package`: makes all files of a release.
+
+mod crates;
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, Result, ensure};
+use clap::Args;
+
+use crate::places::{self, Places};
+use crate::programs::{command, output};
+use crate::progress::say;
+use crate::setup::{self, Scope, Tools};
+use crate::{generate, images, workspace};
+
+const VERSION: &str = env!("CARGO_PKG_VERSION");
+const PROGRAMS: [&str; 3] = ["igra", "igra-operator", "igra-signer"];
+/// Images with such a name are never pulled.
+const NO_REGISTRY: &str = "igra.dev";
+const CHECKSUMS: &str = "SHA256SUMS";
+
+/// Make the files of a release: programs, images, chart, install.yaml, lists of crates, and checksums.
+#[derive(Args, Debug)]
+pub struct Package {
+    /// The folder for the files. Those of an earlier run are replaced.
+    #[arg(long, value_name = "FOLDER", default_value = "dist")]
+    pub out: PathBuf,
+    /// Where the images will be published. The chart and install.yaml then name REGISTRY/operator and REGISTRY/signer.
+    #[arg(long, default_value = NO_REGISTRY)]
+    pub registry: String,
+    /// Pack the development build, to try the packages without waiting for a release build.
+    #[arg(long)]
+    pub debug: bool,
+}
+
+/// The commit that is packed.
+struct Source {
+    commit: String,
+    /// All files and images get the time of the commit, in seconds since 1970.
+    time: String,
+}
+
+impl Package {
+    /// Development packages in the cache.
+    pub fn trial(places: &Places) -> Package {
+        Package { out: places.cache.join("packages"), registry: NO_REGISTRY.to_owned(), debug: true }
+    }
+
+    pub fn run(&self, places: &Places) -> Result<()> {
+        let is_ours = fs::read_dir(&self.out).map_or(true, |mut files| files.next().is_none());
+        ensure!(
+            is_ours || self.out.join(CHECKSUMS).exists(),
+            "{} has other files than packages: name another folder with --out",
+            self.out.display()
+        );
+        setup::provide_packages(places, Scope::Images)?;
+        let tools = setup::provide_kubernetes(places, Scope::Build)?;
+        let source = Source::of(places)?;
+        let (programs, files) = (self.compile(places, &source)?, places.scratch("package")?);
+        for program in PROGRAMS {
+            archive(&programs, program, &source, &files)?;
+            let list = crates::list(places, program, VERSION)?;
+            places::write(&files.join(format!("{program}-{VERSION}.cdx.json")), list)?;
+        }
+        for target in ["operator", "signer"] {
+            let name = format!("{}/{target}:{VERSION}", self.registry);
+            let archive = files.join(format!("{target}-image-{VERSION}.oci.tar"));
+            images::make_release(places, &programs, target, &name, &source.time, &archive)?;
+        }
+        self.pack_chart(places, &tools, &files)?;
+        self.deliver(&files)?;
+        say(format!("the packages of {} are in {}", source.commit, self.out.display()));
+        Ok(())
+    }
+
+    /// Returns a folder with the programs and the licence.
+    fn compile(&self, places: &Places, source: &Source) -> Result<PathBuf> {
+        let built = if self.debug {
+            workspace::build(places, &PROGRAMS, workspace::first_build(places))?;
+            places.target.join("debug")
+        } else {
+            compile_release(places, source)?
+        };
+        let folder = places.scratch("package-programs")?;
+        for program in PROGRAMS {
+            images::strip(&built.join(program), &folder.join(program))?;
+        }
+        fs::copy(places.root.join("LICENSE"), folder.join("LICENSE"))?;
+        Ok(folder)
+    }
+
+    fn pack_chart(&self, places: &Places, tools: &Tools, files: &Path) -> Result<()> {
+        let chart = places.scratch("package-chart")?.join("igra-operator");
+        output(command("cp", &["-R"]).arg(places.root.join("charts/igra-operator")).arg(&chart))?;
+        let values = chart.join("values.yaml");
+        let named =
+            places::read(&values)?.replace(&format!(": {NO_REGISTRY}/"), &format!(": {}/", self.registry));
+        places::write(&values, named)?;
+        output(command(&tools.helm, &["package", "--destination"]).arg(files).arg(&chart))?;
+        places::write(&files.join("install.yaml"), generate::rendered(tools, &chart)?)
+    }
+
+    /// Writes the checksums, and replaces the files that those of an earlier run list.
+    fn deliver(&self, files: &Path) -> Result<()> {
+        let mut names = fs::read_dir(files)?.map(|file| Ok(file?.file_name())).collect::<Result<Vec<_>>>()?;
+        names.sort();
+        let checksums = output(command("sha256sum", &[]).args(&names).current_dir(files))?;
+        let out = places::made(self.out.clone())?;
+        for line in places::read(&out.join(CHECKSUMS)).unwrap_or_default().lines() {
+            let name = line.split_once("  ").and_then(|(_, name)| Path::new(name).file_name());
+            let _none_is_fine = name.map(|name| fs::remove_file(out.join(name)));
+        }
+        // The list comes first, so that the next run knows the files of one that was interrupted.
+        places::write(&out.join(CHECKSUMS), checksums)?;
+        for name in names {
+            fs::copy(files.join(&name), out.join(&name))
+                .with_context(|| format!("could not write {name:?}"))?;
+        }
+        places::remove(files)
+    }
+}
+
+impl Source {
+    fn of(places: &Places) -> Result<Source> {
+        let git = |arguments: &[&str]| {
+            output(command("git", arguments).current_dir(&places.root)).map(|text| text.trim().to_owned())
+        };
+        let changed = if git(&["status", "--porcelain"])?.is_empty() { "" } else { " with changes" };
+        Ok(Source {
+            commit: git(&["rev-parse", "--short=12", "HEAD"])? + changed,
+            time: git(&["log", "-1", "--format=%ct"])?,
+        })
+    }
+}
+
+/// Builds only the shipped packages, so that they get no feature that only the tests need. No path of this machine gets
+/// into the programs.
+fn compile_release(places: &Places, source: &Source) -> Result<PathBuf> {
+    let target = places.target.join("package");
+    let home = std::env::var_os("CARGO_HOME").map(PathBuf::from);
+    let home = home.or_else(|| Some(std::env::home_dir()?.join(".cargo"))).context("HOME is not set")?;
+    // The last match counts, and the target folder may be inside of another one.
+    let maps = [(&home, "/cargo"), (&target, "/target")];
+    let flags = |flag: &str, between: &str| {
+        maps.map(|(from, to)| format!("{flag}={}={to}", from.display())).join(between)
+    };
+    let mut build = workspace::cargo(places, &["build", "--release", "--locked"]);
+    build.args(PROGRAMS.iter().flat_map(|program| ["--package", program]));
+    build.env("CARGO_TARGET_DIR", &target).env("IGRA_COMMIT", &source.commit);
+    build.env("CARGO_ENCODED_RUSTFLAGS", flags("--remap-path-prefix", "\x1f"));
+    build.envs(["CFLAGS", "CXXFLAGS"].map(|name| (name, flags("-ffile-prefix-map", " "))));
+    workspace::counted(
+        &mut build,
+        &places.logs()?.join("package.log"),
+        "release build",
+        Some("30 minutes at first"),
+    )?;
+    Ok(target.join("release"))
+}
+
+fn archive(programs: &Path, program: &str, source: &Source, files: &Path) -> Result<()> {
+    let file = files.join(format!("{program}-{VERSION}-linux-{}.tar.gz", std::env::consts::ARCH));
+    let mut tar = command("tar", &["--create", "--use-compress-program=gzip -n", "--owner=0", "--group=0"]);
+    tar.args(["--numeric-owner", "--mode=go-w,a+rX", &format!("--mtime=@{}", source.time), "--file"])
+        .arg(file);
+    output(tar.args([program, "LICENSE"]).current_dir(programs)).map(drop)
+}
