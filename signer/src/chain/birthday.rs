@@ -4,8 +4,8 @@
 //! must not hide a payment that the node still shows. So nothing is skipped if the wallet has coins. A group with a
 //! predecessor skips nothing either, because it must know what the predecessor paid.
 //!
-//! The clock that dated the key may have been ahead. So every first start waits until the chain has reached the moment up
-//! to which a later one would skip.
+//! The clock that dated the key may have been ahead. So a signer with an empty store waits until the chain's time is later
+//! than ten minutes before the key's date. It has then signed nothing in the blocks that it would ever skip.
 
 use std::time::{Duration, Instant};
 
@@ -40,12 +40,12 @@ pub(super) enum Skipped {
 }
 
 /// Whether a block was made before the key, even if the clocks differ.
-pub(super) fn is_before(place: &Place, born: UnixSeconds) -> bool {
+pub(super) fn is_surely_before_key(place: &Place, born: UnixSeconds) -> bool {
     place.made.0.saturating_add(CLOCKS_DIFFER) <= born.0
 }
 
-/// Whether the key is sure to have signed nothing up to this time, because a first start waits until it is past.
-pub(super) fn is_too_early(time: UnixSeconds, born: UnixSeconds) -> bool {
+/// Whether a first start skips a block of this time, and waits while the chain is not further.
+pub(super) fn is_before_reading_begins(time: UnixSeconds, born: UnixSeconds) -> bool {
     time.0.saturating_add(READ_BEFORE) <= born.0
 }
 
@@ -57,7 +57,7 @@ pub(super) async fn skip(line: &Line, mut place: Place, born: UnixSeconds) -> Re
         let Some((last, earlier)) = batch.split_last() else { return Ok(Skipped::All(place)) };
         let (end, next) = join!(accepted::place_of(line, *last), hashes_after(line, *last));
         let end = end?;
-        if !is_too_early(end.made, born) {
+        if !is_before_reading_begins(end.made, born) {
             return Ok(Skipped::All(last_before(line, earlier, born).await?.unwrap_or(place)));
         }
         if start.elapsed() > BITE {
@@ -84,7 +84,7 @@ async fn last_before(
     while !blocks.is_empty() {
         let middle = blocks.len() / 2;
         let place = accepted::place_of(line, blocks[middle]).await?;
-        match is_too_early(place.made, born) {
+        match is_before_reading_begins(place.made, born) {
             true => (found, blocks) = (Some(place), &blocks[middle + 1..]),
             false => blocks = &blocks[..middle],
         }

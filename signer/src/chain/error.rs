@@ -17,6 +17,8 @@ pub enum NodeError {
     Incomplete { method: &'static str, field: &'static str },
     #[error("kaspa node is not ready: {0}")]
     NotReady(&'static str),
+    #[error("the date of this member's key is in the future, so it waits until the chain reaches {until}")]
+    KeyFromFuture { until: String },
 }
 
 /// A node's refusal, as far as it matters to us.
@@ -54,6 +56,7 @@ impl NodeError {
             Self::Refused { .. } => "refused",
             Self::Incomplete { .. } => "incomplete",
             Self::NotReady(_) => "not_ready",
+            Self::KeyFromFuture { .. } => "key_from_future",
         }
     }
 
@@ -63,14 +66,20 @@ impl NodeError {
             Self::Silent { method, .. } | Self::Refused { method, .. } | Self::Incomplete { method, .. } => {
                 Some(method)
             }
-            Self::Rejected | Self::Unreachable { .. } | Self::NotReady(_) => None,
+            Self::Rejected | Self::Unreachable { .. } | Self::NotReady(_) | Self::KeyFromFuture { .. } => {
+                None
+            }
         }
     }
 
     /// Whether the same call may go through a little later.
     pub fn is_transient(&self) -> bool {
         match self {
-            Self::Rejected | Self::Unreachable { .. } | Self::Silent { .. } | Self::NotReady(_) => true,
+            Self::Rejected
+            | Self::Unreachable { .. }
+            | Self::Silent { .. }
+            | Self::NotReady(_)
+            | Self::KeyFromFuture { .. } => true,
             Self::Refused { refusal, .. } => {
                 matches!(refusal, Refusal::Starting | Refusal::Connection | Refusal::Full)
             }
@@ -83,7 +92,7 @@ impl NodeError {
         match self {
             Self::Rejected | Self::Unreachable { .. } | Self::Silent { .. } => false,
             Self::Refused { refusal, .. } => *refusal != Refusal::Connection,
-            Self::Incomplete { .. } | Self::NotReady(_) => true,
+            Self::Incomplete { .. } | Self::NotReady(_) | Self::KeyFromFuture { .. } => true,
         }
     }
 
@@ -92,7 +101,7 @@ impl NodeError {
         match self {
             Self::Refused { refusal, .. } => Some(*refusal),
             Self::Rejected | Self::Unreachable { .. } | Self::Silent { .. } => None,
-            Self::Incomplete { .. } | Self::NotReady(_) => None,
+            Self::Incomplete { .. } | Self::NotReady(_) | Self::KeyFromFuture { .. } => None,
         }
     }
 }

@@ -344,17 +344,15 @@ impl Watch {
     async fn await_birthday(&self, line: &Line, sink: Hash) -> Result<(), NodeError> {
         let Some(born) = self.born else { return Ok(()) };
         let now = if shows_time(self.network) { accepted::place_of(line, sink).await?.made } else { clock() };
-        match birthday::is_too_early(now, born) {
-            true => Err(NodeError::NotReady(
-                "its chain has not reached the date of this member's key. If the clock that dated the key was ahead, \
-                 that ends within an hour",
-            )),
-            false => Ok(()),
+        if birthday::is_before_reading_begins(now, born) {
+            let until = crate::date::time(UnixSeconds(born.0.saturating_sub(birthday::READ_BEFORE)));
+            return Err(NodeError::KeyFromFuture { until });
         }
+        Ok(())
     }
 
     fn is_before_birthday(&self, place: &Place) -> bool {
-        self.born.is_some_and(|born| birthday::is_before(place, born))
+        self.born.is_some_and(|born| birthday::is_surely_before_key(place, born))
     }
 
     async fn tell_chain(&mut self, place: Place, update: ChainUpdate) -> Result<(), Stop> {

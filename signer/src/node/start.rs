@@ -121,7 +121,7 @@ async fn start_edges(
     let endpoints = &config.kaspa_node.endpoints;
     let chain_metrics = ChainMetrics::register(metrics.registry())?;
     let (watching, watched_coins) = watch::channel(Arc::new(records.watched()));
-    let born = signing_key.born().and_then(|born| birthday(born, utc_now()));
+    let born = signing_key.born().and_then(|born| birthday(born, utc_now(), records.cursor().is_some()));
     let beginning = Beginning { cursor: records.cursor(), born, watched: watched_coins };
     let cursor_daa = records.cursor_daa();
     let chain = Chain::resume(endpoints, &group, beginning, cursor_daa, senders.chain, chain_metrics);
@@ -283,16 +283,12 @@ pub(super) fn timing(config: &Config) -> Timing {
     }
 }
 
-/// Checks the date of a key. If it is a little in the future, the clock that wrote it was fast, and a first start
-/// waits. If it is further in the future, that clock was wrong, and the date says nothing.
-fn birthday(born: UnixSeconds, now: UnixSeconds) -> Option<UnixSeconds> {
+/// Checks the date of a key. A first start waits for it, however far ahead it is. An earlier version did not, so a signer
+/// that has read the chain may have signed before a date in the future. That date says nothing.
+fn birthday(born: UnixSeconds, now: UnixSeconds, has_read_chain: bool) -> Option<UnixSeconds> {
     if born.0 > now.0.saturating_add(CLOCKS_DIFFER) {
-        tracing::warn!(
-            born = born.0,
-            now = now.0,
-            "the signing key is dated in the future: its date does not count"
-        );
-        return None;
+        tracing::warn!(born = born.0, now = now.0, "the signing key is dated in the future");
+        return (!has_read_chain).then_some(born);
     }
     Some(born)
 }
@@ -343,11 +339,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_key_that_a_fast_clock_dated_keeps_its_date_and_one_from_the_far_future_has_none() {
+    fn a_date_in_the_far_future_is_dropped_only_by_a_signer_that_has_run_before() {
         let now = UnixSeconds(1_800_000_000);
-        let from_now = |seconds: i64| birthday(UnixSeconds(now.0.saturating_add_signed(seconds)), now);
-        assert_eq!(from_now(-60), Some(UnixSeconds(now.0 - 60)));
-        assert_eq!(from_now(3_600), Some(UnixSeconds(now.0 + 3_600)));
-        assert_eq!(from_now(3_601), None);
+        let is_kept =
+            |ahead: u64, has_read_chain| birthday(UnixSeconds(now.0 + ahead), now, has_read_chain).is_some();
+
+        assert!(is_kept(3_600, true) && !is_kept(3_601, true));
+        assert!(is_kept(7 * 86_400, false));
     }
 }
