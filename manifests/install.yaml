@@ -1738,7 +1738,7 @@ spec:
                               description: The user and the groups of the pod. Without it, all are 65532. On OpenShift write `{}`, so that it chooses them.
                               properties:
                                 fsGroup:
-                                  description: The group that may read the keys and write to the volume. A signer cannot start without one.
+                                  description: The group that may read the keys and write to the volume. By default `runAsGroup`, or `runAsUser`.
                                   format: int64
                                   maximum: 2147483647
                                   minimum: 0
@@ -2617,7 +2617,7 @@ spec:
                     description: The user and the groups of the pod. Without it, all are 65532. On OpenShift write `{}`, so that it chooses them.
                     properties:
                       fsGroup:
-                        description: The group that may read the keys and write to the volume. A signer cannot start without one.
+                        description: The group that may read the keys and write to the volume. By default `runAsGroup`, or `runAsUser`.
                         format: int64
                         maximum: 2147483647
                         minimum: 0

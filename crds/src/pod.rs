@@ -58,7 +58,7 @@ pub struct PodUser {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 0, max = 2_147_483_647))]
     pub run_as_group: Option<i64>,
-    /// The group that may read the keys and write to the volume. A signer cannot start without one.
+    /// The group that may read the keys and write to the volume. By default `runAsGroup`, or `runAsUser`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 0, max = 2_147_483_647))]
     pub fs_group: Option<i64>,

@@ -2,11 +2,14 @@
 
 use std::time::Duration;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use reqwest::StatusCode;
 use serde_json::{Value, json};
 
 use crate::{forward::Forward, wait::until};
+
+/// The states of an event whose payment is settled or final.
+pub(crate) const PAID: [&str; 2] = ["settled", "paid"];
 
 /// An HTTP client with a timeout.
 pub fn http_client() -> Result<reqwest::Client> {
@@ -99,4 +102,11 @@ impl Api {
         })
         .await
     }
+}
+
+/// Sends a request that must be taken. Returns the key of its event.
+pub(crate) async fn submit(api: &Api, ask: &Ask<'_>) -> Result<String> {
+    let (status, answer) = api.send(ask).await?;
+    ensure!(status.is_success(), "the API answered {status}: {answer}");
+    Ok(answer["event"].as_str().with_context(|| format!("no event in {answer}"))?.to_owned())
 }

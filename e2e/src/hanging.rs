@@ -8,11 +8,10 @@ use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 
 use crate::{
-    api::{Api, Ask},
+    api::{Api, Ask, PAID, submit},
     fleet::Fleet,
     forward::Forward,
     runbook,
-    scenarios::{PAID, submit},
     stage::Stage,
     wait::until,
 };

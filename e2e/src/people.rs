@@ -8,12 +8,11 @@ use serde_json::{Value, json};
 use tokio::process::Command;
 
 use crate::{
-    api::Ask,
+    api::{Ask, submit},
     fleet::{MEMBERS, igra},
     process::{output, refused},
     proxy::Proxy,
     runbook,
-    scenarios::submit,
     stage::{GROUP, Stage},
     wait::until,
 };
@@ -55,7 +54,10 @@ pub async fn a_colleague_gets_in_and_out(stage: &Stage) -> Result<String> {
 
     let token = output(&mut owner(stage, &["token", "new", "till", "--role", "submit"])).await?;
     refused(&mut owner(stage, &["token", "new", "till", "--role", "read"]), "has another token").await?;
-    output(&mut owner(stage, &["token", "remove", "bo"])).await?;
+    bo.grant("igra-token-keeper", "--role").await?;
+    bo.eventually(&["token", "list"]).await?;
+    refused(&mut bo.igra(&["token", "remove", "Bo"]), "is no name").await?;
+    output(&mut bo.igra(&["token", "remove", "bo"])).await?;
     until("the signers to follow the tokens", 120, async || {
         let (status, _) = stage.api.post("{}", Some(token.trim())).await?;
         let is_out = refused(&mut bo.igra(&["budget"]), "unauthorized").await;
@@ -66,7 +68,12 @@ pub async fn a_colleague_gets_in_and_out(stage: &Stage) -> Result<String> {
         })
     })
     .await?;
-    ensure!(bo.proxy.tunnels() > 0, "igra went around the proxy");
+    let by_variable = bo.proxy.tunnels();
+    let mut config: Value = serde_json::from_slice(&fs::read(&bo.kubeconfig)?)?;
+    config["clusters"][0]["cluster"]["proxy-url"] = bo.proxy.url().into();
+    fs::write(&bo.kubeconfig, config.to_string())?;
+    output(bo.igra(&["token", "list"]).env_remove("HTTPS_PROXY")).await?;
+    ensure!(by_variable > 0 && bo.proxy.tunnels() > by_variable, "igra went around the proxy");
     Ok(format!("each missing right was named; {} connections through the proxy", bo.proxy.tunnels()))
 }
 
@@ -87,6 +94,9 @@ pub async fn an_administrator_cancels_and_resumes(stage: &Stage) -> Result<Strin
     for _ in 0..2 {
         output(&mut owner(stage, &["cancel", ask.id, "--reason", "sent by mistake"])).await?;
     }
+    let in_advance = ["cancel", "e2e-unsent", "--source", "treasury-api", "--reason", "paid by hand"];
+    refused(&mut owner(stage, &in_advance), "add --yes").await?;
+    output(owner(stage, &in_advance).arg("--yes")).await?;
     refused(&mut owner(stage, &["resume", "--reason", "over"]), "add --yes").await?;
     for _ in 0..2 {
         output(&mut owner(stage, &["resume", "--reason", "over", "--yes"])).await?;
@@ -95,6 +105,8 @@ pub async fn an_administrator_cancels_and_resumes(stage: &Stage) -> Result<Strin
     stage.fleet.condition("Ready", "True", 60).await?;
     output(&mut owner(stage, &["pay", &stage.recipient, "1.4", "--id", "e2e-after"])).await?;
     refused(&mut owner(stage, &["cancel", "e2e-after", "--reason", "late"]), "it is too late").await?;
+    let (status, answer) = stage.api.send(&Ask { id: "e2e-unsent", ..ask.clone() }).await?;
+    ensure!(answer["code"] == "cancelled", "a request that was cancelled in advance got {status}: {answer}");
     let why: Value =
         serde_json::from_str(&output(&mut owner(stage, &["why", ask.id, "--output", "json"])).await?)?;
     let mut members = why["members"].as_array().into_iter().flatten();

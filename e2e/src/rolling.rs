@@ -10,10 +10,9 @@ use serde_json::{Value, json};
 use tokio::time::{sleep, timeout};
 
 use crate::{
-    api::Ask,
+    api::{Ask, submit},
     fleet::{MEMBERS, condition_of},
     kubectl::MISSING_IMAGE,
-    scenarios::submit,
     stage::Stage,
 };
 

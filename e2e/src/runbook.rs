@@ -7,10 +7,9 @@ use serde_json::Value;
 use tokio::process::Command;
 
 use crate::{
-    api::Ask,
+    api::{Ask, PAID, submit},
     fleet::{MEMBERS, condition_of},
     process,
-    scenarios::{PAID, submit},
     stage::Stage,
     wait::until,
 };

@@ -4,7 +4,7 @@ use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
 
 use crate::{
-    api::{Api, Ask, http_client},
+    api::{Ask, PAID, http_client, submit},
     draining,
     environment::Environment,
     first_hour,
@@ -19,9 +19,6 @@ use crate::{
     wait::until,
     watching,
 };
-
-/// The states of an event whose payment is settled or final.
-pub(crate) const PAID: [&str; 2] = ["settled", "paid"];
 
 /// Runs the scenarios, or those whose name contains `only`. Prints a line for each, and fails if one failed.
 pub async fn test(environment: Environment, all: bool, only: Option<&str>) -> Result<()> {
@@ -222,7 +219,7 @@ async fn a_wrong_key_shows_in_the_status(stage: &Stage) -> Result<String> {
 async fn any_user_will_do(stage: &Stage) -> Result<String> {
     let (name, user) = ("assigned", 1_000_650_000);
     let fleet = stage.two_of_two(name).await?;
-    fleet.change(json!({"pod": {"securityContext": {"runAsUser": user, "fsGroup": user}}})).await?;
+    fleet.change(json!({"pod": {"securityContext": {"runAsUser": user}}})).await?;
     fleet.wait_for_change().await?;
     for member in &MEMBERS[..2] {
         let id =
@@ -311,12 +308,6 @@ pub(crate) async fn not_paid_again(stage: &Stage, ask: &Ask<'_>, key: &str) -> R
     let coins = stage.node.coins(&stage.recipient).await?;
     ensure!(paid(&coins) == 1, "the recipient holds {coins:?}");
     Ok(format!("{}, one coin at the recipient 60 blocks later", answer["state"].as_str().unwrap_or("?")))
-}
-
-pub(crate) async fn submit(api: &Api, ask: &Ask<'_>) -> Result<String> {
-    let (status, answer) = api.send(ask).await?;
-    ensure!(status.is_success(), "the API answered {status}: {answer}");
-    Ok(answer["event"].as_str().with_context(|| format!("no event in {answer}"))?.to_owned())
 }
 
 fn transaction_of(session: &Value) -> Result<String> {

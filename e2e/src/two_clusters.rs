@@ -75,10 +75,17 @@ async fn init(environment: &Environment, wish: &Wish<'_>, entries: &[PathBuf]) -
     let mut init = igra(environment, NAME);
     init.args(["init", NAME, "--network", "simnet", "--threshold", "2", "--node", wish.node]);
     init.args(["--storage", "1Gi", "--expose", "NodePort", "--timeout", "2m"]);
+    init.args(["--expose-annotation", "example.org/kind=network"]);
     for entry in entries {
         init.arg("--entry").arg(entry);
     }
     process::output(&mut init).await?;
+    let services =
+        Kubectl::new(environment).run(&["get", "services", "--namespace", NAME, "--output", "yaml"]).await?;
+    anyhow::ensure!(
+        services.contains("example.org/kind: network"),
+        "no Service has the annotation: {services}"
+    );
     Fleet::find(environment, wish).await
 }
 

@@ -19,6 +19,7 @@ pub struct Access {
     pub folder: PathBuf,
 }
 
+const NAME: &str = "name";
 const TOKEN: &str = "api.token";
 const HALT_TOKEN: &str = "halt.token";
 const APPROVER_KEY: &str = "approver.key";
@@ -49,6 +50,16 @@ impl Access {
             Secret::generate(network).write_new(&key)?;
         }
         Ok(())
+    }
+
+    /// The name under which the group knows this person.
+    pub fn name(&self) -> Option<String> {
+        fs::read_to_string(self.folder.join(NAME)).ok().map(|name| name.trim().to_owned())
+    }
+
+    pub fn keep_name(&self, name: &str) -> Result<()> {
+        let file = self.folder.join(NAME);
+        fs::write(&file, name).with_context(|| format!("could not write {}", file.display()))
     }
 
     /// The token with which this person sends payments and reads the group's state.

@@ -9,7 +9,7 @@ use anyhow::{Result, bail};
 use clap::Args;
 use igra_config::text::visible;
 use serde::Deserialize;
-use serde_json::value::RawValue;
+use serde_json::{Value, value::RawValue};
 
 use crate::{
     Output,
@@ -22,7 +22,7 @@ use crate::{
 pub const EXAMPLES: &str = "Examples:
   igra audit --since 1h
   igra audit --payment invoice-17
-  igra audit --member alpha --output json > alpha.jsonl
+  igra audit --member alpha --output json > audit-alpha.jsonl
 
 Each member has its own log, with every fact about money that it has learnt.";
 
@@ -65,6 +65,7 @@ impl Audit {
         let signers = &mut group.readers(self.member.as_slice())?;
         let since = self.since.map(|since| UNIX_EPOCH.elapsed().unwrap_or_default().saturating_sub(since));
         let mut path = format!("/v1/audit?since={}", since.unwrap_or_default().as_secs());
+        let follows_payment = self.payment.is_some();
         if let Some(payment) = self.payment {
             let key = Which { payment, source: self.source }.key(group.wallet.network, signers).await?;
             path += &format!("&event={key}");
@@ -78,6 +79,7 @@ impl Audit {
         // Each member numbers its entries in its own way, so all pages come from the one that has answered.
         let signer = &mut signers[0];
         Progress::new().done(format!("the log of {}", signer.member));
+        let mut proposals = String::new();
         loop {
             let text = |entry: &Entry| match self.output {
                 Output::Text => visible(&entry.text).to_string() + "\n",
@@ -88,7 +90,12 @@ impl Audit {
                 written => written?,
             }
             let Some(after) = page.next else { return Ok(()) };
-            page = signer.get(&format!("{path}&after={after}")).await?;
+            for entry in page.entries.iter().filter(|_| follows_payment) {
+                let line: Value = serde_json::from_str(entry.line.get())?;
+                let approved = line["proposal"].as_str().filter(|_| line["fact"] == "approved");
+                proposals.extend(approved.map(|proposal| format!("{proposal},")));
+            }
+            page = signer.get(&format!("{path}&after={after}&proposals={proposals}")).await?;
         }
     }
 }

@@ -7,7 +7,7 @@ use igra_core::SessionState;
 use serde_json::{Value, json};
 
 use crate::{
-    Output, in_words,
+    Output, confirm, in_words,
     progress::Progress,
     reach::Reach,
     signer::Refused,
@@ -18,7 +18,8 @@ pub const EXAMPLES: &str = "Examples:
   igra cancel invoice-17 --reason \"sent twice by mistake\"
 
 A payment that members have signed may still go through. Give it a new id only when `igra why` shows it as void.
-The command needs an administrator's tokens: see `igra access --help`.";
+With --source, it also cancels a payment that no member knows yet. The command needs an administrator's tokens:
+see `igra access --help`.";
 
 #[derive(Args, Debug)]
 pub struct Cancel {
@@ -30,6 +31,9 @@ pub struct Cancel {
     /// Give the order only to this member; repeat it for more [default: all of this cluster]
     #[arg(long, value_name = "NAME")]
     member: Vec<String>,
+    /// Do not ask before cancelling a payment that no member knows
+    #[arg(long)]
+    yes: bool,
     #[command(flatten)]
     reach: Reach,
     #[arg(long, value_enum, default_value_t)]
@@ -40,9 +44,16 @@ impl Cancel {
     pub async fn run(self) -> Result<()> {
         let (group, progress) = (self.reach.open().await?, Progress::new());
         let signers = &mut group.administered(&self.member)?;
-        let payment = self.which.find(group.wallet.network, signers).await?;
+        let key = self.which.key(group.wallet.network, signers).await?;
+        let payment = Payment::ask(key, self.which.source.clone(), signers).await;
+        if payment.events().next().is_none() {
+            progress.warn(
+                "no member that answers knows this payment, so a wrong id or source would not be noticed",
+            );
+            confirm::ask("Forbid it for ever?", self.yes)?;
+        }
         ensure_unpaid(&payment)?;
-        // One member knows the event, so its key is right. The others must not take it later.
+        // A member that does not know the event must not take it later.
         let (path, order) = (format!("/v1/events/{}/forbid", payment.key), json!({"reason": self.reason}));
         let answers = join_all(signers.iter_mut().map(|signer| signer.post::<Value>(&path, &order))).await;
         let mut missed = Vec::new();

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use clap::Args;
 use igra_config::{Role, TokenEntry, TokenHash};
 use serde::{Deserialize, Serialize};
@@ -18,7 +18,7 @@ printed card has no secret. Give it to the person who runs the group, for `igra 
 
 #[derive(Args, Debug)]
 pub struct NewCard {
-    /// Your name in the group's records [default: your login]
+    /// Your name in the group's records [default: the one that you gave last, or your login]
     #[arg(long, value_name = "NAME")]
     name: Option<String>,
     /// Also make an administrator's token for each member of this cluster, for `cancel` and `resume`
@@ -45,9 +45,13 @@ pub struct Card {
 impl NewCard {
     pub async fn run(self) -> Result<()> {
         let group = self.reach.open().await?;
+        let name = match self.name {
+            Some(name) => checked(name)?,
+            None => group.access.name().unwrap_or_else(|| person(None)),
+        };
         let administered = if self.admin { group.local() } else { Vec::new() };
         group.access.make(group.wallet.network, &administered)?;
-        let name = person(self.name.as_deref());
+        group.access.keep_name(&name)?;
         let card = Card::of(name, group.wallet.group.to_string(), &group.access, &administered)?;
         Progress::new().done(format!("your tokens and your key are in {}", group.access.folder.display()));
         print!("{}", serde_yaml::to_string(&card)?);
@@ -93,6 +97,12 @@ impl Card {
 /// The name of a person's token that can only halt.
 pub fn halt_name(person: &str) -> String {
     format!("{person}-halt")
+}
+
+/// Refuses a name that would have to be changed, because its user would later type another one than the group has.
+pub fn checked(name: String) -> Result<String> {
+    ensure!(name == person(Some(&name)), "{name:?} is no name: a name has only small letters, digits and -");
+    Ok(name)
 }
 
 /// The given name, or the login, in the form that a policy allows.

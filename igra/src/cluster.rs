@@ -14,10 +14,10 @@ use serde_json::json;
 /// The name of a group, as the first argument or after `--group`.
 #[derive(Args, Clone, Debug)]
 pub struct GroupName {
-    /// The group; `init` and `join` also name its namespace so [default: the only one]
+    /// The group. `init` and `join` need it, and name the namespace after it. Other commands take the only group
     #[arg(value_name = "GROUP")]
     first: Option<String>,
-    /// The same as an option
+    /// The group, instead of the first argument
     #[arg(long, value_name = "NAME", conflicts_with = "first")]
     group: Option<String>,
 }
@@ -181,8 +181,7 @@ async fn first_groups(places: &[Api<SignerGroup>], name: Option<&str>) -> Result
 fn listing_failed(error: kube::Error) -> anyhow::Error {
     match error {
         kube::Error::Api(status) if status.is_not_found() => anyhow!(
-            "this cluster does not know SignerGroups, so install the operator first: \
-             helm upgrade --install igra charts/igra-operator --namespace igra-system --create-namespace"
+            "this cluster does not know SignerGroups, so install the operator first: step 1 of docs/operations.md"
         ),
         error => anyhow::Error::new(error).context("could not list the groups"),
     }

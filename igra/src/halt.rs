@@ -14,7 +14,7 @@ use crate::{
 };
 
 pub const EXAMPLES: &str = "Examples:
-  igra halt --reason \"anna: the desk's laptop was stolen\"
+  igra halt --reason \"the desk's laptop was stolen\"
 
 A halted member signs nothing more, even after a restart. Payments that were signed before may still go through. `igra resume` lets
 the members go on.";
@@ -23,7 +23,7 @@ the members go on.";
 pub struct Halt {
     #[command(flatten)]
     group: GroupName,
-    /// Why, beginning with your name
+    /// Why; it is kept forever, after the name of your token
     #[arg(long, value_name = "TEXT")]
     reason: String,
     #[command(flatten)]

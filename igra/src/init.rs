@@ -155,6 +155,7 @@ impl Init {
     /// Makes the tokens and the policy. Both outlive a group, so those of an earlier one may be there.
     async fn give_access(&self, cluster: &Cluster, access: &Access, progress: &Progress) -> Result<()> {
         access.make(self.network, &[])?;
+        access.keep_name(&self.approver_name())?;
         let (name, namespace) = (self.tokens_name(), &cluster.namespace);
         if !create(&cluster.api(), &self.tokens(access)?).await? {
             let file = cluster

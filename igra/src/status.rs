@@ -87,7 +87,7 @@ impl Status {
                 print_members(&group, &status, inside.as_ref().ok());
                 match &inside {
                     Ok(inside) => print_payments(inside),
-                    Err(error) => println!("\nMoney and payments are not shown: {error:#}"),
+                    Err(error) => println!("\nMoney and payments are not shown: {}", crate::in_words(error)),
                 }
             }
         }
@@ -215,7 +215,7 @@ fn as_json(cluster: &Cluster, group: &SignerGroup, inside: &Result<Inside>) -> V
             all["peers"] = json!(seen.members);
             all["waiting"] = json!(waiting);
         }
-        Err(error) => all["unknown"] = format!("{error:#}").into(),
+        Err(error) => all["unknown"] = crate::in_words(error).into(),
     }
     all
 }

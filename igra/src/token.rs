@@ -16,14 +16,14 @@ use serde_json::json;
 use self::secret::Tokens;
 use crate::{
     Output,
-    card::{Card, halt_name, person},
+    card::{Card, checked, halt_name},
     progress::Progress,
     reach::Reach,
     request::Wallet,
 };
 
 pub const EXAMPLES: &str = "Examples:
-  igra token new shop --role submit,read > shop.token
+  igra token new shop --role submit,read
   igra token add bo.yaml
   igra token list
   igra token remove bo
@@ -71,6 +71,7 @@ enum Action {
     },
 }
 
+/// An administrator's tokens come by a card, because each member needs its own.
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum MayDo {
     /// Ask for payments
@@ -87,7 +88,7 @@ impl Token {
         let (mut tokens, progress) = (Tokens::read(&cluster, &group).await?, Progress::new());
         match self.action {
             Action::New { name, role } => {
-                ensure!(name == person(Some(&name)), "a name has only small letters, digits and -");
+                let name = checked(name)?;
                 let token = new_token();
                 let (hash, roles) =
                     (TokenHash::of(token.as_bytes()), role.into_iter().map(Role::from).collect());
@@ -98,14 +99,10 @@ impl Token {
             }
             Action::Add { card, admin } => {
                 let card = read_card(&card)?;
-                let name = &card.name;
+                let name = checked(card.name.clone())?;
                 ensure!(
                     card.group_id == Wallet::of(&group)?.group.to_string(),
                     "the card is for another group"
-                );
-                ensure!(
-                    *name == person(Some(name)),
-                    "the card's name may have only small letters, digits and -"
                 );
                 ensure!(
                     admin || card.admin_tokens.is_empty(),
@@ -113,9 +110,10 @@ impl Token {
                 );
                 card.entries().iter().try_for_each(|entry| tokens.add(entry))?;
                 tokens.write().await?;
-                progress.done(format!("the tokens of {name}; {DELAY}"));
+                let orders = if card.admin_tokens.is_empty() { "" } else { ", and give every order" };
+                progress.done(format!("{name} can send requests, look and halt{orders}; {DELAY}"));
                 progress.done(format!(
-                    "to ask for payments, {name} must be among the approvers of the policy and of a source: \
+                    "for a source that needs signatures, add {name} to its approvers, and this to those of the policy: \
                      {{name: {name}, scheme: schnorr, publicKey: {}}}",
                     card.approver_key
                 ));
@@ -124,6 +122,8 @@ impl Token {
             Action::Remove { name } => {
                 let removed = tokens.remove(&[name.clone(), halt_name(&name)]);
                 if removed == 0 {
+                    // A second run is no failure, but a name in another spelling must not look like one.
+                    let name = checked(name)?;
                     progress.warn(format!("{name} has no token: `igra token list` shows all names"));
                     return Ok(());
                 }

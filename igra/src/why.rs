@@ -98,7 +98,7 @@ impl Which {
         let silent =
             unknown.into_iter().flat_map(|payment| payment.answers).find_map(|(_, answer)| answer.err());
         if let Some(error) = silent {
-            return Err(error.context("the members that answer do not know the payment, but another one may"));
+            return Err(error.context("the members that answer do not know the payment, but another one may. `igra cancel --source NAME` forbids it all the same"));
         }
         bail!(
             "no member here knows a payment {0} (sources: {1}). A request that was refused at once is only in the audit log: \

@@ -463,7 +463,7 @@ tests:
           by the rules that they have.
         runbook: docs/runbook.md#the-operator-is-down
 
-# All payments of the desk take between 30 s and a minute. The shop is quick, except for a hundred that were held.
+# All payments of the desk take between 30 s and a minute. The shop is quick, except for twenty that were held.
 - interval: 1m
   input_series:
   - {series: 'igra_event_phase_duration_seconds_bucket{namespace="treasury", group="desk", member="alpha", phase="submitted", le="30"}', values: 0+0x40}
@@ -471,7 +471,7 @@ tests:
   - {series: 'igra_event_phase_duration_seconds_bucket{namespace="treasury", group="desk", member="alpha", phase="submitted", le="+Inf"}', values: 0+2x40}
   - {series: 'igra_event_phase_duration_seconds_bucket{namespace="treasury", group="shop", member="alpha", phase="submitted", le="30"}', values: 0+2x40}
   - {series: 'igra_event_phase_duration_seconds_bucket{namespace="treasury", group="shop", member="alpha", phase="submitted", le="60"}', values: 0+2x40}
-  - {series: 'igra_event_phase_duration_seconds_bucket{namespace="treasury", group="shop", member="alpha", phase="submitted", le="+Inf"}', values: 0+2x10 122+2x30}
+  - {series: 'igra_event_phase_duration_seconds_bucket{namespace="treasury", group="shop", member="alpha", phase="submitted", le="+Inf"}', values: 0+2x10 42+2x30}
   alert_rule_test:
   - {alertname: IgraGroupSlow, eval_time: 15m, exp_alerts: []}
   - alertname: IgraGroupSlow
@@ -487,7 +487,7 @@ tests:
 - interval: 1m
   input_series:
   - {series: 'igra_errors_total{namespace="treasury", group="desk", member="alpha", kind="audit"}', values: 0+3x40}
-  - {series: 'igra_errors_total{namespace="treasury", group="desk", member="beta", kind="api"}', values: 0+0x10 50+0x30}
+  - {series: 'igra_errors_total{namespace="treasury", group="desk", member="beta", kind="gossip"}', values: 0+0x10 50+0x30}
   - {series: 'igra_rpc_requests_total{namespace="treasury", group="desk", member="alpha", outcome="silent"}', values: 0+6x40}
   - {series: 'igra_rpc_requests_total{namespace="treasury", group="desk", member="beta", outcome="unreachable"}', values: 0+6x40}
   - {series: 'igra_node_synced{namespace="treasury", group="desk", member="alpha"}', values: 1+0x40}
@@ -507,3 +507,20 @@ tests:
         summary: Signer alpha of group desk has many errors
         description: The signer alpha of treasury/desk has 6 errors of the kind node a minute.
         runbook: docs/runbook.md#a-signer-has-many-errors
+
+# The operator's rights in a namespace are gone.
+- interval: 1m
+  input_series:
+  - {series: 'igra_operator_watch_errors_total{namespace="igra-system", kind="SignerGroup"}', values: 1+0x10 7+6x30}
+  alert_rule_test:
+  - {alertname: IgraOperatorCannotWatch, eval_time: 15m, exp_alerts: []}
+  - alertname: IgraOperatorCannotWatch
+    eval_time: 25m
+    exp_alerts:
+    - exp_labels: {severity: warning}
+      exp_annotations:
+        summary: The Igra operator cannot see all groups
+        description: >-
+          It has lost its rights in a namespace, or the namespace was deleted. Changes of groups and policies there have
+          no effect.
+        runbook: docs/runbook.md#the-operator-is-down

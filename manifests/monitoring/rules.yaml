@@ -30,12 +30,14 @@ groups:
         within ten minutes. Payments waiting: {{ $value }}.
       runbook: docs/runbook.md#payments-are-stuck
 
-  # Held payments that go on at midnight have waited long too, but they are over within minutes.
+  # It needs three payments within the hour.
   - alert: IgraGroupSlow
     expr: |
       histogram_quantile(0.5,
-        sum by (namespace, group, le) (rate(igra_event_phase_duration_seconds_bucket{phase="submitted"}[10m]))
+        sum by (namespace, group, le) (rate(igra_event_phase_duration_seconds_bucket{phase="submitted"}[1h]))
       ) > 30
+      and on (namespace, group)
+        max by (namespace, group) (increase(igra_event_phase_duration_seconds_bucket{phase="submitted", le="+Inf"}[1h])) >= 3
     for: 20m
     labels: {severity: warning}
     annotations:
@@ -209,11 +211,11 @@ groups:
         synced, or shows no new blocks.
       runbook: docs/runbook.md#a-kaspa-node-is-down-or-not-synced
 
-  # A node that is down altogether has the alert above.
+  # A node that is down altogether has the alert above. The kind api also counts the 503 of a halted or busy signer.
   - alert: IgraErrorRateHigh
     expr: |
       60 * (
-        sum by (namespace, group, member, kind) (rate(igra_errors_total[5m]))
+        sum by (namespace, group, member, kind) (rate(igra_errors_total{kind!="api"}[5m]))
         or label_replace(
           sum by (namespace, group, member) (rate(igra_rpc_requests_total{outcome=~"unreachable|silent"}[5m]))
           and on (namespace, group, member) max_over_time(igra_node_synced[5m]) == 1,
@@ -279,6 +281,18 @@ groups:
       description: >-
         Changes of SignerGroups and GroupPolicies have no effect until the operator runs again. Signers continue to pay
         by the rules that they have.
+      runbook: docs/runbook.md#the-operator-is-down
+
+  # The operator stays ready if this concerns only some of its namespaces.
+  - alert: IgraOperatorCannotWatch
+    expr: sum(rate(igra_operator_watch_errors_total{kind="SignerGroup"}[5m])) > 0
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: The Igra operator cannot see all groups
+      description: >-
+        It has lost its rights in a namespace, or the namespace was deleted. Changes of groups and policies there have no
+        effect.
       runbook: docs/runbook.md#the-operator-is-down
 
   - alert: IgraMemoryNearlyUsed

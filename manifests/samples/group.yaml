@@ -29,7 +29,7 @@ spec:
   storage:
     size: 1Gi
   api:
-    # A Secret with the key tokens.yaml. `igra-signer token` prints its entries.
+    # A Secret with the key tokens.yaml. `igra init` makes it, and `igra token` changes it.
     tokensSecretRef: {name: treasury-tokens}
   # These short depths are for tests on simnet. Remove them on other networks.
   depths: {coin: 10, deposit: 20, settled: 20, final: 200}

@@ -38,13 +38,13 @@ spec:
       containers:
       - name: kaspad
         image: docker.io/kaspanet/rusty-kaspad:v2.1.0
-        command: [kaspad]
+        command: [/app/kaspad]
         args:
         - --testnet
         - --netsuffix=10
         # Signers ask for the coins of their address.
         - --utxoindex
-        # By default the node listens only on loopback.
+        # By default the node listens only on loopback. If IPv6 is the first family of the cluster, write [::]:16210.
         - --rpclisten=0.0.0.0:16210
         # A signer that was away for up to a week can then read what it has missed. By default that is 30 hours.
         - --retention-period-days=7

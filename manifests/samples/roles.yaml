@@ -22,6 +22,7 @@ rules:
   verbs: [list]
 - apiGroups: [""]
   resources: [secrets]
+  # GROUP-tokens: change it for a group with another name.
   resourceNames: [treasury-tokens]
   verbs: [get, update]
 ---
@@ -32,7 +33,7 @@ metadata:
 rules:
 - apiGroups: [igra.dev]
   resources: [signergroups, grouppolicies]
-  verbs: [get, list, create, patch]
+  verbs: [get, list, watch, create, patch]
 - apiGroups: [""]
   resources: [secrets]
   verbs: [get, create]

@@ -47,7 +47,11 @@ async fn livez(State(admin): State<Admin>) -> (StatusCode, String) {
 
 /// A standby is ready too.
 async fn readyz(State(admin): State<Admin>) -> (StatusCode, String) {
-    answer(admin.watches.open().find_map(|watch| watch.why_not_ready(Instant::now())))
+    let has_no_rights =
+        admin.watches.open().next().is_none().then(|| "it has rights in none of its namespaces".to_owned());
+    answer(
+        has_no_rights.or_else(|| admin.watches.open().find_map(|watch| watch.why_not_ready(Instant::now()))),
+    )
 }
 
 async fn metrics(State(Admin { metrics, cache, watches }): State<Admin>) -> String {

@@ -22,7 +22,10 @@ pub(crate) async fn check(client: Client, namespaces: &[String], election: Optio
     for scope in scopes(namespaces) {
         let place = scope.unwrap_or("all namespaces");
         let missing = rights::missing(&client, scope).await?;
-        ensure!(missing.is_empty(), "the operator lacks rights in {place}: {missing:?}");
+        ensure!(
+            missing.is_empty(),
+            "the operator lacks rights in {place}. If that namespace was deleted, remove it from watchNamespaces. Missing: {missing:?}"
+        );
         for verb in ["get", "list", "watch"] {
             let may =
                 rights::is_granted(&client, scope, Right { group: "", resource: "secrets", verb }).await?;

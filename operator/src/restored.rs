@@ -5,7 +5,10 @@
 
 use serde_json::{Value, json};
 
-use crate::{FIELD_MANAGER, differ::POD_FIELDS};
+use crate::{
+    FIELD_MANAGER,
+    differ::{APPLIED, POD_FIELDS},
+};
 
 /// Whether somebody else has created this StatefulSet.
 pub(crate) fn is_restored(set: &Value) -> bool {
@@ -26,7 +29,10 @@ pub(crate) fn takeover(set: &Value) -> Value {
             })),
         }
     }
-    json!({"metadata": {"resourceVersion": set["metadata"]["resourceVersion"], "managedFields": entries}})
+    // Without the annotation, the apply is repeated if the operator ends before it.
+    json!({"metadata": {
+        "resourceVersion": set["metadata"]["resourceVersion"], "managedFields": entries, "annotations": {APPLIED: null},
+    }})
 }
 
 /// We never write `restartPolicy`, and it has only one valid value, so no later change makes anybody its owner.

@@ -5,7 +5,7 @@ mod crates;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail};
 use clap::Args;
 
 use crate::places::{self, Places};
@@ -48,12 +48,10 @@ impl Package {
     }
 
     pub fn run(&self, places: &Places) -> Result<()> {
-        let is_ours = fs::read_dir(&self.out).map_or(true, |mut files| files.next().is_none());
-        ensure!(
-            is_ours || self.out.join(CHECKSUMS).exists(),
-            "{} has other files than packages: name another folder with --out",
-            self.out.display()
-        );
+        let is_foreign = |file: &fs::DirEntry| !is_package(&file.file_name().to_string_lossy());
+        if let Some(file) = fs::read_dir(&self.out).into_iter().flatten().flatten().find(is_foreign) {
+            bail!("{} is no package: name another folder with --out", file.path().display());
+        }
         setup::provide_packages(places, Scope::Images)?;
         let tools = setup::provide_kubernetes(places, Scope::Build)?;
         let source = Source::of(places)?;
@@ -101,17 +99,17 @@ impl Package {
         places::write(&files.join("install.yaml"), generate::rendered(tools, &chart)?)
     }
 
-    /// Writes the checksums, and replaces the files that those of an earlier run list.
+    /// Writes the checksums, and replaces the files of an earlier run.
     fn deliver(&self, files: &Path) -> Result<()> {
         let mut names = fs::read_dir(files)?.map(|file| Ok(file?.file_name())).collect::<Result<Vec<_>>>()?;
         names.sort();
         let checksums = output(command("sha256sum", &[]).args(&names).current_dir(files))?;
         let out = places::made(self.out.clone())?;
-        for line in places::read(&out.join(CHECKSUMS)).unwrap_or_default().lines() {
-            let name = line.split_once("  ").and_then(|(_, name)| Path::new(name).file_name());
-            let _none_is_fine = name.map(|name| fs::remove_file(out.join(name)));
+        for file in
+            fs::read_dir(&out)?.flatten().filter(|file| is_package(&file.file_name().to_string_lossy()))
+        {
+            fs::remove_file(file.path())?;
         }
-        // The list comes first, so that the next run knows the files of one that was interrupted.
         places::write(&out.join(CHECKSUMS), checksums)?;
         for name in names {
             fs::copy(files.join(&name), out.join(&name))
@@ -165,4 +163,31 @@ fn archive(programs: &Path, program: &str, source: &Source, files: &Path) -> Res
     tar.args(["--numeric-owner", "--mode=go-w,a+rX", &format!("--mtime=@{}", source.time), "--file"])
         .arg(file);
     output(tar.args([program, "LICENSE"]).current_dir(programs)).map(drop)
+}
+
+/// Whether packaging makes a file of this name, for any version.
+fn is_package(name: &str) -> bool {
+    let is_versioned = |start: &str| {
+        name.strip_prefix(start)
+            .and_then(|rest| rest.strip_prefix('-'))
+            .is_some_and(|rest| rest.starts_with(char::is_numeric))
+    };
+    [CHECKSUMS, "install.yaml"].contains(&name)
+        || PROGRAMS.into_iter().chain(["operator-image", "signer-image"]).any(is_versioned)
+            && [".tar.gz", ".tgz", ".oci.tar", ".cdx.json"].iter().any(|end| name.ends_with(end))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_files_of_an_earlier_run_are_replaced() {
+        assert!(
+            ["igra-signer-0.0.9-linux-x86_64.tar.gz", "signer-image-0.1.0.oci.tar"]
+                .into_iter()
+                .all(is_package)
+        );
+        assert!(!["treasury-alpha.yaml", "igra-keys.tar.gz", "igra-2026.csv"].into_iter().any(is_package));
+    }
 }

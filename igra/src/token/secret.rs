@@ -85,7 +85,7 @@ impl File {
                 return Ok(());
             }
             bail!(
-                "this token is there already, as {0}: use that name, or run `igra token remove {0}` first",
+                "this token is there already, as {0}: make the card with `igra access --name {0}`",
                 known.name
             );
         }
@@ -119,7 +119,10 @@ mod tests {
         let refusals = [entry("bo", "two"), entry("cy", "one")].map(|entry| file.add(&entry).unwrap_err());
 
         assert_eq!(file.entries().unwrap(), [entry("bo", "one")]);
-        assert!(refusals.iter().all(|refusal| refusal.to_string().contains("igra token remove bo")));
+        assert!(
+            refusals[0].to_string().contains("token remove bo")
+                && refusals[1].to_string().contains("--name bo")
+        );
     }
 
     #[test]

@@ -136,8 +136,10 @@ fn pod(group: &ValidGroup, member: &ValidMember, local: &Local, start_config: &s
             run_as_non_root: Some(true),
             run_as_user,
             run_as_group,
-            fs_group,
-            fs_group_change_policy: Some("OnRootMismatch".to_owned()),
+            // Without one, the signer could not read its keys.
+            fs_group: fs_group.or(run_as_group).or(run_as_user),
+            // Another user may have written the files, and then the group cannot write to them.
+            fs_group_change_policy: security_context.is_none().then(|| "OnRootMismatch".to_owned()),
             seccomp_profile: Some(SeccompProfile {
                 type_: "RuntimeDefault".to_owned(),
                 ..SeccompProfile::default()

@@ -29,6 +29,8 @@ const TIMEOUT_SECONDS: u32 = 200;
 const PAGE_SIZE: u32 = 40;
 /// A watch that fails tries again within this time. If it is quiet for longer, it works again.
 const MAX_BACKOFF: Duration = Duration::from_secs(90);
+/// The pause of a watch that is refused again and again. kube begins its back-off anew with each list.
+const FORBIDDEN_PAUSE: Duration = Duration::from_secs(10);
 /// A watch that has failed for this long makes the operator not ready.
 const UNREADY_AFTER: Duration = Duration::from_secs(10);
 /// A watch that has failed for this long has the operator restarted.
@@ -93,8 +95,13 @@ impl Watch {
                 }
                 Err(error) => {
                     metrics.watch_error(self.kind);
-                    tracing::warn!(kind = self.kind, %error, "a watch failed and is started again");
+                    let is_repeated = is_forbidden(&error) && self.is_forbidden();
                     self.note_failure(error.to_string(), is_forbidden(&error), Instant::now());
+                    if is_repeated {
+                        tokio::time::sleep(FORBIDDEN_PAUSE).await;
+                    } else {
+                        tracing::warn!(kind = self.kind, %error, "a watch failed and is started again");
+                    }
                 }
             }
         }

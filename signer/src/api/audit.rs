@@ -23,6 +23,8 @@ pub struct AuditQuery {
     after: u64,
     since: Option<u64>,
     event: Option<String>,
+    #[serde(default)]
+    proposals: String,
 }
 
 /// A part of this member's audit log.
@@ -47,12 +49,20 @@ pub async fn list(
     State(api): State<Api>,
     query: Result<Query<AuditQuery>, QueryRejection>,
 ) -> Result<Json<AuditPage>, ApiError> {
-    let Query(AuditQuery { after, since, event }) = query.map_err(|_| {
-        let message = "the query may have after=NUMBER, since=SECONDS and event=KEY";
+    let Query(AuditQuery { after, since, event, proposals }) = query.map_err(|_| {
+        let message = "the query may have after=NUMBER, since=SECONDS, event=KEY and proposals=ID,ID";
         ApiError::new(StatusCode::BAD_REQUEST, "malformed_request", message)
     })?;
     let event = event.map(|key| event_key(&key, "event")).transpose()?;
-    let found = api.handle.audit(Search { after, since: since.map(UnixSeconds), event }).await?;
+    let proposals =
+        proposals.split_terminator(',').map(str::parse).collect::<Result<_, _>>().map_err(|_| {
+            ApiError::bad_request(
+                "malformed_request",
+                "proposals",
+                "the id of a proposal has 64 digits of hex",
+            )
+        })?;
+    let found = api.handle.audit(Search { after, since: since.map(UnixSeconds), event, proposals }).await?;
     let Found { entries, next } =
         found.map_err(|why| ApiError::new(StatusCode::CONFLICT, "audit_unreadable", why))?;
     let names: Vec<String> =

@@ -120,6 +120,10 @@ pub fn all() -> Vec<Route> {
                 ("after", "The `next` of the page before"),
                 ("since", "Only entries from this time on, in seconds since 1970"),
                 ("event", "Only entries about the event with this key"),
+                (
+                    "proposals",
+                    "With `event`: those that earlier pages have shown as approved, between commas",
+                ),
             ])
             .gives::<audit::AuditPage>(),
         Route::post("/v1/simulate", budgets::simulate, Submit, "What would happen to a payment now")

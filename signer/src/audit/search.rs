@@ -1,8 +1,10 @@
 //! Finds the entries of the audit log that are recent, or that concern one event.
+//!
+//! It reads only by the calls that return errors. Through `Journal`, a damaged old entry would end the signer.
 
 use std::collections::BTreeSet;
 
-use igra_core::{AuditEntry, AuditFact, AuditHead, Family, UnixSeconds, inspect::EventRecords};
+use igra_core::{AuditEntry, AuditFact, Family, UnixSeconds};
 use igra_tx::{EventKey, ProposalId};
 
 use super::stored;
@@ -12,6 +14,8 @@ use crate::store::{StoreError, StoreReader};
 const MAX_FOUND: usize = 500;
 /// The most entries that are read for one page. So a page may be empty although more follow.
 const MAX_READ: usize = 5_000;
+/// A page ends when its entries have this size. An entry with a policy can be large.
+const MAX_FOUND_BYTES: usize = 512 * 1024;
 
 /// Which entries are wanted.
 #[derive(Clone, Debug, Default)]
@@ -20,6 +24,8 @@ pub struct Search {
     pub after: u64,
     pub since: Option<UnixSeconds>,
     pub event: Option<EventKey>,
+    /// The proposals for that event which earlier pages have shown as approved.
+    pub proposals: BTreeSet<ProposalId>,
 }
 
 /// A part of the wanted entries.
@@ -42,17 +48,18 @@ impl Search {
     /// Reads one page. Blocks on the disk.
     pub fn page(self, store: &StoreReader) -> Result<Found, StoreError> {
         let recent = self.since.map_or(Ok(1), |since| first_since(store, since))?;
-        let mut concerned = self.event.map(|event| Concerned::with_promises(event, store));
+        let mut concerned = self.event.map(|event| Concerned { event, proposals: self.proposals });
         let mut found = Found::default();
-        let mut last = self.after;
+        let (mut last, mut bytes) = (self.after, 0);
         for (read, entry) in stored(store, recent.max(self.after.saturating_add(1))).enumerate() {
-            if read == MAX_READ || found.entries.len() == MAX_FOUND {
+            if read == MAX_READ || found.entries.len() == MAX_FOUND || bytes >= MAX_FOUND_BYTES {
                 found.next = Some(last);
                 break;
             }
             let (place, value) = entry?;
             last = place;
             if concerned.as_mut().is_none_or(|concerned| concerned.is_in(&value)) {
+                bytes += value.len();
                 found.entries.push((place, value));
             }
         }
@@ -61,15 +68,8 @@ impl Search {
 }
 
 impl Concerned {
-    /// For a reader that sees the log from its beginning.
     pub fn new(event: EventKey) -> Self {
         Self { event, proposals: BTreeSet::new() }
-    }
-
-    /// For a reader that may have missed the approval of a proposal.
-    fn with_promises(event: EventKey, store: &StoreReader) -> Self {
-        let promises = EventRecords::find(store, &event).into_iter().flat_map(|records| records.promises);
-        Self { event, proposals: promises.map(|promise| promise.proposal).collect() }
     }
 
     /// Whether the next entry is about the event.
@@ -90,11 +90,19 @@ impl Concerned {
 
 /// Finds the first entry that was written at this time or later, by binary search.
 pub fn first_since(store: &StoreReader, since: UnixSeconds) -> Result<u64, StoreError> {
-    let (mut low, mut high) = (1, AuditHead::recorded(store).number + 1);
+    let is_older = |number| {
+        let entry = store.value(Family::Audit, &AuditEntry::key(number))?;
+        Ok::<_, StoreError>(
+            entry.as_deref().and_then(AuditEntry::read).is_some_and(|entry| entry.utc < since),
+        )
+    };
+    let (mut low, mut high) = (1, 1);
+    while is_older(high)? {
+        (low, high) = (high + 1, high * 2);
+    }
     while low < high {
         let middle = low + (high - low) / 2;
-        let entry = store.value(Family::Audit, &AuditEntry::key(middle))?;
-        if entry.as_deref().and_then(AuditEntry::read).is_some_and(|entry| entry.utc < since) {
+        if is_older(middle)? {
             low = middle + 1;
         } else {
             high = middle;

@@ -6,7 +6,7 @@ use std::{
     time::{Duration, UNIX_EPOCH},
 };
 
-use anyhow::{Context, bail};
+use anyhow::{Context, bail, ensure};
 use clap::Args;
 use igra_config::{Config, defaults::CONFIG_FILE};
 use igra_core::{AuditCheck, AuditEntry, AuditHead, UnixSeconds};
@@ -23,7 +23,7 @@ pub const EXAMPLES: &str = "Examples:
   igra-signer audit --since 1h
   igra-signer audit --event 4f0c…
   igra-signer audit --verify
-  kubectl exec treasury-alpha-0 -- igra-signer audit --output json > alpha.jsonl
+  kubectl exec treasury-alpha-0 -- igra-signer audit --output json > audit-alpha.jsonl
 
 The command reads the store, and may run beside the signer. `--verify` names each entry that was changed, removed or moved, and
 prints the newest entry. Compare that one with `members[].audit` in `GET /v1/group` of another member: somebody who can write to
@@ -163,5 +163,7 @@ fn verify_files(dir: &Path) -> anyhow::Result<Verified> {
 }
 
 fn lines(dir: &Path) -> anyhow::Result<FileLines> {
-    FileLines::open(dir).with_context(|| format!("could not read {}", dir.display()))
+    let open = || FileLines::open(dir).with_context(|| format!("could not read {}", dir.display()));
+    ensure!(open()?.next().is_some(), "{} has no entries in files named audit….jsonl", dir.display());
+    open()
 }

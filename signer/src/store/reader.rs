@@ -24,7 +24,7 @@ pub struct StoreReader {
 }
 
 impl Store {
-    /// Reads this store, and returns errors instead of ending the process. It shows later writes too.
+    /// A reader of this store. It shows later writes too.
     pub(crate) fn reader(&self) -> StoreReader {
         StoreReader { db: self.db.clone(), dir: self.dir.clone(), identity: self.identity.clone() }
     }

@@ -83,7 +83,7 @@ fn each_alert_names_its_group_and_leads_to_a_section_of_the_runbook() {
     for Alert { alert, annotations } in alerts() {
         let Annotations { summary, description, runbook } = annotations;
         // There is one operator for all groups.
-        if alert != "IgraOperatorDown" {
+        if !alert.starts_with("IgraOperator") {
             assert!(summary.contains("$labels.group"), "{alert}: {summary}");
             assert!(
                 description.contains("{{ $labels.namespace }}/{{ $labels.group }}"),
