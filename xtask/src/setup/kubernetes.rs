@@ -29,7 +29,14 @@ pub enum Kubernetes {
 
 const OLDEST: Environment = Environment {
     name: "kubernetes-1.32.3",
-    packages: &["kubernetes=1.32.3", "etcd=3.4.16", "coredns=1.8.4", "kubernetes-helm=3.19.0"],
+    packages: &[
+        "kubernetes-server=1.32.3",
+        "kubernetes-node=1.32.3",
+        "kubernetes-client=1.32.3",
+        "etcd=3.4.16",
+        "coredns=1.8.4",
+        "kubernetes-helm=3.19.0",
+    ],
 };
 const USUAL: Environment = Environment {
     name: "kubernetes-1.34.3",
@@ -63,7 +70,7 @@ pub fn provide_version(places: &Places, version: Kubernetes) -> Result<Tools> {
         Kubernetes::Compiled => return go_programs::provide(places).map(all_in),
     };
     let prefix = packages.provide(places)?.context(
-        "this version of Kubernetes comes from conda-forge: put micromamba, mamba or conda on the path",
+        "this version of Kubernetes comes only from conda-forge, by micromamba, mamba or conda on the path",
     )?;
     Ok(all_in(prefix.join("bin")))
 }
@@ -124,6 +131,6 @@ mod tests {
 
         let chart = include_str!("../../../charts/igra-operator/Chart.yaml");
         assert!(chart.contains(&format!("kubeVersion: \">={version}.0-0\"")), "{chart}");
-        assert!(OLDEST.packages[0].starts_with(&format!("kubernetes={version}.")));
+        assert!(OLDEST.packages[0].starts_with(&format!("kubernetes-server={version}.")));
     }
 }
