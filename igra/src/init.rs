@@ -1,24 +1,27 @@
 //! `igra init`: makes a group, from an empty namespace to signers that are ready.
 
-use std::{collections::BTreeMap, path::PathBuf, time::Duration};
+mod objects;
+
+use std::{path::PathBuf, time::Duration};
 
 use anyhow::{Context, Result, ensure};
 use clap::Args;
-use igra_config::{HostPort, TokenHash};
-use igra_crds::{GroupPolicy, SignerGroup, TOKENS_FILE};
+use igra_config::TokenHash;
+use igra_crds::{SignerGroup, TOKENS_FILE};
 use igra_group::{Depths, Group, Member, MemberKey, Network, SignatureScheme};
-use igra_keys::{ApproverKey, Entry, PublicWallet};
+use igra_keys::{Entry, PublicWallet};
 use k8s_openapi::api::core::v1::Secret;
 use kube::{Api, Resource, ResourceExt, api::PostParams};
 use serde::{Serialize, de::DeserializeOwned};
-use serde_json::{Value, json};
+use serde_json::json;
 
+use self::objects::{FIRST_DAY_KAS, FIRST_MAX_KAS};
 use crate::{
     Output,
     access::Access,
-    card::{Card, person},
+    card::person,
     cluster::{Cluster, GroupName, Target},
-    keys::{self, KeyPlaces, secret_name},
+    keys::{self, KeyPlaces},
     members::{self, Joined, KeysAre},
     passphrase::Passphrase,
     progress::Progress,
@@ -35,10 +38,6 @@ backups to a safe place offline. Your own token and approver key go to ~/.config
 
 A second run continues after an interruption, and changes nothing that is there. A group of several clusters needs the
 entries of all members, which `igra join` prints.";
-
-/// The limits of a new policy.
-const FIRST_MAX_KAS: &str = "100";
-const FIRST_DAY_KAS: &str = "1000";
 
 #[derive(Args, Debug)]
 pub struct Init {
@@ -174,11 +173,17 @@ impl Init {
         }
         progress.done(format!("tokens for the API; yours are in {}", access.folder.display()));
         let approver = access.approver()?.context("the approver's key was made a moment ago")?;
-        match create(&cluster.policies(), &self.policy(&approver)?).await? {
-true => progress.done(format!("policy: it pays nobody yet, at most {FIRST_MAX_KAS} KAS at once and {FIRST_DAY_KAS} KAS a day")),
-false => progress.warn(format!("the group uses a policy that was there already. Read it before you send coins: \
-                 kubectl get grouppolicy {} -n {namespace} -o yaml", self.name)),
-}
+        if create(&cluster.policies(), &self.policy(&approver)?).await? {
+            progress.done(format!(
+                "policy: it pays nobody yet, at most {FIRST_MAX_KAS} KAS at once and {FIRST_DAY_KAS} KAS a day"
+            ));
+        } else {
+            progress.warn(format!(
+                "the group uses a policy that was there already. Read it before you send coins: \
+                 kubectl get grouppolicy {} -n {namespace} -o yaml",
+                self.name
+            ));
+        }
         Ok(())
     }
 
@@ -276,83 +281,6 @@ false => progress.warn(format!("the group uses a policy that was there already. 
         group.with_context(|| format!("this is not the wallet {address}: it needs the wallet's threshold, and an entry for each cosigner"))
     }
 
-    /// The Secret with the hashes of this person's tokens.
-    fn tokens(&self, access: &Access) -> Result<Secret> {
-        let tokens = Card::of(self.approver_name(), String::new(), access, &[])?.entries();
-        let file = serde_yaml::to_string(&json!({"tokens": tokens}))?;
-        object(json!({
-            "metadata": {"name": self.tokens_name()},
-            "stringData": {TOKENS_FILE: file},
-        }))
-    }
-
-    fn tokens_name(&self) -> String {
-        format!("{}-tokens", self.name)
-    }
-
-    /// It has limits from the start, so that a new destination alone cannot empty the wallet.
-    fn policy(&self, approver: &ApproverKey) -> Result<GroupPolicy> {
-        let name = self.approver_name();
-        object(json!({
-            "metadata": {"name": self.name},
-            "spec": {
-                "amount": {"max": FIRST_MAX_KAS},
-                "volumes": [{"name": "day", "window": {"utcDay": true}, "limit": FIRST_DAY_KAS, "scope": "group"}],
-                "destinations": {"allow": []},
-                "approvers": [{"name": name, "scheme": "schnorr", "publicKey": approver.public_key()}],
-                "sources": [{"name": "desk", "api": {"approvers": [name], "approvals": 1}}],
-            },
-        }))
-    }
-
-    fn group(&self, members: &[Joined]) -> Result<SignerGroup> {
-        let member = |Joined { entry, keys }: &Joined| {
-            let mut member = json!({
-                "name": entry.name,
-                "publicKey": entry.public_key,
-                "transportId": entry.transport_id,
-            });
-            if *keys == KeysAre::InAnotherCluster {
-                member["remote"] = json!({"addresses": entry.addresses});
-                return member;
-            }
-            let secret = secret_name(&self.name, &entry.name);
-            member["local"] = json!({"keySecretRef": {"name": secret}, "suspend": *keys == KeysAre::Missing});
-            if self.expose.as_deref() == Some("NodePort") {
-                let address = entry.addresses.first().and_then(|text| text.parse::<HostPort>().ok());
-                member["local"]["expose"] = json!({"nodePort": address.map(|address| address.port())});
-            }
-            member
-        };
-        let mut spec = json!({
-            "network": self.network,
-            "threshold": self.threshold,
-            "members": members.iter().map(member).collect::<Vec<_>>(),
-            "policyRef": {"name": self.name},
-            "kaspaNode": {"endpoints": self.node},
-            "storage": {"size": self.storage, "accessMode": self.access_mode},
-            "api": {"tokensSecretRef": {"name": self.tokens_name()}},
-        });
-        if let Some((address, order)) = members::existing_wallet(members)? {
-            (spec["expectedAddress"], spec["scriptOrder"]) = (address.into(), order.into());
-        }
-        if let Some(class) = &self.storage_class {
-            spec["storage"]["storageClassName"] = class.as_str().into();
-        }
-        if let Some(type_) = &self.expose {
-            let annotations = BTreeMap::from_iter(self.expose_annotation.iter().cloned());
-            spec["gossip"] = json!({"expose": {"type": type_, "annotations": annotations}});
-        }
-        if self.has_assigned_users {
-            spec["pod"] = json!({"securityContext": {}});
-        }
-        if self.network == Network::Simnet {
-            // A node on simnet makes blocks only when it is asked to.
-            spec["depths"] = json!({"coin": 10, "deposit": 20, "settled": 20, "final": 200});
-        }
-        object(json!({"metadata": {"name": self.name}, "spec": spec}))
-    }
-
     fn approver_name(&self) -> String {
         person(self.approver.as_deref())
     }
@@ -413,11 +341,6 @@ Next:
 fn annotation(text: &str) -> Result<(String, String), &'static str> {
     let (key, value) = text.split_once('=').ok_or("it is KEY=VALUE")?;
     Ok((key.to_owned(), value.to_owned()))
-}
-
-/// Turns JSON into an object. A field that is misspelled here would be found by a test on a real API server.
-fn object<K: DeserializeOwned>(json: Value) -> Result<K> {
-    serde_json::from_value(json).context("could not make an object from the arguments")
 }
 
 /// Creates an object, and leaves one that is there as it is. Returns whether it is new.
