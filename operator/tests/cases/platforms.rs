@@ -1,25 +1,35 @@
 //! Tests the operator with what other platforms bring: restores, assigned users, IPv6, and namespaces that are deleted.
 
-use anyhow::{Context, Result, ensure};
+use std::future::pending;
+
+use anyhow::{Context, Result, bail, ensure};
+use axum::http::Request;
+use igra_operator::{Options, SignerImages};
 use k8s_openapi::api::{
     apps::v1::StatefulSet,
     core::v1::{ConfigMap, Namespace},
 };
 use kube::{
-    Api,
+    Api, Client, Config,
     api::{DeleteParams, PostParams},
 };
 use serde_json::{Value, from_value, json};
+use tokio::time::timeout;
 
 use super::{Case, Ground, Stage, until, with_operator_of};
-use crate::server::{Server, programs};
+use crate::{
+    proxy::{Cut, Proxy},
+    server::{IMAGE, PATIENCE, Server, operator, programs},
+};
 
 pub fn cases() -> Vec<(&'static str, Case)> {
     vec![
         ("a_set_that_a_restore_has_made_again_is_taken_back", |stage| Box::pin(restored(stage))),
+        ("a_crash_while_a_set_is_taken_back_leaves_nothing_of_the_restore", |stage| Box::pin(crash(stage))),
         ("a_group_can_leave_the_user_of_its_pods_to_the_platform", |stage| Box::pin(assigned_user(stage))),
         ("signers_listen_on_ipv6_in_a_cluster_of_that_family", |_| Box::pin(ipv6())),
         ("a_deleted_namespace_does_not_stop_the_others", |stage| Box::pin(deleted_namespace(stage))),
+        ("an_operator_without_any_namespace_is_not_ready", |stage| Box::pin(no_namespace(stage))),
     ]
 }
 
@@ -31,20 +41,44 @@ async fn restored(stage: &Stage) -> Result<()> {
         ground.condition("treasury", "Synced", "True", "UpToDate").await.map(drop)
     };
     stage.with_operator(change(json!({"priorityClassName": "high"}))).await?;
-    let sets = ground.api::<StatefulSet>();
-    let saved = json!(sets.get("treasury-alpha").await?);
-    sets.delete("treasury-alpha", &DeleteParams::background()).await?;
-    // As Velero does it: without owner, status and managed fields.
-    let kept = |field: &str| saved["metadata"][field].clone();
-    let metadata =
-        json!({"name": kept("name"), "labels": kept("labels"), "annotations": kept("annotations")});
-    let velero = PostParams { field_manager: Some("velero".to_owned()), ..PostParams::default() };
-    sets.create(&velero, &from_value(json!({"metadata": metadata, "spec": saved["spec"]}))?).await?;
+    restore_alpha(&ground).await?;
 
     stage.with_operator(change(Value::Null)).await?;
 
     let pod = pod_of_alpha(&ground).await?;
     ensure!(pod.get("priorityClassName").is_none(), "a setting of the restored set has stayed: {pod}");
+    Ok(())
+}
+
+async fn crash(stage: &Stage) -> Result<()> {
+    let ground = stage.namespace("half-restored").await?;
+    ground.create_samples().await?;
+    stage.with_operator(ground.condition("treasury", "Synced", "True", "UpToDate")).await?;
+    let other = json!({"spec": {"template": {"spec": {"priorityClassName": "high"}}}});
+    ground.merge::<StatefulSet>("treasury-alpha", other).await?;
+    restore_alpha(&ground).await?;
+    let proxy = Proxy::start(stage.operator.clone(), Cut::FirstWriteTo("/statefulsets/")).await?;
+    let mut process =
+        operator(proxy.kubeconfig.path()).args(["--watch-namespace", &ground.namespace]).spawn()?;
+    timeout(PATIENCE, proxy.was_cut()).await?;
+    process.kill().await?;
+
+    let is_gone =
+        async || Ok(pod_of_alpha(&ground).await?.get("priorityClassName").cloned().map_or(Ok(()), Err));
+
+    stage.with_operator(until("the setting of the restored set to go", is_gone)).await
+}
+
+/// Makes the set again as Velero does: without owner, status and managed fields.
+async fn restore_alpha(ground: &Ground) -> Result<()> {
+    let sets = ground.api::<StatefulSet>();
+    let saved = json!(sets.get("treasury-alpha").await?);
+    sets.delete("treasury-alpha", &DeleteParams::background()).await?;
+    let kept = |field: &str| saved["metadata"][field].clone();
+    let metadata =
+        json!({"name": kept("name"), "labels": kept("labels"), "annotations": kept("annotations")});
+    let velero = PostParams { field_manager: Some("velero".to_owned()), ..PostParams::default() };
+    sets.create(&velero, &from_value(json!({"metadata": metadata, "spec": saved["spec"]}))?).await?;
     Ok(())
 }
 
@@ -92,6 +126,23 @@ async fn deleted_namespace(stage: &Stage) -> Result<()> {
     let synced = stays.condition("treasury", "Synced", "True", "UpToDate");
 
     with_operator_of(&stage.server.client("lodger").await?, &["stays", "goes"], synced).await.map(drop)
+}
+
+async fn no_namespace(stage: &Stage) -> Result<()> {
+    let admin = igra_ports::free_port()?;
+    let signer_images = SignerImages { default: IMAGE.to_owned(), others: Vec::new() };
+    let options =
+        Options { signer_images, admin: Some(admin), namespaces: vec!["gone".into()], election: None };
+    let probe = Client::try_from(Config::new(format!("http://{admin}").parse()?))?;
+    let says_why = async || {
+        let answer = probe.request_text(Request::get("/readyz").body(Vec::new())?).await;
+        Ok(if format!("{answer:?}").contains("rights in none") { Ok(()) } else { Err(answer) })
+    };
+
+    tokio::select! {
+        said = until("the operator to say why it is not ready", says_why) => said,
+        ended = igra_operator::run(stage.server.client("nobody").await?, options, pending()) => bail!("{ended:?}"),
+    }
 }
 
 async fn pod_of_alpha(ground: &Ground) -> Result<Value> {

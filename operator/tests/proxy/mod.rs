@@ -25,6 +25,8 @@ pub enum Cut {
     Never,
     /// At the first request that changes or deletes an object.
     FirstWrite,
+    /// At the first such request whose path has this part.
+    FirstWriteTo(&'static str),
     /// After this many requests of any kind.
     After(usize),
 }
@@ -78,9 +80,11 @@ impl Proxy {
 
 async fn forward(State(line): State<Arc<Line>>, request: Request) -> Response {
     let number = line.requests.fetch_add(1, SeqCst);
+    let is_write = [Method::PATCH, Method::DELETE].contains(request.method());
     let is_last = match line.cut {
         Cut::Never => false,
-        Cut::FirstWrite => [Method::PATCH, Method::DELETE].contains(request.method()),
+        Cut::FirstWrite => is_write,
+        Cut::FirstWriteTo(part) => is_write && request.uri().path().contains(part),
         Cut::After(count) => number == count,
     };
     if !line.is_cut.fetch_or(is_last, SeqCst) {

@@ -297,3 +297,25 @@ async fn the_pages_of_a_search_have_each_wanted_entry_once() {
         Vec::from_iter((7..=6_000).step_by(256))
     );
 }
+
+#[tokio::test]
+async fn a_page_ends_after_large_entries_and_goes_past_damaged_ones() {
+    let folder = tempfile::tempdir().unwrap();
+    let store = store(folder.path(), 20).await;
+    let key = |number| AuditEntry::key(number).to_vec();
+    let damaged = |number| Row {
+        family: Family::Audit,
+        key: key(number),
+        value: Some(vec![0xff; 200_000]),
+        promise: true,
+    };
+    store.commit([3, 4, 5, 20].map(damaged).into()).await.unwrap();
+    let page = |after| {
+        let search = super::Search { after, since: Some(UnixSeconds(2)), ..Default::default() };
+        let found = search.page(&store.reader()).unwrap();
+        (Vec::from_iter(found.entries.iter().map(|(place, _)| *place)), found.next)
+    };
+
+    assert_eq!(page(0), (vec![2, 3, 4, 5], Some(5)));
+    assert_eq!(page(5), (Vec::from_iter(6..=20), None));
+}

@@ -46,6 +46,16 @@ fn the_audit_log_is_read_and_verified_beside_the_running_signer_and_from_its_fil
 }
 
 #[test]
+fn a_folder_without_audit_files_does_not_pass_the_check() {
+    let folder = tempfile::tempdir().unwrap();
+
+    let done = signer(&["audit", "--verify", "--files"], Some(folder.path()));
+
+    let said = String::from_utf8_lossy(&done.stderr);
+    assert!(!done.status.success() && said.contains("has no entries"), "{said}");
+}
+
+#[test]
 fn standard_output_has_each_entry_once_and_nothing_else_also_after_a_restart() {
     let group = Group::new(None);
     for _ in 0..2 {
