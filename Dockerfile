@@ -6,20 +6,20 @@
 # compiled on a machine whose C library is not newer than Debian 12's:
 #     docker build --target signer --build-arg BINARIES=prebuilt -f Dockerfile -t igra.dev/signer:dev FOLDER
 ARG BINARIES=builder
+ARG PROGRAMS="igra-operator igra-signer"
 
 FROM docker.io/library/rust:1.95-bookworm AS builder
 RUN apt-get update \
- && apt-get install --yes --no-install-recommends clang-14 libclang-14-dev libprotobuf-dev protobuf-compiler \
+ && apt-get install --yes --no-install-recommends libclang-14-dev libprotobuf-dev protobuf-compiler \
  && rm -rf /var/lib/apt/lists/*
-# clang compiles RocksDB a third faster than g++.
-ENV CC=clang-14 CXX=clang++-14
 WORKDIR /source
 COPY . .
 # For --version. The build context has no git.
 ARG IGRA_COMMIT
-RUN cargo build --release --locked --package igra-operator --package igra-signer \
+ARG PROGRAMS
+RUN cargo build --release --locked $(printf -- '--package %s ' $PROGRAMS) \
  && mkdir /binaries \
- && cp target/release/igra-operator target/release/igra-signer /binaries/
+ && cd target/release && cp $PROGRAMS /binaries/
 
 FROM scratch AS prebuilt
 COPY igra-operator igra-signer /binaries/
@@ -38,11 +38,14 @@ COPY --from=binaries /binaries/igra-signer /usr/local/bin/igra-signer
 USER 65532:65532
 ENTRYPOINT ["/usr/local/bin/igra-signer"]
 
-# The development network is in no release, and always compiled.
+# The development network is in no release, and always compiled. Unless PROGRAMS names it, it gets other features of
+# many crates, so RocksDB is compiled a second time.
 FROM builder AS devnet-builder
-RUN cargo build --release --locked --package igra-devnet
+ARG PROGRAMS
+RUN cargo build --release --locked $(printf -- '--package %s ' $PROGRAMS igra-devnet) \
+ && cp target/release/igra-devnet /binaries/
 
 FROM docker.io/library/debian:bookworm-slim AS devnet
-COPY --from=devnet-builder /source/target/release/igra-devnet /binaries/igra-signer /usr/local/bin/
+COPY --from=devnet-builder /binaries/igra-devnet /binaries/igra-signer /usr/local/bin/
 USER 65532:65532
 ENTRYPOINT ["/usr/local/bin/igra-devnet"]

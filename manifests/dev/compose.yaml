@@ -16,6 +16,11 @@
 # payments.
 name: igra-dev
 
+x-build: &build
+  context: ../..
+  # With the same programs, both images share one compilation.
+  args: {PROGRAMS: igra-signer igra-devnet}
+
 # One service builds each image. None is pulled, because that domain is not ours.
 x-devnet: &devnet
   image: igra.dev/devnet:dev
@@ -39,7 +44,7 @@ services:
   # A Kaspa node on simnet with a miner and a faucet.
   kaspad:
     <<: *devnet
-    build: {context: ../.., target: devnet}
+    build: {<<: *build, target: devnet}
     pull_policy: build
     command: [node, "--rpc-listen=0.0.0.0:16510", "--control=0.0.0.0:16511", "--data=/chain"]
     volumes: ["chain:/chain"]
@@ -52,7 +57,7 @@ services:
 
   alpha:
     <<: *signer
-    build: {context: ../.., target: signer}
+    build: {<<: *build, target: signer}
     pull_policy: build
     command: [run, "--config=/group/alpha/config.yaml"]
     ports: ["127.0.0.1:8080:8080"]

@@ -136,8 +136,7 @@ impl Source {
 /// into the programs.
 fn compile_release(places: &Places, source: &Source) -> Result<PathBuf> {
     let target = places.target.join("package");
-    let home = std::env::var_os("CARGO_HOME").map(PathBuf::from);
-    let home = home.or_else(|| Some(std::env::home_dir()?.join(".cargo"))).context("HOME is not set")?;
+    let home = places::cargo_home()?;
     // The last match counts, and the target folder may be inside of another one.
     let maps = [(&home, "/cargo"), (&target, "/target")];
     let flags = |flag: &str, between: &str| {

@@ -170,6 +170,12 @@ fn workspace_root() -> Result<PathBuf> {
     Ok(root.to_path_buf())
 }
 
+/// The folder where cargo keeps the crates that it has downloaded.
+pub fn cargo_home() -> Result<PathBuf> {
+    let named = env::var_os("CARGO_HOME").map(PathBuf::from);
+    named.or_else(|| Some(env::home_dir()?.join(".cargo"))).context("HOME is not set")
+}
+
 fn cache_folder() -> Result<PathBuf> {
     if let Some(folder) = env::var_os("IGRA_CACHE") {
         return Ok(env::current_dir()?.join(folder));

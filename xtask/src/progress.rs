@@ -5,6 +5,8 @@ use std::io::{IsTerminal, Write};
 use std::sync::OnceLock;
 use std::time::{Duration, Instant};
 
+const ERASE_LINE: &str = "\r\u{1b}[K";
+
 static START: OnceLock<Instant> = OnceLock::new();
 
 /// Starts the clock.
@@ -15,8 +17,10 @@ pub fn start() {
 /// Prints one line with the seconds since the start.
 pub fn say(text: impl Display) {
     let elapsed = START.get_or_init(Instant::now).elapsed().as_secs_f32();
+    // Another step may have left its standing line there.
+    let erase = if std::io::stdout().is_terminal() { ERASE_LINE } else { "" };
     // `println!` would panic if the output is closed, but xtask still has to clean up then.
-    let _unread = writeln!(std::io::stdout(), "{elapsed:>7.1}s  {text}");
+    let _unread = writeln!(std::io::stdout(), "{erase}{elapsed:>7.1}s  {text}");
 }
 
 /// Shows the state of a long step. On a terminal it is one line that is overwritten every second. Otherwise it is a new
@@ -59,7 +63,7 @@ impl Drop for Standing {
 
 fn write_over(line: &str) {
     let mut terminal = std::io::stdout();
-    let _unread = write!(terminal, "\r\u{1b}[K{line}").and_then(|()| terminal.flush());
+    let _unread = write!(terminal, "{ERASE_LINE}{line}").and_then(|()| terminal.flush());
 }
 
 /// A number with a blank between thousands: `1 944`.

@@ -58,6 +58,12 @@ pub fn end_with_us(command: &mut Command) {
     }
 }
 
+/// Gives the lowest priority to this thread, and to the programs that it starts. Other threads keep theirs.
+pub fn use_only_spare_time() {
+    // SAFETY: sets a number. On Linux, 0 is the calling thread.
+    unsafe { libc::setpriority(libc::PRIO_PROCESS, 0, 19) };
+}
+
 /// Whether this user is root.
 pub fn is_root() -> bool {
     // SAFETY: reads a number.

@@ -1,9 +1,11 @@
-//! `cargo xtask test`: runs all checks of the project one after the other, and prints a summary for people and CI.
+//! `cargo xtask test`: runs all checks of the project, and prints a summary for people and CI.
 
+mod dockerfile;
 mod duplicates;
 mod steps;
 mod unused;
 
+use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::Result;
@@ -14,7 +16,7 @@ use crate::programs::Interrupted;
 use crate::progress::{say, shown};
 use crate::setup::{self, Scope, Tools};
 use crate::signals;
-use steps::{Needs, Report, STEPS, Step};
+use steps::{Report, STEPS, Step, Turn};
 
 /// The table at the end shows this many characters of an error.
 const MAX_REASON_CHARS: usize = 200;
@@ -76,13 +78,14 @@ impl Test {
         };
         let mut outcomes = vec![("setup", Outcome::Passed(started.elapsed()))];
         let bench = Bench { places, tools: &tools, all: self.all };
-        for step in self.steps() {
-            let outcome = match self.reason_against(step, &outcomes) {
-                Some(reason) => Outcome::LeftOut(reason),
-                None => run(step, &bench)?,
-            };
-            outcomes.push((step.name, outcome));
+        for steps in Vec::from_iter(self.steps()).chunk_by(|first, next| share_a_turn(first, next)) {
+            let results = side_by_side(steps, |step| match self.reason_against(step, &outcomes) {
+                Some(reason) => Ok((step.name, Outcome::LeftOut(reason))),
+                None => Ok((step.name, run(step, &bench)?)),
+            })?;
+            outcomes.extend(results);
         }
+        say(format!("all steps have ended ({})", shown(started.elapsed())));
         finish(&outcomes)
     }
 
@@ -90,14 +93,14 @@ impl Test {
     fn steps(&self) -> impl Iterator<Item = &'static Step> {
         let alone = self.only.as_deref().and_then(|only| STEPS.iter().find(|step| step.name == only));
         STEPS.iter().filter(move |step| match alone {
-            Some(alone) => step.name == alone.name || (step.name == "build" && alone.needs != Needs::Nothing),
+            Some(alone) => step.name == alone.name || (step.name == "build" && alone.needs.binaries()),
             None => self.all || !step.is_long,
         })
     }
 
     /// Whether a step needs a cluster, and this user can make one.
     fn wants_cluster(&self) -> bool {
-        self.no_cluster().is_none() && self.steps().any(|step| step.needs == Needs::Cluster)
+        self.no_cluster().is_none() && self.steps().any(|step| step.needs.root())
     }
 
     fn no_cluster(&self) -> Option<&'static str> {
@@ -108,13 +111,32 @@ impl Test {
     }
 
     fn reason_against(&self, step: &Step, before: &[(&str, Outcome)]) -> Option<&'static str> {
-        if step.needs == Needs::Cluster && self.no_cluster().is_some() {
+        if step.needs.root() && self.no_cluster().is_some() {
             return self.no_cluster();
         }
         let broken =
             before.iter().any(|(name, outcome)| *name == "build" && matches!(outcome, Outcome::Failed(..)));
-        (step.needs != Needs::Nothing && broken).then_some("the build failed")
+        (step.needs.binaries() && broken).then_some("the build failed")
     }
+}
+
+fn share_a_turn(first: &Step, next: &Step) -> bool {
+    first.turn != Turn::Alone && next.turn != Turn::Alone
+}
+
+/// Gives each step a thread, and waits for all of them.
+fn side_by_side<T: Send>(steps: &[&Step], run: impl Fn(&Step) -> Result<T> + Sync) -> Result<Vec<T>> {
+    let run = |step: &Step| {
+        if step.turn == Turn::Spare {
+            signals::use_only_spare_time();
+        }
+        run(step)
+    };
+    thread::scope(|scope| {
+        let threads = Vec::from_iter(steps.iter().map(|step| scope.spawn(|| run(step))));
+        let joined = threads.into_iter().map(|thread| thread.join());
+        joined.map(|result| result.unwrap_or_else(|panic| std::panic::resume_unwind(panic))).collect()
+    })
 }
 
 fn run(step: &Step, bench: &Bench) -> Result<Outcome> {
@@ -168,4 +190,26 @@ fn finish(outcomes: &[(&str, Outcome)]) -> Result<()> {
 
 fn step_names() -> Vec<&'static str> {
     STEPS.iter().map(|step| step.name).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Barrier;
+
+    use super::*;
+    use crate::programs::{command, output};
+
+    #[test]
+    fn steps_that_share_a_turn_run_at_once_and_only_spare_ones_give_way() {
+        let steps = Vec::from_iter(STEPS.iter().filter(|step| step.turn != Turn::Alone));
+        let all_run = Barrier::new(steps.len());
+        let niceness = || Ok(output(&mut command("nice", &[]))?.trim().to_owned());
+        let seen = side_by_side(&steps, |_| {
+            all_run.wait();
+            niceness()
+        });
+        let usual = niceness().unwrap();
+        let expected = steps.iter().map(|step| if step.turn == Turn::Spare { "19" } else { &usual });
+        assert_eq!(seen.unwrap(), Vec::from_iter(expected));
+    }
 }

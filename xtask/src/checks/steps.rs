@@ -1,11 +1,11 @@
-//! The checks, in the order in which they run. Quick ones come first, and those that need a cluster come last.
+//! The checks, in the order in which they run. Quick ones come first, and most of the slow ones run side by side.
 
 use std::path::Path;
 use std::process::Command;
 
 use anyhow::{Result, bail};
 
-use super::{Bench, duplicates, unused};
+use super::{Bench, dockerfile, duplicates, unused};
 use crate::chart_readme;
 use crate::first_day;
 use crate::generate;
@@ -21,6 +21,7 @@ pub struct Step {
     pub name: &'static str,
     pub about: &'static str,
     pub needs: Needs,
+    pub turn: Turn,
     /// It runs only with `--all`, or if it is named.
     pub is_long: bool,
     pub run: fn(&Bench) -> Result<Report>,
@@ -32,8 +33,30 @@ pub enum Needs {
     Nothing,
     /// The binaries.
     Build,
+    /// Root and buildah, which come with the tools for a cluster.
+    Root,
     /// The binaries and a cluster of our own.
     Cluster,
+}
+
+/// How a check shares the machine with its neighbours in the list.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Turn {
+    Alone,
+    /// It mostly waits for blocks and pods, so others can run meanwhile.
+    Shared,
+    /// It only computes. It gets the time that the others leave, because they have deadlines.
+    Spare,
+}
+
+impl Needs {
+    pub fn binaries(self) -> bool {
+        matches!(self, Needs::Build | Needs::Cluster)
+    }
+
+    pub fn root(self) -> bool {
+        matches!(self, Needs::Root | Needs::Cluster)
+    }
 }
 
 /// The report of a check that found nothing wrong.
@@ -44,21 +67,22 @@ pub enum Report {
 }
 
 /// All checks. Setup runs before them and is not in this list.
-pub const STEPS: [Step; 14] = [
+pub const STEPS: [Step; 15] = [
     step("format", "cargo fmt --check", Needs::Nothing, format),
     step("crates", "no second copy of a large crate, no unused crate", Needs::Nothing, crates),
     step("ruff", "no warnings in Python scripts", Needs::Nothing, ruff),
     step("workflow", "actionlint", Needs::Nothing, workflow),
     step("build", "the whole workspace", Needs::Nothing, build),
     step("clippy", "no warnings", Needs::Build, clippy),
-    step("tests", "unit, property, against a real API server", Needs::Build, tests),
-    step("simulator", "200 seeds", Needs::Build, simulator),
     step("generated", "generated files up to date", Needs::Build, generated),
     step("chart", "helm lint and template", Needs::Nothing, chart),
     step("docs", "rustdoc without warnings", Needs::Build, docs),
     step("deny", "licences and sources of crates", Needs::Nothing, deny),
-    step("end-to-end", "scenarios on a cluster", Needs::Cluster, end_to_end),
-    Step { is_long: true, ..step("packages", "the first day, from the packages", Needs::Cluster, packages) },
+    step("tests", "unit, property, against a real API server", Needs::Build, tests).with(Turn::Shared),
+    step("end-to-end", "scenarios on a cluster", Needs::Cluster, end_to_end).with(Turn::Shared),
+    step("simulator", "200 seeds", Needs::Build, simulator).with(Turn::Spare),
+    step("dockerfile", "the stages that compile", Needs::Root, dockerfile::check).with(Turn::Spare).long(),
+    step("packages", "the first day, from the packages", Needs::Cluster, packages).long(),
 ];
 
 const fn step(
@@ -67,7 +91,17 @@ const fn step(
     needs: Needs,
     run: fn(&Bench) -> Result<Report>,
 ) -> Step {
-    Step { name, about, needs, is_long: false, run }
+    Step { name, about, needs, turn: Turn::Alone, is_long: false, run }
+}
+
+impl Step {
+    const fn with(self, turn: Turn) -> Step {
+        Step { turn, ..self }
+    }
+
+    const fn long(self) -> Step {
+        Step { is_long: true, ..self }
+    }
 }
 
 fn format(bench: &Bench) -> Result<Report> {
@@ -231,7 +265,11 @@ fn cargo_output(bench: &Bench, name: &str, cargo: &mut Command) -> Result<Report
     shown_if_failed(bench, name, |log| workspace::counted(cargo, log, name, None))
 }
 
-fn shown_if_failed(bench: &Bench, name: &str, run: impl FnOnce(&Path) -> Result<()>) -> Result<Report> {
+pub(super) fn shown_if_failed(
+    bench: &Bench,
+    name: &str,
+    run: impl FnOnce(&Path) -> Result<()>,
+) -> Result<Report> {
     let log = bench.places.logs()?.join(format!("{name}.log"));
     match run(&log) {
         Ok(()) => Ok(Report::Passed),

@@ -1,5 +1,5 @@
-//! Makes two images that would otherwise come from a registry: the base image of the operator and the signer, from
-//! Debian packages, and the pause image, which every pod needs.
+//! Makes the images that would otherwise come from a registry: the two that the Dockerfile starts from, and the pause
+//! image, which every pod needs.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -14,10 +14,21 @@ use crate::progress::{say, shown};
 
 /// The name of the base image in the Dockerfile.
 const BASE: &str = "docker.io/library/debian:bookworm-slim";
+/// The name of the Dockerfile's image with Rust.
+const RUST: &str = concat!("docker.io/library/rust:", env!("CARGO_PKG_RUST_VERSION"), "-bookworm");
+const RUST_VERSION: &str = env!("CARGO_PKG_RUST_VERSION");
 /// The name of the pause image in containerd's configuration.
 pub const PAUSE: &str = "igra.dev/pause:1";
 /// Change this to have the base image made again on machines that have one already.
 const BASE_RECIPE: &str = "bookworm-1";
+
+/// The builder does not optimise, because that would take twice as long.
+const BUILDER_SETTINGS: [&str; 4] = [
+    "--env=PATH=/rust/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+    "--env=CARGO_HOME=/cargo",
+    "--env=CARGO_NET_OFFLINE=true",
+    "--env=CARGO_PROFILE_RELEASE_OPT_LEVEL=0",
+];
 
 /// The folder where buildah keeps its images.
 #[derive(Clone, Debug)]
@@ -76,34 +87,60 @@ impl ImageStore {
     }
 }
 
-/// Makes both images, unless they exist already.
+/// Makes the base image and the pause image, unless they exist already.
 pub fn provide(places: &Places) -> Result<()> {
-    let store = ImageStore::of(places);
+    fill(places, &ImageStore::of(places), BASE, make_pause)
+}
+
+/// A store for builds that compile. In place of the image with Rust, it has one with a few of that image's Debian
+/// packages. A build has to mount the toolchain at `/rust`, and cargo's home with all crates at `/cargo`.
+pub fn provide_builder(places: &Places) -> Result<ImageStore> {
+    let store = ImageStore { folder: places.cache.join(format!("builder-{RUST_VERSION}-{BASE_RECIPE}")) };
+    fill(places, &store, RUST, |places, store, scratch| {
+        make_debian(places, store, scratch, RUST, &["--include=g++,make"], &BUILDER_SETTINGS)
+    })?;
+    Ok(store)
+}
+
+/// Makes a store with the base image and whatever `more` adds, unless it exists already.
+fn fill(
+    places: &Places,
+    store: &ImageStore,
+    name: &str,
+    more: impl FnOnce(&Places, &ImageStore, &Path) -> Result<()>,
+) -> Result<()> {
     if store.folder.exists() {
         return Ok(());
     }
     let started = Instant::now();
-    say(format!("setup: making {BASE} from Debian packages, once (about half a minute)"));
+    say(format!("setup: making {name} from Debian packages, once (about half a minute)"));
     // The store gets its final name only when it is complete, so that an interrupted run does not leave half of one.
     let unfinished = store.folder.with_extension("unfinished");
     places::remove(&unfinished)?;
     fs::create_dir_all(&unfinished)?;
     let scratch = places.scratch("base-image")?;
     let making = ImageStore { folder: unfinished.clone() };
-    make_base(places, &making, &scratch)?;
-    make_pause(places, &making, &scratch)?;
+    make_debian(places, &making, &scratch, BASE, &[], &["--cmd", "bash"])?;
+    more(places, &making, &scratch)?;
     places::remove(&scratch)?;
     fs::rename(&unfinished, &store.folder).context("could not put the image store in its place")?;
-    say(format!("setup: base image made ({})", shown(started.elapsed())));
+    say(format!("setup: {name} made ({})", shown(started.elapsed())));
     Ok(())
 }
 
-fn make_base(places: &Places, store: &ImageStore, scratch: &Path) -> Result<()> {
+fn make_debian(
+    places: &Places,
+    store: &ImageStore,
+    scratch: &Path,
+    name: &str,
+    options: &[&str],
+    settings: &[&str],
+) -> Result<()> {
     let tree = scratch.join("base.tar");
-    let mut make = command("mmdebstrap", &["--variant=minbase", "bookworm"]);
-    make.arg(&tree);
+    let mut make = command("mmdebstrap", options);
+    make.args(["--variant=minbase", "bookworm"]).arg(&tree);
     logged(&mut make, &places.logs()?.join("base-image.log"), "mmdebstrap")?;
-    store.import(&tree, BASE, &["--cmd", "bash"])
+    store.import(&tree, name, settings)
 }
 
 fn make_pause(places: &Places, store: &ImageStore, scratch: &Path) -> Result<()> {

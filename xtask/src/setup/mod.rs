@@ -24,7 +24,7 @@ use crate::progress::{say, shown};
 use crate::signals;
 
 pub use conda::Environment;
-pub use container_images::{ImageStore, PAUSE};
+pub use container_images::{ImageStore, PAUSE, provide_builder};
 pub use go_programs::fnv1a;
 pub use kubernetes::{Kubernetes, has_kubernetes};
 pub use prometheus::folder as prometheus_folder;

@@ -49,6 +49,9 @@ fn each_of_our_images_is_built_once_and_never_pulled() {
         let policy = if service.build.is_some() { "build" } else { "never" };
         assert_eq!((builders.count(), service.pull_policy.as_deref()), (1, Some(policy)), "{service:?}");
     }
+    for build in ours.iter().filter_map(|service| service.build.as_ref()) {
+        assert_eq!(build.args["PROGRAMS"], "igra-signer igra-devnet", "{} would compile again", build.target);
+    }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

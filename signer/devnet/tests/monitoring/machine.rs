@@ -48,6 +48,7 @@ pub struct Service {
 pub struct Build {
     pub context: PathBuf,
     pub target: String,
+    pub args: BTreeMap<String, String>,
 }
 
 #[derive(Debug, Deserialize)]
