@@ -1,5 +1,6 @@
 //! Tests the operator and its custom resources against a real API server. All cases share one server, so this program
-//! has its own main function. Each argument is a part of a case's name, and only cases that match one of them run.
+//! has its own main function. As with other tests, an argument chooses the cases whose name has it, and `--skip`
+//! leaves them out.
 
 mod cases;
 mod proxy;
@@ -30,14 +31,15 @@ fn main() -> ExitCode {
 }
 
 async fn all() -> Result<bool> {
-    let filters: Vec<String> = env::args().skip(1).filter(|argument| !argument.starts_with('-')).collect();
+    let named = cases::all().into_iter().map(|(name, case)| (format!("api_server::{name}"), case));
+    let chosen = Vec::from_iter(named.filter(|(name, _)| is_chosen(name)));
+    if chosen.is_empty() {
+        return Ok(true);
+    }
     let server = server::Server::start(&server::programs()?).await?;
     let stage = cases::Stage::prepare(server).await?;
     let (mut passed, mut failed) = (0, 0);
-    for (name, case) in cases::all() {
-        if !filters.is_empty() && !filters.iter().any(|filter| name.contains(filter.as_str())) {
-            continue;
-        }
+    for (name, case) in chosen {
         let began = Instant::now();
         match case(&stage).await {
             Ok(()) => {
@@ -53,4 +55,16 @@ async fn all() -> Result<bool> {
     let verdict = if failed == 0 { "ok" } else { "FAILED" };
     println!("\ntest result: {verdict}. {passed} passed; {failed} failed");
     Ok(failed == 0)
+}
+
+fn is_chosen(name: &str) -> bool {
+    let (mut arguments, mut filters) = (env::args().skip(1), Vec::new());
+    while let Some(argument) = arguments.next() {
+        match argument.as_str() {
+            "--skip" if arguments.next().is_some_and(|part| name.contains(&part)) => return false,
+            option if option.starts_with('-') => {}
+            _ => filters.push(argument),
+        }
+    }
+    filters.is_empty() || filters.iter().any(|filter| name.contains(filter))
 }

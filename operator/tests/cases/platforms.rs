@@ -133,7 +133,9 @@ async fn no_namespace(stage: &Stage) -> Result<()> {
     let signer_images = SignerImages { default: IMAGE.to_owned(), others: Vec::new() };
     let options =
         Options { signer_images, admin: Some(admin), namespaces: vec!["gone".into()], election: None };
-    let probe = Client::try_from(Config::new(format!("http://{admin}").parse()?))?;
+    let mut config = Config::new(format!("http://{admin}").parse()?);
+    config.default_retry = false;
+    let probe = Client::try_from(config)?;
     let says_why = async || {
         let answer = probe.request_text(Request::get("/readyz").body(Vec::new())?).await;
         Ok(if format!("{answer:?}").contains("rights in none") { Ok(()) } else { Err(answer) })

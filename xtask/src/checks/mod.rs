@@ -16,7 +16,7 @@ use crate::programs::Interrupted;
 use crate::progress::{say, shown};
 use crate::setup::{self, Scope, Tools};
 use crate::signals;
-use steps::{Report, STEPS, Step, Turn};
+use steps::{Lane, Report, STEPS, Step};
 
 /// The table at the end shows this many characters of an error.
 const MAX_REASON_CHARS: usize = 200;
@@ -78,7 +78,8 @@ impl Test {
         };
         let mut outcomes = vec![("setup", Outcome::Passed(started.elapsed()))];
         let bench = Bench { places, tools: &tools, all: self.all };
-        for steps in Vec::from_iter(self.steps()).chunk_by(|first, next| share_a_turn(first, next)) {
+        for steps in Vec::from_iter(self.steps()).chunk_by(|first, next| first.lane.and(next.lane).is_some())
+        {
             let results = side_by_side(steps, |step| match self.reason_against(step, &outcomes) {
                 Some(reason) => Ok((step.name, Outcome::LeftOut(reason))),
                 None => Ok((step.name, run(step, &bench)?)),
@@ -120,22 +121,21 @@ impl Test {
     }
 }
 
-fn share_a_turn(first: &Step, next: &Step) -> bool {
-    first.turn != Turn::Alone && next.turn != Turn::Alone
-}
-
-/// Gives each step a thread, and waits for all of them.
+/// Gives each lane a thread, and waits for all of them.
 fn side_by_side<T: Send>(steps: &[&Step], run: impl Fn(&Step) -> Result<T> + Sync) -> Result<Vec<T>> {
-    let run = |step: &Step| {
-        if step.turn == Turn::Spare {
+    let run_lane = |steps: &[&Step]| -> Result<Vec<T>> {
+        if steps[0].lane == Some(Lane::Spare) {
             signals::use_only_spare_time();
         }
-        run(step)
+        steps.iter().map(|step| run(step)).collect()
     };
     thread::scope(|scope| {
-        let threads = Vec::from_iter(steps.iter().map(|step| scope.spawn(|| run(step))));
-        let joined = threads.into_iter().map(|thread| thread.join());
-        joined.map(|result| result.unwrap_or_else(|panic| std::panic::resume_unwind(panic))).collect()
+        let lanes = steps.chunk_by(|first, next| first.lane == next.lane);
+        let mut results = Vec::new();
+        for thread in Vec::from_iter(lanes.map(|steps| scope.spawn(|| run_lane(steps)))) {
+            results.extend(thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))?);
+        }
+        Ok(results)
     })
 }
 
@@ -200,16 +200,18 @@ mod tests {
     use crate::programs::{command, output};
 
     #[test]
-    fn steps_that_share_a_turn_run_at_once_and_only_spare_ones_give_way() {
-        let steps = Vec::from_iter(STEPS.iter().filter(|step| step.turn != Turn::Alone));
-        let all_run = Barrier::new(steps.len());
+    fn lanes_run_at_once_and_only_the_spare_one_gives_way() {
+        let steps = Vec::from_iter(STEPS.iter().filter(|step| step.lane.is_some()));
+        let all_lanes_run = Barrier::new(3);
         let niceness = || Ok(output(&mut command("nice", &[]))?.trim().to_owned());
-        let seen = side_by_side(&steps, |_| {
-            all_run.wait();
+        let seen = side_by_side(&steps, |step| {
+            if ["tests", "api-server", "dockerfile"].contains(&step.name) {
+                all_lanes_run.wait();
+            }
             niceness()
         });
         let usual = niceness().unwrap();
-        let expected = steps.iter().map(|step| if step.turn == Turn::Spare { "19" } else { &usual });
+        let expected = steps.iter().map(|step| if step.lane == Some(Lane::Spare) { "19" } else { &usual });
         assert_eq!(seen.unwrap(), Vec::from_iter(expected));
     }
 }

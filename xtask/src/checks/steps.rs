@@ -21,7 +21,8 @@ pub struct Step {
     pub name: &'static str,
     pub about: &'static str,
     pub needs: Needs,
-    pub turn: Turn,
+    /// Without one, it has the machine for itself.
+    pub lane: Option<Lane>,
     /// It runs only with `--all`, or if it is named.
     pub is_long: bool,
     pub run: fn(&Bench) -> Result<Report>,
@@ -39,16 +40,6 @@ pub enum Needs {
     Cluster,
 }
 
-/// How a check shares the machine with its neighbours in the list.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Turn {
-    Alone,
-    /// It mostly waits for blocks and pods, so others can run meanwhile.
-    Shared,
-    /// It only computes. It gets the time that the others leave, because they have deadlines.
-    Spare,
-}
-
 impl Needs {
     pub fn binaries(self) -> bool {
         matches!(self, Needs::Build | Needs::Cluster)
@@ -59,6 +50,15 @@ impl Needs {
     }
 }
 
+/// The checks of one lane run one after the other, and the lanes side by side. Most checks wait for blocks and pods.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Lane {
+    Tests,
+    Kubernetes,
+    /// These only compute. They get the time that the others leave, because those have deadlines.
+    Spare,
+}
+
 /// The report of a check that found nothing wrong.
 pub enum Report {
     Passed,
@@ -67,7 +67,7 @@ pub enum Report {
 }
 
 /// All checks. Setup runs before them and is not in this list.
-pub const STEPS: [Step; 15] = [
+pub const STEPS: [Step; 17] = [
     step("format", "cargo fmt --check", Needs::Nothing, format),
     step("crates", "no second copy of a large crate, no unused crate", Needs::Nothing, crates),
     step("ruff", "no warnings in Python scripts", Needs::Nothing, ruff),
@@ -78,10 +78,12 @@ pub const STEPS: [Step; 15] = [
     step("chart", "helm lint and template", Needs::Nothing, chart),
     step("docs", "rustdoc without warnings", Needs::Build, docs),
     step("deny", "licences and sources of crates", Needs::Nothing, deny),
-    step("tests", "unit, property, against a real API server", Needs::Build, tests).with(Turn::Shared),
-    step("end-to-end", "scenarios on a cluster", Needs::Cluster, end_to_end).with(Turn::Shared),
-    step("simulator", "200 seeds", Needs::Build, simulator).with(Turn::Spare),
-    step("dockerfile", "the stages that compile", Needs::Root, dockerfile::check).with(Turn::Spare).long(),
+    step("tests", "unit, property, with real Kaspa nodes", Needs::Build, tests).on(Lane::Tests),
+    step("end-to-end", "scenarios on a cluster", Needs::Cluster, end_to_end).on(Lane::Kubernetes),
+    step("api-server", "the operator on a real API server", Needs::Build, api_server).on(Lane::Kubernetes),
+    step("simulator", "200 seeds", Needs::Build, simulator).on(Lane::Spare),
+    step("macos", "cargo check of igra", Needs::Nothing, macos).on(Lane::Spare).long(),
+    step("dockerfile", "the stages that compile", Needs::Root, dockerfile::check).on(Lane::Spare).long(),
     step("packages", "the first day, from the packages", Needs::Cluster, packages).long(),
 ];
 
@@ -91,12 +93,12 @@ const fn step(
     needs: Needs,
     run: fn(&Bench) -> Result<Report>,
 ) -> Step {
-    Step { name, about, needs, turn: Turn::Alone, is_long: false, run }
+    Step { name, about, needs, lane: None, is_long: false, run }
 }
 
 impl Step {
-    const fn with(self, turn: Turn) -> Step {
-        Step { turn, ..self }
+    const fn on(self, lane: Lane) -> Step {
+        Step { lane: Some(lane), ..self }
     }
 
     const fn long(self) -> Step {
@@ -147,16 +149,22 @@ fn clippy(bench: &Bench) -> Result<Report> {
 }
 
 fn tests(bench: &Bench) -> Result<Report> {
+    cargo_test(bench, "tests", &["--", "--skip", "api_server::"])
+}
+
+fn api_server(bench: &Bench) -> Result<Report> {
+    cargo_test(bench, "api-server", &["--test", "api_server", "--"])
+}
+
+fn cargo_test(bench: &Bench, name: &str, chosen: &[&str]) -> Result<Report> {
     let mut tests = workspace::cargo(bench.places, &["test", "--workspace", "--locked", "--no-fail-fast"]);
+    tests.args(chosen).args(bench.all.then_some("--include-ignored"));
     // Tests against an API server find its programs by this variable. This is the convention of envtest.
     tests.env("KUBEBUILDER_ASSETS", &bench.tools.kubernetes);
     // These tests need no root, so they always run.
     tests.env_remove("IGRA_WITHOUT_CLUSTER");
-    if bench.all {
-        tests.args(["--", "--include-ignored"]);
-    }
-    cargo_output(bench, "tests", &mut tests)?;
-    let counted = count_tests(&places::read(&bench.places.logs()?.join("tests.log"))?);
+    cargo_output(bench, name, &mut tests)?;
+    let counted = count_tests(&places::read(&bench.places.logs()?.join(format!("{name}.log")))?);
     if counted == 0 {
         bail!("no test was run");
     }
@@ -166,6 +174,17 @@ fn tests(bench: &Bench) -> Result<Report> {
 fn simulator(bench: &Bench) -> Result<Report> {
     let program = workspace::built(bench.places, "igra-sim")?;
     whole_output(bench, "simulator", &mut command(program, &["--seeds", "200"]))
+}
+
+/// Compiling C and linking need Apple's SDK, so this checks only the Rust code.
+fn macos(bench: &Bench) -> Result<Report> {
+    const TARGET: &str = "aarch64-apple-darwin";
+    output(&mut command("rustup", &["target", "add", TARGET]))?;
+    let mut check =
+        workspace::cargo(bench.places, &["check", "--locked", "--package", "igra", "--target", TARGET]);
+    check.envs(["CC", "AR"].map(|tool| (format!("{tool}_{TARGET}"), "true")));
+    // In the usual folder it would keep the tests waiting for cargo's lock.
+    cargo_output(bench, "macos", check.env("CARGO_TARGET_DIR", bench.places.target.join("macos")))
 }
 
 fn generated(bench: &Bench) -> Result<Report> {
