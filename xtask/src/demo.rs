@@ -88,7 +88,7 @@ impl Demo {
             pay_without_cluster(places, false)?;
             say("this payment was made without a cluster; the same follows on a cluster");
         }
-        workspace::build(places, &CLUSTER, "2 minutes")?;
+        workspace::build(places, &CLUSTER, "1 minute")?;
         let tools = setup::provide_kubernetes(places, Scope::Cluster)?;
         let images = images::make(places)?;
         let mut cluster = Cluster::up(places, &tools, RUN)?;

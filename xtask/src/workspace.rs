@@ -62,7 +62,7 @@ pub fn counted(cargo: &mut Command, log: &Path, name: &str, usual: Option<&str>)
 
 /// How long the first build of the Kaspa node and the signer takes on two cores.
 pub fn first_build(places: &Places) -> &'static str {
-    if setup::rocksdb_folder(places).is_some() { "7 minutes" } else { "17 minutes" }
+    if setup::rocksdb_folder(places).is_some() { "6 minutes" } else { "17 minutes" }
 }
 
 /// Compiles programs and only what they need, with the dev profile.
