@@ -5,7 +5,7 @@
 # With BINARIES=prebuilt they are taken from the build context, which then needs to hold just these two files,
 # compiled on a machine whose C library is not newer than Debian 12's:
 #     docker build --target signer --build-arg BINARIES=prebuilt -f Dockerfile -t igra.dev/signer:dev FOLDER
-ARG BINARIES=builder
+ARG BINARIES
 ARG PROGRAMS="igra-operator igra-signer"
 
 FROM docker.io/library/rust:1.95-bookworm AS builder
@@ -24,7 +24,8 @@ RUN cargo build --release --locked $(printf -- '--package %s ' $PROGRAMS) \
 FROM scratch AS prebuilt
 COPY igra-operator igra-signer /binaries/
 
-FROM ${BINARIES} AS binaries
+# The default stands here, because buildah 1.28 would skip a stage that only the default of an ARG names.
+FROM ${BINARIES:-builder} AS binaries
 
 # The runtime stages run no command, so that they also build where there is no network. The user needs no entry in
 # /etc/passwd; 65532 is the usual number for "nobody in particular" in images.
