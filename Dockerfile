@@ -5,6 +5,7 @@
 # With BINARIES=prebuilt they are taken from the build context, which then needs to hold just these two files,
 # compiled on a machine whose C library is not newer than Debian 12's:
 #     docker build --target signer --build-arg BINARIES=prebuilt -f Dockerfile -t igra.dev/signer:dev FOLDER
+# PROGRAMS lists the packages to compile. It must include the programs of the target.
 ARG BINARIES
 ARG PROGRAMS="igra-operator igra-signer"
 
@@ -39,8 +40,8 @@ COPY --from=binaries /binaries/igra-signer /usr/local/bin/igra-signer
 USER 65532:65532
 ENTRYPOINT ["/usr/local/bin/igra-signer"]
 
-# The development network is in no release, and always compiled. Unless PROGRAMS names it, it gets other features of
-# many crates, so RocksDB is compiled a second time.
+# The development network is in no release, and always compiled. It turns on more cargo features, so if PROGRAMS
+# lacks it, this stage compiles RocksDB again.
 FROM builder AS devnet-builder
 ARG PROGRAMS
 RUN cargo build --release --locked $(printf -- '--package %s ' $PROGRAMS igra-devnet) \

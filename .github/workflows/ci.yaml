@@ -1,4 +1,5 @@
-# Runs all checks for every change. For a tag, it also makes the packages, installs Igra from them, and publishes them.
+# Runs the checks for every change. For a tag, it also runs the long ones, makes the packages, installs Igra from them,
+# and publishes them.
 name: CI
 
 on:
@@ -17,7 +18,7 @@ env:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 180
     container:
       image: docker.io/library/rust:1.95-bookworm
       # The scenarios make a network namespace and control groups.
@@ -28,6 +29,9 @@ jobs:
     - uses: mamba-org/setup-micromamba@v2
     - run: git config --global --add safe.directory "$PWD"
     - run: .ci/run
+      if: github.ref_type != 'tag'
+    - run: cargo xtask test --all
+      if: github.ref_type == 'tag'
 
   release:
     if: github.ref_type == 'tag'

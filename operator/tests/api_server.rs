@@ -31,6 +31,7 @@ fn main() -> ExitCode {
 }
 
 async fn all() -> Result<bool> {
+    // By this prefix `cargo xtask test` leaves the cases to a step of their own.
     let named = cases::all().into_iter().map(|(name, case)| (format!("api_server::{name}"), case));
     let chosen = Vec::from_iter(named.filter(|(name, _)| is_chosen(name)));
     if chosen.is_empty() {

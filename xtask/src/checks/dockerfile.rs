@@ -12,7 +12,7 @@ use crate::programs::{command, logged, output};
 use crate::setup::{self, ImageStore};
 use crate::workspace;
 
-/// These two need every stage that compiles.
+/// Each target with its programs. Together they use both stages that compile.
 const TARGETS: [(&str, &[&str]); 2] =
     [("operator", &["igra-operator"]), ("devnet", &["igra-devnet", "igra-signer"])];
 const COMMIT: &str = "from-the-dockerfile";
@@ -44,6 +44,7 @@ fn build(bench: &Bench, store: &ImageStore, target: &str, image: &str, log: &Pat
     let kept = places::made(bench.places.target.join("dockerfile"))?;
     let mut build = store.buildah(&["build", "--isolation", "chroot", "--pull-never"]);
     build.args(["--target", target, "--tag", image, &format!("--build-arg=IGRA_COMMIT={COMMIT}")]);
+    // With the default, the second target would compile RocksDB again.
     build.arg("--build-arg=PROGRAMS=igra-operator igra-signer igra-devnet");
     build.arg(format!("--volume={}:/rust:ro", toolchain.trim()));
     build.arg(format!("--volume={}:/cargo", places::cargo_home()?.display()));

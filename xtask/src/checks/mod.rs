@@ -2,10 +2,10 @@
 
 mod dockerfile;
 mod duplicates;
+mod lanes;
 mod steps;
 mod unused;
 
-use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::Result;
@@ -16,7 +16,7 @@ use crate::programs::Interrupted;
 use crate::progress::{say, shown};
 use crate::setup::{self, Scope, Tools};
 use crate::signals;
-use steps::{Lane, Report, STEPS, Step};
+use steps::{Report, STEPS, Step};
 
 /// The table at the end shows this many characters of an error.
 const MAX_REASON_CHARS: usize = 200;
@@ -24,7 +24,7 @@ const MAX_REASON_CHARS: usize = 200;
 /// Run all checks of the project.
 #[derive(Args, Debug)]
 pub struct Test {
-    /// Skip checks that need a cluster, for a machine where none can be made.
+    /// Skip checks that need a cluster or a container, for a machine where none can be made.
     #[arg(long)]
     without_cluster: bool,
     /// Run only this step, after setup.
@@ -78,13 +78,13 @@ impl Test {
         };
         let mut outcomes = vec![("setup", Outcome::Passed(started.elapsed()))];
         let bench = Bench { places, tools: &tools, all: self.all };
-        for steps in Vec::from_iter(self.steps()).chunk_by(|first, next| first.lane.and(next.lane).is_some())
-        {
-            let results = side_by_side(steps, |step| match self.reason_against(step, &outcomes) {
+        let steps = Vec::from_iter(self.steps());
+        for together in steps.chunk_by(|first, next| first.lane.is_some() && next.lane.is_some()) {
+            let run_or_skip = |step: &&Step| match self.reason_against(step, &outcomes) {
                 Some(reason) => Ok((step.name, Outcome::LeftOut(reason))),
                 None => Ok((step.name, run(step, &bench)?)),
-            })?;
-            outcomes.extend(results);
+            };
+            outcomes.extend(lanes::side_by_side(together, |step| step.lane, run_or_skip)?);
         }
         say(format!("all steps have ended ({})", shown(started.elapsed())));
         finish(&outcomes)
@@ -94,49 +94,36 @@ impl Test {
     fn steps(&self) -> impl Iterator<Item = &'static Step> {
         let alone = self.only.as_deref().and_then(|only| STEPS.iter().find(|step| step.name == only));
         STEPS.iter().filter(move |step| match alone {
-            Some(alone) => step.name == alone.name || (step.name == "build" && alone.needs.binaries()),
-            None => self.all || !step.is_long,
+            Some(alone) => {
+                step.name == alone.name || (step.name == "build" && alone.needs.includes_binaries())
+            }
+            None => true,
         })
     }
 
     /// Whether a step needs a cluster, and this user can make one.
     fn wants_cluster(&self) -> bool {
-        self.no_cluster().is_none() && self.steps().any(|step| step.needs.root())
+        self.steps().any(|step| step.needs.includes_root() && self.reason_against(step, &[]).is_none())
     }
 
     fn no_cluster(&self) -> Option<&'static str> {
         if self.without_cluster {
             return Some("--without-cluster");
         }
-        (!signals::is_root()).then_some("a cluster of our own needs root")
+        (!signals::is_root()).then_some("needs root")
     }
 
     fn reason_against(&self, step: &Step, before: &[(&str, Outcome)]) -> Option<&'static str> {
-        if step.needs.root() && self.no_cluster().is_some() {
+        if step.is_long && !self.all && self.only.is_none() {
+            return Some("needs --all");
+        }
+        if step.needs.includes_root() && self.no_cluster().is_some() {
             return self.no_cluster();
         }
         let broken =
             before.iter().any(|(name, outcome)| *name == "build" && matches!(outcome, Outcome::Failed(..)));
-        (step.needs.binaries() && broken).then_some("the build failed")
+        (step.needs.includes_binaries() && broken).then_some("the build failed")
     }
-}
-
-/// Gives each lane a thread, and waits for all of them.
-fn side_by_side<T: Send>(steps: &[&Step], run: impl Fn(&Step) -> Result<T> + Sync) -> Result<Vec<T>> {
-    let run_lane = |steps: &[&Step]| -> Result<Vec<T>> {
-        if steps[0].lane == Some(Lane::Spare) {
-            signals::use_only_spare_time();
-        }
-        steps.iter().map(|step| run(step)).collect()
-    };
-    thread::scope(|scope| {
-        let lanes = steps.chunk_by(|first, next| first.lane == next.lane);
-        let mut results = Vec::new();
-        for thread in Vec::from_iter(lanes.map(|steps| scope.spawn(|| run_lane(steps)))) {
-            results.extend(thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))?);
-        }
-        Ok(results)
-    })
 }
 
 fn run(step: &Step, bench: &Bench) -> Result<Outcome> {
@@ -190,28 +177,4 @@ fn finish(outcomes: &[(&str, Outcome)]) -> Result<()> {
 
 fn step_names() -> Vec<&'static str> {
     STEPS.iter().map(|step| step.name).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use std::sync::Barrier;
-
-    use super::*;
-    use crate::programs::{command, output};
-
-    #[test]
-    fn lanes_run_at_once_and_only_the_spare_one_gives_way() {
-        let steps = Vec::from_iter(STEPS.iter().filter(|step| step.lane.is_some()));
-        let all_lanes_run = Barrier::new(3);
-        let niceness = || Ok(output(&mut command("nice", &[]))?.trim().to_owned());
-        let seen = side_by_side(&steps, |step| {
-            if ["tests", "api-server", "dockerfile"].contains(&step.name) {
-                all_lanes_run.wait();
-            }
-            niceness()
-        });
-        let usual = niceness().unwrap();
-        let expected = steps.iter().map(|step| if step.lane == Some(Lane::Spare) { "19" } else { &usual });
-        assert_eq!(seen.unwrap(), Vec::from_iter(expected));
-    }
 }

@@ -5,6 +5,7 @@ use std::process::Command;
 
 use anyhow::{Result, bail};
 
+use super::lanes::Lane;
 use super::{Bench, dockerfile, duplicates, unused};
 use crate::chart_readme;
 use crate::first_day;
@@ -21,7 +22,7 @@ pub struct Step {
     pub name: &'static str,
     pub about: &'static str,
     pub needs: Needs,
-    /// Without one, it has the machine for itself.
+    /// A step without a lane runs alone.
     pub lane: Option<Lane>,
     /// It runs only with `--all`, or if it is named.
     pub is_long: bool,
@@ -41,22 +42,13 @@ pub enum Needs {
 }
 
 impl Needs {
-    pub fn binaries(self) -> bool {
+    pub fn includes_binaries(self) -> bool {
         matches!(self, Needs::Build | Needs::Cluster)
     }
 
-    pub fn root(self) -> bool {
+    pub fn includes_root(self) -> bool {
         matches!(self, Needs::Root | Needs::Cluster)
     }
-}
-
-/// The checks of one lane run one after the other, and the lanes side by side. Most checks wait for blocks and pods.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Lane {
-    Tests,
-    Kubernetes,
-    /// These only compute. They get the time that the others leave, because those have deadlines.
-    Spare,
 }
 
 /// The report of a check that found nothing wrong.
@@ -67,7 +59,9 @@ pub enum Report {
 }
 
 /// All checks. Setup runs before them and is not in this list.
-pub const STEPS: [Step; 17] = [
+///
+/// A step without a lane waits for all steps before it, so keep the steps with lanes together.
+pub const STEPS: &[Step] = &[
     step("format", "cargo fmt --check", Needs::Nothing, format),
     step("crates", "no second copy of a large crate, no unused crate", Needs::Nothing, crates),
     step("ruff", "no warnings in Python scripts", Needs::Nothing, ruff),
@@ -176,7 +170,8 @@ fn simulator(bench: &Bench) -> Result<Report> {
     whole_output(bench, "simulator", &mut command(program, &["--seeds", "200"]))
 }
 
-/// Compiling C and linking need Apple's SDK, so this checks only the Rust code.
+/// Compiling C and linking need Apple's SDK, so this checks only the Rust code. The program `true`
+/// replaces the C compiler and the archiver.
 fn macos(bench: &Bench) -> Result<Report> {
     const TARGET: &str = "aarch64-apple-darwin";
     output(&mut command("rustup", &["target", "add", TARGET]))?;

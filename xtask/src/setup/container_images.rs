@@ -106,14 +106,14 @@ pub fn provide_builder(places: &Places) -> Result<ImageStore> {
 fn fill(
     places: &Places,
     store: &ImageStore,
-    name: &str,
+    shown_name: &str,
     more: impl FnOnce(&Places, &ImageStore, &Path) -> Result<()>,
 ) -> Result<()> {
     if store.folder.exists() {
         return Ok(());
     }
     let started = Instant::now();
-    say(format!("setup: making {name} from Debian packages, once (about half a minute)"));
+    say(format!("setup: making {shown_name} from Debian packages, once (about half a minute)"));
     // The store gets its final name only when it is complete, so that an interrupted run does not leave half of one.
     let unfinished = store.folder.with_extension("unfinished");
     places::remove(&unfinished)?;
@@ -124,7 +124,7 @@ fn fill(
     more(places, &making, &scratch)?;
     places::remove(&scratch)?;
     fs::rename(&unfinished, &store.folder).context("could not put the image store in its place")?;
-    say(format!("setup: {name} made ({})", shown(started.elapsed())));
+    say(format!("setup: {shown_name} made ({})", shown(started.elapsed())));
     Ok(())
 }
 
