@@ -250,6 +250,7 @@ impl Listener {
             | Message::Lapsed(_)
             | Message::FormerSources(_)
             | Message::Reopen(_)
+            | Message::FirstPaid(_)
             | Message::Audit(_) => {}
         }
     }

@@ -50,6 +50,7 @@ impl<R: Rules> Coordinator<R> {
     /// Sends a hello and the first page to a peer.
     pub(crate) fn say_hello(&mut self, peer: MemberIndex, answer: bool, step: &mut Step) {
         self.tell_former_sources(peer, step);
+        self.tell_first_paid(To::Member(peer), step);
         let hello = self.hello(answer);
         self.send(To::Member(peer), &Message::Hello(hello), step);
         self.send_page(peer, step);

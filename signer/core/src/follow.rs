@@ -138,6 +138,9 @@ impl<R: Rules> Coordinator<R> {
         }
         step.effects.extend(accepted_note(transaction, &record).map(Effect::Note));
         self.known_coins.add_made_by(transaction, &record, step);
+        if record.by_group && !events.is_empty() {
+            self.note_paid_at(record.daa_score, step);
+        }
         let is_strange = !record.by_group && record.pays.is_empty();
         let (by_group, daa_score) = (record.by_group, record.daa_score);
         // The node may show a block again without removing it first. The new record replaces the old one.

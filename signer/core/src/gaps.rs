@@ -1,5 +1,6 @@
 //! Records the parts of the chain that this member's node did not show, by DAA score.
 
+pub(crate) mod beginning;
 pub(crate) mod coins;
 pub(crate) mod unpaid;
 
@@ -116,7 +117,7 @@ impl<R: Rules> Coordinator<R> {
         self.note_lost_history(to, step);
         // The missing part is older than this member's key, so the group did not exist then.
         if update.since_birthday {
-            return;
+            return self.rely_on_date(to, step);
         }
         self.gaps.add(Gap { from, to, known: Known::Not });
         self.chain.after_gap = true;

@@ -317,6 +317,9 @@ impl<R: Rules> Coordinator<R> {
         if from == 0 && self.assumed_through().is_some_and(|unseen| unseen <= to) {
             self.miss_what_ended(step);
         }
+        if from == 0 && self.doubted_date().is_some_and(|unread| unread <= to) {
+            self.drop_date(step);
+        }
         self.gaps.close(from, to);
         self.histories.clear();
         step.writes.push(Row::gaps(&self.gaps));
@@ -369,6 +372,7 @@ impl<R: Rules> Coordinator<R> {
         match self.gaps.known() {
             Known::Not => Err(Incomplete::Gap),
             Known::OnWord => Err(Incomplete::Released),
+            Known::Told if self.doubted_date().is_some() => Err(Incomplete::Gap),
             Known::Told if self.awaits_predecessor() => Err(Incomplete::Waits),
             Known::Told if self.released_through().is_some() => Err(Incomplete::Released),
             Known::Told => match self.first_start {
@@ -386,7 +390,7 @@ impl<R: Rules> Coordinator<R> {
 
     /// The DAA score up to which this signer does not know what ended, but goes on all the same.
     fn on_trust(&self) -> Option<u64> {
-        self.assumed_through().max(self.released_through())
+        self.assumed_through().max(self.released_through()).max(self.doubted_date())
     }
 
     pub(crate) fn assumed_through(&self) -> Option<u64> {

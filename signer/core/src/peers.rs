@@ -43,6 +43,8 @@ pub(crate) struct Peer {
     pub told: Told,
     /// Requests that have lapsed at it, and were not known here when it said so.
     pub lapsed: BTreeSet<igra_tx::EventKey>,
+    /// The earliest DAA score at which it has said that the group paid.
+    pub first_paid: Option<u64>,
 }
 
 impl<R: Rules> Coordinator<R> {
@@ -110,6 +112,7 @@ impl<R: Rules> Coordinator<R> {
                 | MessageKind::Lapsed
                 | MessageKind::FormerSources
                 | MessageKind::Reopen
+                | MessageKind::FirstPaid
         ) {
             return;
         }
@@ -162,6 +165,10 @@ impl<R: Rules> Coordinator<R> {
             Message::Ability(ability) => self.on_ability(from, at, ability),
             Message::Lapsed(announce) => self.on_lapsed(from, announce, step),
             Message::Reopen(announce) => self.on_reopen(from, announce, step),
+            Message::FirstPaid(daa_score) => {
+                self.on_first_paid(from, daa_score, step);
+                Ok(())
+            }
             Message::FormerSources(names) => self.on_former_sources(from, names, step),
             Message::Audit(head) => self.on_audit_head(from, at, head, envelope, step),
         }

@@ -4,6 +4,7 @@ mod ability;
 mod approving;
 mod auditing;
 mod batching;
+mod beginning;
 mod beside_contradictions;
 mod budgets;
 mod catching_up;

@@ -115,6 +115,7 @@ impl Checks {
                 | Message::Lapsed(_)
                 | Message::FormerSources(_)
                 | Message::Reopen(_)
+                | Message::FirstPaid(_)
                 | Message::Audit(_),
             ) => {}
             None => self.fail(format!("{member:?} sends a {kind:?} that does not read")),

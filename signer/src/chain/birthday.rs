@@ -5,7 +5,8 @@
 //! predecessor skips nothing either, because it must know what the predecessor paid.
 //!
 //! The clock that dated the key may have been ahead. So a signer with an empty store waits until the chain's time is later
-//! than ten minutes before the key's date. It has then signed nothing in the blocks that it would ever skip.
+//! than ten minutes before the key's date. It has then signed nothing in the blocks that it would ever skip. The other
+//! members may have, and the core finds that out from them.
 
 use std::time::{Duration, Instant};
 

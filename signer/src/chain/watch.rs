@@ -157,7 +157,10 @@ impl Watch {
             return patience.max_interval;
         }
         patience.next_backoff().unwrap_or_else(|| {
-            tracing::warn!(%error, "the kaspa node has been down for a while");
+            match error {
+                NodeError::KeyFromFuture { .. } => tracing::warn!(%error, "the chain is not read yet"),
+                _ => tracing::warn!(%error, "the kaspa node has been down for a while"),
+            }
             patience.reset();
             patience.max_interval
         })

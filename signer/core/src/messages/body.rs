@@ -58,6 +58,8 @@ pub enum Message {
     FormerSources(Vec<crate::SourceName>),
     /// A receiver that has closed this request opens it again, so that it gets a void.
     Reopen(Announce),
+    /// The DAA score of the first payment or void that the sender's node showed.
+    FirstPaid(u64),
 }
 
 /// The first message to a peer.
@@ -368,6 +370,7 @@ impl Message {
             MessageKind::Lapsed => Self::Lapsed(read(bytes)?),
             MessageKind::FormerSources => Self::FormerSources(read(bytes)?),
             MessageKind::Reopen => Self::Reopen(read(bytes)?),
+            MessageKind::FirstPaid => Self::FirstPaid(read(bytes)?),
         })
     }
 
@@ -394,6 +397,7 @@ impl Message {
             Self::Lapsed(body) => write(body),
             Self::FormerSources(body) => write(body),
             Self::Reopen(body) => write(body),
+            Self::FirstPaid(body) => write(body),
         }
     }
 
@@ -420,6 +424,7 @@ impl Message {
             Self::Lapsed(_) => MessageKind::Lapsed,
             Self::FormerSources(_) => MessageKind::FormerSources,
             Self::Reopen(_) => MessageKind::Reopen,
+            Self::FirstPaid(_) => MessageKind::FirstPaid,
         }
     }
 }

@@ -87,6 +87,8 @@ pub enum MessageKind {
     FormerSources,
     /// A closed request that a client has sent again.
     Reopen,
+    /// When the group first paid.
+    FirstPaid,
 }
 
 /// The sender, the group, and the number of the message.
@@ -225,7 +227,7 @@ fn borsh_byte(network: Network) -> u8 {
 
 impl MessageKind {
     /// Every kind, in the order of their numbers in the wire format.
-    pub const ALL: [Self; 20] = [
+    pub const ALL: [Self; 21] = [
         Self::Hello,
         Self::Status,
         Self::Announce,
@@ -246,6 +248,7 @@ impl MessageKind {
         Self::Lapsed,
         Self::FormerSources,
         Self::Reopen,
+        Self::FirstPaid,
     ];
 
     /// A label for metrics.
@@ -271,6 +274,7 @@ impl MessageKind {
             Self::Lapsed => "lapsed",
             Self::FormerSources => "former_sources",
             Self::Reopen => "reopen",
+            Self::FirstPaid => "first_paid",
         }
     }
 }

@@ -30,6 +30,7 @@ impl Records {
             comparison,
             lost,
             source_names,
+            beginning,
             is_behind: _,
             gap_somewhere: _,
             disputed,
@@ -71,6 +72,7 @@ impl Records {
         rows.extend((*comparison != Comparison::Over).then(|| Row::comparison(*comparison)));
         rows.extend(lost.iter().map(Row::lost_history));
         rows.extend((!source_names.0.is_empty()).then(|| Row::source_names(source_names)));
+        rows.extend((*beginning != Default::default()).then(|| Row::beginning(beginning)));
         rows.extend(disputed.iter().map(|(event, by)| Row::disputed(event, by)));
         rows.extend(statements.iter().map(|((event, from), said)| Row::statement(event, *from, said)));
         rows.extend(parents.iter().map(|(id, record)| {

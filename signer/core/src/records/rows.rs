@@ -5,16 +5,17 @@ use igra_group::MemberIndex;
 use igra_tx::{EventKey, Outpoint, Partial, Proposal, ProposalId, Script, TransactionId};
 
 use super::{
-    ACCEPTED, AUDIT, ApprovalRecord, BIRTH, COIN, COMPARISON, CURSOR, CertificateRecord, ChainRecord, Cursor,
-    EPOCH, EQUIVOCATION, EventRecord, Family, GAP, HALT, HALT_ORDERS, INHERITANCE, INTERVENTIONS, LIVE,
-    LOST_HISTORY, OutboxRecord, PARENT, PAST, PEER_LOG, ParentRecord, QUARANTINE, REFUSALS, Row, SIGNED,
-    SOURCE_NAMES, STATEMENT, SUCCESSOR, Tombstone, UNSEEN, VERSION, dead_key, disputed_key,
+    ACCEPTED, AUDIT, ApprovalRecord, BEGINNING, BIRTH, COIN, COMPARISON, CURSOR, CertificateRecord,
+    ChainRecord, Cursor, EPOCH, EQUIVOCATION, EventRecord, Family, GAP, HALT, HALT_ORDERS, INHERITANCE,
+    INTERVENTIONS, LIVE, LOST_HISTORY, OutboxRecord, PARENT, PAST, PEER_LOG, ParentRecord, QUARANTINE,
+    REFUSALS, Row, SIGNED, SOURCE_NAMES, STATEMENT, SUCCESSOR, Tombstone, UNSEEN, VERSION, dead_key,
+    disputed_key,
 };
 use crate::{
     AuditEntry, Equivocation, Halt, Intervention, RefusedEvent,
     audit::{AuditLog, PeerLog, Refusals},
     closed::Closed,
-    gaps::{Gaps, coins::Comparison, unpaid::LostHistory},
+    gaps::{Gaps, beginning::Beginning, coins::Comparison, unpaid::LostHistory},
     halt::HaltOrders,
     policy::names::SourceNames,
     predecessor::Succession,
@@ -264,6 +265,10 @@ impl Row {
 
     pub(crate) fn lost_history(lost: &LostHistory) -> Self {
         Self::promise(Family::Meta, LOST_HISTORY.to_vec(), lost)
+    }
+
+    pub(crate) fn beginning(beginning: &Beginning) -> Self {
+        Self::promise(Family::Meta, BEGINNING.to_vec(), beginning)
     }
 
     pub(crate) fn source_names(names: &SourceNames) -> Self {

@@ -1,6 +1,8 @@
 //! Tests of groups whose node has forgotten its first blocks, as every node of the main network has. Nobody can see
 //! what happened before, and the group still pays.
 
+use std::{fs, time::UNIX_EPOCH};
+
 use igra_config::PredecessorConfig;
 use igra_devnet::Node;
 use igra_group::Sompi;
@@ -53,6 +55,28 @@ async fn a_wallet_that_its_owners_used_long_before_they_had_signers_pays() {
     let paid = world.pay("one", 0).await;
 
     world.paid_once(&[by_hand, paid]).await;
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_member_whose_key_is_dated_too_late_learns_what_the_others_paid_before() {
+    let mut world = World::prepare(forgetful().await, Plan::default()).await;
+    for signer in [0, 1] {
+        world.fleet.signers[signer].start().unwrap();
+    }
+    world.ready().await;
+    // The payment empties the wallet, so the third member skips all that is older than its key.
+    world.fund(&[Sompi(AMOUNT.0 + 1_000_000)]).await;
+    let paid = world.pay("one", 0).await;
+    let file = world.fleet.signers[2].change_config(|_| ()).unwrap().keys.signing_key_file;
+    let born = format!("born {}", UNIX_EPOCH.elapsed().unwrap().as_secs() + 600);
+    let key = fs::read_to_string(&file).unwrap();
+    fs::write(&file, key.replace(key.lines().find(|line| line.starts_with("born")).unwrap(), &born)).unwrap();
+
+    world.fleet.signers[2].start().unwrap();
+
+    assert_eq!(world.paid_at("one", 2).await, paid);
+    world.paid_once(&[paid]).await;
     world.stop().await;
 }
 
