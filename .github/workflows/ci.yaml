@@ -55,7 +55,8 @@ jobs:
         git config --global --add safe.directory '*'
         cargo xtask package --registry "ghcr.io/${GITHUB_REPOSITORY,,}"
         test -f "dist/igra-operator-${GITHUB_REF_NAME#v}.tgz" || { echo "the tag is not the version of Cargo.toml"; exit 1; }
-        tar -xzf dist/igra-[0-9]*.tar.gz -C /tmp igra && /tmp/igra --version | grep --fixed-strings "(${GITHUB_SHA::12})"
+        tar -xzf dist/igra-[0-9]*.tar.gz -C /tmp igra
+        /tmp/igra --version | grep --fixed-strings "(${GITHUB_SHA::12})"
         cargo xtask e2e --packages dist
     - name: Publish them
       env:

@@ -36,6 +36,7 @@ pub async fn a_colleague_gets_in_and_out(stage: &Stage) -> Result<String> {
     refused(&mut bo.igra(&["budget"]), r#"cannot get resource "pods/portforward""#).await?;
     stage.kubectl.run(&["delete", "rolebinding", "view", "--namespace", GROUP]).await?;
     bo.grant("igra-user", "--role").await?;
+    refused(owner(stage, &["token", "add", "--admin"]).arg(&card), "no administrator's tokens").await?;
     for _ in 0..2 {
         output(owner(stage, &["token", "add"]).arg(&card)).await?;
     }
@@ -49,6 +50,11 @@ pub async fn a_colleague_gets_in_and_out(stage: &Stage) -> Result<String> {
     ensure!(why.starts_with("e2e-rent: 4.5 KAS to "), "{why}");
     let audit = output(&mut bo.igra(&["audit", "--payment", "e2e-rent", "--since", "1h"])).await?;
     ensure!(audit.contains("4.5 KAS") && audit.contains("accepted") && !audit.contains("policy "), "{audit}");
+    until("the payment's entries to be older than a second", 60, async || {
+        let recent = output(&mut bo.igra(&["audit", "--payment", "e2e-rent", "--since", "1s"])).await?;
+        Ok(if recent.is_empty() { Ok(()) } else { Err(recent) })
+    })
+    .await?;
     refused(&mut bo.igra(&["why", "e2e-nothing"]), "no member here knows").await?;
     refused(&mut bo.igra(&["resume", "--reason", "mine"]), "`igra access --admin` makes it").await?;
 
@@ -57,7 +63,10 @@ pub async fn a_colleague_gets_in_and_out(stage: &Stage) -> Result<String> {
     bo.grant("igra-token-keeper", "--role").await?;
     bo.eventually(&["token", "list"]).await?;
     refused(&mut bo.igra(&["token", "remove", "Bo"]), "is no name").await?;
+    output(&mut owner(stage, &["token", "new", "bo-page", "--role", "read"])).await?;
     output(&mut bo.igra(&["token", "remove", "bo"])).await?;
+    let left = output(&mut bo.igra(&["token", "list"])).await?;
+    ensure!(left.contains("till") && !left.contains("bo-"), "{left}");
     until("the signers to follow the tokens", 120, async || {
         let (status, _) = stage.api.post("{}", Some(token.trim())).await?;
         let is_out = refused(&mut bo.igra(&["budget"]), "unauthorized").await;
@@ -97,6 +106,7 @@ pub async fn an_administrator_cancels_and_resumes(stage: &Stage) -> Result<Strin
     let in_advance = ["cancel", "e2e-unsent", "--source", "treasury-api", "--reason", "paid by hand"];
     refused(&mut owner(stage, &in_advance), "add --yes").await?;
     output(owner(stage, &in_advance).arg("--yes")).await?;
+    cancel_takes_no_guess(stage, ask.id).await?;
     refused(&mut owner(stage, &["resume", "--reason", "over"]), "add --yes").await?;
     for _ in 0..2 {
         output(&mut owner(stage, &["resume", "--reason", "over", "--yes"])).await?;
@@ -117,6 +127,30 @@ pub async fn an_administrator_cancels_and_resumes(stage: &Stage) -> Result<Strin
     let coins = stage.node.coins(&stage.recipient).await?;
     ensure!(coins.iter().all(|(_, sompi)| *sompi != ask.sompi), "the cancelled payment was made");
     Ok("without kubectl exec; a second run of each changed nothing".to_owned())
+}
+
+/// An order for a wrong key would succeed, and the real payment would go on.
+async fn cancel_takes_no_guess(stage: &Stage, known_id: &str) -> Result<()> {
+    let cancel = |which: &[&str]| {
+        owner(stage, &[&["cancel", "--reason", "e2e", "--yes", "--output", "json"], which].concat())
+    };
+    let cancelled_key = async |which: &[&str]| {
+        let answer: Value = serde_json::from_str(&output(&mut cancel(which)).await?)?;
+        answer["event"].as_str().map(str::to_owned).context("the answer has no key")
+    };
+    let known = cancelled_key(&[known_id]).await?;
+    ensure!(
+        cancelled_key(&[&known, "--source", "treasury-api"]).await? == known,
+        "a key was taken for an id"
+    );
+    refused(&mut cancel(&["e2e-other", "--source", "tresury-api"]), "has no source tresury-api").await?;
+    let unknown = "5e".repeat(32);
+    refused(&mut cancel(&[&unknown]), "Add --key").await?;
+    refused(&mut cancel(&[&unknown, "--source", "treasury-api"]), "give its key instead").await?;
+    for _ in 0..2 {
+        ensure!(cancelled_key(&[&unknown, "--key"]).await? == unknown, "another key was cancelled");
+    }
+    Ok(())
 }
 
 /// The person who has made the group.

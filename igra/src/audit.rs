@@ -37,6 +37,9 @@ pub struct Audit {
     /// The source of that payment [default: the one that has the id]
     #[arg(long, value_name = "NAME", requires = "payment")]
     source: Option<String>,
+    /// That payment is given by the key of its event
+    #[arg(long, requires = "payment", conflicts_with = "source")]
+    key: bool,
     /// Show the log of this member [default: the first one that answers]
     #[arg(long, value_name = "NAME")]
     member: Option<String>,
@@ -64,12 +67,16 @@ impl Audit {
         let group = self.reach.open().await?;
         let signers = &mut group.readers(self.member.as_slice())?;
         let since = self.since.map(|since| UNIX_EPOCH.elapsed().unwrap_or_default().saturating_sub(since));
-        let mut path = format!("/v1/audit?since={}", since.unwrap_or_default().as_secs());
+        let since = since.unwrap_or_default().as_secs();
         let follows_payment = self.payment.is_some();
-        if let Some(payment) = self.payment {
-            let key = Which { payment, source: self.source }.key(group.wallet.network, signers).await?;
-            path += &format!("&event={key}");
-        }
+        let path = match self.payment {
+            // An entry `signed` is found only by its approval, which may be older than `since`.
+            Some(payment) => {
+                let which = Which { payment, source: self.source, is_key: self.key };
+                format!("/v1/audit?event={}", which.key(group.wallet.network, signers).await?)
+            }
+            None => format!("/v1/audit?since={since}"),
+        };
         let mut page: Page = match first_answer(signers, &path).await {
             Err(error) if Refused::is(&error, "not_found") => {
                 bail!("the signers are too old for this: upgrade the group")
@@ -79,22 +86,27 @@ impl Audit {
         // Each member numbers its entries in its own way, so all pages come from the one that has answered.
         let signer = &mut signers[0];
         Progress::new().done(format!("the log of {}", signer.member));
-        let mut proposals = String::new();
+        let (mut proposals, mut is_recent) = (String::new(), !follows_payment);
         loop {
+            let mut shown = Vec::new();
+            for entry in &page.entries {
+                let line: Value = serde_json::from_str(entry.line.get())?;
+                let approved =
+                    line["proposal"].as_str().filter(|_| follows_payment && line["fact"] == "approved");
+                proposals.extend(approved.map(|proposal| format!("{proposal},")));
+                let time = line["time"].as_str().and_then(|time| humantime::parse_rfc3339(time).ok());
+                is_recent |= time.is_none_or(|time| time >= UNIX_EPOCH + Duration::from_secs(since));
+                shown.extend(is_recent.then_some(entry));
+            }
             let text = |entry: &Entry| match self.output {
                 Output::Text => visible(&entry.text).to_string() + "\n",
                 Output::Json => format!("{}\n", entry.line),
             };
-            match stdout().write_all(String::from_iter(page.entries.iter().map(text)).as_bytes()) {
+            match stdout().write_all(String::from_iter(shown.into_iter().map(text)).as_bytes()) {
                 Err(error) if error.kind() == ErrorKind::BrokenPipe => return Ok(()),
                 written => written?,
             }
             let Some(after) = page.next else { return Ok(()) };
-            for entry in page.entries.iter().filter(|_| follows_payment) {
-                let line: Value = serde_json::from_str(entry.line.get())?;
-                let approved = line["proposal"].as_str().filter(|_| line["fact"] == "approved");
-                proposals.extend(approved.map(|proposal| format!("{proposal},")));
-            }
             page = signer.get(&format!("{path}&after={after}&proposals={proposals}")).await?;
         }
     }

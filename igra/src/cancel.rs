@@ -18,8 +18,8 @@ pub const EXAMPLES: &str = "Examples:
   igra cancel invoice-17 --reason \"sent twice by mistake\"
 
 A payment that members have signed may still go through. Give it a new id only when `igra why` shows it as void.
-With --source, it also cancels a payment that no member knows yet. The command needs an administrator's tokens:
-see `igra access --help`.";
+With --source or --key, it also cancels a payment that no member knows yet. The command needs an administrator's
+tokens: see `igra access --help`.";
 
 #[derive(Args, Debug)]
 pub struct Cancel {
@@ -71,7 +71,12 @@ impl Cancel {
         ensure_unpaid(&payment)?;
         if !payment.events().any(|event| event.state == SessionState::Void) {
             group.warn_of_remote_members(&progress, "may still pay it");
-            progress.warn("it is not void yet, and may still be paid: give it a new id only when `igra why` shows it as void");
+            progress.warn(if payment.events().any(|event| event.amount_sompi.is_some()) {
+                "it is not void yet, and may still be paid: give it a new id only when `igra why` shows it as void"
+            } else {
+                "no member that answers has the request, so there is nothing to void. Once all members have the order, \
+                 nothing can pay it"
+            });
         }
         ensure!(missed.is_empty(), "the order has not reached {}: run this command again", missed.join(", "));
         Ok(())

@@ -64,7 +64,7 @@ enum Action {
         #[arg(long, value_enum, default_value_t)]
         output: Output,
     },
-    /// Withdraw all tokens of a person or a program.
+    /// Withdraw the tokens of a person or a program: NAME, NAME-halt and NAME-page.
     Remove {
         /// The name, as `list` shows it
         name: String,
@@ -108,6 +108,10 @@ impl Token {
                     admin || card.admin_tokens.is_empty(),
                     "this card makes {name} an administrator, who can overrule signers: add --admin if you agree"
                 );
+                ensure!(
+                    !admin || !card.admin_tokens.is_empty(),
+                    "this card has no administrator's tokens: {name} makes one with `igra access --admin`"
+                );
                 card.entries().iter().try_for_each(|entry| tokens.add(entry))?;
                 tokens.write().await?;
                 let orders = if card.admin_tokens.is_empty() { "" } else { ", and give every order" };
@@ -120,16 +124,17 @@ impl Token {
             }
             Action::List { output } => list(&tokens.entries()?, output),
             Action::Remove { name } => {
-                let removed = tokens.remove(&[name.clone(), halt_name(&name)]);
-                if removed == 0 {
+                let removed = tokens.remove(&[name.clone(), halt_name(&name), format!("{name}-page")]);
+                if removed.is_empty() {
                     // A second run is no failure, but a name in another spelling must not look like one.
                     let name = checked(name)?;
                     progress.warn(format!("{name} has no token: `igra token list` shows all names"));
                     return Ok(());
                 }
                 tokens.write().await?;
+                let names = removed.join(", ");
                 progress
-                    .done(format!("removed the tokens of {name}; {DELAY}. An approver stays in the policy"));
+                    .done(format!("removed the tokens {names}; {DELAY}. An approver stays in the policy"));
             }
         }
         Ok(())

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use anyhow::{Result, bail, ensure};
+use anyhow::{Result, anyhow, bail, ensure};
 use clap::Args;
 use futures::future::join_all;
 use igra_config::text::visible;
@@ -43,7 +43,15 @@ pub struct Which {
     /// The source under which it was asked for [default: the one that has the id]
     #[arg(long, value_name = "NAME")]
     pub source: Option<String>,
+    /// PAYMENT is the key of an event, such as the id of a bridge's message
+    #[arg(long = "key", conflicts_with = "source")]
+    pub is_key: bool,
 }
+
+/// The error when no member that answers knows the payment.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+struct Unknown(String);
 
 /// A payment, as the members show it.
 pub struct Payment {
@@ -62,24 +70,49 @@ impl Why {
 }
 
 impl Which {
-    /// The event's key. With a source, or given as a key, it needs no member that knows the payment.
+    /// The event's key. If no member knows the payment, nothing would show a misunderstanding, so the arguments must
+    /// have only one meaning.
     pub async fn key(&self, network: Network, signers: &mut [Signer]) -> Result<EventKey> {
         if let Some(source) = &self.source {
-            return Ok(event_key(network, source, &self.payment));
+            let sources = Vec::from_iter(known_sources(signers).await?);
+            // Members of earlier releases name none.
+            let is_known = sources.is_empty() || sources.contains(source);
+            ensure!(is_known, "the group has no source {source}, only {}", sources.join(", "));
         }
-        let found = self.find(network, signers).await;
-        found.map(|payment| payment.key).or_else(|error| self.payment.parse().map_err(|_| error))
+        let unknown = match self.find(network, signers).await {
+            Err(error) if error.is::<Unknown>() => error,
+            found => return found.map(|payment| payment.key),
+        };
+        match (&self.source, self.payment.parse()) {
+            (None, Ok(key)) if self.is_key => Ok(key),
+            (None, Ok(_)) => bail!(
+                "no member that answers knows it. Add --key if it is an event's key or a bridge's message, or \
+                 --source NAME if it is the id of a request"
+            ),
+            (None, Err(_)) => Err(unknown),
+            (Some(source), as_key) => {
+                let key = event_key(network, source, &self.payment);
+                ensure!(
+                    as_key.is_err(),
+                    "no member that answers knows it. If it is an event's key or a bridge's message, replace --source \
+                     by --key. If it is the id of a request, give its key instead: {key} --key"
+                );
+                Ok(key)
+            }
+        }
     }
 
     /// Fails unless the members know exactly one such payment.
     pub async fn find(&self, network: Network, signers: &mut [Signer]) -> Result<Payment> {
         let sources = match &self.source {
             Some(source) => BTreeSet::from([source.clone()]),
+            None if self.is_key => BTreeSet::new(),
             None => known_sources(signers).await?,
         };
         let as_id =
             sources.iter().map(|source| (event_key(network, source, &self.payment), Some(source.clone())));
         let as_key = self.payment.parse().ok().map(|key| (key, None));
+        ensure!(as_key.is_some() || !self.is_key, "the key of an event has 64 digits of hex");
         let mut payments = Vec::new();
         for (key, source) in as_id.chain(as_key) {
             payments.push(Payment::ask(key, source, signers).await);
@@ -98,14 +131,16 @@ impl Which {
         let silent =
             unknown.into_iter().flat_map(|payment| payment.answers).find_map(|(_, answer)| answer.err());
         if let Some(error) = silent {
-            return Err(error.context("the members that answer do not know the payment, but another one may. `igra cancel --source NAME` forbids it all the same"));
+            let text = "the members that answer do not know the payment, but another one may. \
+                        `igra cancel --source NAME` forbids it all the same";
+            return Err(error.context(Unknown(text.to_owned())));
         }
-        bail!(
+        Err(anyhow!(Unknown(format!(
             "no member here knows a payment {0} (sources: {1}). A request that was refused at once is only in the audit log: \
              igra audit --payment {0} --source NAME",
             self.payment,
             Vec::from_iter(sources).join(", ")
-        )
+        ))))
     }
 }
 

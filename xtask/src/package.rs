@@ -48,9 +48,8 @@ impl Package {
     }
 
     pub fn run(&self, places: &Places) -> Result<()> {
-        let is_foreign = |file: &fs::DirEntry| !is_package(&file.file_name().to_string_lossy());
-        if let Some(file) = fs::read_dir(&self.out).into_iter().flatten().flatten().find(is_foreign) {
-            bail!("{} is no package: name another folder with --out", file.path().display());
+        if let Some(file) = foreign_file(&self.out) {
+            bail!("{} is not from an earlier run: name another folder with --out", file.display());
         }
         setup::provide_packages(places, Scope::Images)?;
         let tools = setup::provide_kubernetes(places, Scope::Build)?;
@@ -166,14 +165,24 @@ fn archive(programs: &Path, program: &str, source: &Source, files: &Path) -> Res
 
 /// Whether packaging makes a file of this name, for any version.
 fn is_package(name: &str) -> bool {
-    let is_versioned = |start: &str| {
-        name.strip_prefix(start)
-            .and_then(|rest| rest.strip_prefix('-'))
-            .is_some_and(|rest| rest.starts_with(char::is_numeric))
+    let has_form = |start: &str, end: &str| {
+        let version = name.strip_prefix(start).and_then(|rest| rest.strip_prefix('-')?.strip_suffix(end));
+        version
+            .is_some_and(|version| version.starts_with(char::is_numeric) && version.matches('.').count() >= 2)
     };
+    let archive = format!("-linux-{}.tar.gz", std::env::consts::ARCH);
     [CHECKSUMS, "install.yaml"].contains(&name)
-        || PROGRAMS.into_iter().chain(["operator-image", "signer-image"]).any(is_versioned)
-            && [".tar.gz", ".tgz", ".oci.tar", ".cdx.json"].iter().any(|end| name.ends_with(end))
+        || has_form("igra-operator", ".tgz")
+        || PROGRAMS.into_iter().any(|program| has_form(program, &archive) || has_form(program, ".cdx.json"))
+        || ["operator-image", "signer-image"].into_iter().any(|image| has_form(image, ".oci.tar"))
+}
+
+/// A file in the folder that no earlier run has made. Such a run has always left its checksums.
+fn foreign_file(folder: &Path) -> Option<PathBuf> {
+    let is_ours = |file: &fs::DirEntry| {
+        folder.join(CHECKSUMS).exists() && is_package(&file.file_name().to_string_lossy())
+    };
+    fs::read_dir(folder).ok()?.flatten().find(|file| !is_ours(file)).map(|file| file.path())
 }
 
 #[cfg(test)]
@@ -182,11 +191,19 @@ mod tests {
 
     #[test]
     fn only_files_of_an_earlier_run_are_replaced() {
-        assert!(
-            ["igra-signer-0.0.9-linux-x86_64.tar.gz", "signer-image-0.1.0.oci.tar"]
-                .into_iter()
-                .all(is_package)
-        );
-        assert!(!["treasury-alpha.yaml", "igra-keys.tar.gz", "igra-2026.csv"].into_iter().any(is_package));
+        let archive = format!("igra-signer-0.0.9-linux-{}.tar.gz", std::env::consts::ARCH);
+        let ours = [&archive, "signer-image-0.1.0.oci.tar", "igra-operator-0.1.0.tgz", "igra-0.1.0.cdx.json"];
+        let others = ["alpha.yaml", "igra-keys.tar.gz", "igra-2026-12-26.tar.gz", "igra-2026.12.26.tgz"];
+        assert_eq!((ours.map(is_package), others.map(is_package)), ([true; 4], [false; 4]));
+    }
+
+    #[test]
+    fn a_folder_without_checksums_is_not_from_an_earlier_run() {
+        let folder = tempfile::tempdir().unwrap();
+        let manifest = folder.path().join("install.yaml");
+        fs::write(&manifest, "").unwrap();
+        assert_eq!(foreign_file(folder.path()), Some(manifest));
+        fs::write(folder.path().join(CHECKSUMS), "").unwrap();
+        assert_eq!(foreign_file(folder.path()), None);
     }
 }

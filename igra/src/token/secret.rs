@@ -48,11 +48,14 @@ impl Tokens {
         self.file.add(entry)
     }
 
-    /// Returns how many entries had one of these names.
-    pub fn remove(&mut self, names: &[String]) -> usize {
-        let before = self.file.tokens.len();
-        self.file.tokens.retain(|entry| !names.iter().any(|name| entry["name"] == name.as_str()));
-        before - self.file.tokens.len()
+    /// Returns those of the names that had an entry.
+    pub fn remove(&mut self, names: &[String]) -> Vec<String> {
+        let has_name = |entry: &serde_yaml::Value, name: &String| entry["name"] == name.as_str();
+        let tokens = &mut self.file.tokens;
+        let found =
+            names.iter().filter(|name| tokens.iter().any(|entry| has_name(entry, name))).cloned().collect();
+        tokens.retain(|entry| !names.iter().any(|name| has_name(entry, name)));
+        found
     }
 
     /// Fails if somebody else has changed the Secret meanwhile.
