@@ -114,7 +114,7 @@ impl Fleet {
     /// Makes keys and configurations. No signer runs yet.
     pub async fn prepare(options: FleetOptions) -> anyhow::Result<Self> {
         let folder = match &options.folder {
-            Some(folder) => Folder::Kept(folder.clone()),
+            Some(folder) => Folder::Kept(std::path::absolute(folder)?),
             None => Folder::Passing(tempfile::tempdir()?),
         };
         let mut members = Vec::new();

@@ -26,7 +26,9 @@ pub struct PrepareOptions {
 }
 
 /// Makes the files, or leaves them alone if they are there, and prints the group's address.
-pub async fn run(options: PrepareOptions) -> anyhow::Result<()> {
+pub async fn run(mut options: PrepareOptions) -> anyhow::Result<()> {
+    // A signer looks for relative paths beside its configuration.
+    options.folder = std::path::absolute(&options.folder)?;
     let PrepareOptions { folder, kaspa_node, threshold, signer_bin, members } = options;
     let config_file = |member: &String| folder.join(member).join("config.yaml");
     let there = members.iter().filter(|member| config_file(member).is_file()).count();
