@@ -41,7 +41,7 @@ pub struct PodSettings {
     /// The PriorityClass of the pod.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub priority_class_name: Option<String>,
-    /// The user and the groups of the pod. Without it, all are 65532. On OpenShift write `{}`, so that it chooses them.
+    /// The user and the groups of the pod. Without it, all are 65532. `{}` is only for platforms that choose them, such as OpenShift.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub security_context: Option<PodUser>,
 }

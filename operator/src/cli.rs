@@ -7,7 +7,7 @@ use clap::{Args, Parser, Subcommand, ValueEnum};
 use kube::{Client, Config};
 use tokio::signal::unix::{SignalKind, signal};
 use tracing::Subscriber;
-use tracing_subscriber::{EnvFilter, fmt::MakeWriter, util::SubscriberInitExt};
+use tracing_subscriber::{EnvFilter, filter::LevelFilter, fmt::MakeWriter, util::SubscriberInitExt};
 
 use crate::{Election, Options, SignerImages, check::check, crd_files, plan, run};
 
@@ -127,9 +127,16 @@ fn election(text: &str) -> Result<Election, &'static str> {
 }
 
 fn start_log(format: LogFormat, level: &str) -> anyhow::Result<()> {
-    let filter = EnvFilter::try_new(level).context("could not read --log-level")?;
-    log(format, filter, std::io::stdout).init();
+    log(format, filter(level).context("could not read --log-level")?, std::io::stdout).init();
     Ok(())
+}
+
+fn filter(level: &str) -> anyhow::Result<EnvFilter> {
+    // `EnvFilter` takes any other word for the name of a crate, and then logs nothing.
+    if level.bytes().all(|byte| byte.is_ascii_alphabetic()) {
+        level.parse::<LevelFilter>()?;
+    }
+    Ok(EnvFilter::try_new(level)?)
 }
 
 /// A line of JSON names only the innermost span, and does not repeat it in a list of all spans.
@@ -189,6 +196,12 @@ mod tests {
         fn flush(&mut self) -> io::Result<()> {
             Ok(())
         }
+    }
+
+    #[test]
+    fn a_word_that_is_no_level_is_refused() {
+        let levels = ["info", "WARN", "info,kube=debug", "verbose", "warning"];
+        assert_eq!(levels.map(|level| filter(level).is_ok()), [true, true, true, false, false]);
     }
 
     #[test]

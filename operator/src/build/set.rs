@@ -138,8 +138,8 @@ fn pod(group: &ValidGroup, member: &ValidMember, local: &Local, start_config: &s
             run_as_group,
             // Without one, the signer could not read its keys.
             fs_group: fs_group.or(run_as_group).or(run_as_user),
-            // Another user may have written the files, and then the group cannot write to them.
-            fs_group_change_policy: security_context.is_none().then(|| "OnRootMismatch".to_owned()),
+            // Another user may have written the files before, even if the volume's root looks right.
+            fs_group_change_policy: Some("Always".to_owned()),
             seccomp_profile: Some(SeccompProfile {
                 type_: "RuntimeDefault".to_owned(),
                 ..SeccompProfile::default()

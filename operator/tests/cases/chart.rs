@@ -53,6 +53,7 @@ async fn subchart(stage: &Stage) -> Result<()> {
     stage.server.helm("subchart", &["install", "platform", parent])?;
 
     let deployment = json!(ground.api::<Deployment>().get("platform-operator").await?);
+    let check: Value = serde_yaml::from_str(&stage.server.helm("subchart", &["get", "hooks", "platform"])?)?;
     stage.server.helm("subchart", &["uninstall", "platform"])?;
     let template = &deployment["spec"]["template"];
     let (pod, container) = (&template["spec"], &template["spec"]["containers"][0]);
@@ -62,6 +63,8 @@ async fn subchart(stage: &Stage) -> Result<()> {
         (&template["metadata"]["labels"]["team"], &json!("pods")),
         (&template["metadata"]["labels"]["app.kubernetes.io/name"], &json!("igra-operator")),
         (&template["metadata"]["annotations"]["mesh"], &json!("false")),
+        (&check["metadata"]["labels"], &json!({"team": "pods"})),
+        (&check["metadata"]["annotations"]["mesh"], &json!("false")),
         (&pod["securityContext"]["runAsUser"], &json!(1_000_650_000)),
         (&pod["affinity"], &affinity),
         (&pod["topologySpreadConstraints"][0]["topologyKey"], &json!("zone")),

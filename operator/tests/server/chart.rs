@@ -20,11 +20,11 @@ impl Server {
         let usual = format!("replicas=0,signerImage={IMAGE},signerImages={{{NEXT_IMAGE}}}");
         let mut arguments = vec!["install", "igra", CHART, "--create-namespace", "--set", &usual];
         arguments.extend(values.iter().flat_map(|value| ["--set", value]));
-        self.helm(namespace, &arguments)
+        self.helm(namespace, &arguments).map(drop)
     }
 
     /// Runs helm as the administrator.
-    pub fn helm(&self, namespace: &str, arguments: &[&str]) -> Result<()> {
+    pub fn helm(&self, namespace: &str, arguments: &[&str]) -> Result<String> {
         // The folder of envtest has no helm.
         let helm = Some(programs()?.join("helm")).filter(|helm| helm.exists());
         let mut helm = Command::new(helm.unwrap_or_else(|| "helm".into()));
@@ -32,6 +32,6 @@ impl Server {
         let done =
             helm.env("KUBECONFIG", self.kubeconfig_file("admin")).output().context("could not run helm")?;
         ensure!(done.status.success(), "helm: {}", String::from_utf8_lossy(&done.stderr));
-        Ok(())
+        Ok(String::from_utf8(done.stdout)?)
     }
 }

@@ -114,12 +114,13 @@ impl From<VerifyError> for ApiError {
 impl From<Denial> for ApiError {
     fn from(denial: Denial) -> Self {
         let Denial { code, rule, actual, allowed } = denial;
-        // For a deadline, the policy gives both values in Unix seconds.
+        // For a deadline, the policy gives both values in Unix seconds. For a cancel, `allowed` is its time.
         let as_date = |seconds: &str| seconds.parse().map(UnixSeconds).map(date::time);
         let message = match (code, as_date(&allowed), as_date(&actual)) {
             (DenialCode::DeadlinePassed, Ok(deadline), Ok(now)) => {
                 format!("its deadline passed at {deadline}; this member's clock showed {now}")
             }
+            (DenialCode::Cancelled, Ok(time), _) => format!("it was cancelled at {time} {actual}"),
             (DenialCode::IdOfOtherSource, _, _) => format!(
                 "the source {actual} has used this id, and may have paid it: look it up with `igra-signer debug \
                  inspect-request --source {actual} --id ID`, and give a second payment a new id"
@@ -173,6 +174,13 @@ mod tests {
             "its deadline passed at 2026-09-21T14:13:20Z; this member's clock showed 2026-09-21T14:14:20Z"
         );
         assert_eq!(error.details["allowed"], "1790000000");
+    }
+
+    #[test]
+    fn a_cancel_is_told_with_its_date() {
+        let (rule, actual, allowed) = ("cancel".into(), "by anna: twice".into(), "1790000000".into());
+        let error = ApiError::from(Denial { code: DenialCode::Cancelled, rule, actual, allowed });
+        assert_eq!(error.message, "it was cancelled at 2026-09-21T14:13:20Z by anna: twice");
     }
 
     #[test]

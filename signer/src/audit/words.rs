@@ -3,7 +3,9 @@
 use std::fmt::Display;
 
 pub use igra_config::text::visible;
-use igra_core::{AuditEntry, AuditFact, Denial, RequestRules, SourceName, Verdict, VerifiedEvent};
+use igra_core::{
+    AuditEntry, AuditFact, Denial, DenialCode, RequestRules, SourceName, Verdict, VerifiedEvent,
+};
 use igra_group::MemberIndex;
 use igra_tx::{EventKey, ProposalKind};
 
@@ -116,6 +118,9 @@ fn asked(event: &VerifiedEvent) -> String {
 }
 
 fn because(denial: &Denial) -> String {
+    if denial.code == DenialCode::Cancelled {
+        return format!("cancelled {}", denial.actual);
+    }
     format!("{}, {} where {} allows {}", denial.code.as_str(), denial.actual, denial.rule, denial.allowed)
 }
 

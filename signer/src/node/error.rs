@@ -31,6 +31,8 @@ pub enum RunError {
     Gossip(#[from] GossipError),
     #[error("could not listen on {listen}")]
     Listen { listen: std::net::SocketAddr, source: std::io::Error },
+    #[error("this user may not write to the data folder {}: check the pod's user and fsGroup", folder.display())]
+    DataFolder { folder: PathBuf, source: std::io::Error },
     /// A panic, or an end that nobody asked for.
     #[error("{0} ended by itself")]
     Ended(&'static str),
@@ -74,6 +76,7 @@ impl RunError {
     pub fn kind(&self) -> ErrorKind {
         match self {
             Self::Config(_) | Self::Group(_) | Self::NoSuchMember(_) | Self::Policy(_) => ErrorKind::Config,
+            Self::DataFolder { .. } => ErrorKind::Config,
             Self::Key(_) => ErrorKind::Keys,
             Self::Store(error) if error.is_configuration() => ErrorKind::Config,
             Self::Store(_) | Self::Records(_) => ErrorKind::Storage,
@@ -86,6 +89,7 @@ impl RunError {
     /// The process's exit code, after sysexits.
     pub fn exit_code(&self) -> u8 {
         match self {
+            Self::DataFolder { .. } => EXIT_CONFIG,
             Self::Config(_) | Self::Group(_) | Self::NoSuchMember(_) | Self::Key(_) | Self::Policy(_) => {
                 EXIT_CONFIG
             }

@@ -4,6 +4,7 @@ use std::{net::SocketAddr, sync::Arc, time::Duration};
 
 use igra_config::Config;
 use igra_group::{Group, MemberIndex};
+use rustix::io::Errno;
 use tokio::{
     net::{TcpListener, TcpSocket},
     sync::watch,
@@ -67,7 +68,11 @@ impl Serving {
                 let commands = api.clone().serve_socket(listener, self.told_to_stop());
                 self.servers.spawn("the server of the commands", commands);
             }
-            // The group pays without it, and orders can go over the API's port.
+            // A member that cannot write here must not pass for healthy, or a wrong user would reach all members.
+            Err(source) if Errno::from_io_error(&source) == Some(Errno::ACCESS) => {
+                return Err(RunError::DataFolder { folder: config.data_dir.clone(), source });
+            }
+            // Some file systems have no sockets. The group pays without it, and orders can go over the API's port.
             Err(error) => {
                 let socket = socket::path(&config.data_dir);
                 tracing::warn!(error = in_one_line(&error), socket = %socket.display(), "could not open the socket for commands");

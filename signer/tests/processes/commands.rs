@@ -1,10 +1,14 @@
 //! Tests of the signer's commands for administrators.
 
-use std::{fs, process::Output};
+use std::{
+    fs::{self, Permissions},
+    os::unix::fs::PermissionsExt,
+    process::{Command, Output},
+};
 
 use serde_json::{Value, json};
 
-use crate::running::{Group, Running, signer};
+use crate::running::{Group, PROGRAM, Running, signer};
 
 fn refusal(done: &Output) -> String {
     assert!(!done.status.success());
@@ -115,4 +119,23 @@ fn commands_that_only_read_say_what_to_do_if_there_is_nothing_to_show() {
     let down = alpha.command(&["test", "kaspad"]);
     assert!(String::from_utf8_lossy(&down.stdout).contains("--rpclisten"), "{down:?}");
     assert!(refusal(&down).contains("1 of 1 checks failed"));
+}
+
+#[test]
+fn a_signer_that_may_not_make_its_socket_does_not_start() {
+    let group = Group::new(None);
+    let alpha = group.start("alpha");
+    let (folder, file) = (alpha.config.data_dir.clone(), alpha.config_file.clone());
+    drop(alpha);
+    fs::set_permissions(&folder, Permissions::from_mode(0o500)).unwrap();
+    let mut run = Command::new("timeout");
+    run.arg("60");
+    if rustix::process::geteuid().is_root() {
+        run.args(["setpriv", "--bounding-set=-dac_override", "--inh-caps=-dac_override"]);
+    }
+
+    let done = run.args([PROGRAM, "run", "--config"]).arg(file).output().unwrap();
+
+    fs::set_permissions(&folder, Permissions::from_mode(0o700)).unwrap();
+    assert!(refusal(&done).contains("may not write to the data folder"), "{done:?}");
 }

@@ -15,7 +15,7 @@ use igra_ports::free_port;
 use serde_json::Value;
 use tempfile::TempDir;
 
-const PROGRAM: &str = env!("CARGO_BIN_EXE_igra-signer");
+pub const PROGRAM: &str = env!("CARGO_BIN_EXE_igra-signer");
 pub const PATIENCE: Duration = Duration::from_secs(60);
 /// The standard output of all runs of a member, beside its `config.yaml`.
 pub const OUTPUT: &str = "signer.out";

@@ -778,7 +778,7 @@ spec:
                               description: The PriorityClass of the pod.
                               type: string
                             securityContext:
-                              description: The user and the groups of the pod. Without it, all are 65532. On OpenShift write `{}`, so that it chooses them.
+                              description: The user and the groups of the pod. Without it, all are 65532. `{}` is only for platforms that choose them, such as OpenShift.
                               properties:
                                 fsGroup:
                                   description: The group that may read the keys and write to the volume. By default `runAsGroup`, or `runAsUser`.
@@ -1657,7 +1657,7 @@ spec:
                     description: The PriorityClass of the pod.
                     type: string
                   securityContext:
-                    description: The user and the groups of the pod. Without it, all are 65532. On OpenShift write `{}`, so that it chooses them.
+                    description: The user and the groups of the pod. Without it, all are 65532. `{}` is only for platforms that choose them, such as OpenShift.
                     properties:
                       fsGroup:
                         description: The group that may read the keys and write to the volume. By default `runAsGroup`, or `runAsUser`.
