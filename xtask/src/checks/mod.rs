@@ -16,6 +16,7 @@ use crate::programs::Interrupted;
 use crate::progress::{say, shown};
 use crate::setup::{self, Scope, Tools};
 use crate::signals;
+use lanes::Lane;
 use steps::{Report, STEPS, Step};
 
 /// The table at the end shows this many characters of an error.
@@ -84,7 +85,7 @@ impl Test {
                 Some(reason) => Ok((step.name, Outcome::LeftOut(reason))),
                 None => Ok((step.name, run(step, &bench)?)),
             };
-            outcomes.extend(lanes::side_by_side(together, |step| step.lane, run_or_skip)?);
+            outcomes.extend(lanes::side_by_side(together, |step| self.lane_of(step), run_or_skip)?);
         }
         say(format!("all steps have ended ({})", shown(started.elapsed())));
         finish(&outcomes)
@@ -99,6 +100,11 @@ impl Test {
             }
             None => true,
         })
+    }
+
+    /// The long tests and scenarios keep both cores busy, so side by side they would miss their deadlines.
+    fn lane_of(&self, step: &Step) -> Option<Lane> {
+        step.lane.map(|lane| if self.all && lane == Lane::Kubernetes { Lane::Tests } else { lane })
     }
 
     /// Whether a step needs a cluster, and this user can make one.

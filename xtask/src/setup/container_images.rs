@@ -118,7 +118,8 @@ fn fill(
     let unfinished = store.folder.with_extension("unfinished");
     places::remove(&unfinished)?;
     fs::create_dir_all(&unfinished)?;
-    let scratch = places.scratch("base-image")?;
+    // Checks in two lanes may each fill a store.
+    let scratch = places.scratch(&store.folder.file_name().unwrap_or_default().to_string_lossy())?;
     let making = ImageStore { folder: unfinished.clone() };
     make_debian(places, &making, &scratch, BASE, &[], &["--cmd", "bash"])?;
     more(places, &making, &scratch)?;
