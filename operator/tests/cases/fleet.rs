@@ -310,12 +310,16 @@ async fn start_maps(ground: &Ground) -> Result<Vec<String>> {
 
 /// Waits until this member, and no other one, has a new pod.
 async fn replaced(ground: &Ground, before: &[String], place: usize) -> Result<Vec<String>> {
-    until(&format!("a new pod for member {place}"), async || {
+    let now = until(&format!("a new pod for member {place}"), async || {
         let now = uids(ground).await?;
         let changed: Vec<usize> = (0..3).filter(|place| now[*place] != before[*place]).collect();
         Ok(if changed == [place] && !now[place].is_empty() { Ok(now) } else { Err(changed) })
     })
-    .await
+    .await?;
+    // Without a kubelet, a pod is replaced so fast that a busy disruption controller can miss it. It then takes the new
+    // pod for the evicted one, and allows no other eviction for two minutes.
+    ground.merge_status::<PodDisruptionBudget>("treasury", json!({"disruptedPods": null})).await?;
+    Ok(now)
 }
 
 /// The UIDs of the members' pods. Empty for a member without one.
