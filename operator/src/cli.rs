@@ -7,7 +7,12 @@ use clap::{Args, Parser, Subcommand, ValueEnum};
 use kube::{Client, Config};
 use tokio::signal::unix::{SignalKind, signal};
 use tracing::Subscriber;
-use tracing_subscriber::{EnvFilter, filter::LevelFilter, fmt::MakeWriter, util::SubscriberInitExt};
+use tracing_subscriber::{
+    EnvFilter,
+    filter::{LevelFilter, ParseError},
+    fmt::MakeWriter,
+    util::SubscriberInitExt,
+};
 
 use crate::{Election, Options, SignerImages, check::check, crd_files, plan, run};
 
@@ -128,15 +133,21 @@ fn election(text: &str) -> Result<Election, &'static str> {
 
 fn start_log(format: LogFormat, level: &str) -> anyhow::Result<()> {
     log(format, filter(level).context("could not read --log-level")?, std::io::stdout).init();
+    if names_a_crate(level) {
+        tracing::warn!(
+            "--log-level {level} is taken for the name of a crate: the levels are off, error, warn, info, debug and trace"
+        );
+    }
     Ok(())
 }
 
-fn filter(level: &str) -> anyhow::Result<EnvFilter> {
-    // `EnvFilter` takes any other word for the name of a crate, and then logs nothing.
-    if level.bytes().all(|byte| byte.is_ascii_alphabetic()) {
-        level.parse::<LevelFilter>()?;
-    }
-    Ok(EnvFilter::try_new(level)?)
+/// A mistyped level must not silence the operator.
+fn filter(level: &str) -> Result<EnvFilter, ParseError> {
+    EnvFilter::try_new(if names_a_crate(level) { format!("info,{level}") } else { level.to_owned() })
+}
+
+fn names_a_crate(level: &str) -> bool {
+    level.bytes().all(|byte| byte.is_ascii_alphabetic()) && level.parse::<LevelFilter>().is_err()
 }
 
 /// A line of JSON names only the innermost span, and does not repeat it in a list of all spans.
@@ -199,9 +210,20 @@ mod tests {
     }
 
     #[test]
-    fn a_word_that_is_no_level_is_refused() {
-        let levels = ["info", "WARN", "info,kube=debug", "verbose", "warning"];
-        assert_eq!(levels.map(|level| filter(level).is_ok()), [true, true, true, false, false]);
+    fn a_word_that_is_no_level_names_a_crate_and_does_not_silence_the_operator() {
+        for (level, expected) in
+            [("kube", [true, true]), ("verbose", [true, false]), ("WARN", [false, false])]
+        {
+            let lines = Lines::default();
+            let writer = lines.clone();
+            let log = log(LogFormat::Text, filter(level).unwrap(), move || writer.clone());
+            tracing::subscriber::with_default(log, || {
+                tracing::info!("ours");
+                tracing::debug!(target: "kube", "theirs");
+            });
+            let text = String::from_utf8(lines.0.lock().unwrap().clone()).unwrap();
+            assert_eq!(["ours", "theirs"].map(|line| text.contains(line)), expected, "{level}");
+        }
     }
 
     #[test]
