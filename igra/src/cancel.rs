@@ -74,8 +74,8 @@ impl Cancel {
             progress.warn(if payment.events().any(|event| event.amount_sompi.is_some()) {
                 "it is not void yet, and may still be paid: give it a new id only when `igra why` shows it as void"
             } else {
-                "no member that answers has the request, so there is nothing to void. Once all members have the order, \
-                 nothing can pay it"
+                "no member that answers has the request, so none voids it. Other members may have signed it, or it may \
+                 have been paid before a restore: rule that out before you give it a new id"
             });
         }
         ensure!(missed.is_empty(), "the order has not reached {}: run this command again", missed.join(", "));

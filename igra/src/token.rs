@@ -16,7 +16,7 @@ use serde_json::json;
 use self::secret::Tokens;
 use crate::{
     Output,
-    card::{Card, checked, halt_name},
+    card::{Card, checked},
     progress::Progress,
     reach::Reach,
     request::Wallet,
@@ -64,7 +64,7 @@ enum Action {
         #[arg(long, value_enum, default_value_t)]
         output: Output,
     },
-    /// Withdraw the tokens of a person or a program: NAME, NAME-halt and NAME-page.
+    /// Withdraw the tokens of a person or a program: NAME, and NAME-halt and NAME-page if they can only halt or read.
     Remove {
         /// The name, as `list` shows it
         name: String,
@@ -124,7 +124,7 @@ impl Token {
             }
             Action::List { output } => list(&tokens.entries()?, output),
             Action::Remove { name } => {
-                let removed = tokens.remove(&[name.clone(), halt_name(&name), format!("{name}-page")]);
+                let removed = tokens.remove(&name)?;
                 if removed.is_empty() {
                     // A second run is no failure, but a name in another spelling must not look like one.
                     let name = checked(name)?;

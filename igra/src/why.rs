@@ -70,7 +70,7 @@ impl Why {
 }
 
 impl Which {
-    /// The event's key. If no member knows the payment, nothing would show a misunderstanding, so the arguments must
+    /// The event's key. If no member knows the payment, a wrong key would go unnoticed, so the arguments must
     /// have only one meaning.
     pub async fn key(&self, network: Network, signers: &mut [Signer]) -> Result<EventKey> {
         if let Some(source) = &self.source {
@@ -130,16 +130,21 @@ impl Which {
         }
         let silent =
             unknown.into_iter().flat_map(|payment| payment.answers).find_map(|(_, answer)| answer.err());
+        let (flag, sources) = match self.is_key {
+            true => ("--key", String::new()),
+            false => ("--source NAME", format!(" (sources: {})", Vec::from_iter(sources).join(", "))),
+        };
         if let Some(error) = silent {
-            let text = "the members that answer do not know the payment, but another one may. \
-                        `igra cancel --source NAME` forbids it all the same";
-            return Err(error.context(Unknown(text.to_owned())));
+            let text = format!(
+                "the members that answer do not know the payment, but another one may. `igra cancel {flag}` forbids it \
+                 all the same"
+            );
+            return Err(error.context(Unknown(text)));
         }
         Err(anyhow!(Unknown(format!(
-            "no member here knows a payment {0} (sources: {1}). A request that was refused at once is only in the audit log: \
-             igra audit --payment {0} --source NAME",
-            self.payment,
-            Vec::from_iter(sources).join(", ")
+            "no member here knows a payment {0}{sources}. A request that was refused at once is only in the audit log: \
+             igra audit --payment {0} {flag}",
+            self.payment
         ))))
     }
 }

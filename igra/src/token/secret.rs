@@ -1,15 +1,15 @@
 //! Reads and changes the Secret with the hashes of a group's tokens.
 
-use std::path::Path;
+use std::{collections::BTreeSet, path::Path};
 
 use anyhow::{Context, Result, bail};
-use igra_config::{TokenEntry, TokensFile};
+use igra_config::{Role, TokenEntry, TokensFile};
 use igra_crds::{SignerGroup, TOKENS_FILE};
 use k8s_openapi::{ByteString, api::core::v1::Secret};
 use kube::{Api, ResourceExt, api::PostParams};
 use serde::{Deserialize, Serialize};
 
-use crate::cluster::Cluster;
+use crate::{card::halt_name, cluster::Cluster};
 
 /// The Secret as it was read, and its file with the changes since.
 pub struct Tokens {
@@ -48,14 +48,8 @@ impl Tokens {
         self.file.add(entry)
     }
 
-    /// Returns those of the names that had an entry.
-    pub fn remove(&mut self, names: &[String]) -> Vec<String> {
-        let has_name = |entry: &serde_yaml::Value, name: &String| entry["name"] == name.as_str();
-        let tokens = &mut self.file.tokens;
-        let found =
-            names.iter().filter(|name| tokens.iter().any(|entry| has_name(entry, name))).cloned().collect();
-        tokens.retain(|entry| !names.iter().any(|name| has_name(entry, name)));
-        found
+    pub fn remove(&mut self, user: &str) -> Result<Vec<String>> {
+        self.file.remove(user)
     }
 
     /// Fails if somebody else has changed the Secret meanwhile.
@@ -100,11 +94,24 @@ impl File {
         self.tokens.push(serde_yaml::to_value(entry)?);
         Ok(())
     }
+
+    /// Removes a user's tokens, and returns their names. One with other roles than its name says is somebody else's.
+    fn remove(&mut self, user: &str) -> Result<Vec<String>> {
+        let extras = [(halt_name(user), Role::Halt), (format!("{user}-page"), Role::Read)];
+        let is_theirs = |entry: &TokenEntry| {
+            entry.name == user
+                || extras.iter().any(|(name, role)| entry.name == *name && entry.roles == [*role])
+        };
+        let names =
+            BTreeSet::from_iter(self.entries()?.into_iter().filter(is_theirs).map(|entry| entry.name));
+        self.tokens.retain(|entry| !names.iter().any(|name| entry["name"] == name.as_str()));
+        Ok(Vec::from_iter(names))
+    }
 }
 
 #[cfg(test)]
 mod tests {
-    use igra_config::{Role, TokenHash};
+    use igra_config::TokenHash;
 
     use super::*;
 
@@ -126,6 +133,20 @@ mod tests {
             refusals[0].to_string().contains("token remove bo")
                 && refusals[1].to_string().contains("--name bo")
         );
+    }
+
+    #[test]
+    fn a_program_with_a_similar_name_keeps_its_token() {
+        let mut file = File { tokens: Vec::new() };
+        let program = TokenEntry { roles: vec![Role::Submit], ..entry("shop-page", "four") };
+        for entry in [entry("bo", "one"), entry("bo-page", "two"), entry("shop", "three"), program.clone()] {
+            file.add(&entry).unwrap();
+        }
+
+        assert_eq!(file.remove("bo").unwrap(), ["bo", "bo-page"]);
+        assert_eq!(file.remove("shop").unwrap(), ["shop"]);
+
+        assert_eq!(file.entries().unwrap(), [program]);
     }
 
     #[test]
