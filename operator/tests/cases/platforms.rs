@@ -94,6 +94,10 @@ async fn assigned_user(stage: &Stage) -> Result<()> {
     let context = pod_of_alpha(&ground).await?["securityContext"].take();
     let is_open = ["runAsUser", "runAsGroup", "fsGroup"].iter().all(|field| context.get(field).is_none());
     ensure!(is_open && context["runAsNonRoot"] == true, "{context}");
+    ensure!(
+        context["fsGroupChangePolicy"] == "Always",
+        "files of an earlier user would stay closed: {context}"
+    );
     Ok(())
 }
 

@@ -22,7 +22,7 @@ use steps::{Report, STEPS, Step};
 /// The table at the end shows this many characters of an error.
 const MAX_REASON_CHARS: usize = 200;
 
-/// Run all checks of the project.
+/// Run the checks of the project. The long ones need --all.
 #[derive(Args, Debug)]
 pub struct Test {
     /// Skip checks that need a cluster or a container, for a machine where none can be made.
