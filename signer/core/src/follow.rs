@@ -266,6 +266,9 @@ impl<R: Rules> Coordinator<R> {
         let tombstone =
             Tombstone { transaction, kind, daa_score, utc: self.now.utc, payment: payment.clone(), fee };
         self.write(Row::tombstone(&event, &tombstone), step);
+        if self.dates_the_group(daa_score) {
+            self.note_paid_at(daa_score, step);
+        }
         let id = session.as_ref().and_then(|session| session.event.evidence.request_id());
         self.ended.add(event, tombstone.utc, id);
         step.writes.push(Row::forget_event(&event));

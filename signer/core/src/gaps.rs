@@ -1,7 +1,7 @@
 //! Records the parts of the chain that this member's node did not show, by DAA score.
 
-pub(crate) mod beginning;
 pub(crate) mod coins;
+pub(crate) mod key_date;
 pub(crate) mod unpaid;
 
 use borsh::{BorshDeserialize, BorshSerialize};

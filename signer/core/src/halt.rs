@@ -184,6 +184,8 @@ impl Alarm {
             Self::OwnPromiseUnknown { .. } => None,
             // This is the fault of another member. The group tolerates f such members.
             Self::Equivocation { .. } => None,
+            // The signer stops vouching for that part of the chain, or learns it.
+            Self::KeyDateTooLate { .. } => None,
             // No promise depends on an audit log.
             Self::LogCut { .. } | Self::OwnLogCut { .. } => None,
         }

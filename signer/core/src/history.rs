@@ -54,6 +54,8 @@ pub enum Incomplete {
     Assumed,
     /// It still waits for the coins of the group's predecessor, or has not seen that they moved.
     Waits,
+    /// Other members say that the group paid before the date of its key, and it has not read that part of the chain.
+    KeyDate,
 }
 
 /// The answers of the members about one interval so far.
@@ -318,7 +320,7 @@ impl<R: Rules> Coordinator<R> {
             self.miss_what_ended(step);
         }
         if from == 0 && self.doubted_date().is_some_and(|unread| unread <= to) {
-            self.drop_date(step);
+            self.drop_doubted_date(step);
         }
         self.gaps.close(from, to);
         self.histories.clear();
@@ -372,7 +374,7 @@ impl<R: Rules> Coordinator<R> {
         match self.gaps.known() {
             Known::Not => Err(Incomplete::Gap),
             Known::OnWord => Err(Incomplete::Released),
-            Known::Told if self.doubted_date().is_some() => Err(Incomplete::Gap),
+            Known::Told if self.doubted_date().is_some() => Err(Incomplete::KeyDate),
             Known::Told if self.awaits_predecessor() => Err(Incomplete::Waits),
             Known::Told if self.released_through().is_some() => Err(Incomplete::Released),
             Known::Told => match self.first_start {

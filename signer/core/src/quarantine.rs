@@ -155,6 +155,7 @@ impl<R: Rules> Coordinator<R> {
         step.writes.push(Row::quarantine(quarantine));
         step.note(Note::Quarantined { cause });
         self.miss_what_ended(step);
+        self.drop_doubted_date(step);
         self.end_comparison(step);
         self.recheck_all();
     }

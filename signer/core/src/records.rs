@@ -39,7 +39,7 @@ use crate::{
     BlockId, Equivocation, Halt, Intervention, UnixSeconds, VerifiedEvent,
     archive::Journal,
     audit::{AuditLog, PeerLog, Refusals},
-    gaps::{Gaps, beginning::Beginning, coins::Comparison, unpaid::LostHistory},
+    gaps::{Gaps, coins::Comparison, key_date::KeyDate, unpaid::LostHistory},
     halt::HaltOrders,
     policy::names::SourceNames,
     predecessor::Succession,
@@ -122,7 +122,7 @@ pub struct Records {
     pub(crate) comparison: Comparison,
     pub(crate) lost: Option<LostHistory>,
     pub(crate) source_names: SourceNames,
-    pub(crate) beginning: Beginning,
+    pub(crate) key_date: KeyDate,
     /// Whether the edge found that the store lacks writes that were synced.
     pub(crate) is_behind: bool,
     /// Whether an earlier version recorded that there is a gap, but perhaps not where.
@@ -330,7 +330,7 @@ const PEER_LOG: u8 = b'l';
 const COMPARISON: &[u8] = b"comparison";
 const LOST_HISTORY: &[u8] = b"lost_history";
 const SOURCE_NAMES: &[u8] = b"source_names";
-const BEGINNING: &[u8] = b"beginning";
+const KEY_DATE: &[u8] = b"beginning";
 const COIN: u8 = b'o';
 const CURSOR: &[u8] = b"cursor";
 const ACCEPTED: u8 = b't';

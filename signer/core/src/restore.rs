@@ -81,7 +81,8 @@ impl<R: Rules> Coordinator<R> {
             (KnownCoins::restore(records.coins, records.comparison), records.lost);
         self.recall_coins(step);
         (self.statements, self.source_names) = (records.statements, records.source_names);
-        self.beginning = records.beginning;
+        self.key_date = records.key_date;
+        self.recall_first_paid(step);
         if self.gaps != Gaps::default() {
             // Earlier versions kept a part of this in a record that is now written without it, so the gaps are written
             // again.

@@ -249,6 +249,17 @@ pub enum Alarm {
         /// The newest entry that it has.
         has: u64,
     },
+    /// The group paid before the date of this member's key, if the other members are right.
+    #[error(
+        "the date of this member's key is too late: the members {:?} say that the group paid before DAA score {unread}",
+        Vec::from_iter(members.iter().map(|member| member.0))
+    )]
+    KeyDateTooLate {
+        /// The members who say so.
+        members: Vec<MemberIndex>,
+        /// The DAA score up to which this member has not read the chain.
+        unread: u64,
+    },
 }
 
 /// Why a proposal was refused. The code is sent to peers, so names and order must not change.
@@ -603,7 +614,7 @@ impl Ignored {
 
 impl Alarm {
     /// All labels. Their counters start at zero.
-    pub const KINDS: [&'static str; 9] = [
+    pub const KINDS: [&'static str; 10] = [
         "equivocation",
         "own_promise_unknown",
         "own_epoch_unknown",
@@ -613,6 +624,7 @@ impl Alarm {
         "paid_twice",
         "log_cut",
         "own_log_cut",
+        "key_date_too_late",
     ];
 
     /// A label for metrics.
@@ -627,6 +639,7 @@ impl Alarm {
             Self::PaidTwice { .. } => "paid_twice",
             Self::LogCut { .. } => "log_cut",
             Self::OwnLogCut { .. } => "own_log_cut",
+            Self::KeyDateTooLate { .. } => "key_date_too_late",
         }
     }
 }

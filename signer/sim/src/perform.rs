@@ -84,7 +84,8 @@ impl<R: Rules> World<R> {
                 Alarm::OwnPartialBad { .. }
                 | Alarm::SignFailed { .. }
                 | Alarm::CombineFailed { .. }
-                | Alarm::PaidTwice { .. } => false,
+                | Alarm::PaidTwice { .. }
+                | Alarm::KeyDateTooLate { .. } => false,
             };
             self.tell(name(member), |_| format!("raises an alarm: {}", story::shown(alarm)));
             if !expected && !self.liars.has(member) {

@@ -240,6 +240,7 @@ fn why_incomplete(incomplete: Incomplete) -> &'static str {
              learned what its Kaspa node does not show"
         }
         Incomplete::Waits => ": it has not seen yet that the coins of the group's predecessor moved",
+        Incomplete::KeyDate => ": other members say that the group paid before the date of its key",
         Incomplete::Assumed => {
             ": its volume was new, and its Kaspa node showed neither a coin of the group nor the whole chain"
         }

@@ -234,6 +234,8 @@ fn fact_of_alarm<'a>(alarm: &Alarm) -> Option<AuditFact<'a>> {
         Alarm::OwnLogCut { had, has } => Some(AuditFact::OwnLogCut { had: *had, has: *has }),
         // The proofs are kept elsewhere, and a dishonest member could cause entries without end.
         Alarm::Equivocation { .. } => None,
+        // It is about what this member knows, not about money.
+        Alarm::KeyDateTooLate { .. } => None,
         // The halt or the quarantine that follows has an entry.
         Alarm::OwnPromiseUnknown { .. }
         | Alarm::OwnEpochUnknown { .. }

@@ -9,8 +9,8 @@ use igra_group::{Digest, MemberIndex};
 use igra_tx::{EventKey, Outpoint, ProposalId, TransactionId};
 
 use super::{
-    ACCEPTED, AUDIT, BEGINNING, BIRTH, COIN, COMPARISON, CURSOR, ChainRecord, DEAD, DISPUTED, EPOCH,
-    EQUIVOCATION, Family, GAP, HALT, HALT_ORDERS, INHERITANCE, INTERVENTIONS, LOST_HISTORY, PARENT, PAST,
+    ACCEPTED, AUDIT, BIRTH, COIN, COMPARISON, CURSOR, ChainRecord, DEAD, DISPUTED, EPOCH, EQUIVOCATION,
+    Family, GAP, HALT, HALT_ORDERS, INHERITANCE, INTERVENTIONS, KEY_DATE, LOST_HISTORY, PARENT, PAST,
     PEER_LOG, ParentRecord, QUARANTINE, REFUSALS, RecordError, Records, SOURCE_NAMES, STATEMENT, SUCCESSOR,
     UNSEEN, VERSION,
     versions::{PastRecord, Recorded},
@@ -126,7 +126,7 @@ impl Records {
             Family::Meta if key == COMPARISON => self.comparison = row.read()?,
             Family::Meta if key == LOST_HISTORY => self.lost = Some(row.read()?),
             Family::Meta if key == SOURCE_NAMES => self.source_names = row.read()?,
-            Family::Meta if key == BEGINNING => self.beginning = row.read()?,
+            Family::Meta if key == KEY_DATE => self.key_date = row.read()?,
             Family::Meta => {}
             Family::Event => drop(self.events.insert(row.key()?, row.read()?)),
             Family::Approval => drop(self.approvals.insert(row.number()?, row.read()?)),

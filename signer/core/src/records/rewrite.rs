@@ -30,7 +30,7 @@ impl Records {
             comparison,
             lost,
             source_names,
-            beginning,
+            key_date,
             is_behind: _,
             gap_somewhere: _,
             disputed,
@@ -72,7 +72,7 @@ impl Records {
         rows.extend((*comparison != Comparison::Over).then(|| Row::comparison(*comparison)));
         rows.extend(lost.iter().map(Row::lost_history));
         rows.extend((!source_names.0.is_empty()).then(|| Row::source_names(source_names)));
-        rows.extend((*beginning != Default::default()).then(|| Row::beginning(beginning)));
+        rows.extend((*key_date != Default::default()).then(|| Row::key_date(key_date)));
         rows.extend(disputed.iter().map(|(event, by)| Row::disputed(event, by)));
         rows.extend(statements.iter().map(|((event, from), said)| Row::statement(event, *from, said)));
         rows.extend(parents.iter().map(|(id, record)| {

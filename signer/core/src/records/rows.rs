@@ -5,17 +5,16 @@ use igra_group::MemberIndex;
 use igra_tx::{EventKey, Outpoint, Partial, Proposal, ProposalId, Script, TransactionId};
 
 use super::{
-    ACCEPTED, AUDIT, ApprovalRecord, BEGINNING, BIRTH, COIN, COMPARISON, CURSOR, CertificateRecord,
-    ChainRecord, Cursor, EPOCH, EQUIVOCATION, EventRecord, Family, GAP, HALT, HALT_ORDERS, INHERITANCE,
-    INTERVENTIONS, LIVE, LOST_HISTORY, OutboxRecord, PARENT, PAST, PEER_LOG, ParentRecord, QUARANTINE,
-    REFUSALS, Row, SIGNED, SOURCE_NAMES, STATEMENT, SUCCESSOR, Tombstone, UNSEEN, VERSION, dead_key,
-    disputed_key,
+    ACCEPTED, AUDIT, ApprovalRecord, BIRTH, COIN, COMPARISON, CURSOR, CertificateRecord, ChainRecord, Cursor,
+    EPOCH, EQUIVOCATION, EventRecord, Family, GAP, HALT, HALT_ORDERS, INHERITANCE, INTERVENTIONS, KEY_DATE,
+    LIVE, LOST_HISTORY, OutboxRecord, PARENT, PAST, PEER_LOG, ParentRecord, QUARANTINE, REFUSALS, Row,
+    SIGNED, SOURCE_NAMES, STATEMENT, SUCCESSOR, Tombstone, UNSEEN, VERSION, dead_key, disputed_key,
 };
 use crate::{
     AuditEntry, Equivocation, Halt, Intervention, RefusedEvent,
     audit::{AuditLog, PeerLog, Refusals},
     closed::Closed,
-    gaps::{Gaps, beginning::Beginning, coins::Comparison, unpaid::LostHistory},
+    gaps::{Gaps, coins::Comparison, key_date::KeyDate, unpaid::LostHistory},
     halt::HaltOrders,
     policy::names::SourceNames,
     predecessor::Succession,
@@ -267,8 +266,8 @@ impl Row {
         Self::promise(Family::Meta, LOST_HISTORY.to_vec(), lost)
     }
 
-    pub(crate) fn beginning(beginning: &Beginning) -> Self {
-        Self::promise(Family::Meta, BEGINNING.to_vec(), beginning)
+    pub(crate) fn key_date(key_date: &KeyDate) -> Self {
+        Self::promise(Family::Meta, KEY_DATE.to_vec(), key_date)
     }
 
     pub(crate) fn source_names(names: &SourceNames) -> Self {

@@ -17,7 +17,7 @@ use crate::{
     UnixSeconds,
     audit::{AuditLog, PeerLog, Refusals},
     closed::Closed,
-    gaps::{Gap, Gaps, Known, beginning::Beginning, coins::Comparison, unpaid::LostHistory},
+    gaps::{Gap, Gaps, Known, coins::Comparison, key_date::KeyDate, unpaid::LostHistory},
     halt::HaltOrders,
     policy::names::SourceNames,
     policy::{EMPTY_SINCE_8, EMPTY_SINCE_9},
@@ -51,7 +51,7 @@ impl Recorded for Outpoint {}
 impl Recorded for Comparison {}
 impl Recorded for LostHistory {}
 impl Recorded for SourceNames {}
-impl Recorded for Beginning {}
+impl Recorded for KeyDate {}
 impl Recorded for ApprovalRecord {}
 impl Recorded for CertificateRecord {}
 impl Recorded for OutboxRecord {}
