@@ -42,13 +42,13 @@ impl Coverage {
             }
             llvm_cov
         };
-        let mut tests = llvm_cov(&["--no-report", "--locked"]);
+        let mut tests = llvm_cov(&["--no-report", "--locked", "--no-fail-fast"]);
         match &self.package {
             Some(package) => tests.args(["--package", package]),
             None => tests.arg("--workspace"),
         };
         // Examples are not built here, so the tests that run them are left out.
-        tests.args(["--", "--skip", "every_example"]);
+        tests.args(["--", "--skip", "prints_what_its_head_says"]);
         streamed(tests.env("KUBEBUILDER_ASSETS", &tools.kubernetes))?;
         streamed(&mut llvm_cov(&["report", "--ignore-filename-regex", NOT_SHIPPED]))?;
         let pages = places.target.join("coverage");
