@@ -14,6 +14,7 @@ mod disk;
 mod fault;
 mod fault_free;
 mod feed;
+mod fingerprint;
 mod keys;
 mod liar;
 mod life;
@@ -42,6 +43,7 @@ mod transaction;
 mod world;
 
 pub use fault::Fault;
+pub use fingerprint::Fingerprint;
 pub use keys::Shape;
 pub use matrix::Matrix;
 #[allow(deprecated, reason = "the old name is exported")]

@@ -24,6 +24,9 @@ struct Args {
     /// Print the story of each run.
     #[arg(long)]
     trace: bool,
+    /// Print a hash of all rows, messages, signature requests and submissions of each run.
+    #[arg(long)]
+    fingerprints: bool,
     /// Print how often each fault met each phase, and which never did.
     #[arg(long)]
     matrix: bool,
@@ -52,6 +55,9 @@ fn main() -> ExitCode {
         let report = run(seed, args.omitted_rule, args.trace);
         for line in &report.trace {
             println!("{line}");
+        }
+        if args.fingerprints {
+            print_fingerprint(&args, &report);
         }
         ran += 1;
         if let Some(violation) = &report.violation {
@@ -86,6 +92,13 @@ fn seeds(args: &Args) -> std::ops::Range<u64> {
     let one = args.seed.is_some() && (args.trace || args.seeds.is_none());
     let count = if one { 1 } else { args.seeds.unwrap_or(200) };
     first..first.saturating_add(count)
+}
+
+fn print_fingerprint(args: &Args, Report { seed, fingerprint, .. }: &Report) {
+    match args.json {
+        true => println!("{}", serde_json::json!({ "seed": seed, "fingerprint": fingerprint.to_string() })),
+        false => println!("seed {seed}: {fingerprint}"),
+    }
 }
 
 fn fail(args: &Args, seed: u64, violation: &str) -> ExitCode {

@@ -27,6 +27,7 @@ use crate::{
 impl<R: Rules> World<R> {
     /// Adds a step to the signer's turn, which ends at once or a little later.
     pub(crate) fn take_step(&mut self, member: MemberIndex, step: Step) {
+        self.fingerprint.add(member, &step);
         self.alarms(member, &step.alarms);
         if !self.liars.has(member) {
             self.watch(member, &step.effects);

@@ -85,6 +85,7 @@ impl<R: Rules> World<R> {
     }
 
     fn perform_as_twin(&mut self, member: MemberIndex, step: Step) {
+        self.fingerprint.add(member, &step);
         if !step.writes.is_empty() {
             let second_copy = self.second_copy(member);
             second_copy.disk.commit(step.writes);

@@ -244,6 +244,7 @@ impl<R: Rules> World<R> {
     }
 
     fn perform_as_successor(&mut self, member: MemberIndex, step: Step) {
+        self.fingerprint.add(member, &step);
         for alarm in &step.alarms {
             self.checks.fail(format!("{} of the new group raises an alarm: {alarm:?}", name(member)));
         }

@@ -11,7 +11,7 @@ use igra_group::{Group, MemberIndex, Sompi};
 use rand::{Rng, SeedableRng, rngs::StdRng};
 
 use crate::{
-    chain::Chain, checks::Checks, fault::Fault, feed::Fact, keys::group, liar::Liars, life::Signer,
+    chain::Chain, checks::Checks, fault::Fault, feed::Fact, fingerprint::Fingerprint, keys::group, liar::Liars, life::Signer,
     matrix::Matrix, miners::BLOCK_MS, model::Model, network::Network, phases::Phases, recorder::Recorder,
     scenario::Scenario, second_copy::SecondCopies, story, successors::Successors, total_loss::TotalLoss,
 };
@@ -125,6 +125,7 @@ pub(crate) struct World<R: Rules> {
     pub total_loss: TotalLoss,
     pub trace: Option<Vec<String>>,
     pub recorder: Option<Recorder>,
+    pub fingerprint: Fingerprint,
 }
 
 /// The result of a run.
@@ -142,6 +143,7 @@ pub struct Report {
     pub liars: usize,
     pub matrix: Matrix,
     pub trace: Vec<String>,
+    pub fingerprint: Fingerprint,
 }
 
 /// Runs one seed under a set of rules, in its own scenario or in another one.
@@ -195,6 +197,7 @@ impl<R: Rules> World<R> {
             total_loss: TotalLoss::default(),
             trace: trace.then(Vec::new),
             recorder: None,
+            fingerprint: Fingerprint::default(),
         }
     }
 
@@ -396,6 +399,7 @@ impl<R: Rules> World<R> {
             liars: self.liars.count(),
             matrix: self.matrix,
             trace: self.trace.unwrap_or_default(),
+            fingerprint: self.fingerprint,
         }
     }
 }

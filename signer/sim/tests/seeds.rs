@@ -19,6 +19,13 @@ fn a_seed_tells_the_same_story_each_time() {
 }
 
 #[test]
+fn a_fingerprint_changes_with_the_behaviour_and_with_nothing_else() {
+    let fingerprint = |omitted_rule, trace| run(7, omitted_rule, trace).fingerprint.to_string();
+    assert_eq!(fingerprint(OmittedRule::None, false), fingerprint(OmittedRule::None, true));
+    assert_ne!(fingerprint(OmittedRule::None, false), fingerprint(OmittedRule::ReserveOff, false));
+}
+
+#[test]
 fn a_dead_approval_that_a_restored_member_repeats_breaks_no_promise() {
     let report = run(330, OmittedRule::None, true);
     assert!(report.trace.iter().any(|line| line.contains("all disks are replaced")), "nothing was restored");
