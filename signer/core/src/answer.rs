@@ -5,9 +5,9 @@ use igra_tx::{EventKey, ProposalId};
 
 use crate::{
     Coordinator, Note, RefusalCode, Step, To,
+    gate::{Moment, Refusal},
     messages::{Message, Refuse},
     rules::Rules,
-    validate::Refusal,
 };
 
 // So many characters of the cause of a refusal are kept.
@@ -25,8 +25,8 @@ impl<R: Rules> Coordinator<R> {
         if self.signing.contains_key(&id) || self.awaits_proofs(&proposal) {
             return;
         }
-        match self.validate(&proposal) {
-            Ok(()) => self.begin_approval(id, view, step),
+        match self.gate(&proposal, Moment::First { view }) {
+            Ok(permit) => self.begin_approval(permit, step),
             Err(refusal) => self.refuse(id, view, &proposal.events, refusal, step),
         }
     }

@@ -84,7 +84,7 @@ impl<R: Rules> Coordinator<R> {
             self.tied_elsewhere(body).into_iter().chain(self.refusing(tracked)).collect();
         let free = usize::from(self.group.threshold().members()) - tied.len();
         let is_in_reach = |event: &EventKey| self.has_quorum_in_reach(event, body.kind);
-        free >= needed && body.events.iter().all(is_in_reach) && self.validate(body).is_ok()
+        free >= needed && body.events.iter().all(is_in_reach) && self.would_approve(body)
     }
 
     /// Members that refused it within the last round of views.
@@ -131,7 +131,7 @@ impl<R: Rules> Coordinator<R> {
                 let joined = (contending.len() > 1).then(joint).and_then(Result::ok);
                 // An event that cannot be paid now must not hold back the others.
                 let joined =
-                    joined.filter(|proposal| !self.is_refused(proposal) && self.validate(proposal).is_ok());
+                    joined.filter(|proposal| !self.is_refused(proposal) && self.would_approve(proposal));
                 joined.map_or_else(|| self.draft_payments(&[*event], avoid, &bound), Ok)
             }
         }

@@ -18,6 +18,7 @@ use crate::{
     chain::Chain,
     closed::Reopened,
     gaps::{Gaps, coins::KnownCoins, key_date::KeyDate, unpaid::LostHistory},
+    gate::Moment,
     halt::HaltOrders,
     health::OwnHealth,
     history::Histories,
@@ -37,7 +38,6 @@ use crate::{
     refused::Refused,
     rules::{Rules, Strict},
     session::Session,
-    signing::Signing,
     statements::Statements,
     submit::Submission,
     tags::ActiveTags,
@@ -111,7 +111,7 @@ pub struct Coordinator<R: Rules = Strict> {
     /// The group's own transactions, which name no event.
     pub(crate) internal: Internal,
     pub(crate) merging: Merging,
-    pub(crate) signing: BTreeMap<ProposalId, Signing>,
+    pub(crate) signing: BTreeMap<ProposalId, Moment>,
     pub(crate) outbox: BTreeMap<TransactionId, Submission>,
     /// When to submit which transaction of the outbox. Accepted ones are not in it.
     pub(crate) submissions: BTreeSet<(Millis, TransactionId)>,

@@ -6,10 +6,10 @@ use igra_tx::ProposalKind;
 
 use crate::{
     Coordinator, RefusalCode, Step,
+    gate::Refusal,
     messages::{Heard, Hello, Standing},
     quarantine::FirstStart,
     rules::{Rule, Rules},
-    validate::Refusal,
 };
 
 impl<R: Rules> Coordinator<R> {

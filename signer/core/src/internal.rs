@@ -11,11 +11,11 @@ use igra_tx::{
 
 use crate::{
     Coordinator, Ignored, Millis, Note, RefusalCode, Row, Step, To, UnixSeconds,
+    gate::Refusal,
     messages::{Message, Propose},
     records::ApprovalRecord,
     rules::Rules,
     tracked::TrackedProposal,
-    validate::Refusal,
 };
 
 /// The key that stands for internal proposals in digests.

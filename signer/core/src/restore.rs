@@ -12,6 +12,7 @@ use crate::{
     audit::Audit,
     chain::Chain,
     gaps::{Gaps, coins::KnownCoins},
+    gate::Moment,
     messages::bit,
     parents::ParentTransactions,
     quarantine::{FirstStart, QuarantineCause},
@@ -255,10 +256,9 @@ impl<R: Rules> Coordinator<R> {
         for id in self.own_live_proposals() {
             let Some(tracked) = self.proposals.get(&id) else { continue };
             let waits = tracked.certified && !tracked.partials.contains_key(&self.me);
-            let body = tracked.body.clone().filter(|_| waits && !self.signing.contains_key(&id));
-            let may_sign = |body: &Proposal| self.may_promise(body.kind).is_ok() && !self.awaits_proofs(body);
-            if let Some(proposal) = body.filter(may_sign) {
-                self.ask_for_partial(id, proposal, step);
+            let body = tracked.body.as_ref().filter(|_| waits && !self.signing.contains_key(&id));
+            if let Some(Ok(permit)) = body.map(|body| self.gate(body, Moment::Partial)) {
+                self.ask_key(permit, step);
             }
         }
     }

@@ -12,7 +12,8 @@ use igra_tx::{
 };
 
 use crate::{
-    Alarm, Coordinator, Earlier, Effect, Ignored, Note, Row, Step, To, anchor_rule,
+    Alarm, Coordinator, Earlier, Effect, Ignored, Note, RefusalCode, Row, Step, To, anchor_rule,
+    gate::{Moment, Permit},
     messages::{Approve, Certificate, Message, PartialMessage},
     records::{ApprovalRecord, CertificateRecord, OutboxRecord},
     rules::{Rule, Rules},
@@ -20,15 +21,6 @@ use crate::{
     tracked::TrackedProposal,
     volume::{VolumeEntry, VolumeState},
 };
-
-/// The purpose of a signature that was asked for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Signing {
-    /// An approval waits for the signature (q = m).
-    Approval { view: u64 },
-    /// A certificate is durable, and the partial is due (q > m).
-    Partial,
-}
 
 impl<R: Rules> Coordinator<R> {
     /// The proposals of an event that this signer approved.
@@ -65,19 +57,17 @@ impl<R: Rules> Coordinator<R> {
     }
 
     /// Begins to approve a proposal that passed every check.
-    pub(crate) fn begin_approval(&mut self, id: ProposalId, view: u64, step: &mut Step) {
-        let tracked = self.proposals.get(&id).expect("a checked proposal is known");
-        let proposal = tracked.body.clone().expect("a checked proposal has a body");
+    pub(crate) fn begin_approval(&mut self, permit: Permit, step: &mut Step) {
+        let proposal = permit.proposal();
         // The payments count from now on. Otherwise two events that wait for their signatures could both take the last
         // room in a volume.
         if proposal.kind == ProposalKind::Pay {
             self.reserve(&proposal.events);
         }
-        if !self.signs_at_once() {
-            return self.record_approval(id, view, None, step);
+        match self.signs_at_once() {
+            true => self.ask_key(permit, step),
+            false => self.record_approval(permit, None, step),
         }
-        self.signing.insert(id, Signing::Approval { view });
-        step.effects.push(Effect::Sign { proposal });
     }
 
     /// Whether q = m, so that the approval carries the partial.
@@ -87,21 +77,17 @@ impl<R: Rules> Coordinator<R> {
 
     pub(crate) fn on_signed(&mut self, partial: Partial, step: &mut Step) -> Result<(), Ignored> {
         let id = partial.proposal;
-        let purpose = self.signing.remove(&id).ok_or(Ignored::NothingToSign)?;
+        let moment = self.signing.remove(&id).ok_or(Ignored::NothingToSign)?;
         let proposal =
             self.proposals.get(&id).and_then(|tracked| tracked.body.clone()).ok_or(Ignored::FinalEvent)?;
         let good = self.own_partial_is_good(&proposal, &partial, step);
-        let good = good.and_then(|()| self.may_still_sign(&proposal));
-        let good = good.and_then(|()| self.may_still_approve(&proposal, purpose));
-        if let Err(reason) = good {
-            for event in proposal.events {
-                self.free(event, step);
+        match good.and_then(|()| self.gate(&proposal, moment).map_err(|refusal| ignored_for(refusal.code))) {
+            Ok(permit) if moment == Moment::Partial => self.record_partial(permit, partial, step),
+            Ok(permit) => self.record_approval(permit, Some(partial), step),
+            Err(reason) => {
+                proposal.events.into_iter().for_each(|event| self.free(event, step));
+                return Err(reason);
             }
-            return Err(reason);
-        }
-        match purpose {
-            Signing::Approval { view } => self.record_approval(id, view, Some(partial), step),
-            Signing::Partial => self.record_partial(partial, step),
         }
         Ok(())
     }
@@ -140,32 +126,11 @@ impl<R: Rules> Coordinator<R> {
         })
     }
 
-    /// Checks again what may have changed since the first check: an event may have ended, another proposal may have
-    /// been approved, or an alarm may have halted this signer.
-    fn may_still_sign(&self, proposal: &Proposal) -> Result<(), Ignored> {
-        self.may_promise(proposal.kind).map_err(|_| Ignored::Stopped)?;
-        let ended =
-            |event: &EventKey| !self.sessions.contains_key(event) || self.disputed.contains_key(event);
-        if proposal.events.iter().any(ended) {
-            return Err(Ignored::FinalEvent);
-        }
-        self.is_anchored(proposal).map_err(|_| Ignored::NothingToSign)
-    }
-
-    /// Checks the deadline and the policy again, because they may have changed since the first check. Before a partial
-    /// only a part of this is checked, because its approval is already a promise.
-    fn may_still_approve(&self, proposal: &Proposal, purpose: Signing) -> Result<(), Ignored> {
-        let stands = match purpose {
-            Signing::Approval { .. } => self.judge_purpose(proposal),
-            Signing::Partial => Ok(()),
-        };
-        stands.and_then(|()| self.judge_again(proposal)).map_err(|_| Ignored::Denied)
-    }
-
     /// Writes the approval in one batch, and then sends it.
-    fn record_approval(&mut self, id: ProposalId, view: u64, partial: Option<Partial>, step: &mut Step) {
-        let tracked = self.proposals.get(&id).expect("an approved proposal is known");
-        let proposal = tracked.body.clone().expect("an approved proposal has a body");
+    fn record_approval(&mut self, permit: Permit, partial: Option<Partial>, step: &mut Step) {
+        let (id, proposal, Moment::First { view } | Moment::Signed { view }) = permit.spend() else {
+            panic!("the permit for a partial does not allow an approval");
+        };
         self.promise += 1;
         let record = ApprovalRecord {
             proposal: id,
@@ -271,13 +236,10 @@ impl<R: Rules> Coordinator<R> {
         if self.signs_at_once() || !ripe || signed || !tracked.is_live() {
             return;
         }
-        let stands = self.may_still_sign(&proposal);
-        if stands.and_then(|()| self.may_still_approve(&proposal, Signing::Partial)).is_err() {
-            return;
-        }
+        let Ok(permit) = self.gate(&proposal, Moment::Partial) else { return };
         if tracked.certified {
             // The certificate is older, but this signer could not sign when it was written.
-            return self.ask_for_partial(id, proposal, step);
+            return self.ask_key(permit, step);
         }
         let envelope =
             tracked.approvals.values().take(quorum - 1).map(|promise| promise.envelope.clone()).collect();
@@ -287,11 +249,17 @@ impl<R: Rules> Coordinator<R> {
         self.proposals.entry(id).certified = true;
         let certificate = Certificate { proposal: id, approvals: record.approvals };
         self.send(To::All, &Message::Certificate(certificate), step);
-        self.ask_for_partial(id, proposal, step);
+        self.ask_key(permit, step);
     }
 
-    pub(crate) fn ask_for_partial(&mut self, id: ProposalId, proposal: Proposal, step: &mut Step) {
-        self.signing.insert(id, Signing::Partial);
+    /// Asks the key for a signature, and remembers at which moment the gate has to see the answer.
+    pub(crate) fn ask_key(&mut self, permit: Permit, step: &mut Step) {
+        let (id, proposal, moment) = permit.spend();
+        let answered = match moment {
+            Moment::First { view } | Moment::Signed { view } => Moment::Signed { view },
+            Moment::Partial => Moment::Partial,
+        };
+        self.signing.insert(id, answered);
         step.effects.push(Effect::Sign { proposal });
     }
 
@@ -302,11 +270,9 @@ impl<R: Rules> Coordinator<R> {
         }
     }
 
-    fn record_partial(&mut self, partial: Partial, step: &mut Step) {
-        let id = partial.proposal;
-        let body = self.proposals.get(&id).and_then(|tracked| tracked.body.as_ref());
-        let transaction = body.map(Proposal::transaction_id);
-        self.write_partial(&partial, transaction, step);
+    fn record_partial(&mut self, permit: Permit, partial: Partial, step: &mut Step) {
+        let (id, proposal, _) = permit.spend();
+        self.write_partial(&partial, Some(proposal.transaction_id()), step);
         step.note(Note::PartialMade { proposal: id });
         self.proposals.entry(id).partials.insert(self.me, partial);
         self.send_partial(To::All, id, step);
@@ -415,5 +381,17 @@ impl<R: Rules> Coordinator<R> {
             (true, None) | (false, Some(_)) => Err(Ignored::Mismatch),
             (false, None) => Ok(()),
         }
+    }
+}
+
+/// Why a signature is thrown away, if the gate refuses it with this code.
+fn ignored_for(code: RefusalCode) -> Ignored {
+    use RefusalCode::*;
+    match code {
+        Stopped | Starting | Predecessor | Quarantined | Moved => Ignored::Stopped,
+        Final | Accepted => Ignored::FinalEvent,
+        Anchor => Ignored::NothingToSign,
+        UnknownEvent | Expired | Policy | Held | Check | Spent | SameTransaction | NodeNotSynced
+        | NoVoidReason | Tags | Reserved => Ignored::Denied,
     }
 }

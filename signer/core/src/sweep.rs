@@ -13,10 +13,10 @@ use serde::Serialize;
 use crate::{
     Coordinator, Note, RefusalCode, Step,
     chain::{events_of, tags_of},
+    gate::Refusal,
     records::ChainRecord,
     recovery_sweep::{FinalCoin, Move, Moves, Scan, Stays, may_leave, may_sweep, unswept},
     rules::{Rule, Rules},
-    validate::Refusal,
 };
 
 /// Something that a signer in quarantine waits for.

@@ -23,6 +23,18 @@ fn after_a_restart_the_signature_that_a_certificate_waits_for_is_asked_for_again
 }
 
 #[test]
+fn after_a_restart_the_key_is_not_asked_to_sign_a_payment_that_was_cancelled_meanwhile() {
+    let (mut signer, event, proposal) = approved(Q3);
+    signer.hear(0, &approve(&signer, 0, 1, &proposal));
+    signer.hear_unsigned(2, &approve(&signer, 2, 1, &proposal));
+    signer.take(Input::Cancel { event: key(&event), by: "alice".to_owned() });
+
+    let step = signer.restart();
+
+    assert!(!step.effects.iter().any(|effect| matches!(effect, Effect::Sign { .. })), "{step:?}");
+}
+
+#[test]
 fn a_peer_that_lacks_everything_gets_the_event_and_then_proposal_and_approvals() {
     let (mut signer, event, proposal) = approved(Q2);
     signer.hear(2, &approve(&signer, 2, 1, &proposal));

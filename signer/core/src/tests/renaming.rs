@@ -40,7 +40,7 @@ fn has_paid() -> Signer {
 /// Whether the signer approves a payment of a request that another member has taken.
 fn approves(signer: &mut Signer, request: &VerifiedEvent) -> bool {
     signer.take_and_sign(Input::Verified { from: MemberIndex(0), event: request.clone() });
-    signer.coordinator.validate(&proposal_from(signer, request, 20)).is_ok()
+    signer.coordinator.would_approve(&proposal_from(signer, request, 20))
 }
 
 #[test]

@@ -53,7 +53,7 @@ fn request(number: u64, id: &str) -> VerifiedEvent {
 /// Whether the signer approves a payment of the event with the coin of 20 KAS.
 fn approves(signer: &mut Signer, event: &VerifiedEvent) -> bool {
     signer.take_and_sign(Input::Event(event.clone()));
-    signer.coordinator.validate(&proposal_from(signer, event, 20)).is_ok()
+    signer.coordinator.would_approve(&proposal_from(signer, event, 20))
 }
 
 fn unpaid(signer: &mut Signer, source: Option<&str>, ids: &[&str]) -> Step {

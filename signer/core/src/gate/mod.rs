@@ -1,10 +1,16 @@
-//! Checks a proposal before this signer approves it. This is the whole check, except for the sender.
+//! Decides whether this signer approves or signs a proposal. No signature is asked for or kept without a [`Permit`],
+//! and only this module can make one.
+
+mod permit;
+
+pub(crate) use permit::{Moment, Permit};
 
 use igra_tx::{CheckError, EventKey, Outpoint, Payment, Proposal, ProposalKind, Terms, check, check_again};
 
 use crate::{
     Coordinator, DenialCode, RefusalCode, Verdict,
     rules::{Rule, Rules},
+    session::Session,
     tracked::TrackedProposal,
     volume::{VolumeEntry, VolumeState},
 };
@@ -30,16 +36,40 @@ impl Refusal {
 }
 
 impl<R: Rules> Coordinator<R> {
-    /// Checks everything about a proposal except its sender.
-    pub(crate) fn validate(&self, proposal: &Proposal) -> Result<(), Refusal> {
+    /// The permit for a proposal, if it passes every check of this moment.
+    ///
+    /// After the first time the coins are not checked again, because an accepted rival may spend them only for a while.
+    /// After the approval the policy's verdict is not asked again, because the approval relied on it.
+    pub(crate) fn gate(&self, proposal: &Proposal, moment: Moment) -> Result<Permit, Refusal> {
         self.may_promise(proposal.kind)?;
-        if !self.chain.synced {
-            return Err(Refusal::new(RefusalCode::NodeNotSynced, "this member's node is not synced"));
+        match moment {
+            Moment::First { .. } => {
+                self.refuse_without_node()?;
+                self.judge_purpose(proposal)?;
+                self.judge_transaction(proposal)?;
+                self.refuse_reserved(proposal)?;
+            }
+            Moment::Signed { .. } => {
+                self.judge_purpose(proposal)?;
+                self.judge_transaction_again(proposal)?;
+            }
+            Moment::Partial => {
+                self.judge_purpose_again(proposal)?;
+                self.judge_transaction_again(proposal)?;
+            }
         }
-        self.judge_purpose(proposal)?;
-        self.judge_transaction(proposal)?;
-        self.refuse_reserved(proposal)?;
-        self.is_anchored(proposal).map_err(|conflict| Refusal::new(RefusalCode::Anchor, conflict))
+        self.is_anchored(proposal).map_err(|conflict| Refusal::new(RefusalCode::Anchor, conflict))?;
+        Ok(Permit::new(proposal, moment))
+    }
+
+    /// Whether this signer would approve a proposal now.
+    pub(crate) fn would_approve(&self, proposal: &Proposal) -> bool {
+        self.gate(proposal, Moment::First { view: self.views.view }).is_ok()
+    }
+
+    fn refuse_without_node(&self) -> Result<(), Refusal> {
+        let refusal = || Refusal::new(RefusalCode::NodeNotSynced, "this member's node is not synced");
+        self.chain.synced.then_some(()).ok_or_else(refusal)
     }
 
     /// Checks the purpose of a proposal: all its events together, or what the group does with its own coins.
@@ -86,9 +116,8 @@ impl<R: Rules> Coordinator<R> {
         if self.chain.link(event).is_some() {
             return Err(Refusal::new(RefusalCode::Accepted, "an accepted transaction names the event"));
         }
-        let unknown = || Refusal::new(RefusalCode::UnknownEvent, "the event is not verified here");
-        let session = self.sessions.get(event).filter(|_| !self.awaits_proof(event)).ok_or_else(unknown)?;
-        match self.verdict_beside(event, beside).ok_or_else(unknown)? {
+        let session = self.proven(event)?;
+        match self.verdict_beside(event, beside).expect("an event with a session has a verdict") {
             Verdict::Allow => {}
             Verdict::Hold { denial, .. } => {
                 return Err(Refusal::new(RefusalCode::Held, denial.code.as_str()));
@@ -128,26 +157,27 @@ impl<R: Rules> Coordinator<R> {
         Ok(())
     }
 
-    /// Checks again what may have changed between an approval and its partial: the events, and the limits on the
-    /// transaction. The policy's verdict on an event is not asked again, because the approval relied on it. The coins
-    /// are not checked again, because an accepted rival may spend them only for a while.
-    pub(crate) fn judge_again(&self, proposal: &Proposal) -> Result<(), Refusal> {
+    /// Checks the events of an approved proposal: none has ended, and this signer objects to none.
+    fn judge_purpose_again(&self, proposal: &Proposal) -> Result<(), Refusal> {
         match proposal.kind {
-            ProposalKind::Pay if self.awaits_proofs(proposal) => {
-                return Err(Refusal::new(
-                    RefusalCode::UnknownEvent,
-                    "the verifier has not answered for an event yet",
-                ));
-            }
-            ProposalKind::Pay => {
-                let objected = |event: &EventKey| self.sessions.get(event)?.objection.denial();
-                if let Some(denial) = proposal.events.iter().find_map(objected) {
-                    return Err(Refusal::new(RefusalCode::Policy, denial.code.as_str()));
-                }
-            }
-            ProposalKind::Void => self.judge_voids(&proposal.events)?,
-            ProposalKind::Consolidate | ProposalKind::Sweep | ProposalKind::Migrate => {}
+            ProposalKind::Pay => proposal.events.iter().try_for_each(|event| {
+                self.refuse_ended(event)?;
+                let denial = self.proven(event)?.objection.denial();
+                denial.map_or(Ok(()), |denial| Err(Refusal::new(RefusalCode::Policy, denial.code.as_str())))
+            }),
+            ProposalKind::Void => self.judge_voids(&proposal.events),
+            ProposalKind::Consolidate | ProposalKind::Sweep | ProposalKind::Migrate => Ok(()),
         }
+    }
+
+    /// The session of an event for which the verifier has answered.
+    fn proven(&self, event: &EventKey) -> Result<&Session, Refusal> {
+        let session = self.sessions.get(event).filter(|_| !self.awaits_proof(event));
+        session.ok_or_else(|| Refusal::new(RefusalCode::UnknownEvent, "the event is not verified here"))
+    }
+
+    /// Checks form, outputs, fee and mass against the present policy.
+    fn judge_transaction_again(&self, proposal: &Proposal) -> Result<(), Refusal> {
         let payments = self.payments_of(proposal);
         let terms = self.terms(proposal, &payments);
         check_again(&self.group, proposal, &terms)
