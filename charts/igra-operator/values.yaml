@@ -31,7 +31,8 @@ admission:
   operatorBounds: true
 
 networkPolicy:
-  # The operator may connect only to DNS, the API server and the health of signers.
+  # The operator may connect only to signers' pods, for their health and for PaymentRequests, and on any host to the
+  # ports of DNS and of the API server.
   enabled: true
   # The ports on which the API server itself listens: kubectl get endpointslice kubernetes -n default.
   apiServerPorts: [443, 6443, 8443, 16443]
@@ -44,7 +45,7 @@ logLevel: info
 resources:
   # For each replica.
   requests: {cpu: 20m, memory: 32Mi}
-  # 1 000 groups need about 60 MiB, and more for their pods.
+  # The need grows with the number of groups and pods: see docs/performance.md.
   limits: {memory: 128Mi}
 # The operator runs only on machines with these labels.
 nodeSelector: {}
