@@ -57,135 +57,57 @@
 //! The examples in `signer/core/examples` continue from here and show complete payments.
 #![deny(missing_docs)]
 
-mod answer;
-mod approvals;
-mod archive;
-mod aside;
-mod audit;
-mod batch;
-mod catch_up;
-mod chain;
-mod choose;
-mod closed;
-mod contradictions;
 mod coordinator;
-mod dead;
-mod equivocation;
-mod exits;
-mod explain;
-mod fees;
-mod follow;
-mod forecast;
-mod funds;
-mod gaps;
+mod facts;
+mod flows;
 mod gate;
-mod halt;
-mod handing_on;
-mod handshake;
-mod health;
-mod history;
-#[cfg(test)]
-mod hostile_tests;
-mod input;
-pub mod inspect;
-mod intake;
-mod internal;
-mod lost;
-mod merge;
 pub mod messages;
-mod missed;
 mod old_names;
-mod open;
-mod overview;
-mod own_messages;
-mod parents;
-mod peers;
-mod policy;
-mod predecessor;
-mod promises;
-mod proofs;
-mod propose;
-mod pushing;
-mod quarantine;
-mod raise;
-mod rate_limit;
-mod recheck;
+mod parts;
 mod records;
-mod recovery_sweep;
-mod refused;
-mod replace;
-mod reserved;
+mod reports;
 mod restore;
-mod review;
 #[doc(hidden)]
 pub mod rules;
-mod session;
-mod signing;
-mod spending;
-mod statements;
+mod setup;
 mod step;
-mod submit;
-mod successor;
-mod sweep;
-mod tags;
-#[cfg(test)]
-mod test_kit;
 #[cfg(test)]
 mod tests;
-mod tracked;
-mod unloaded;
-mod unseen;
-mod view;
-mod views;
-mod void;
-mod volume;
-mod waiting;
+mod values;
 
-pub use approvals::{AnchorConflict, Earlier, anchor_rule};
-pub use archive::{Journal, Rows};
-pub use audit::{AuditCheck, AuditEntry, AuditFact, AuditFlaw, AuditHash, AuditHead};
-pub use coordinator::{Coordinator, Timing};
+pub use coordinator::Coordinator;
 #[doc(hidden)]
-pub use dead::{Parents, killer};
-pub use equivocation::Equivocation;
-pub use explain::{Explanation, Reason};
-pub use fees::TransactionFee;
-pub use forecast::Forecast;
-pub use funds::Shortage;
-#[doc(hidden)]
-pub use gaps::coins::coins_are_explained;
-pub use halt::{Halt, HaltCause, Intervention, InterventionKind};
-pub use handing_on::ClosedEvent;
-pub use health::{MemberHealth, Trouble};
-pub use history::Incomplete;
-pub use input::{
-    AcceptedBlock, AcceptedTransaction, BlockId, ChainUpdate, Evidence, EvidenceFault, Input, Millis, Now,
-    SourceName, StoreWarnings, SubmitOutcome, UnixSeconds, VerifiedEvent, WalletUpdate,
+pub use facts::{
+    chain::dead::killer,
+    predecessor::{Handover, OldCoin, Waits, may_begin},
+    recovery::{coins::coins_are_explained, sweep_rule::*},
 };
-pub use intake::{Intake, MAX_EVIDENCE_BYTES};
+pub use facts::{
+    chain::paid::TransactionFee,
+    events::{intake::Intake, void::VoidReason},
+    predecessor::Awaited,
+    recovery::quarantine::Missing,
+};
+pub use gate::anchor::{AnchorConflict, Earlier, anchor_rule};
 pub use messages::{EndedEvent, MessageKind};
 #[allow(deprecated, reason = "the old names are exported")]
 pub use old_names::{Signs, is_washed, unwashed};
-pub use open::{OpenEvents, OpenState};
-pub use overview::{Excerpt, Overview};
-pub use policy::{
-    ApproverKey, BatchRules, Consolidate, Denial, DenialCode, ExitRules, FeeWindow, InternalRules, Policy,
-    PolicyDigest, RequestRules, SourceRules, SourceSettings, Verdict, Volume, VolumeScope, VolumeWindow,
-};
-pub use predecessor::{Awaited, PredecessorView};
 #[doc(hidden)]
-pub use predecessor::{Handover, OldCoin, Waits, may_begin};
-pub use quarantine::{QuarantineCause, QuarantineView};
-pub use records::{Family, RecordError, Records, Row};
-#[doc(hidden)]
-pub use recovery_sweep::{
-    FinalCoin, Move, Moves, Scan, Stays, carriers, is_swept, may_leave, may_sweep, unswept,
+pub use parts::promises::parents::Parents;
+pub use records::*;
+pub use reports::{
+    audit_check::{AuditCheck, AuditFlaw},
+    budgets::{BudgetOf, BudgetView, HeldBy},
+    explain::case::{Explanation, Reason},
+    forecast::Forecast,
+    group::{GroupView, MemberView},
+    health::MemberHealth,
+    history::Incomplete,
+    inspect,
+    open::{OpenEvents, OpenState},
+    overview::{Excerpt, Overview},
+    readiness::{PredecessorView, QuarantineView, SuccessorView},
+    sessions::SessionView,
 };
-pub use refused::RefusedEvent;
-pub use session::SessionState;
-pub use step::{Alarm, Effect, Ignored, Note, RefusalCode, Step, To};
-pub use successor::SuccessorView;
-pub use sweep::Missing;
-pub use view::{GroupView, MemberView, SessionView};
-pub use void::{Cancelled, VoidReason};
-pub use volume::{BudgetOf, BudgetView, HeldBy};
+pub use step::*;
+pub use values::*;

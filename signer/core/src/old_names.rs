@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use igra_group::Sompi;
 use igra_tx::Outpoint;
-use schemars::JsonSchema;
-use serde::{Serialize, Serializer};
 
 use crate::{
-    DenialCode, FinalCoin, Moves, Stays, StoreWarnings,
+    facts::recovery::sweep_rule::{FinalCoin, Moves, Stays, is_swept, unswept},
     messages::{Header, MAX_ENVELOPE_BYTES, TooLarge, sign_message},
+    step::StoreWarnings,
+    values::DenialCode,
 };
 
 /// The same as [`StoreWarnings`].
@@ -34,7 +34,7 @@ pub fn is_washed<T: Ord>(
     tag: &T,
     dust: Sompi,
 ) -> bool {
-    crate::is_swept(coins, moves, tag, dust)
+    is_swept(coins, moves, tag, dust)
 }
 
 #[doc(hidden)]
@@ -45,7 +45,7 @@ pub fn unwashed<T: Ord>(
     tag: &T,
     dust: Sompi,
 ) -> BTreeSet<Outpoint> {
-    crate::unswept(coins, moves, tag, dust)
+    unswept(coins, moves, tag, dust)
 }
 
 #[allow(non_upper_case_globals, reason = "it stands for a variant")]
@@ -62,32 +62,4 @@ impl Stays {
     pub fn Unwashed(coins: BTreeSet<Outpoint>) -> Self {
         Self::Unswept(coins)
     }
-}
-
-#[derive(Serialize, JsonSchema)]
-pub(crate) struct EnvelopeFields {
-    /// Both signed approvals in hex. The first one may be missing.
-    envelope: [Option<String>; 2],
-    /// The same as `envelope`.
-    #[schemars(extend("deprecated" = true))]
-    sealed: [Option<String>; 2],
-}
-
-#[derive(Serialize, JsonSchema)]
-pub(crate) struct UnsweptFields {
-    /// How many have not moved yet.
-    unswept: usize,
-    /// The same as `unswept`.
-    #[schemars(extend("deprecated" = true))]
-    unwashed: usize,
-}
-
-/// Writes the JSON field `envelope` under both of its names.
-pub(crate) fn envelope_fields<S: Serializer>(both: &[Option<String>; 2], to: S) -> Result<S::Ok, S::Error> {
-    EnvelopeFields { envelope: both.clone(), sealed: both.clone() }.serialize(to)
-}
-
-/// Writes the JSON field `unswept` under both of its names.
-pub(crate) fn unswept_fields<S: Serializer>(count: &usize, to: S) -> Result<S::Ok, S::Error> {
-    UnsweptFields { unswept: *count, unwashed: *count }.serialize(to)
 }

@@ -54,7 +54,7 @@ pub struct Coin {
 pub struct FeeRate(u64);
 
 /// The data that a signer's own node shows it.
-#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct ChainView {
     /// DAA score of the virtual block.
     pub virtual_daa: u64,
@@ -64,6 +64,12 @@ pub struct ChainView {
     pub own: BTreeSet<TransactionId>,
     /// The fee rate that the node asks for now.
     pub fee_rate: FeeRate,
+}
+
+impl Default for FeeRate {
+    fn default() -> Self {
+        Self(1)
+    }
 }
 
 impl FeeRate {

@@ -6,12 +6,11 @@ use igra_tx::{EventKey, Outpoint, ProposalId, ProposalKind, Signature, Transacti
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{MessageKind, added};
-use crate::{AuditHead, Evidence, PolicyDigest, RefusalCode};
+use super::kind::MessageKind;
+use crate::values::{AuditHead, Evidence, PolicyDigest, RefusalCode, SourceName};
 
 /// Maximum number of events in one [`History`]. The others follow page by page.
 pub const MAX_HISTORY_EVENTS: usize = 500;
-
 /// Maximum number of entries in one [`Digest`]. The others follow page by page.
 pub const MAX_DIGEST_ENTRIES: usize = 100;
 
@@ -55,7 +54,7 @@ pub enum Message {
     /// The sender would approve a void of this request. The receiver must not take it as one to pay.
     Lapsed(Announce),
     /// The receiver looks for the ids of new requests under these names too.
-    FormerSources(Vec<crate::SourceName>),
+    FormerSources(Vec<SourceName>),
     /// A receiver that has closed this request opens it again, so that it gets a void.
     Reopen(Announce),
     /// The DAA score of the first payment or void that the sender's node showed.
@@ -80,7 +79,7 @@ pub struct Hello {
     /// The sender's tag, if it is in quarantine.
     pub tag: Option<[u8; 32]>,
     /// Added in version 2.
-    #[borsh(serialize_with = "added::write", deserialize_with = "added::read")]
+    #[borsh(serialize_with = "super::added::write", deserialize_with = "super::added::read")]
     pub standing: Standing,
 }
 
@@ -159,7 +158,7 @@ pub struct Refuse {
     /// The coins that it is about, if it is about coins.
     pub outpoints: Vec<Outpoint>,
     /// The events that it is about. Empty if it is about the transaction. Added in version 2.
-    #[borsh(serialize_with = "added::write", deserialize_with = "added::read")]
+    #[borsh(serialize_with = "super::added::write", deserialize_with = "super::added::read")]
     pub events: Vec<EventKey>,
 }
 
@@ -191,7 +190,7 @@ pub struct FinalClaim {
     /// The transaction that ended it.
     pub transaction: TransactionId,
     /// Added in version 2. Without it the claim is only a hint.
-    #[borsh(serialize_with = "added::write", deserialize_with = "added::read")]
+    #[borsh(serialize_with = "super::added::write", deserialize_with = "super::added::read")]
     pub ended: Option<Ended>,
 }
 

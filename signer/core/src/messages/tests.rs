@@ -1,5 +1,6 @@
 use super::*;
-use crate::test_kit::{group, sign_as};
+use crate::tests::kit::{group, sign_as};
+use igra_group::{Group, GroupId, MemberIndex, Network};
 use proptest::prelude::*;
 
 fn header(group: &Group, kind: MessageKind) -> Header {
@@ -62,7 +63,7 @@ fn an_unknown_kind_is_refused_with_its_number() {
     bytes.truncate(bytes.len() - SIGNATURE_BYTES);
     let kind_at = HEADER_BYTES - 5;
     bytes[kind_at] = 200;
-    let signature = crate::test_kit::transport(MemberIndex(1), &signed_bytes(&bytes));
+    let signature = crate::tests::kit::transport(MemberIndex(1), &signed_bytes(&bytes));
     bytes.extend_from_slice(&signature);
     assert_eq!(open(&group, &bytes), Err(OpenError::UnknownKind(200)));
 }

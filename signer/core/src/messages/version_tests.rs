@@ -6,8 +6,9 @@ use std::collections::BTreeMap;
 use borsh::{BorshDeserialize, BorshSerialize};
 
 use super::*;
-use crate::test_kit::{Signer, group, sign_as};
+use crate::tests::kit::{Signer, group, sign_as};
 use crate::{Ignored, Input};
+use igra_group::MemberIndex;
 
 /// Bodies as version 1 wrote them, by kind.
 fn recorded() -> BTreeMap<MessageKind, String> {

@@ -1,37 +1,26 @@
 //! Leaves the records of accepted events on disk when a signer starts. A group may have more of them than fit into
 //! memory; see `unloaded.rs`.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use igra_tx::{EventKey, Proposal, TransactionId};
 
 use super::{
-    ApprovalRecord, EventRecord, Family, OutboxRecord, RecordError, Records, reading::Stored,
+    chain::events_of,
+    event::EventRecord,
+    journal::Journal,
+    open::Records,
+    promise::{ApprovalRecord, OutboxRecord, spends_any},
+    reading::Stored,
+    row::{Family, RecordError},
     single::read_row,
 };
-use crate::{
-    archive::Journal,
-    chain::events_of,
-    messages::KnownProposal,
-    unloaded::{Unloaded, spends_any},
-};
-
-/// The accepted events that stay on disk.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct AcceptedEvents {
-    /// Those whose evidence is there.
-    pub events: BTreeSet<EventKey>,
-    /// Their transactions. Who approved and signed a proposal is 1 if this signer did, because the records do not say
-    /// which member it is.
-    pub transactions: BTreeMap<TransactionId, Unloaded>,
-    /// All events of these transactions.
-    with: BTreeMap<EventKey, TransactionId>,
-}
+use crate::messages::KnownProposal;
 
 impl Records {
     /// Finds the accepted transactions whose events stay on disk: nobody objects to these events, and no other accepted
     /// transaction names them.
-    pub(super) fn find_accepted(&mut self) {
+    pub(crate) fn find_accepted(&mut self) {
         let mut names: BTreeMap<EventKey, usize> = BTreeMap::new();
         for event in self.chain.values().flat_map(events_of) {
             *names.entry(event).or_default() += 1;
@@ -53,7 +42,7 @@ impl Records {
         (is_covered && spends_any(proposal, &self.chain.get(id)?.spends)).then_some(*id)
     }
 
-    pub(super) fn take_event(&mut self, key: &[u8], value: &[u8]) -> Result<(), RecordError> {
+    pub(crate) fn take_event(&mut self, key: &[u8], value: &[u8]) -> Result<(), RecordError> {
         let record: EventRecord = Stored { family: Family::Event, key, value }.read()?;
         let event = record.event.payment.event;
         let Some(id) = self.accepted.with.get(&event).copied().filter(|_| event.as_bytes() == key) else {
@@ -65,7 +54,7 @@ impl Records {
         Ok(())
     }
 
-    pub(super) fn take_approval(
+    pub(crate) fn take_approval(
         &mut self,
         journal: &dyn Journal,
         key: &[u8],
@@ -95,7 +84,7 @@ impl Records {
         Ok(())
     }
 
-    pub(super) fn take_signed(&mut self, key: &[u8], value: &[u8]) -> Result<(), RecordError> {
+    pub(crate) fn take_signed(&mut self, key: &[u8], value: &[u8]) -> Result<(), RecordError> {
         let record: OutboxRecord = Stored { family: Family::Outbox, key, value }.read()?;
         let (signed, body) = (record.transaction.id(), &record.transaction.proposal);
         let in_place = signed.as_bytes() == key && body.id() == record.proposal;

@@ -9,13 +9,16 @@ use std::sync::Arc;
 use igra_tx::{EventKey, Proposal};
 
 use super::{
-    ACCEPTED, ApprovalRecord, COIN, CURSOR, ChainRecord, DEAD, DISPUTED, Family, GAP, LIVE, PARENT,
-    RecordError, Records, Row, STATEMENT, UNSEEN, reading::Stored, rows::live_key,
+    chain::ChainRecord,
+    journal::Journal,
+    keys::{ACCEPTED, COIN, CURSOR, DEAD, DISPUTED, GAP, LIVE, PARENT, STATEMENT, UNSEEN, live_key},
+    open::Records,
+    promise::ApprovalRecord,
+    reading::Stored,
+    row::{Family, RecordError, Row},
 };
-use crate::archive::Journal;
 
 const PAGE: usize = 1_000;
-
 /// Families that only have rows for what is still open, and that are read first.
 const WHOLE: [Family; 3] = [Family::Meta, Family::Volume, Family::Held];
 

@@ -9,16 +9,20 @@ use igra_group::{Digest, MemberIndex};
 use igra_tx::{EventKey, Outpoint, ProposalId, TransactionId};
 
 use super::{
-    ACCEPTED, AUDIT, BIRTH, COIN, COMPARISON, CURSOR, ChainRecord, DEAD, DISPUTED, EPOCH, EQUIVOCATION,
-    Family, GAP, HALT, HALT_ORDERS, INHERITANCE, INTERVENTIONS, KEY_DATE, LOST_HISTORY, PARENT, PAST,
-    PEER_LOG, ParentRecord, QUARANTINE, REFUSALS, RecordError, Records, SOURCE_NAMES, STATEMENT, SUCCESSOR,
-    UNSEEN, VERSION,
+    audit::{AuditEntry, AuditLog},
+    chain::{ChainRecord, ParentRecord},
+    gaps::{Gap, Known},
+    journal::Journal,
+    keys::{
+        ACCEPTED, AUDIT, BIRTH, COIN, COMPARISON, CURSOR, DEAD, DISPUTED, EPOCH, EQUIVOCATION, GAP, HALT,
+        HALT_ORDERS, INHERITANCE, INTERVENTIONS, KEY_DATE, LOST_HISTORY, PARENT, PAST, PEER_LOG, QUARANTINE,
+        REFUSALS, SOURCE_NAMES, STATEMENT, SUCCESSOR, UNSEEN,
+    },
+    open::Records,
+    row::{Family, RecordError, VERSION},
     versions::{PastRecord, Recorded},
 };
-use crate::{
-    BlockId,
-    gaps::{Gap, Known},
-};
+use crate::values::{AuditHead, BlockId};
 
 impl Records {
     /// The same as [`Records::load`], for rows in memory.
@@ -31,7 +35,7 @@ impl Records {
         Self::load(Arc::new(rows))
     }
 
-    pub(super) fn finish(&mut self) -> Result<(), RecordError> {
+    pub(crate) fn finish(&mut self) -> Result<(), RecordError> {
         self.place_gap();
         self.refuse_lost_bodies()?;
         self.refuse_misplaced()
@@ -100,7 +104,7 @@ impl Records {
         self.cursor.and_then(|cursor| cursor.daa_score)
     }
 
-    pub(super) fn take(&mut self, family: Family, key: &[u8], value: &[u8]) -> Result<(), RecordError> {
+    pub(crate) fn take(&mut self, family: Family, key: &[u8], value: &[u8]) -> Result<(), RecordError> {
         let row = Stored { family, key, value };
         match family {
             Family::Meta if key == EPOCH => self.epoch = row.read()?,
@@ -174,7 +178,7 @@ impl Records {
 }
 
 /// One row of the store.
-pub(super) struct Stored<'a> {
+pub(crate) struct Stored<'a> {
     pub family: Family,
     pub key: &'a [u8],
     pub value: &'a [u8],
@@ -187,7 +191,7 @@ pub(crate) fn decode<T: Recorded>(value: &[u8]) -> Option<T> {
 }
 
 impl Stored<'_> {
-    pub(super) fn read<T: Recorded>(&self) -> Result<T, RecordError> {
+    pub(crate) fn read<T: Recorded>(&self) -> Result<T, RecordError> {
         let version = self.value.first().ok_or_else(|| self.damaged())?;
         if *version > VERSION {
             return Err(RecordError::Newer {
@@ -204,7 +208,7 @@ impl Stored<'_> {
     }
 
     /// The key after its first byte.
-    pub(super) fn tail<T: From32>(&self) -> Result<T, RecordError> {
+    pub(crate) fn tail<T: From32>(&self) -> Result<T, RecordError> {
         let tail = self.key.get(1..).ok_or_else(|| self.damaged())?;
         tail.try_into().map(T::from_32).map_err(|_| self.damaged())
     }
@@ -218,7 +222,7 @@ impl Stored<'_> {
     }
 }
 
-pub(super) trait From32 {
+pub(crate) trait From32 {
     fn from_32(bytes: [u8; 32]) -> Self;
 }
 
@@ -233,3 +237,18 @@ macro_rules! from_32 {
 }
 
 from_32!(EventKey, ProposalId, TransactionId);
+
+impl AuditHead {
+    /// The head that a store recorded with the last entry of its log.
+    pub fn recorded(journal: &dyn Journal) -> Self {
+        let log: Option<AuditLog> = journal.get(Family::Meta, AUDIT).and_then(|value| decode(&value));
+        log.unwrap_or_default().head
+    }
+}
+
+impl AuditEntry<'static> {
+    /// Reads a stored entry, whichever version wrote it.
+    pub fn read(value: &[u8]) -> Option<Self> {
+        decode(value)
+    }
+}

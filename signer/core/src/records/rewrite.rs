@@ -1,11 +1,15 @@
 //! Turns records back into the rows that they were read from, for tests.
 
-use super::{Family, Recorded, Records, Row, accepted_key, decode, parent_key, unseen_key};
-use crate::{
-    archive::Journal,
+use super::{
     audit::{AuditLog, Refusals},
-    gaps::{Gaps, coins::Comparison},
-    halt::HaltOrders,
+    gaps::{Comparison, GapList},
+    journal::Journal,
+    keys::{accepted_key, parent_key, unseen_key},
+    open::Records,
+    readiness::HaltOrders,
+    reading::decode,
+    row::{Family, Row},
+    versions::Recorded,
 };
 
 impl Records {
@@ -67,7 +71,7 @@ impl Records {
         rows.extend(events.iter().map(|(key, record)| Row::event(key, record, true)));
         rows.extend(approvals.values().map(Row::approval));
         rows.extend(proposals.iter().map(|(id, body)| Row::proposal(id, body)));
-        rows.extend((*gaps != Gaps::default()).then(|| Row::gaps(gaps)));
+        rows.extend((*gaps != GapList::default()).then(|| Row::gaps(gaps)));
         rows.extend(coins.iter().map(Row::coin));
         rows.extend((*comparison != Comparison::Over).then(|| Row::comparison(*comparison)));
         rows.extend(lost.iter().map(Row::lost_history));

@@ -5,26 +5,23 @@ use igra_group::MemberIndex;
 use igra_tx::{EventKey, Outpoint, Partial, Proposal, ProposalId, Script, TransactionId};
 
 use super::{
-    ACCEPTED, AUDIT, ApprovalRecord, BIRTH, COIN, COMPARISON, CURSOR, CertificateRecord, ChainRecord, Cursor,
-    EPOCH, EQUIVOCATION, EventRecord, Family, GAP, HALT, HALT_ORDERS, INHERITANCE, INTERVENTIONS, KEY_DATE,
-    LIVE, LOST_HISTORY, OutboxRecord, PARENT, PAST, PEER_LOG, ParentRecord, QUARANTINE, REFUSALS, Row,
-    SIGNED, SOURCE_NAMES, STATEMENT, SUCCESSOR, Tombstone, UNSEEN, VERSION, dead_key, disputed_key,
+    audit::{AuditEntry, AuditLog, PeerLog, Refusals},
+    chain::{ChainRecord, Cursor, ParentRecord},
+    event::{Closed, EventRecord, Objection, RefusedEvent, Tombstone},
+    gaps::{Comparison, GapList, KeyDate, LostHistory, Statement},
+    keys::{
+        AUDIT, BIRTH, COMPARISON, CURSOR, EPOCH, EQUIVOCATION, GAP, HALT, HALT_ORDERS, INHERITANCE,
+        INTERVENTIONS, KEY_DATE, LIVE, LOST_HISTORY, PAST, PEER_LOG, QUARANTINE, REFUSALS, SOURCE_NAMES,
+        SUCCESSOR, accepted_key, coin_key, dead_key, disputed_key, live_key, paid_key, parent_key,
+        signed_key, spend_key, statement_key, unseen_key,
+    },
+    policy::{SourceNames, VolumeEntry},
+    promise::{ApprovalRecord, CertificateRecord, Equivocation, OutboxRecord},
+    readiness::{FirstStart, HaltOrders, Past, Quarantine, Succession},
+    row::{Family, Row, encode},
 };
-use crate::{
-    AuditEntry, Equivocation, Halt, Intervention, RefusedEvent,
-    audit::{AuditLog, PeerLog, Refusals},
-    closed::Closed,
-    gaps::{Gaps, coins::Comparison, key_date::KeyDate, unpaid::LostHistory},
-    halt::HaltOrders,
-    policy::names::SourceNames,
-    predecessor::Succession,
-    quarantine::{FirstStart, Past, Quarantine},
-    statements::Statement,
-    void::Objection,
-    volume::VolumeEntry,
-};
+use crate::values::{Halt, Intervention};
 
-/// The rows that the core writes, one function for each kind.
 impl Row {
     pub(crate) fn epoch(epoch: u64) -> Self {
         Self::promise(Family::Meta, EPOCH.to_vec(), &epoch)
@@ -244,7 +241,7 @@ impl Row {
         Self { family: Family::Chain, key: unseen_key(id), value: None, promise: false }
     }
 
-    pub(crate) fn gaps(gaps: &Gaps) -> Self {
+    pub(crate) fn gaps(gaps: &GapList) -> Self {
         Self::promise(Family::Chain, GAP.to_vec(), gaps)
     }
 
@@ -306,59 +303,4 @@ impl Row {
     fn fact(family: Family, key: Vec<u8>, value: &impl BorshSerialize) -> Self {
         Self { family, key, value: Some(encode(value)), promise: false }
     }
-}
-
-/// A value in the present version.
-pub(crate) fn encode(value: &impl BorshSerialize) -> Vec<u8> {
-    let mut bytes = vec![VERSION];
-    borsh::to_writer(&mut bytes, value).expect("a vector takes all bytes");
-    bytes
-}
-
-pub(super) fn live_key(family: Family, key: &[u8]) -> Vec<u8> {
-    let place = Family::ALL.iter().position(|other| *other == family).expect("all families are in the list");
-    [&[place as u8], key].concat()
-}
-
-pub(crate) fn accepted_key(id: &TransactionId) -> Vec<u8> {
-    prefixed(ACCEPTED, id.as_bytes())
-}
-
-pub(crate) fn unseen_key(id: &TransactionId) -> Vec<u8> {
-    prefixed(UNSEEN, id.as_bytes())
-}
-
-pub(crate) fn parent_key(id: &TransactionId) -> Vec<u8> {
-    prefixed(PARENT, id.as_bytes())
-}
-
-pub(crate) fn signed_key(id: &TransactionId) -> Vec<u8> {
-    prefixed(SIGNED, id.as_bytes())
-}
-
-pub(crate) fn spend_key(outpoint: &Outpoint) -> Vec<u8> {
-    [outpoint.transaction.as_bytes().as_slice(), &outpoint.index.to_be_bytes()].concat()
-}
-
-/// The key begins with the DAA score at which the payment was accepted, so that the oldest one comes first.
-pub(crate) fn paid_key(accepted: u64, event: &EventKey) -> Vec<u8> {
-    [accepted.to_be_bytes().as_slice(), event.as_bytes()].concat()
-}
-
-pub(crate) fn paid_place(key: &[u8]) -> (u64, EventKey) {
-    let (accepted, event) = key.split_first_chunk().expect("the key of a payment begins with its DAA score");
-    let event = event.try_into().expect("the key of a payment ends with its event");
-    (u64::from_be_bytes(*accepted), EventKey::from_bytes(event))
-}
-
-fn coin_key(coin: &Outpoint) -> Vec<u8> {
-    [vec![COIN], spend_key(coin)].concat()
-}
-
-fn statement_key(event: &EventKey, from: MemberIndex) -> Vec<u8> {
-    [prefixed(STATEMENT, event.as_bytes()), vec![from.0]].concat()
-}
-
-pub(super) fn prefixed(prefix: u8, key: &[u8; 32]) -> Vec<u8> {
-    [&[prefix], key.as_slice()].concat()
 }

@@ -1,15 +1,19 @@
 //! Reads single records, for tools that look at a store without running its signer.
 
-use igra_tx::{EventKey, Partial, Proposal, ProposalId, TransactionId};
+use igra_tx::{Partial, Proposal, ProposalId, TransactionId};
 
 use super::{
-    ACCEPTED, ApprovalRecord, DEAD, DISPUTED, EventRecord, Family, LIVE, OutboxRecord, PAST, RecordError,
-    Records, SIGNED, Tombstone,
+    audit::AuditEntry,
+    event::{Closed, EventRecord, RefusedEvent, Tombstone},
+    journal::Journal,
+    keys::{LIVE, PAST, SIGNED, live_key},
+    open::Records,
+    policy::VolumeEntry,
+    promise::{ApprovalRecord, OutboxRecord},
     reading::Stored,
-    rows::{live_key, prefixed},
+    row::{Family, RecordError},
     versions::{PastRecord, Recorded},
 };
-use crate::{AuditEntry, RefusedEvent, archive::Journal, closed::Closed, volume::VolumeEntry};
 
 /// Reads the value of a row. Any value that does not have the right form is an error.
 pub(crate) fn read_all<T: Recorded>(family: Family, key: &[u8], value: &[u8]) -> Result<T, RecordError> {
@@ -93,22 +97,6 @@ pub(crate) fn check_row(
         | Family::Chain
         | Family::Held => Records::default().take(family, key, value),
     }
-}
-
-/// The transaction that a row of the chain family is about, if it is about an accepted one.
-pub(crate) fn accepted_id(key: &[u8]) -> Option<TransactionId> {
-    let (kind, id) = key.split_first()?;
-    (*kind == ACCEPTED).then(|| id.try_into().ok().map(TransactionId::from_bytes))?
-}
-
-/// The key of the record that a proposal is dead.
-pub(crate) fn dead_key(id: &ProposalId) -> Vec<u8> {
-    prefixed(DEAD, id.as_bytes())
-}
-
-/// The key of the record that an event is disputed.
-pub(crate) fn disputed_key(event: &EventKey) -> Vec<u8> {
-    prefixed(DISPUTED, event.as_bytes())
 }
 
 /// Whether the store has the `live` family, which names the rows that a start reads.

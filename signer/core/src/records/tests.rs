@@ -1,10 +1,13 @@
 //! Tests that rows read back as the records that were written.
 
 use super::*;
+use crate::values::{BlockId, UnixSeconds};
 use crate::{
-    gaps::{Gap, Known},
-    test_kit::event,
+    records::{Gap, Known},
+    tests::kit::event,
 };
+use igra_group::ConfigDigest;
+use igra_tx::ProposalId;
 use proptest::prelude::*;
 
 fn stored(row: Row) -> (Family, Vec<u8>, Vec<u8>) {

@@ -9,23 +9,16 @@ use igra_tx::{
 };
 
 use super::{
-    ApprovalRecord, CertificateRecord, ChainRecord, Cursor, EventRecord, OutboxRecord, ParentRecord,
-    Tombstone,
+    audit::{AuditEntry, AuditFact, AuditLog, PeerLog, Refusals},
+    chain::{ChainRecord, Cursor, ParentRecord},
+    event::{Closed, EventRecord, Objection, RefusedEvent, Tombstone},
+    gaps::{Comparison, Gap, GapList, KeyDate, Known, LostHistory, Statement},
+    policy::{SourceNames, VolumeEntry},
+    promise::{ApprovalRecord, CertificateRecord, Equivocation, OutboxRecord},
+    readiness::{FirstStart, HaltOrders, Past, Quarantine, Succession, Word},
 };
-use crate::{
-    AuditEntry, AuditFact, BlockId, Denial, DenialCode, Equivocation, Halt, Intervention, RefusedEvent,
-    UnixSeconds,
-    audit::{AuditLog, PeerLog, Refusals},
-    closed::Closed,
-    gaps::{Gap, Gaps, Known, coins::Comparison, key_date::KeyDate, unpaid::LostHistory},
-    halt::HaltOrders,
-    policy::names::SourceNames,
-    policy::{EMPTY_SINCE_8, EMPTY_SINCE_9},
-    predecessor::{Succession, Word},
-    quarantine::{FirstStart, Past, Quarantine},
-    statements::Statement,
-    void::Objection,
-    volume::VolumeEntry,
+use crate::values::{
+    BlockId, Denial, DenialCode, EMPTY_SINCE_8, EMPTY_SINCE_9, Halt, Intervention, UnixSeconds,
 };
 
 /// A value that some version of this program recorded.
@@ -37,32 +30,59 @@ pub(crate) trait Recorded: BorshDeserialize {
 }
 
 impl Recorded for u64 {}
+
 impl Recorded for Halt {}
+
 impl Recorded for HaltOrders {}
+
 impl Recorded for Quarantine {}
+
 impl Recorded for FirstStart {}
+
 impl Recorded for Vec<Intervention> {}
+
 impl Recorded for Vec<Equivocation> {}
+
 impl Recorded for TransactionId {}
+
 impl Recorded for ProposalId {}
+
 impl Recorded for Partial {}
+
 impl Recorded for Proposal {}
+
 impl Recorded for Outpoint {}
+
 impl Recorded for Comparison {}
+
 impl Recorded for LostHistory {}
+
 impl Recorded for SourceNames {}
+
 impl Recorded for KeyDate {}
+
 impl Recorded for ApprovalRecord {}
+
 impl Recorded for CertificateRecord {}
+
 impl Recorded for OutboxRecord {}
+
 impl Recorded for Statement {}
+
 impl Recorded for ParentRecord {}
+
 impl Recorded for VolumeEntry {}
+
 impl Recorded for Objection {}
+
 impl Recorded for Script {}
+
 impl Recorded for RefusedEvent {}
+
 impl Recorded for AuditLog {}
+
 impl Recorded for Refusals {}
+
 impl Recorded for PeerLog {}
 
 /// Up to version 9, the record had no deadline. It gets that of the policy at the next start.
@@ -98,7 +118,7 @@ impl Recorded for ChainRecord {
 }
 
 /// Up to version 2, this record also said that there is a gap, but not where. Another record had the place.
-pub(super) struct PastRecord {
+pub(crate) struct PastRecord {
     pub past: Past,
     pub gap: bool,
 }
@@ -208,7 +228,7 @@ impl Recorded for Closed {
     }
 }
 
-impl Recorded for Gaps {
+impl Recorded for GapList {
     fn read_version(version: u8, bytes: &[u8]) -> Option<Self> {
         if version > 2 {
             return borsh::from_slice(bytes).ok();
@@ -229,7 +249,7 @@ impl Recorded for Cursor {
 
 /// Version 1 only recorded transactions that spent a coin of the group, and not what they paid the group.
 #[derive(BorshSerialize, BorshDeserialize)]
-pub(super) struct ChainRecordV1 {
+pub(crate) struct ChainRecordV1 {
     pub block: BlockId,
     pub daa_score: u64,
     pub spends: Vec<Outpoint>,
@@ -257,7 +277,7 @@ impl ChainRecordV1 {
 
 /// Up to version 3, groups had no predecessor.
 #[derive(BorshSerialize, BorshDeserialize)]
-pub(super) struct ChainRecordV2 {
+pub(crate) struct ChainRecordV2 {
     pub block: BlockId,
     pub daa_score: u64,
     pub spends: Vec<Outpoint>,

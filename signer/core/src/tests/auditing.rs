@@ -197,7 +197,7 @@ fn rewrite_log(signer: &mut Signer) {
     }
     // He also pretends that the loss is known already.
     let Row { family, key, value, .. } =
-        Row::audit_log(&crate::audit::AuditLog { head, lost: head.number, ..Default::default() });
+        Row::audit_log(&crate::records::AuditLog { head, lost: head.number, ..Default::default() });
     signer.rows.insert((family, key), value.unwrap());
 }
 
@@ -252,7 +252,7 @@ fn a_member_that_is_shown_a_newer_entry_than_it_has_writes_down_that_its_log_was
     // Somebody who cuts the log hides the cut in the record of its end as well.
     whole.remove(&cut);
     let shorter = AuditHead { number: head.number - 1, ..head };
-    let log = crate::audit::AuditLog { head: shorter, ..Default::default() };
+    let log = crate::records::AuditLog { head: shorter, ..Default::default() };
     let Row { family, key, value, .. } = Row::audit_log(&log);
     whole.insert((family, key), value.unwrap());
     signer.rows = whole;

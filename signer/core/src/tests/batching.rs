@@ -208,7 +208,7 @@ fn an_event_that_too_many_members_refuse_by_name_goes_alone() {
         signer.hear(member, &Message::Refuse(refuse));
     }
     let fresh: Vec<EventKey> = (1..=3).map(|id| key(&event(id))).collect();
-    let mut sizes: Vec<usize> = signer.coordinator.batches(fresh).iter().map(Vec::len).collect();
+    let mut sizes: Vec<usize> = signer.coordinator.facts().batches(fresh).iter().map(Vec::len).collect();
     sizes.sort_unstable();
     assert_eq!(sizes, [1, 2]);
 }

@@ -3,7 +3,7 @@
 use igra_tx::{FeeLimits, ProposalKind};
 
 use super::*;
-use crate::test_kit::{HOP_MS, Trio};
+use crate::tests::kit::{HOP_MS, Trio};
 
 const KAS: u64 = 100_000_000;
 /// A view for the proposal that was refused, one for a proposer that is down, and the time for a block.
@@ -74,9 +74,8 @@ fn the_void_of_a_contradicted_event_leaves_its_coin_to_the_payments_that_are_bou
     trio.run(PATIENCE_MS);
 
     let payment = *trio.of_kind(ProposalKind::Pay).last().unwrap();
-    let proposals = &trio.members[0].coordinator.proposals;
-    let (_, refused) =
-        proposals.naming(&contradicted).find(|(_, tracked)| tracked.events.len() == 3).unwrap();
+    let facts = trio.members[0].coordinator.facts();
+    let refused = facts.naming(&contradicted).find(|tracked| tracked.events().len() == 3).unwrap();
     assert!(payment.shares_input_with(refused.body.as_ref().unwrap()), "the proposer can approve it too");
     assert_eq!(trio.of_kind(ProposalKind::Void).len(), 0);
     assert_eq!([2, 3].map(|id| trio.paid_at(&key(&event(id))).is_some()), [true, true]);

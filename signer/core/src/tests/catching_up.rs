@@ -106,7 +106,7 @@ fn a_relayed_approval_of_an_earlier_epoch_still_counts() {
         sequence: 1,
         kind: MessageKind::Status,
     };
-    signer.take(Input::Received(crate::test_kit::sign_as(
+    signer.take(Input::Received(crate::tests::kit::sign_as(
         &header,
         &Message::Status(Status { view: 0 }).encode(),
     )));

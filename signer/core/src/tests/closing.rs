@@ -19,7 +19,8 @@ fn pass(signer: &mut Signer) -> Step {
 }
 
 fn is_closed(signer: &Signer, event: &VerifiedEvent) -> bool {
-    !signer.coordinator.sessions.contains_key(&key(event)) && signer.coordinator.closed(&key(event)).is_some()
+    !signer.coordinator.events.sessions.contains_key(&key(event))
+        && signer.coordinator.archive.closed(&key(event)).is_some()
 }
 
 fn announces(signer: &mut Signer, event: &VerifiedEvent) -> Step {
@@ -44,16 +45,16 @@ fn of_an_expired_event_that_nobody_approved_only_a_note_is_left_and_it_is_still_
     let (mut signer, event) = expired();
     assert!(is_closed(&signer, &event));
     assert_eq!(
-        signer.coordinator.waiting.len()
-            + signer.coordinator.sessions.len()
-            + signer.coordinator.proposals.iter().count(),
+        signer.coordinator.events.waiting.len()
+            + signer.coordinator.events.sessions.len()
+            + signer.coordinator.proposals.by_id.len(),
         0
     );
     signer.restart();
     assert!(is_closed(&signer, &event));
     assert_eq!(state(&signer, &event), SessionState::Expired);
     assert_eq!(signer.coordinator.sessions(None, 10).len(), 1);
-    assert!(signer.coordinator.tombstones_after(None, 1).is_empty(), "others may have approved it");
+    assert!(signer.coordinator.archive.tombstones_after(None, 1).is_empty(), "others may have approved it");
 }
 
 #[test]
@@ -82,7 +83,7 @@ fn a_cancelled_event_stays_cancelled_when_it_is_opened_again() {
     signer.restart();
     let session = signer.coordinator.session(&key(&event)).unwrap();
     assert_eq!(session.denial.unwrap().code, DenialCode::Cancelled);
-    assert!(signer.coordinator.closed(&key(&event)).is_none());
+    assert!(signer.coordinator.archive.closed(&key(&event)).is_none());
 }
 
 #[test]
@@ -98,26 +99,26 @@ fn a_closed_event_is_opened_by_a_digest_only_if_it_shows_an_approval_of_it() {
     signer.hear(0, &approve(&signer, 0, 1, &proposal_from(&signer, &event, 20)));
     pass(&mut signer);
 
-    assert!(signer.coordinator.sessions.contains_key(&key(&event)), "an approval binds");
-    assert_eq!(signer.coordinator.void_reason(&key(&event)), Some(crate::VoidReason::DeadlinePassed));
+    assert!(signer.coordinator.events.sessions.contains_key(&key(&event)), "an approval binds");
+    assert_eq!(signer.coordinator.facts().void_reason(&key(&event)), Some(crate::VoidReason::DeadlinePassed));
 }
 
 #[test]
 fn an_event_is_not_closed_if_it_is_approved_or_in_the_chain_or_before_its_deadline() {
     let (mut own, event, _) = approved(Q3);
     pass(&mut own);
-    assert!(own.coordinator.sessions.contains_key(&key(&event)));
+    assert!(own.coordinator.events.sessions.contains_key(&key(&event)));
 
     let (mut accepted, event) = approver(Q3);
     accepted.accept(1, 90, 100, &[&proposal_from(&accepted, &event, 10)]);
     pass(&mut accepted);
-    assert!(accepted.coordinator.knows(&key(&event)) && !is_closed(&accepted, &event));
+    assert!(accepted.coordinator.events.knows(&key(&event)) && !is_closed(&accepted, &event));
 
     let (mut early, event) = approver(Q3);
     early.take(Input::Policy(Policy { amount_max: Some(Sompi(1)), ..policy() }));
     early.after(61_000);
     assert_eq!(state(&early, &event), SessionState::Denied);
-    assert!(early.coordinator.sessions.contains_key(&key(&event)), "the policy may change");
+    assert!(early.coordinator.events.sessions.contains_key(&key(&event)), "the policy may change");
 }
 
 #[test]
@@ -133,7 +134,7 @@ fn an_event_whose_approved_proposals_are_all_dead_is_closed_like_one_that_nobody
     pass(&mut signer);
     for _ in 0..2 {
         assert!(is_closed(&signer, &event));
-        assert_eq!(signer.coordinator.proposals.iter().count(), 0);
+        assert_eq!(signer.coordinator.proposals.by_id.len(), 0);
         signer.restart();
     }
     assert_eq!(state(&signer, &event), SessionState::Expired);
@@ -185,7 +186,7 @@ fn an_expired_event_stays_expired_however_many_close_after_it() {
     }
     pass(&mut signer);
     (0..10_010).for_each(|_| drop(signer.after(1)));
-    assert_eq!(signer.coordinator.sessions.len(), 0);
+    assert_eq!(signer.coordinator.events.sessions.len(), 0);
     let Intake::Denied(denial) = signer.coordinator.intake(&event, signer.now) else { panic!("it is new") };
     assert_eq!(denial.code, DenialCode::DeadlinePassed);
 }
@@ -236,7 +237,7 @@ fn a_signer_with_a_new_store_learns_which_events_were_cancelled_or_expired() {
     assert_eq!([2, 3].map(denied), [Some(DenialCode::DeadlinePassed); 2]);
     assert_eq!(denied(4), Some(DenialCode::Cancelled));
     assert_eq!(new.coordinator.intake(&event(5), new.now), Intake::New);
-    assert!(new.coordinator.tombstones_after(None, 9).is_empty(), "nothing of it has ended");
+    assert!(new.coordinator.archive.tombstones_after(None, 9).is_empty(), "nothing of it has ended");
 }
 
 /// A signer with an event whose evidence was refused later, and whose deadline has passed.
@@ -252,15 +253,15 @@ fn unproven() -> (Signer, VerifiedEvent) {
 #[test]
 fn an_event_whose_evidence_is_refused_is_closed_and_can_still_be_voided_if_a_member_approved_it() {
     let (mut signer, event) = unproven();
-    assert!(!signer.coordinator.sessions.contains_key(&key(&event)));
+    assert!(!signer.coordinator.events.sessions.contains_key(&key(&event)));
     signer.restart();
-    assert_eq!(signer.coordinator.sessions.len(), 0);
+    assert_eq!(signer.coordinator.events.sessions.len(), 0);
 
     tells_of(&mut signer, &event, 0b1);
-    assert_eq!(signer.coordinator.void_reason(&key(&event)), Some(crate::VoidReason::DeadlinePassed));
+    assert_eq!(signer.coordinator.facts().void_reason(&key(&event)), Some(crate::VoidReason::DeadlinePassed));
     signer.hear(0, &approve(&signer, 0, 1, &proposal_from(&signer, &event, 20)));
     pass(&mut signer);
-    assert!(signer.coordinator.sessions.contains_key(&key(&event)), "an approval binds");
+    assert!(signer.coordinator.events.sessions.contains_key(&key(&event)), "an approval binds");
     signer.restart();
     assert_eq!(signer.coordinator.session(&key(&event)).unwrap().denial.unwrap().code, DenialCode::Unproven);
 }
@@ -280,7 +281,7 @@ fn a_member_that_names_many_closed_events_as_approved_cannot_keep_another_one_cl
     others.iter().for_each(|event| drop(signer.take(Input::Event(event.clone()))));
     pass(&mut signer);
     (0..1_010).for_each(|_| drop(signer.after(1)));
-    assert_eq!(signer.coordinator.sessions.len(), 0);
+    assert_eq!(signer.coordinator.events.sessions.len(), 0);
     others.iter().for_each(|event| drop(member_tells_of(0, &mut signer, event, 0b1)));
 
     member_tells_of(2, &mut signer, &event, 0b100);

@@ -29,11 +29,14 @@ fn an_event_with_a_different_payment_at_each_member_is_voided() {
     let mut signer = Signer::new(0, Q2);
     let mine = signer.take_and_sign(Input::Event(event(1))).proposals().remove(0);
     hears_of(&mut signer, 1, &told_elsewhere(1));
-    assert!(!signer.coordinator.is_split(&key(&event(1))), "the third member may hold either payment");
+    assert!(
+        !signer.coordinator.facts().is_split(&key(&event(1))),
+        "the third member may hold either payment"
+    );
 
     let step = hears_of(&mut signer, 2, &told_elsewhere(2));
 
-    assert!(signer.coordinator.is_split(&key(&event(1))));
+    assert!(signer.coordinator.facts().is_split(&key(&event(1))));
     // The signer is the proposer once in a round of views.
     let voids: Vec<Proposal> = (0..4).flat_map(|_| signer.after(10_000).proposals()).collect();
     assert_eq!(voids.first().map(|void| void.kind), Some(ProposalKind::Void), "{step:?}");
@@ -59,8 +62,8 @@ fn a_payment_that_a_quorum_holds_is_paid_whatever_the_others_were_told() {
     hears_of(&mut signer, 1, &told_elsewhere(1));
     let step = signer.hear(2, &announced(&event(1)));
     assert_eq!(step.ignored(), Some(Ignored::KnownEvent));
-    assert!(!signer.coordinator.is_split(&key(&event(1))));
-    assert_eq!(signer.coordinator.void_reason(&key(&event(1))), None);
+    assert!(!signer.coordinator.facts().is_split(&key(&event(1))));
+    assert_eq!(signer.coordinator.facts().void_reason(&key(&event(1))), None);
 }
 
 #[test]
@@ -72,7 +75,7 @@ fn a_member_that_shows_another_payment_is_shown_this_signers_payment_once_in_a_w
     assert_eq!(asked(hears_of(&mut signer, 0, &told_elsewhere(1))), 1);
     assert_eq!(asked(hears_of(&mut signer, 0, &told_elsewhere(1))), 0);
     // The other member may have restarted since, so it is shown the payment again.
-    signer.after(crate::test_kit::TIMING.catch_up.0);
+    signer.after(crate::tests::kit::TIMING.catch_up.0);
     assert_eq!(asked(hears_of(&mut signer, 0, &told_elsewhere(1))), 1);
 }
 

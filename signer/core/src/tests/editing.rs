@@ -61,7 +61,7 @@ fn a_longer_deadline_revives_a_bridges_message_because_it_has_no_second_id() {
 #[test]
 fn a_renamed_source_voids_nothing_before_the_deadline_so_the_edit_can_be_undone() {
     let (mut signer, event, _) = approved(Q3);
-    let reason = |signer: &Signer| signer.coordinator.void_reason(&key(&event));
+    let reason = |signer: &Signer| signer.coordinator.facts().void_reason(&key(&event));
 
     signer.take(Input::Policy(with_source("renamed", 1_000)));
     assert_eq!(reason(&signer), None);
@@ -70,7 +70,7 @@ fn a_renamed_source_voids_nothing_before_the_deadline_so_the_edit_can_be_undone(
     signer.take(Input::Policy(policy()));
     assert_eq!(reason(&signer), None, "the verifier has not answered yet");
     signer.take(Input::Verified { from: signer.me, event: event.clone() });
-    assert_eq!(signer.coordinator.verdict_on(&key(&event)), Some(crate::Verdict::Allow));
+    assert_eq!(signer.coordinator.facts().verdict_on(&key(&event)), Some(crate::Verdict::Allow));
 
     signer.take(Input::Policy(with_source("renamed", 1_000)));
     signer.now.utc.0 += 1_001;

@@ -118,14 +118,14 @@ fn attempts(step: &crate::Step) -> Vec<(igra_tx::TransactionId, bool)> {
 fn of_two_transactions_that_spend_the_same_coin_only_the_one_with_the_higher_fee_is_submitted() {
     let (mut signer, low, high, _) = raised();
     assert_eq!(attempts(&signer.after(20_000)), [(high.transaction_id(), true)]);
-    assert!(signer.coordinator.outbox.contains_key(&low.transaction_id()), "it stays known");
+    assert!(signer.coordinator.outbox.contains(&low.transaction_id()), "it stays known");
     assert_eq!(signer.coordinator.session(&high.events[0]).unwrap().transaction, Some(high.transaction_id()));
 
     signer.take(Input::Submitted { transaction: high.transaction_id(), outcome: SubmitOutcome::InMempool });
     assert_eq!(attempts(&signer.after(20_000)), [(high.transaction_id(), false)], "it is in the mempool");
 
     signer.accept(1, 200, 230, &[&low]);
-    assert!(signer.coordinator.outbox.is_empty(), "the chain took the other one");
+    assert!(signer.coordinator.outbox.by_id.is_empty(), "the chain took the other one");
 }
 
 #[test]
@@ -152,14 +152,14 @@ fn an_attempt_that_conflicts_with_a_lower_fee_is_followed_by_a_replacement() {
 fn an_accepted_payment_does_not_end_the_view() {
     let (mut signer, event) = approver(Q2);
     let proposal = proposal_from(&signer, &event, 10);
-    assert!(signer.coordinator.views.waiting.is_some());
+    assert!(signer.coordinator.turns.views.waiting.is_some());
     signer.accept(1, 200, 205, &[&proposal]);
-    assert_eq!(signer.coordinator.views.waiting, None);
+    assert_eq!(signer.coordinator.turns.views.waiting, None);
     let view = signer.coordinator.view().view;
     signer.after(30_000);
     assert_eq!(signer.coordinator.view().view, view);
     signer.reorganise(1, 206);
-    assert!(signer.coordinator.views.waiting.is_some(), "and waits again when it is taken back");
+    assert!(signer.coordinator.turns.views.waiting.is_some(), "and waits again when it is taken back");
 }
 
 #[test]
@@ -174,9 +174,9 @@ fn a_payment_in_the_chain_counts_in_volumes_even_if_the_signers_own_promise_is_d
     assert!(step.effects.iter().any(is_dead), "{step:?}");
     let volume = Volume { window: VolumeWindow::UtcDay, limit: Sompi(1), scope: VolumeScope::Group };
     signer.take(Input::Policy(Policy { volumes: vec![volume], ..policy() }));
-    assert!(signer.coordinator.volumes.get(&key(&first)).is_some());
+    assert!(signer.coordinator.policy.volumes.get(&key(&first)).is_some());
     signer.reorganise(2, 136);
-    assert!(signer.coordinator.volumes.get(&key(&first)).is_none());
+    assert!(signer.coordinator.policy.volumes.get(&key(&first)).is_none());
 }
 
 #[test]

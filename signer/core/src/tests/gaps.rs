@@ -4,11 +4,10 @@ use igra_tx::{ProposalKind, TransactionId};
 
 use super::*;
 use crate::{
-    AuditEntry, AuditFact, Incomplete, Intervention, InterventionKind, Step, StoreWarnings,
-    gaps::{Gap, Gaps, Known},
+    AuditEntry, AuditFact, Incomplete, Intervention, InterventionKind, Missing, Step, StoreWarnings,
     messages::{AskHistory, EndedEvent, History},
-    sweep::Missing,
-    test_kit::{TIMING, ended_there},
+    records::{Gap, GapList, Known},
+    tests::kit::{TIMING, ended_there},
 };
 
 const PAID: TransactionId = TransactionId::from_bytes([88; 32]);
@@ -61,7 +60,7 @@ fn tells(signer: &mut Signer, from: u8, ended: Vec<EndedEvent>) -> Step {
 }
 
 fn is_open(signer: &Signer) -> bool {
-    signer.coordinator.gaps.open().is_some()
+    signer.coordinator.gaps.list.open().is_some()
 }
 
 fn histories_asked(step: &Step) -> Vec<(To, AskHistory)> {
@@ -93,14 +92,14 @@ fn a_gap_reaches_from_the_last_final_point_to_the_beginning_of_the_nodes_memory(
         ..tip_at(HERE)
     };
     signer.take(Input::Chain(begins.clone()));
-    assert_eq!(signer.coordinator.gaps, Gaps(vec![Gap { from: 170, to: 5_000, known: Known::Not }]));
+    assert_eq!(signer.coordinator.gaps.list, GapList(vec![Gap { from: 170, to: 5_000, known: Known::Not }]));
 
     let mut signer = Signer::new(1, Q3);
     signer.take(Input::Chain(tip_at(6_000)));
     signer.take(Input::Chain(begins));
     assert_eq!(
-        signer.coordinator.gaps,
-        Gaps::default(),
+        signer.coordinator.gaps.list,
+        GapList::default(),
         "the node's memory begins before what was final here"
     );
 }
@@ -154,8 +153,11 @@ fn an_event_that_fewer_than_f_and_one_members_name_is_refused_for_ever_and_never
     assert_eq!(signer.hear(0, &propose(0, &proposal)).refusals(), [RefusalCode::Policy]);
     // The event cannot be voided either: it may have been paid.
     signer.take(Input::Cancel { event: key(&event(1)), by: "an administrator".to_owned() });
-    let refused =
-        signer.coordinator.judge_purpose(&Proposal { kind: ProposalKind::Void, ..proposal }).unwrap_err();
+    let refused = signer
+        .coordinator
+        .facts()
+        .judge_purpose(&Proposal { kind: ProposalKind::Void, ..proposal })
+        .unwrap_err();
     assert_eq!((refused.code, refused.detail.as_str()), (RefusalCode::Policy, "disputed"));
 }
 
@@ -166,9 +168,9 @@ fn an_event_is_not_disputed_any_more_once_the_chain_shows_it() {
     tells(&mut signer, 2, Vec::new());
     let proposal = proposal_from(&signer, &event(1), 10);
     signer.accept(1, HERE + 1, HERE + 40, &[&proposal]);
-    assert!(signer.coordinator.disputed.is_empty());
+    assert!(signer.coordinator.events.disputed.is_empty());
     signer.restart();
-    assert!(signer.coordinator.disputed.is_empty());
+    assert!(signer.coordinator.events.disputed.is_empty());
     assert_eq!(state(&signer, &event(1)), SessionState::Paid);
 }
 
@@ -189,17 +191,17 @@ fn one_member_that_says_the_group_has_moved_keeps_the_gap_open_and_two_end_payme
     let moved = || Message::History(History { moved: true, ..history(asked(), Vec::new()) });
     signer.hear(0, &moved());
     tells(&mut signer, 2, Vec::new());
-    assert!(is_open(&signer) && !signer.coordinator.past.moved);
+    assert!(is_open(&signer) && !signer.coordinator.readiness.past.moved);
     // The other member was behind. When it is asked again after a while, it says so too.
     (0..14).for_each(|_| drop(signer.after(TIMING.catch_up.0)));
     signer.hear(0, &moved());
     signer.hear(2, &moved());
-    assert!(!is_open(&signer) && signer.coordinator.past.moved);
+    assert!(!is_open(&signer) && signer.coordinator.readiness.past.moved);
 
     let mut signer = forgetful();
     signer.hear(0, &moved());
     signer.hear(2, &moved());
-    assert!(!is_open(&signer) && signer.coordinator.past.moved);
+    assert!(!is_open(&signer) && signer.coordinator.readiness.past.moved);
 }
 
 #[test]
@@ -216,11 +218,11 @@ fn a_history_comes_in_pages_and_a_page_that_was_not_asked_for_is_ignored() {
     let middle = Some(all[3].event);
     signer.hear(2, &Message::History(page(None, None)));
     assert!(
-        signer.coordinator.tombstones_after(None, 100).is_empty(),
+        signer.coordinator.archive.tombstones_after(None, 100).is_empty(),
         "one member alone may leave something out"
     );
     let step = signer.hear(0, &Message::History(page(None, middle)));
-    assert_eq!(signer.coordinator.tombstones_after(None, 100).len(), 4, "both have told so much");
+    assert_eq!(signer.coordinator.archive.tombstones_after(None, 100).len(), 4, "both have told so much");
     let next = AskHistory { after: middle, ..asked() };
     assert_eq!(histories_asked(&step), [(To::Member(MemberIndex(0)), next)]);
     let early = EndedEvent { daa_score: 100, ..all[7] };
@@ -236,7 +238,7 @@ fn a_history_comes_in_pages_and_a_page_that_was_not_asked_for_is_ignored() {
         assert_eq!(signer.hear(0, &Message::History(page)).ignored(), Some(Ignored::NotAsked));
     }
     signer.hear(0, &Message::History(page(middle, None)));
-    assert_eq!((is_open(&signer), signer.coordinator.tombstones_after(None, 100).len()), (false, 8));
+    assert_eq!((is_open(&signer), signer.coordinator.archive.tombstones_after(None, 100).len()), (false, 8));
 }
 
 /// Events in the order of their keys.
@@ -267,7 +269,7 @@ fn a_gap_is_closed_however_many_events_ended_in_it() {
     }
     assert!(!is_open(&signer));
     let last = ended_in_order(PAGES * PAGE - 1..PAGES * PAGE)[0].event;
-    assert!(signer.coordinator.has_ended(&last) && signer.coordinator.disputed.is_empty());
+    assert!(signer.coordinator.archive.has_ended(&last) && signer.coordinator.events.disputed.is_empty());
 }
 
 #[test]
@@ -303,7 +305,7 @@ fn a_restart_in_the_middle_of_a_history_begins_it_again() {
     for from in [0, 2] {
         signer.hear(from, &page(None, middle, &all[..5]));
     }
-    assert!(signer.coordinator.has_ended(&all[4].event));
+    assert!(signer.coordinator.archive.has_ended(&all[4].event));
 
     signer.restart();
     for other in [0, 2] {
@@ -314,12 +316,12 @@ fn a_restart_in_the_middle_of_a_history_begins_it_again() {
     assert!(is_open(&signer), "the events that are left are not known");
     let steps = [0, 2].map(|from| signer.hear(from, &page(None, None, &all)));
     assert!(steps.iter().all(|step| step.alarms.is_empty()), "{steps:?}");
-    assert_eq!((is_open(&signer), signer.coordinator.tombstones_after(None, 100).len()), (false, 10));
+    assert_eq!((is_open(&signer), signer.coordinator.archive.tombstones_after(None, 100).len()), (false, 10));
 }
 
 #[test]
 fn a_member_that_tells_little_at_a_time_or_makes_events_up_does_not_hold_up_the_others() {
-    let mut signer = Signer::of(crate::test_kit::group(5, 3, Some(4)), 1, policy());
+    let mut signer = Signer::of(crate::tests::kit::group(5, 3, Some(4)), 1, policy());
     signer.restart_alone(StoreWarnings { backup: true, other_volume: false });
     for other in [0, 2, 3, 4] {
         signer.take(Input::PeerUp(MemberIndex(other)));
@@ -328,7 +330,7 @@ fn a_member_that_tells_little_at_a_time_or_makes_events_up_does_not_hold_up_the_
     }
     let begins = ChainUpdate { gapless: false, since_birthday: false, restarted: true, ..tip_at(HERE) };
     signer.take(Input::Chain(begins));
-    let gap = signer.coordinator.gaps.open().unwrap();
+    let gap = signer.coordinator.gaps.list.open().unwrap();
     let asked = AskHistory { from: gap.from, to: gap.to, after: None };
     let all = ended_in_order(0..10);
     let invented = EndedEvent { transaction: TransactionId::from_bytes([1; 32]), ..all[0] };
@@ -337,8 +339,8 @@ fn a_member_that_tells_little_at_a_time_or_makes_events_up_does_not_hold_up_the_
     for other in [2, 3, 4] {
         signer.hear(other, &Message::History(history(asked, all.clone())));
     }
-    assert_eq!((is_open(&signer), signer.coordinator.tombstones_after(None, 100).len()), (false, 10));
-    assert!(signer.coordinator.disputed.is_empty(), "what has ended is not in doubt");
+    assert_eq!((is_open(&signer), signer.coordinator.archive.tombstones_after(None, 100).len()), (false, 10));
+    assert!(signer.coordinator.events.disputed.is_empty(), "what has ended is not in doubt");
 }
 
 #[test]
@@ -413,7 +415,7 @@ fn a_member_that_followed_the_chain_tells_one_that_forgot_until_the_gap_is_close
         carry(&knows, &mut forgot, &answer);
     }
 
-    assert!(!is_open(&forgot), "{:?}", forgot.coordinator.gaps);
+    assert!(!is_open(&forgot), "{:?}", forgot.coordinator.gaps.list);
     assert_eq!([1, 2].map(|id| state(&forgot, &event(id))), [SessionState::Paid; 2]);
 }
 
@@ -450,7 +452,7 @@ fn a_member_that_an_administrator_released_still_asks_what_ended_in_its_gap() {
     let mut signer = forgetful();
     signer.take(Input::ReleaseQuarantine { reason: "released".to_owned() });
     assert!(!is_open(&signer), "released, it does not wait for its history");
-    assert!(signer.coordinator.gaps.contains(500), "but it tells nobody of it");
+    assert!(signer.coordinator.gaps.list.contains(500), "but it tells nobody of it");
     let to = |member| (To::Member(MemberIndex(member)), asked());
     assert_eq!(histories_asked(&signer.after(TIMING.catch_up.0)), [to(0), to(2)]);
 }
@@ -458,7 +460,7 @@ fn a_member_that_an_administrator_released_still_asks_what_ended_in_its_gap() {
 #[test]
 fn a_member_that_was_away_learns_what_ended_meanwhile_and_can_tell_the_whole_history_again() {
     let mut signer = away();
-    assert!(signer.coordinator.quarantine.is_none());
+    assert!(signer.coordinator.readiness.quarantine.is_none());
     assert_eq!(signer.coordinator.knows_ended_through(), Err(Incomplete::Gap));
     assert_eq!(histories_asked(&signer.after(TIMING.catch_up.0)).len(), 2);
     for from in [0, 2] {
@@ -483,14 +485,14 @@ fn a_member_that_was_away_does_not_dispute_an_event_that_only_one_member_names()
     let mut signer = away();
     tells(&mut signer, 0, vec![ended(1, PAID)]);
     tells(&mut signer, 2, Vec::new());
-    assert!(is_open(&signer) && signer.coordinator.disputed.is_empty());
+    assert!(is_open(&signer) && signer.coordinator.events.disputed.is_empty());
     assert_eq!(histories_asked(&signer.after(TIMING.catch_up.0)), []);
     assert_eq!(histories_asked(&signer.after(3_600_000)).len(), 2, "they are asked again later");
 }
 
 #[test]
 fn an_event_that_more_members_leave_out_than_may_lie_has_not_ended() {
-    let mut signer = Signer::of(crate::test_kit::group(4, 3, Some(3)), 1, policy());
+    let mut signer = Signer::of(crate::tests::kit::group(4, 3, Some(3)), 1, policy());
     for other in [0, 2, 3] {
         signer.take(Input::PeerUp(MemberIndex(other)));
         let hello = signer.hello();
@@ -502,7 +504,7 @@ fn an_event_that_more_members_leave_out_than_may_lie_has_not_ended() {
     for (from, told) in [(0, vec![ended(1, PAID)]), (2, Vec::new()), (3, Vec::new())] {
         signer.hear(from, &Message::History(history(asked, told)));
     }
-    assert!(!is_open(&signer) && signer.coordinator.disputed.is_empty());
+    assert!(!is_open(&signer) && signer.coordinator.events.disputed.is_empty());
     assert_eq!(signer.take(Input::Event(event(1))).ignored(), None);
 }
 
@@ -525,7 +527,7 @@ fn a_new_store_beside_an_emptied_wallet_learns_from_the_others_that_its_group_is
     signer.restart();
     assert_eq!(signer.coordinator.knows_ended_through(), Ok(HERE - 30));
     assert_eq!(signer.take(Input::Event(event(1))).ignored(), Some(Ignored::FinalEvent));
-    assert!(signer.coordinator.past.moved);
+    assert!(signer.coordinator.readiness.past.moved);
     let ask = Message::AskHistory(AskHistory { to: HERE - 30, ..asked });
     assert_eq!(
         signer.hear(0, &ask).ignored(),
@@ -550,7 +552,7 @@ fn a_signer_whose_coins_are_swept_leaves_quarantine_as_soon_as_its_gap_is_closed
     let mut signer = forgetful();
     signer.take(Input::Drawn([7; 32]));
     let home = coin(&signer.group, 1, 1).script;
-    let tag = signer.coordinator.own_tag().unwrap();
+    let tag = signer.coordinator.readiness.own_tag().unwrap();
     let sweep = swept(&signer, tag);
     signer.accept(1, HERE + 5, HERE + 50, &[&sweep]);
     let outpoint = Outpoint { transaction: sweep.transaction_id(), index: 0 };
@@ -563,12 +565,16 @@ fn a_signer_whose_coins_are_swept_leaves_quarantine_as_soon_as_its_gap_is_closed
         synced: true,
     };
     signer.take(Input::Wallet(update));
-    assert_eq!(signer.coordinator.missing(), [Missing::History]);
+    assert_eq!(signer.coordinator.facts().missing(), [Missing::History]);
 
     tells(&mut signer, 0, vec![ended(1, PAID)]);
     let step = tells(&mut signer, 2, vec![ended(1, PAID)]);
 
-    assert!(step.effects.contains(&Effect::Note(Note::QuarantineLeft)), "{:?}", signer.coordinator.missing());
+    assert!(
+        step.effects.contains(&Effect::Note(Note::QuarantineLeft)),
+        "{:?}",
+        signer.coordinator.facts().missing()
+    );
     assert_eq!(signer.take(Input::Event(event(1))).ignored(), Some(Ignored::FinalEvent));
 }
 
@@ -592,9 +598,9 @@ fn swept(signer: &Signer, tag: igra_tx::Tag) -> Proposal {
 fn history_from_before_the_members_key_is_no_gap() {
     let mut signer = Signer::new(1, Q3);
     signer.take(Input::Chain(ChainUpdate { gapless: false, since_birthday: true, ..tip_at(HERE) }));
-    assert_eq!(signer.coordinator.gaps, Gaps::default());
+    assert_eq!(signer.coordinator.gaps.list, GapList::default());
     signer.take(Input::Chain(ChainUpdate { gapless: false, since_birthday: false, ..tip_at(HERE + 1) }));
-    assert!(signer.coordinator.gaps.open().is_some());
+    assert!(signer.coordinator.gaps.list.open().is_some());
 }
 
 #[test]
@@ -620,7 +626,7 @@ fn a_new_store_that_took_its_group_for_new_beside_a_forgetful_node_has_no_comple
         signer.restart();
         signer.take(Input::Chain(ChainUpdate { gapless: false, since_birthday, ..tip_at(HERE) }));
         signer.wallet(Vec::new());
-        assert!(signer.coordinator.quarantine.is_none());
+        assert!(signer.coordinator.readiness.quarantine.is_none());
         signer.restart();
         signer.coordinator.knows_ended_through()
     };

@@ -27,7 +27,7 @@ fn bytes_for_each_of(payments: u64) -> usize {
         signer.hear(0, &approve(&signer, 0, round, &proposal));
         signer.accept(round as u8, round * 200, round * 200, &[&proposal]);
         signer.take(Input::Chain(tip_at(round * 200 + 100)));
-        assert_eq!(signer.coordinator.sessions.len(), 0, "every payment is final");
+        assert_eq!(signer.coordinator.events.sessions.len(), 0, "every payment is final");
         // The row of a coin lasts only until the coin is spent.
         let lasting =
             signer.rows.iter().filter(|((family, key), _)| (*family, key[0]) != (Family::Chain, b'o'));

@@ -50,8 +50,8 @@ fn invariant_12_an_ended_event_does_not_take_the_promises_of_a_live_one_along() 
     let second = proposal_from(&signer, &event(2), 20);
     signer.hear(0, &propose(0, &second));
     signer.restart();
-    assert_eq!(signer.coordinator.own_approvals(&key(&event(2))).count(), 1);
-    assert!(signer.coordinator.is_anchored(&proposal_from(&signer, &event(2), 30)).is_err());
+    assert_eq!(signer.coordinator.facts().own_approvals(&key(&event(2))).count(), 1);
+    assert!(signer.coordinator.facts().is_anchored(&proposal_from(&signer, &event(2), 30)).is_err());
 }
 
 #[test]
@@ -63,7 +63,7 @@ fn a_signed_transaction_that_this_signer_did_not_approve_is_submitted_after_a_re
     // Its own node lacks the coin, so it approves nothing.
     signer.wallet(Vec::new());
     signer.hear(0, &propose(0, &proposal));
-    assert_eq!(signer.coordinator.own_approvals(&key(&event)).count(), 0);
+    assert_eq!(signer.coordinator.facts().own_approvals(&key(&event)).count(), 0);
     assert_eq!(signer.restart().submitted(), [proposal.transaction_id()]);
 }
 
@@ -78,7 +78,7 @@ fn invariant_12_an_approval_binds_after_a_restart_though_the_row_of_its_event_is
     forget_row_of(&mut signer, &event);
     signer.restart();
     assert_eq!(
-        signer.coordinator.own_approvals(&key(&event)).map(|(id, _)| id).collect::<Vec<_>>(),
+        signer.coordinator.facts().own_approvals(&key(&event)).map(|tracked| tracked.id).collect::<Vec<_>>(),
         [proposal.id()]
     );
     signer.take(Input::Event(event.clone()));
@@ -99,9 +99,9 @@ fn invariant_12_an_approval_of_two_events_binds_until_both_have_ended_known_or_n
     signer.restart();
     signer.accept(1, 200, 230, &[&proposal_from(&signer, &events[0], 10)]);
     assert_eq!(state(&signer, &events[0]), SessionState::Paid);
-    assert_eq!(signer.coordinator.own_approvals(&key(&events[1])).count(), 1);
+    assert_eq!(signer.coordinator.facts().own_approvals(&key(&events[1])).count(), 1);
     signer.accept(2, 240, 270, &[&proposal_from(&signer, &events[1], 20)]);
-    assert_eq!(signer.coordinator.proposals.iter().count(), 0);
+    assert_eq!(signer.coordinator.proposals.by_id.len(), 0);
 }
 
 #[test]
@@ -114,7 +114,7 @@ fn the_death_of_a_proposal_is_recorded_only_if_a_member_approved_it() {
     let step = signer.accept(1, 200, 230, &[&thief(&signer, 10)]);
     let dead = |step: &crate::Step| step.writes.iter().filter(|row| row.key.first() == Some(&b'd')).count();
     assert_eq!(
-        (dead(&step), signer.coordinator.proposals.get(&proposed.id()).unwrap().is_live()),
+        (dead(&step), signer.coordinator.facts().tracked(&proposed.id()).unwrap().is_live()),
         (0, false)
     );
 
@@ -149,10 +149,10 @@ fn an_accepted_transaction_of_version_1_reads_and_still_makes_rivals_dead() {
     signer.restart();
     let by = igra_tx::TransactionId::from_bytes([9; 32]);
     let spent = Outpoint { transaction: igra_tx::TransactionId::from_bytes([10; 32]), index: 0 };
-    assert_eq!(signer.coordinator.final_spender(&spent), Some(by));
+    assert_eq!(signer.coordinator.archive.final_spender(&spent), Some(by));
     let proposal = proposal_from(&signer, &event, 10);
     signer.hear(0, &propose(0, &proposal));
-    assert_eq!(signer.coordinator.own_approvals(&key(&event)).count(), 0);
+    assert_eq!(signer.coordinator.facts().own_approvals(&key(&event)).count(), 0);
 }
 
 #[test]

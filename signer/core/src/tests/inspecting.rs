@@ -68,7 +68,7 @@ fn two_promises_that_may_both_be_paid_are_a_fault() {
     let second = proposal_from(&signer, &event, 20);
     assert!(!first.shares_input_with(&second));
     // No signer writes this, but a copied store may end up like it.
-    signer.coordinator.proposals.forget(&first.id());
+    signer.coordinator.drop_proposal(&first.id());
     signer.hear(0, &propose(3, &second));
     for other in [0, 2] {
         signer.hear(other, &Message::Status(Status { view: 3 }));

@@ -122,7 +122,7 @@ fn the_number_of_waiting_events_of_a_source_is_limited() {
 
     let proposal = proposal_from(&signer, &event(1), 10);
     signer.accept(1, 100, 101, &[&proposal]);
-    assert_eq!(signer.coordinator.waiting.len(), 5, "an accepted event waits no more");
+    assert_eq!(signer.coordinator.events.waiting.len(), 5, "an accepted event waits no more");
 }
 
 #[test]

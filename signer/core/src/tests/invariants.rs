@@ -8,7 +8,7 @@ use super::*;
 use crate::{
     Evidence, Row, Step, UnixSeconds,
     messages::{Announce, Body, FinalClaim, Hint},
-    test_kit::event_of,
+    tests::kit::event_of,
 };
 
 /// Something that happens to a signer, drawn as numbers.
@@ -304,9 +304,9 @@ proptest! {
             for id in 0..EVENTS {
                 let event = key(&event(id.into()));
                 prop_assert_eq!(promised_state(&played.signer, &event), promised_state(&twin, &event));
-                for (proposal, tracked) in played.signer.coordinator.own_approvals(&event) {
-                    let signed = tracked.partials.contains_key(&twin.me);
-                    prop_assert!(says_again(&again, &proposal, signed && quorum == Q3), "{:?}", again);
+                for tracked in played.signer.coordinator.facts().own_approvals(&event) {
+                    let signed = tracked.own_partial().is_some();
+                    prop_assert!(says_again(&again, &tracked.id, signed && quorum == Q3), "{:?}", again);
                     let submits = tracked.assembled.is_none_or(|id| again.submitted().contains(&id));
                     prop_assert!(submits, "{:?}", again);
                 }

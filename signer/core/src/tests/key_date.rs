@@ -5,9 +5,9 @@ use igra_tx::{ProposalKind, TransactionId};
 use super::*;
 use crate::{
     Incomplete, StoreWarnings,
-    gaps::{Gap, Known},
     messages::{AskHistory, EndedEvent, History},
-    test_kit::ended_there,
+    records::{Gap, Known},
+    tests::kit::ended_there,
 };
 
 const BEGAN: u64 = 90_000;
@@ -73,7 +73,7 @@ fn one_report_of_an_earlier_payment_silences_the_member_but_makes_it_believe_not
     assert_eq!(alarms, [Alarm::KeyDateTooLate { members: vec![MemberIndex(0)], unread: BEGAN }]);
     assert!(!tells_history(&mut signer));
     assert_eq!(signer.coordinator.knows_ended_through(), Err(Incomplete::KeyDate));
-    assert_eq!(signer.coordinator.gaps.end(), None);
+    assert_eq!(signer.coordinator.gaps.list.end(), None);
     signer.take(Input::HistoryKnown { through: BEGAN, reason: "from alpha's file".to_owned() });
     assert!(signer.coordinator.knows_ended_through().is_ok());
 }
@@ -112,7 +112,7 @@ fn in_quarantine_one_report_is_enough_whichever_comes_first() {
             restored(&mut signer);
         }
 
-        assert_eq!(signer.coordinator.gaps.open(), Some(Gap { from: 0, to: BEGAN, known: Known::Not }));
+        assert_eq!(signer.coordinator.gaps.list.open(), Some(Gap { from: 0, to: BEGAN, known: Known::Not }));
     }
 }
 
@@ -123,7 +123,7 @@ fn reports_add_up_over_restarts_and_each_member_counts_once() {
     for (member, gap_end) in [(0, None), (0, None), (2, Some(BEGAN))] {
         signer.hear(member, &Message::FirstPaid(40_000));
         signer.restart();
-        assert_eq!(signer.coordinator.gaps.end(), gap_end);
+        assert_eq!(signer.coordinator.gaps.list.end(), gap_end);
     }
 }
 
@@ -136,7 +136,7 @@ fn reports_count_that_came_while_the_member_waited_for_its_date() {
 
     begin(&mut signer);
 
-    assert_eq!(signer.coordinator.gaps.open(), Some(Gap { from: 0, to: BEGAN, known: Known::Not }));
+    assert_eq!(signer.coordinator.gaps.list.open(), Some(Gap { from: 0, to: BEGAN, known: Known::Not }));
 }
 
 fn first_paid_in_greeting(signer: &mut Signer) -> Option<u64> {

@@ -5,7 +5,7 @@ use igra_tx::ProposalKind;
 use super::*;
 use crate::{
     messages::Announce,
-    test_kit::{TIMING, Trio},
+    tests::kit::{TIMING, Trio},
 };
 
 const KAS: u64 = 100_000_000;
@@ -143,7 +143,7 @@ fn closed_without_a_void(invoice: &VerifiedEvent) -> Trio {
     trio.run(1_000);
     trio.skip(8 * 86_400);
     trio.run(8_000);
-    assert!(trio.members.iter().all(|member| member.coordinator.sessions.is_empty()));
+    assert!(trio.members.iter().all(|member| member.coordinator.events.sessions.is_empty()));
     assert_eq!(voided(&trio), []);
     trio
 }

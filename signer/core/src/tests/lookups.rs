@@ -5,7 +5,7 @@
 use std::sync::{Arc, Mutex};
 
 use super::*;
-use crate::{Journal, archive::Archive};
+use crate::{Journal, records::Archive};
 
 /// An empty store that remembers what it was asked.
 #[derive(Debug, Default)]

@@ -41,7 +41,7 @@ fn approved_in_its_turn(signer: &mut Signer, event: &VerifiedEvent) -> Vec<igra_
         signer.hear(member, &Message::Status(Status { view }));
     }
     signer.after(8_000);
-    signer.coordinator.own_approvals(&key(event)).map(|(id, _)| id).collect()
+    signer.coordinator.facts().own_approvals(&key(event)).map(|tracked| tracked.id).collect()
 }
 
 #[test]
@@ -70,9 +70,9 @@ fn a_coin_that_an_administrator_gave_up_stays_lost_after_a_restart() {
     lost(&mut signer, &event);
     signer.restart();
     coins(&mut signer, &[20, 30]);
-    assert!(!signer.coordinator.proposals.get(&gone.id()).unwrap().is_live());
+    assert!(!signer.coordinator.facts().tracked(&gone.id()).unwrap().is_live());
     assert_eq!(signer.coordinator.view().interventions.len(), 1);
-    assert!(signer.coordinator.is_anchored(&proposal_from(&signer, &event, 20)).is_ok());
+    assert!(signer.coordinator.facts().is_anchored(&proposal_from(&signer, &event, 20)).is_ok());
 }
 
 #[test]
@@ -99,7 +99,7 @@ fn a_coin_that_the_node_shows_or_may_show_yet_is_not_lost() {
     coins(&mut signer, &[20, 30]);
     signer.accept(1, 100, 101, &[&proposal]);
     assert_eq!(lost(&mut signer, &event).ignored(), Some(Ignored::NothingLost), "it was spent");
-    assert!(signer.coordinator.proposals.get(&proposal.id()).unwrap().is_live());
+    assert!(signer.coordinator.facts().tracked(&proposal.id()).unwrap().is_live());
 }
 
 #[test]
@@ -119,8 +119,8 @@ fn promises_on_the_lost_coin_end_for_other_events_too_and_those_on_other_coins_s
     let is_live = |signer: &Signer, proposal: &Proposal| {
         signer
             .coordinator
-            .proposals
-            .get(&proposal.id())
+            .facts()
+            .tracked(&proposal.id())
             .is_some_and(|tracked| tracked.own.is_some() && tracked.is_live())
     };
     assert!(is_live(&signer, &elsewhere) && is_live(&signer, &beside));
@@ -149,7 +149,7 @@ fn the_groups_own_change_is_not_lost_but_the_missing_coin_of_its_transaction_is(
     let second = draft(&signer.group, &view, std::slice::from_ref(&small.payment)).unwrap();
     signer.wallet(vec![change]);
     signer.hear(0, &propose(0, &second));
-    assert_eq!(signer.coordinator.own_approvals(&key(&small)).count(), 1);
+    assert_eq!(signer.coordinator.facts().own_approvals(&key(&small)).count(), 1);
     signer.reorganise(1, 98);
 
     coins(&mut signer, &[10, 20, 30]);
@@ -159,6 +159,6 @@ fn the_groups_own_change_is_not_lost_but_the_missing_coin_of_its_transaction_is(
     lost(&mut signer, &small);
 
     for proposal in [&first, &second] {
-        assert!(!signer.coordinator.proposals.get(&proposal.id()).unwrap().is_live());
+        assert!(!signer.coordinator.facts().tracked(&proposal.id()).unwrap().is_live());
     }
 }

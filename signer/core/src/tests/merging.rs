@@ -148,7 +148,7 @@ fn catches_up(events: u64) {
     let mut members = [knowing(0, 0..events), away];
     let mut meetings = 0;
     let mut worst = Talk { messages: 0, longest: 0, most_effects: 0 };
-    while members.iter().any(|member| member.coordinator.sessions.len() < events as usize + 3) {
+    while members.iter().any(|member| member.coordinator.events.sessions.len() < events as usize + 3) {
         let talk = meet(&mut members);
         worst = if talk.messages > worst.messages { talk } else { worst };
         meetings += 1;
@@ -173,12 +173,13 @@ fn a_member_that_was_away_for_a_hundred_thousand_events_catches_up() {
 #[test]
 fn waiting_events_are_told_of_before_accepted_ones() {
     let mut signer = knowing(1, 0..1_000);
-    let all: Vec<EventKey> = signer.coordinator.sessions.keys().copied().collect();
+    let all: Vec<EventKey> = signer.coordinator.events.sessions.keys().copied().collect();
     let waiting: BTreeSet<EventKey> = all.iter().copied().skip(7).step_by(100).collect();
-    signer.coordinator.waiting = Default::default();
-    waiting.iter().for_each(|event| signer.coordinator.waits(*event));
+    all.iter()
+        .filter(|event| !waiting.contains(event))
+        .for_each(|event| signer.coordinator.events.stop_waiting(event));
     signer.take(Input::PeerUp(MemberIndex(0)));
-    signer.coordinator.catch_up = Default::default();
+    signer.coordinator.peers.catch_up = Default::default();
 
     let step = signer.after(1);
 

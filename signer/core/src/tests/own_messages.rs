@@ -2,7 +2,7 @@
 //! messages.
 
 use super::*;
-use crate::{HaltCause, QuarantineCause, Step, StoreWarnings, messages::Heard, test_kit::TIMING};
+use crate::{HaltCause, QuarantineCause, Step, StoreWarnings, messages::Heard, tests::kit::TIMING};
 
 fn wallet(signer: &mut Signer) {
     let coins = [10, 20, 30].map(|kas| coin(&signer.group, kas as u8, kas));
@@ -64,7 +64,7 @@ fn a_hello_that_claims_more_promises_than_the_store_has_counts_once_the_last_is_
 
     show(&mut signer, 1, &lost);
 
-    assert!(signer.coordinator.handshake_done && signer.coordinator.quarantine.is_some());
+    assert!(signer.coordinator.readiness.handshake_done && signer.coordinator.readiness.quarantine.is_some());
 }
 
 #[test]
@@ -80,7 +80,16 @@ fn its_own_message_of_a_later_epoch_puts_a_starting_signer_above_that_epoch_and_
         _ => None,
     });
     assert_eq!(epochs.collect::<Vec<_>>(), [8]);
-    assert!(signer.coordinator.quarantine.as_ref().unwrap().causes.contains(&QuarantineCause::EpochUnknown));
+    assert!(
+        signer
+            .coordinator
+            .readiness
+            .quarantine
+            .as_ref()
+            .unwrap()
+            .causes
+            .contains(&QuarantineCause::EpochUnknown)
+    );
     assert!(step.alarms.is_empty() && !signer.coordinator.view().stopped);
     signer.restart_alone(StoreWarnings::default());
     assert_eq!(signer.coordinator.epoch(), 9);
@@ -101,7 +110,7 @@ fn in_quarantine_two_messages_of_later_epochs_count_as_lost_and_the_third_halts_
     signer.restart_alone(StoreWarnings { backup: true, other_volume: false });
     signer.take(Input::PeerUp(MemberIndex(0)));
     signer.greeted();
-    assert!(signer.coordinator.handshake_done);
+    assert!(signer.coordinator.readiness.handshake_done);
     for leap in [1, 2] {
         let above = signer.coordinator.epoch() + 1;
         let step = show(&mut signer, above, &status());
@@ -109,7 +118,7 @@ fn in_quarantine_two_messages_of_later_epochs_count_as_lost_and_the_third_halts_
             signer.coordinator.epoch() > above + 1_000 && !signer.coordinator.view().stopped,
             "leap {leap}"
         );
-        assert!(!signer.coordinator.handshake_done, "the others have not heard of this epoch");
+        assert!(!signer.coordinator.readiness.handshake_done, "the others have not heard of this epoch");
         assert!(step.sent_kinds().contains(&MessageKind::Hello));
         // Messages from before the new epoch say nothing new.
         assert!(show(&mut signer, above + 1_000, &status()).alarms.is_empty());
@@ -140,7 +149,7 @@ fn a_second_copy_in_the_same_epoch_is_noticed_by_a_later_sequence_or_by_other_co
             kind,
         };
 
-        let step = signer.take(Input::Received(crate::test_kit::sign_as(&header, &body)));
+        let step = signer.take(Input::Received(crate::tests::kit::sign_as(&header, &body)));
 
         assert_eq!(signer.coordinator.view().stopped, halts, "{step:?}");
         assert_eq!(step.ignored(), Some(Ignored::OwnMessage));

@@ -3,7 +3,7 @@
 use igra_tx::{PayloadHash, Payment, ProposalKind, TransactionId};
 
 use super::*;
-use crate::{EndedEvent, test_kit::ended_there};
+use crate::{EndedEvent, tests::kit::ended_there};
 
 /// A request for this many KAS. Its payload covers more than recipient and amount, as that of a real one does.
 fn request(kas: u64) -> VerifiedEvent {

@@ -57,7 +57,7 @@ fn handed_in(step: &crate::Step) -> Vec<TransactionId> {
 }
 
 fn is_dead(signer: &Signer, proposal: &Proposal) -> bool {
-    !signer.coordinator.proposals.get(&proposal.id()).unwrap().is_live()
+    !signer.coordinator.facts().tracked(&proposal.id()).unwrap().is_live()
 }
 
 fn parents_on_disk(signer: &Signer) -> usize {
@@ -113,13 +113,13 @@ fn inputs_of_a_deposit_are_watched_from_the_approval_on_and_from_the_start_of_th
 fn a_stranger_who_spends_a_watched_coin_makes_neither_a_deposit_nor_progress() {
     let (mut signer, _, _) = built_on_a_deposit();
     signer.reorganise(1, 96);
-    signer.coordinator.views.failures = 3;
+    signer.coordinator.turns.views.fail(3);
     let step = takes(&mut signer, 2, 97, 98, elsewhere());
     let notes = step
         .effects
         .iter()
         .filter(|effect| matches!(effect, Effect::Note(Note::Deposited { .. } | Note::Accepted { .. })));
-    assert_eq!((notes.count(), signer.coordinator.views.failures), (0, 3));
+    assert_eq!((notes.count(), signer.coordinator.turns.views.failures), (0, 3));
 }
 
 #[test]
@@ -164,7 +164,7 @@ fn a_proposal_is_dead_if_the_parent_of_its_parent_is_dead() {
     let second = draft(&signer.group, &view, std::slice::from_ref(&small.payment)).unwrap();
     signer.wallet(vec![change]);
     signer.hear(0, &propose(0, &second));
-    assert_eq!(signer.coordinator.own_approvals(&key(&small)).count(), 1);
+    assert_eq!(signer.coordinator.facts().own_approvals(&key(&small)).count(), 1);
     assert_eq!(parents_on_disk(&signer), 2);
     signer.reorganise(2, 97);
     signer.reorganise(1, 98);

@@ -10,7 +10,7 @@ fn an_approval_under_another_configuration_does_not_count_and_uses_up_its_number
     };
     other.config = ConfigDigest::from_bytes([1; 32]);
     assert_eq!(signer.hear(2, &Message::Approve(other)).ignored(), Some(Ignored::OtherConfig));
-    assert_eq!(signer.coordinator.promise_seen(MemberIndex(2)), 7);
+    assert_eq!(signer.coordinator.facts().promise_seen(MemberIndex(2)), 7);
 }
 
 #[test]

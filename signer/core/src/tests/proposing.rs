@@ -115,7 +115,7 @@ fn a_proposer_ends_a_split_with_a_proposal_that_shares_an_input_with_both_sides(
 /// the middle promised a coin that never existed.
 #[test]
 fn a_member_bound_to_a_coin_that_never_existed_does_not_keep_others_from_ending_a_split() {
-    let mut signer = Signer::of(crate::test_kit::group(5, 3, Some(4)), 0, policy());
+    let mut signer = Signer::of(crate::tests::kit::group(5, 3, Some(4)), 0, policy());
     for other in [3, 4] {
         let hello = signer.hello();
         signer.hear_unsigned(other, &Message::Hello(hello));
@@ -131,7 +131,7 @@ fn a_member_bound_to_a_coin_that_never_existed_does_not_keep_others_from_ending_
         signer.hear(member, &Message::Body(body));
     }
 
-    let merged = signer.coordinator.choose(&key(&event)).unwrap();
+    let merged = signer.coordinator.facts().choose(&key(&event)).unwrap();
 
     assert!(merged.shares_input_with(&mine) && merged.shares_input_with(theirs));
 }
@@ -152,7 +152,7 @@ fn a_promised_coin_is_refused_to_other_events_for_a_round_of_views_and_no_longer
     let same_coin = proposal_from(&signer, &event(2), 10);
     let step = signer.hear(0, &propose(0, &same_coin));
     assert_eq!(step.refusals(), [RefusalCode::Reserved]);
-    assert!(signer.coordinator.refused_coins.keys().eq(first.outpoints().iter()));
+    assert!(signer.coordinator.proposals.refused_coins.keys().eq(first.outpoints().iter()));
 
     for other in [0, 2] {
         signer.hear(other, &Message::Status(Status { view: 6 }));
@@ -193,12 +193,21 @@ fn a_proposer_avoids_coins_of_the_wallet_that_are_spent_or_held_or_that_many_ref
     let elsewhere = proposal_from(&signer, &event(3), 50);
     signer.coordinator.proposals.adopt(elsewhere.id(), elsewhere);
     signer.wallet([&held, &spent, &refused, &free].map(Clone::clone).to_vec());
-    for outpoint in [refused.outpoint, gone.outpoint] {
-        let by = [0, 2].map(|member| (MemberIndex(member), signer.now.monotonic));
-        signer.coordinator.refused_coins.insert(outpoint, by.into());
-    }
+    let both = Proposal { inputs: vec![refused.clone(), gone], ..proposal_from(&signer, &event(4), 30) };
+    signer.coordinator.proposals.adopt(both.id(), both.clone());
+    let (proposal, outpoints) = (both.id(), Vec::from_iter(both.outpoints()));
+    let refuse = Refuse {
+        proposal,
+        view: 0,
+        code: RefusalCode::Check,
+        detail: String::new(),
+        outpoints,
+        events: Vec::new(),
+    };
+    [0, 2].into_iter().for_each(|member| drop(signer.hear(member, &Message::Refuse(refuse.clone()))));
+    signer.coordinator.drop_proposal(&proposal);
 
-    let avoided = signer.coordinator.coins_to_avoid(&BTreeSet::new(), |_| true);
+    let avoided = signer.coordinator.facts().coins_to_avoid(&BTreeSet::new(), |_| true);
 
     assert_eq!(avoided, [held, spent, refused].map(|coin| coin.outpoint).into());
 }

@@ -3,12 +3,12 @@
 use super::*;
 use crate::{
     AcceptedBlock, AcceptedTransaction, BlockId, InterventionKind, QuarantineCause, Row, Step, StoreWarnings,
-    gaps::{Gap, Known},
-    quarantine::FirstStart,
+    records::FirstStart,
+    records::{Gap, Known},
 };
 
 fn causes(signer: &Signer) -> Vec<QuarantineCause> {
-    let quarantine = signer.coordinator.quarantine.as_ref();
+    let quarantine = signer.coordinator.readiness.quarantine.as_ref();
     quarantine.map(|quarantine| quarantine.causes.iter().copied().collect()).unwrap_or_default()
 }
 
@@ -134,7 +134,7 @@ fn a_lost_store_beside_an_emptied_wallet_has_a_gap_whether_its_loss_shows_early_
         assert_eq!(causes(&signer), [QuarantineCause::PromiseUnknown]);
         for _ in 0..2 {
             let gap = Gap { from: 0, to: HERE, known: Known::Not };
-            assert_eq!(signer.coordinator.gaps.open(), Some(gap), "early: {early}");
+            assert_eq!(signer.coordinator.gaps.list.open(), Some(gap), "early: {early}");
             signer.restart();
         }
     }
@@ -146,7 +146,7 @@ fn a_quarantined_store_that_an_earlier_version_took_for_new_has_a_gap_after_its_
     let row = Row::first_start(FirstStart::Assumed { unseen: HERE });
     signer.rows.insert((row.family, row.key), row.value.unwrap());
     signer.restart();
-    assert_eq!(signer.coordinator.gaps.open(), Some(Gap { from: 0, to: HERE, known: Known::Not }));
+    assert_eq!(signer.coordinator.gaps.list.open(), Some(Gap { from: 0, to: HERE, known: Known::Not }));
 }
 
 #[test]
@@ -189,14 +189,14 @@ fn a_tag_is_on_disk_before_it_is_told_and_is_not_the_drawn_number_itself() {
 fn quarantine_outlives_a_restart_and_each_start_in_it_draws_another_tag() {
     let (mut signer, _) = quarantined();
     signer.take(Input::Drawn([7; 32]));
-    let first = signer.coordinator.own_tag().unwrap();
+    let first = signer.coordinator.readiness.own_tag().unwrap();
 
     signer.restart();
-    assert!(!causes(&signer).is_empty() && signer.coordinator.own_tag().is_none());
+    assert!(!causes(&signer).is_empty() && signer.coordinator.readiness.own_tag().is_none());
     assert!(draws(&signer.take(Input::Chain(tip_at(100)))), "once the node has shown its chain");
     signer.take(Input::Drawn([8; 32]));
 
-    assert_ne!(signer.coordinator.own_tag(), Some(first));
+    assert_ne!(signer.coordinator.readiness.own_tag(), Some(first));
 }
 
 #[test]
@@ -204,7 +204,7 @@ fn a_tag_is_told_again_and_again_until_quarantine_ends() {
     let (mut signer, _) = quarantined();
     signer.take(Input::Drawn([7; 32]));
     signer.greeted();
-    let tag = signer.coordinator.own_tag().map(|tag| *tag.as_bytes());
+    let tag = signer.coordinator.readiness.own_tag().map(|tag| *tag.as_bytes());
     for _ in 0..3 {
         assert!(tags_told(&signer.after(60_000)).contains(&tag), "the hello before may have been lost");
     }
@@ -216,14 +216,17 @@ fn a_tag_is_told_again_and_again_until_quarantine_ends() {
 fn another_lost_promise_draws_another_tag_unless_it_is_from_before_the_last_tag() {
     let (mut signer, event) = quarantined();
     signer.take(Input::Drawn([7; 32]));
-    let first = signer.coordinator.own_tag();
+    let first = signer.coordinator.readiness.own_tag();
     let lost = [10, 20].map(|kas| proposal_from(&signer, &event, kas));
     let step = show_promise(&mut signer, 0, 3, &lost[0]);
-    assert!(!draws(&step) && signer.coordinator.own_tag() == first, "it was swept with the first tag");
+    assert!(
+        !draws(&step) && signer.coordinator.readiness.own_tag() == first,
+        "it was swept with the first tag"
+    );
 
     let step = show_promise(&mut signer, 1, 5, &lost[1]);
 
-    assert!(draws(&step) && signer.coordinator.own_tag().is_none(), "{step:?}");
+    assert!(draws(&step) && signer.coordinator.readiness.own_tag().is_none(), "{step:?}");
 }
 
 #[test]

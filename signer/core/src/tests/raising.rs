@@ -82,11 +82,11 @@ fn a_transaction_whose_coin_another_one_spent_is_not_raised() {
     let (mut signer, first, low) = submitted();
     fee_rate(&mut signer, 500);
     signer.after(10_000);
-    assert!(signer.coordinator.raise_for(&key(&first), ProposalKind::Pay).is_some());
+    assert!(signer.coordinator.facts().raise_for(&key(&first), ProposalKind::Pay).is_some());
     let rival = proposal_from(&signer, &event(2), 10);
     assert!(rival.shares_input_with(&low));
     signer.accept(1, 100, 101, &[&rival]);
-    assert_eq!(signer.coordinator.raise_for(&key(&first), ProposalKind::Pay), None);
+    assert_eq!(signer.coordinator.facts().raise_for(&key(&first), ProposalKind::Pay), None);
 }
 
 /// Like [`submitted`], but for a payment of 1 KAS. Its storage mass is more than twice its other masses, so it pays 42
@@ -137,7 +137,10 @@ fn a_void_that_pays_too_little_is_raised_and_not_offered_again_once_it_pays_enou
     let (mut signer, event, low) = void_submitted();
     fee_rate(&mut signer, 500);
     signer.after(9_000);
-    assert!(!signer.coordinator.needs_void(&key(&event)), "it is signed, and the node may still take it");
+    assert!(
+        !signer.coordinator.facts().needs_void(&key(&event)),
+        "it is signed, and the node may still take it"
+    );
     let mut high = None;
     for _ in 0..6 {
         fee_rate(&mut signer, 500);
@@ -148,7 +151,7 @@ fn a_void_that_pays_too_little_is_raised_and_not_offered_again_once_it_pays_enou
     signer.hear(0, &approve(&signer, 0, 2, &high));
     let (transaction, outcome) = (high.transaction_id(), SubmitOutcome::InMempool);
     signer.take(Input::Submitted { transaction, outcome });
-    assert!(!signer.coordinator.needs_void(&key(&event)));
+    assert!(!signer.coordinator.facts().needs_void(&key(&event)));
 }
 
 #[test]
@@ -156,7 +159,7 @@ fn a_signed_payment_that_is_no_longer_proven_is_voided_once_its_fee_is_too_low()
     let (mut signer, event, low) = submitted();
     signer.take(Input::Policy(policy()));
     signer.take(no_longer_proven(&event));
-    assert!(!signer.coordinator.needs_void(&key(&event)), "a signed payment goes on");
+    assert!(!signer.coordinator.facts().needs_void(&key(&event)), "a signed payment goes on");
     fee_rate(&mut signer, 500);
     let mut voids = Vec::new();
     for _ in 0..6 {

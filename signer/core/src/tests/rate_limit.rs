@@ -4,7 +4,7 @@ use super::*;
 use crate::{
     Row, UnixSeconds,
     messages::AskHistory,
-    rate_limit::{FORGOTTEN_A_MS, MAX_UNFORGOTTEN},
+    parts::peers::rate_limit::{FORGOTTEN_A_MS, MAX_UNFORGOTTEN},
     records::EventRecord,
 };
 
@@ -62,7 +62,7 @@ fn hello_and_questions_about_history_and_repeated_proposals_have_the_same_limit(
     let history = Message::AskHistory(AskHistory { from: 0, to: 0, after: None });
     for message in [propose(0, &proposal), Message::Hello(handshake), history] {
         assert!(asks(&mut signer, 0, &message, 1).0 > 0, "{:?}", message.kind());
-        signer.coordinator.count(MemberIndex(0), 2 * MAX_UNFORGOTTEN as usize);
+        signer.coordinator.peers.count(MemberIndex(0), 2 * MAX_UNFORGOTTEN as usize, signer.now.monotonic);
         assert_eq!(asks(&mut signer, 0, &message, 10).0, 0, "{:?}", message.kind());
         signer.now.monotonic.0 += 10_000;
     }

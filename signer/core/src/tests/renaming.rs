@@ -4,7 +4,7 @@ use igra_group::Network;
 use igra_tx::Payment;
 
 use super::*;
-use crate::{Evidence, SourceName, SourceRules, test_kit::recipient};
+use crate::{Evidence, SourceName, SourceRules, tests::kit::recipient};
 
 fn with_sources(names: &[&str]) -> Policy {
     let rules = || SourceRules { deadline_seconds: 1_000, most_waiting: 100 };
@@ -40,7 +40,7 @@ fn has_paid() -> Signer {
 /// Whether the signer approves a payment of a request that another member has taken.
 fn approves(signer: &mut Signer, request: &VerifiedEvent) -> bool {
     signer.take_and_sign(Input::Verified { from: MemberIndex(0), event: request.clone() });
-    signer.coordinator.would_approve(&proposal_from(signer, request, 20))
+    signer.coordinator.facts().would_approve(&proposal_from(signer, request, 20))
 }
 
 #[test]
@@ -89,7 +89,7 @@ fn an_approved_request_goes_on_when_it_comes_again_under_another_name() {
 
     assert!(!approves(&mut signer, &request("counter", "7")));
 
-    assert_eq!(signer.coordinator.verdict_on(&key(&first)), Some(crate::Verdict::Allow));
+    assert_eq!(signer.coordinator.facts().verdict_on(&key(&first)), Some(crate::Verdict::Allow));
 }
 
 #[test]
@@ -128,7 +128,9 @@ fn of_two_requests_that_different_members_took_for_one_invoice_exactly_one_goes_
         for at in order {
             approves(&mut signer, &twins[at]);
         }
-        twins.each_ref().map(|twin| signer.coordinator.verdict_on(&key(twin)) == Some(crate::Verdict::Allow))
+        twins
+            .each_ref()
+            .map(|twin| signer.coordinator.facts().verdict_on(&key(twin)) == Some(crate::Verdict::Allow))
     };
 
     let [first, second] = allowed([0, 1]);
@@ -156,7 +158,7 @@ fn the_repeat_of_a_paid_id_gets_no_void_because_that_would_invite_a_new_id() {
     signer.now.utc.0 += 1_100;
     signer.after(61_000);
 
-    assert!(!signer.coordinator.has_lapsed(&key(&repeat)));
+    assert!(!signer.coordinator.facts().has_lapsed(&key(&repeat)));
     let denial = signer.coordinator.session(&key(&repeat)).unwrap().denial.unwrap();
     assert_eq!(denial.code, DenialCode::IdOfOtherSource);
 }
@@ -173,5 +175,5 @@ fn of_two_requests_for_one_invoice_that_both_expire_the_first_gets_its_void() {
     signer.now.utc.0 += 1_100;
     signer.after(61_000);
 
-    assert_eq!(twins.each_ref().map(|twin| signer.coordinator.has_lapsed(&key(twin))), [true, false]);
+    assert_eq!(twins.each_ref().map(|twin| signer.coordinator.facts().has_lapsed(&key(twin))), [true, false]);
 }

@@ -6,7 +6,7 @@ use super::*;
 use crate::{
     EndedEvent, Evidence, Explanation, QuarantineCause, Reason, SourceName, Step, UnixSeconds,
     messages::{AskHistory, History},
-    test_kit::{TIMING, ended_there, group},
+    tests::kit::{TIMING, ended_there, group},
 };
 
 /// The nodes remember the chain only from here on.
@@ -53,7 +53,7 @@ fn request(number: u64, id: &str) -> VerifiedEvent {
 /// Whether the signer approves a payment of the event with the coin of 20 KAS.
 fn approves(signer: &mut Signer, event: &VerifiedEvent) -> bool {
     signer.take_and_sign(Input::Event(event.clone()));
-    signer.coordinator.would_approve(&proposal_from(signer, event, 20))
+    signer.coordinator.facts().would_approve(&proposal_from(signer, event, 20))
 }
 
 fn unpaid(signer: &mut Signer, source: Option<&str>, ids: &[&str]) -> Step {
@@ -311,10 +311,10 @@ fn a_request_that_may_be_paid_neither_expires_nor_is_voided_until_a_person_calls
 
     signer.take(Input::Event(late.clone()));
     assert_eq!(state(&signer, &late), SessionState::Held);
-    assert_eq!(signer.coordinator.void_reason(&key(&late)), None);
+    assert_eq!(signer.coordinator.facts().void_reason(&key(&late)), None);
     signer.after(61_000);
 
-    assert!(signer.coordinator.sessions.is_empty(), "it takes no memory");
+    assert!(signer.coordinator.events.sessions.is_empty(), "it takes no memory");
     assert_eq!(state(&signer, &late), SessionState::Held);
     unpaid(&mut signer, None, &["old"]);
     assert_eq!(state(&signer, &late), SessionState::Expired);
@@ -373,7 +373,7 @@ fn has_two_gaps(signer: &mut Signer) -> AskHistory {
     let gap = ChainUpdate { restarted: true, gapless: false, since_birthday: false, ..tip_at(2 * TODAY) };
     signer.take(Input::Chain(gap));
     signer.wallet_at(2 * TODAY, coins(signer, &[20, 30]));
-    AskHistory { from: TODAY + 1_000 - crate::test_kit::DEPTHS.final_, to: 2 * TODAY, after: None }
+    AskHistory { from: TODAY + 1_000 - crate::tests::kit::DEPTHS.final_, to: 2 * TODAY, after: None }
 }
 
 #[test]

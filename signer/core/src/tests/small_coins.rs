@@ -3,7 +3,7 @@
 use igra_tx::{Coin, FeeLimits, ProposalKind};
 
 use super::*;
-use crate::{FeeWindow, InternalRules, Reason, test_kit::Trio};
+use crate::{FeeWindow, InternalRules, Reason, tests::kit::Trio};
 
 const KAS: u64 = 100_000_000;
 

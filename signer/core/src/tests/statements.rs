@@ -113,13 +113,13 @@ fn a_proposal_is_dead_and_its_event_free_once_f_and_one_members_state_that_its_c
     let (mut signer, event, proposal) = came_back();
     let said = claim(&event, RIVAL, spent(&proposal));
     signer.hear(0, &said);
-    assert!(signer.coordinator.proposals.get(&proposal.id()).unwrap().is_live());
+    assert!(signer.coordinator.facts().tracked(&proposal.id()).unwrap().is_live());
     let step = signer.hear(2, &said);
     assert!(step.effects.contains(&Effect::Note(Note::Dead { proposal: proposal.id(), by: RIVAL })));
     signer.wallet_at(90_000, vec![coin(&signer.group, 20, 20), coin(&signer.group, 30, 30)]);
     assert_eq!(state(&signer, &event), SessionState::Verified);
     signer.restart();
-    assert!(!signer.coordinator.proposals.get(&proposal.id()).unwrap().is_live());
+    assert!(!signer.coordinator.facts().tracked(&proposal.id()).unwrap().is_live());
 }
 
 #[test]
@@ -128,7 +128,7 @@ fn no_statement_about_a_transaction_makes_that_transaction_dead() {
     for member in [0, 2] {
         signer.hear(member, &claim(&event, proposal.transaction_id(), spent(&proposal)));
     }
-    assert!(signer.coordinator.proposals.get(&proposal.id()).unwrap().is_live());
+    assert!(signer.coordinator.facts().tracked(&proposal.id()).unwrap().is_live());
     assert_eq!(state(&signer, &event), SessionState::Approved);
 }
 

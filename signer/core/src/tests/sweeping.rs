@@ -5,9 +5,8 @@ use igra_tx::{Coin, Draft, ProposalKind, Purpose, Script, Tag};
 
 use super::*;
 use crate::{
-    Consolidate, FeeWindow, InternalRules, QuarantineCause, Step, StoreWarnings, WalletUpdate,
-    sweep::Missing,
-    test_kit::{TIMING, recipient},
+    Consolidate, FeeWindow, InternalRules, Missing, QuarantineCause, Step, StoreWarnings, WalletUpdate,
+    tests::kit::{TIMING, recipient},
 };
 
 fn tag(number: u8) -> Tag {
@@ -94,7 +93,7 @@ fn asks_for(signer: &mut Signer, member: u8, tag: Option<Tag>) -> Step {
 fn a_signer_in_quarantine_sweeps_every_coin_under_its_tag_and_pays_nothing() {
     let (mut signer, sweep) = sweeping();
     assert_eq!((sweep.kind, sweep.inputs.len()), (ProposalKind::Sweep, 3));
-    assert_eq!(sweep.tags(), [signer.coordinator.own_tag().unwrap()].into());
+    assert_eq!(sweep.tags(), [signer.coordinator.readiness.own_tag().unwrap()].into());
     let step = signer.take_and_sign(Input::Event(event(1)));
     assert_eq!(step.proposals(), []);
 }
@@ -142,7 +141,7 @@ fn a_sweep_is_assembled_submitted_and_followed_like_a_payment() {
     let step = signer.hear(1, &approve(&signer, 1, 1, &sweep));
     assert_eq!(step.submitted(), [sweep.transaction_id()]);
     signer.accept(1, 110, 140, &[&sweep]);
-    assert!(signer.coordinator.internal.proposals.is_empty(), "final");
+    assert!(signer.coordinator.proposals.internal.known.is_empty(), "final");
     assert!(!signer.rows.keys().any(|(family, _)| *family == Family::Outbox));
 }
 
@@ -168,14 +167,14 @@ fn a_sweep_that_a_peer_tells_of_is_asked_for_and_taken() {
     let (_, sweep) = sweeping();
     let mut signer = Signer::new(2, Q2);
     let known = KnownProposal { proposal: sweep.id(), body: true, approvals: 1, partials: 1 };
-    let entry = Entry { event: crate::internal::INTERNAL, proposals: vec![known] };
+    let entry = Entry { event: crate::parts::proposals::round::INTERNAL, proposals: vec![known] };
     let (from, to) = (entry.event, EventKey::from_bytes([0xff; 32]));
     let step =
         signer.hear(0, &Message::Digest(Digest { view: 0, from, to, entries: vec![entry], answer: false }));
     assert_eq!(step.sent_kinds(), [MessageKind::Digest]);
     signer.hear(0, &approve(&signer, 0, 1, &sweep));
     signer.hear(0, &Message::Body(crate::messages::Body { proposal: borsh::to_vec(&sweep).unwrap() }));
-    assert_eq!(signer.coordinator.proposals.get(&sweep.id()).unwrap().partials.len(), 1);
+    assert_eq!(signer.coordinator.facts().tracked(&sweep.id()).unwrap().signers().len(), 1);
 }
 
 #[test]
@@ -222,14 +221,16 @@ fn a_member_that_never_comes_back_does_not_keep_transactions_in_memory() {
     let rest = coins(&signer)[1..].to_vec();
     signer.wallet(rest);
     signer.take(Input::Chain(tip_at(220)));
-    assert_eq!(signer.coordinator.served_tags(), [tag(1)].into());
+    assert_eq!(signer.coordinator.readiness.served_tags(), [tag(1)].into());
     assert_eq!(signer.coordinator.chain.accepted.len(), 1);
 
     [221, 222].into_iter().for_each(|tip| drop(signer.take(Input::Chain(tip_at(tip)))));
 
-    assert!(signer.coordinator.served_tags().is_empty() && signer.coordinator.chain.accepted.is_empty());
+    assert!(
+        signer.coordinator.readiness.served_tags().is_empty() && signer.coordinator.chain.accepted.is_empty()
+    );
     asks_for(&mut signer, 2, Some(tag(1)));
-    assert_eq!(signer.coordinator.served_tags(), [tag(1)].into());
+    assert_eq!(signer.coordinator.readiness.served_tags(), [tag(1)].into());
 }
 
 #[test]
@@ -239,19 +240,19 @@ fn quarantine_ends_only_once_every_coin_is_swept_at_final_depth() {
     signer.accept(1, 110, 115, &[&sweep]);
     let made = coin_made_by(&sweep, 110);
     shows(&mut signer, 115, vec![made.clone()]);
-    assert!(signer.coordinator.quarantine.is_some(), "accepted is not final");
+    assert!(signer.coordinator.readiness.quarantine.is_some(), "accepted is not final");
     signer.take(Input::Chain(tip_at(139)));
     shows(&mut signer, 139, vec![made.clone()]);
-    assert_eq!(signer.coordinator.missing(), [Missing::Coins { unswept: 3, of: 3 }]);
+    assert_eq!(signer.coordinator.facts().missing(), [Missing::Coins { unswept: 3, of: 3 }]);
 
     signer.take(Input::Chain(tip_at(140)));
     let step = shows(&mut signer, 140, vec![made]);
 
-    assert!(signer.coordinator.quarantine.is_none(), "{:?}", signer.coordinator.missing());
-    assert!(signer.coordinator.may_promise(ProposalKind::Pay).is_ok());
+    assert!(signer.coordinator.readiness.quarantine.is_none(), "{:?}", signer.coordinator.facts().missing());
+    assert!(signer.coordinator.facts().may_promise(ProposalKind::Pay).is_ok());
     assert!(step.effects.contains(&Effect::Note(Note::QuarantineLeft)) || step.effects.is_empty());
     signer.restart_alone(StoreWarnings::default());
-    assert!(signer.coordinator.quarantine.is_none());
+    assert!(signer.coordinator.readiness.quarantine.is_none());
 }
 
 #[test]
@@ -268,7 +269,7 @@ fn a_sweep_that_comes_home_in_several_coins_is_the_last_one() {
     signer.take(Input::Chain(tip_at(140)));
     shows(&mut signer, 140, made);
 
-    assert!(signer.coordinator.quarantine.is_none(), "{:?}", signer.coordinator.missing());
+    assert!(signer.coordinator.readiness.quarantine.is_none(), "{:?}", signer.coordinator.facts().missing());
 }
 
 /// A wallet lacks a coin as soon as a block spends it. The chain shows the transaction only with the next block.
@@ -276,7 +277,7 @@ fn a_sweep_that_comes_home_in_several_coins_is_the_last_one() {
 fn coins_that_left_the_wallet_before_the_chain_shows_why_do_not_count_as_swept() {
     let (mut signer, _) = sweeping();
     let all = coins(&signer);
-    let tags = [signer.coordinator.own_tag().unwrap()];
+    let tags = [signer.coordinator.readiness.own_tag().unwrap()];
     let (first, second) = (sweep_of(&signer, &all[..2], &tags), sweep_of(&signer, &all[2..], &tags));
     signer.accept(1, 110, 150, &[&first]);
     let made = coin_made_by(&first, 110);
@@ -284,30 +285,30 @@ fn coins_that_left_the_wallet_before_the_chain_shows_why_do_not_count_as_swept()
 
     as_of(&mut signer, 150, vec![made.clone()]);
 
-    assert_eq!(signer.coordinator.missing(), [Missing::Node]);
-    assert!(signer.coordinator.quarantine.is_some());
+    assert_eq!(signer.coordinator.facts().missing(), [Missing::Node]);
+    assert!(signer.coordinator.readiness.quarantine.is_some());
     signer.accept(2, 151, 151, &[&second]);
-    assert!(signer.coordinator.quarantine.is_some(), "accepted is not final");
+    assert!(signer.coordinator.readiness.quarantine.is_some(), "accepted is not final");
 }
 
 #[test]
 fn a_coin_that_was_not_swept_keeps_the_signer_in_quarantine_and_a_later_deposit_does_not() {
     let (mut signer, _) = sweeping();
     let all = coins(&signer);
-    let sweep = sweep_of(&signer, &all[..2], &[signer.coordinator.own_tag().unwrap()]);
+    let sweep = sweep_of(&signer, &all[..2], &[signer.coordinator.readiness.own_tag().unwrap()]);
     signer.accept(1, 110, 150, &[&sweep]);
     let made = coin_made_by(&sweep, 110);
     shows(&mut signer, 150, vec![made.clone(), all[2].clone()]);
-    assert_eq!(signer.coordinator.missing(), [Missing::Coins { unswept: 1, of: 2 }]);
+    assert_eq!(signer.coordinator.facts().missing(), [Missing::Coins { unswept: 1, of: 2 }]);
 
     let deposit = |daa_score| Coin { daa_score, ..coin(&signer.group, 77, 5) };
     let (early, late) = (deposit(105), deposit(112));
     shows(&mut signer, 150, vec![made.clone(), early]);
-    assert_eq!(signer.coordinator.missing(), [Missing::Coins { unswept: 1, of: 2 }]);
+    assert_eq!(signer.coordinator.facts().missing(), [Missing::Coins { unswept: 1, of: 2 }]);
 
     shows(&mut signer, 150, vec![made, late]);
 
-    assert!(signer.coordinator.quarantine.is_none(), "{:?}", signer.coordinator.missing());
+    assert!(signer.coordinator.readiness.quarantine.is_none(), "{:?}", signer.coordinator.facts().missing());
 }
 
 #[test]
@@ -316,9 +317,9 @@ fn a_gap_in_the_history_keeps_a_signer_in_quarantine() {
     signer.take(Input::Chain(ChainUpdate { gapless: false, since_birthday: false, ..tip_at(105) }));
     signer.accept(1, 110, 150, &[&sweep]);
     shows(&mut signer, 150, vec![coin_made_by(&sweep, 110)]);
-    assert_eq!(signer.coordinator.missing(), [Missing::History]);
+    assert_eq!(signer.coordinator.facts().missing(), [Missing::History]);
     signer.restart();
-    assert!(signer.coordinator.gaps.open().is_some(), "it is remembered");
+    assert!(signer.coordinator.gaps.list.open().is_some(), "it is remembered");
 }
 
 #[test]
@@ -329,14 +330,15 @@ fn hello_from_enough_others_is_needed_to_leave() {
     signer.take(Input::Chain(tip_at(113)));
     signer.take(Input::Drawn([9; 32]));
     let made = coin_made_by(&sweep, 110);
-    let again = sweep_of(&signer, std::slice::from_ref(&made), &[signer.coordinator.own_tag().unwrap()]);
+    let again =
+        sweep_of(&signer, std::slice::from_ref(&made), &[signer.coordinator.readiness.own_tag().unwrap()]);
     signer.accept(2, 114, 160, &[&again]);
     shows(&mut signer, 160, vec![coin_made_by(&again, 114)]);
-    assert_eq!(signer.coordinator.missing(), [Missing::Hello]);
+    assert_eq!(signer.coordinator.facts().missing(), [Missing::Hello]);
 
     signer.greeted();
 
-    assert!(signer.coordinator.quarantine.is_none(), "{:?}", signer.coordinator.missing());
+    assert!(signer.coordinator.readiness.quarantine.is_none(), "{:?}", signer.coordinator.facts().missing());
 }
 
 #[test]
@@ -352,13 +354,13 @@ fn after_another_lost_promise_the_old_sweep_does_not_count() {
     signer.greeted();
     signer.accept(1, 110, 150, &[&sweep]);
     shows(&mut signer, 150, vec![coin_made_by(&sweep, 110)]);
-    assert_eq!(signer.coordinator.missing(), [Missing::Coins { unswept: 1, of: 1 }]);
+    assert_eq!(signer.coordinator.facts().missing(), [Missing::Coins { unswept: 1, of: 1 }]);
 }
 
 #[test]
 fn a_sweep_leaves_coins_that_have_the_signers_own_tag_alone_even_if_they_lack_other_tags() {
     let (mut signer, _) = sweeping();
-    let own = signer.coordinator.own_tag().unwrap();
+    let own = signer.coordinator.readiness.own_tag().unwrap();
     let all = coins(&signer);
     let first = sweep_of(&signer, &all[..2], &[own]);
     turn(&mut signer, 1);
@@ -380,7 +382,7 @@ fn a_sweep_leaves_coins_that_have_the_signers_own_tag_alone_even_if_they_lack_ot
 #[test]
 fn internal_transactions_do_not_reserve_coins_against_one_another() {
     let (mut signer, _) = sweeping();
-    let own = signer.coordinator.own_tag().unwrap();
+    let own = signer.coordinator.readiness.own_tag().unwrap();
     for other in [1, 2] {
         signer.hear(other, &Message::Status(Status { view: 1 }));
     }
@@ -407,13 +409,13 @@ fn a_signed_transaction_that_lost_a_coin_reserves_its_other_coins_for_a_round_of
     signer.hear(1, &approve(&signer, 1, 1, &sweep));
     let all = coins(&signer);
     shows(&mut signer, 115, all.clone());
-    signer.coordinator.views.failures = 3;
+    signer.coordinator.turns.views.fail(3);
     assert_eq!(turn(&mut signer, 3).proposals(), [], "it may still be taken");
 
-    signer.coordinator.views.failures = 0;
+    signer.coordinator.turns.views.progress();
     let rest = all[1..].to_vec();
     assert_eq!(shows(&mut signer, 115, rest.clone()).proposals(), []);
-    signer.coordinator.views.failures = 3;
+    signer.coordinator.turns.views.fail(3);
     let [again] = turn(&mut signer, 6).proposals().try_into().unwrap();
     assert_eq!(again.outpoints(), rest.iter().map(|coin| coin.outpoint).collect());
 }
@@ -433,7 +435,7 @@ fn a_sweep_waits_a_round_of_views_for_payments_that_hold_its_coins_and_then_take
             signer.hear(other, &Message::Status(Status { view }));
         }
         if signer.after(TIMING.view_timeout_cap.0).sent_kinds().contains(&MessageKind::Propose) {
-            proposed_in.push(signer.coordinator.views.view);
+            proposed_in.push(signer.coordinator.turns.views.view);
         }
     }
     assert_eq!(proposed_in, [4, 7], "its turns after the first three views that brought nothing");
@@ -442,10 +444,10 @@ fn a_sweep_waits_a_round_of_views_for_payments_that_hold_its_coins_and_then_take
 #[test]
 fn internal_transactions_do_not_shorten_the_views() {
     let (mut signer, sweep) = sweeping();
-    signer.coordinator.views.failures = 3;
+    signer.coordinator.turns.views.fail(3);
     signer.hear(1, &approve(&signer, 1, 1, &sweep));
     signer.accept(1, 110, 115, &[&sweep]);
-    assert_eq!(signer.coordinator.views.failures, 3);
+    assert_eq!(signer.coordinator.turns.views.failures, 3);
 }
 
 fn with_rules(me: u8, internal: InternalRules) -> Signer {
@@ -544,7 +546,7 @@ fn fees_for_sweeping_the_same_money_again_are_limited_in_each_window() {
     assert!(signer.hear(0, &propose(0, &parts[0])).sent_kinds().contains(&MessageKind::Approve));
     signer.hear(0, &approve(&signer, 0, 1, &parts[0]));
     assert_eq!(signer.hear(0, &propose(0, &parts[1])).refusals(), [RefusalCode::Held]);
-    let beside = |signer: &Signer, proposal| signer.coordinator.judge_purpose(proposal).is_ok();
+    let beside = |signer: &Signer, proposal| signer.coordinator.facts().judge_purpose(proposal).is_ok();
     assert!(
         beside(&signer, &sweep),
         "it shares an input with the first one, so only one of them costs anything"
@@ -650,7 +652,7 @@ fn the_tag_is_told_again_in_each_exchange_as_long_as_quarantine_lasts() {
             Message::Hello(hello) => hello.tag,
             _other => None,
         });
-        assert_eq!(tags.collect::<Vec<_>>(), [*signer.coordinator.own_tag().unwrap().as_bytes()]);
+        assert_eq!(tags.collect::<Vec<_>>(), [*signer.coordinator.readiness.own_tag().unwrap().as_bytes()]);
     }
 }
 
@@ -660,5 +662,5 @@ fn a_sweep_for_a_far_view_does_not_keep_out_one_for_a_near_view() {
     let sweep = sweep_of(&signer, &coins(&signer), &[tag(1)]);
     assert_eq!(signer.hear(0, &propose(3_000_000, &sweep)).ignored(), Some(Ignored::TooMany));
     assert_eq!(signer.hear(0, &propose(3, &sweep)).ignored(), Some(Ignored::EarlyView));
-    assert_eq!(signer.coordinator.internal.proposed_in(3), Some(sweep.id()));
+    assert_eq!(signer.coordinator.proposals.internal.proposed_in(3), Some(sweep.id()));
 }

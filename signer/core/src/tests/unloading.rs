@@ -22,8 +22,8 @@ fn unloaded() -> (Signer, VerifiedEvent, Proposal) {
 
 fn is_only_on_disk(signer: &Signer, event: &VerifiedEvent) -> bool {
     let core = &signer.coordinator;
-    let loaded = core.sessions.len() + core.proposals.iter().count() + core.outbox.len();
-    loaded == 0 && core.unloaded.events.contains(&key(event))
+    let loaded = core.events.sessions.len() + core.proposals.by_id.len() + core.outbox.by_id.len();
+    loaded == 0 && core.events.unloaded.events.contains(&key(event))
 }
 
 fn shown(signer: &Signer, event: &VerifiedEvent) -> SessionView {
@@ -45,7 +45,7 @@ fn a_payment_leaves_memory_once_the_group_may_spend_its_change_and_is_shown_as_b
     let (mut signer, event, proposal) = assembled();
     signer.accept(1, 200, 201, &[&proposal]);
     let before = shown(&signer, &event);
-    assert!(signer.coordinator.sessions.contains_key(&key(&event)));
+    assert!(signer.coordinator.events.sessions.contains_key(&key(&event)));
 
     signer.take(Input::Chain(tip_at(202)));
 
@@ -73,8 +73,8 @@ fn a_reorganisation_brings_an_unloaded_payment_back_whole() {
 
         assert_eq!(step.submitted(), [proposal.transaction_id()], "after {starts} starts");
         assert_eq!(state(&signer, &event), SessionState::Assembled);
-        assert!(signer.coordinator.waiting.contains(&key(&event)));
-        assert!(signer.coordinator.is_anchored(&proposal_from(&signer, &event, 20)).is_err());
+        assert!(signer.coordinator.events.waiting.contains(&key(&event)));
+        assert!(signer.coordinator.facts().is_anchored(&proposal_from(&signer, &event, 20)).is_err());
         signer.accept(2, 204, 206, &[&proposal]);
         assert!(is_only_on_disk(&signer, &event));
     }
@@ -89,7 +89,7 @@ fn approvals_that_a_liar_invents_leave_memory_with_the_payment() {
         approve.events.push(key(&event));
         signer.hear(2, &Message::Approve(approve));
     }
-    assert_eq!(signer.coordinator.proposals.iter().count(), 5);
+    assert_eq!(signer.coordinator.proposals.by_id.len(), 5);
 
     signer.accept(1, 200, 202, &[&proposal]);
 
@@ -132,7 +132,7 @@ fn an_unloaded_payment_that_is_final_leaves_the_same_records_as_any_other() {
     assert_eq!(signer.coordinator.intake(&event, signer.now), Intake::Final(proposal.transaction_id()));
     let other = event_of(1, 600_000_000);
     assert!(matches!(signer.coordinator.intake(&other, signer.now), Intake::Replayed { .. }));
-    assert_eq!(signer.coordinator.open_count() + signer.coordinator.proposals.iter().count(), 0);
+    assert_eq!(signer.coordinator.open_count() + signer.coordinator.proposals.by_id.len(), 0);
     let (mut always_loaded, _, _) = assembled();
     always_loaded.accept(1, 200, 201, &[&proposal]);
     always_loaded.take(Input::Chain(tip_at(230)));
@@ -230,16 +230,16 @@ fn many_payments_that_become_final_at_once_end_over_several_steps() {
     let mut signer = Signer::new(1, Q2);
     let paid: Vec<Proposal> = (0..300).map(|id| proposal_from(&signer, &event(id), 10)).collect();
     signer.accept(1, 200, 205, &paid.iter().collect::<Vec<_>>());
-    let ended = |signer: &Signer| signer.coordinator.tombstones_after(None, 999).len();
+    let ended = |signer: &Signer| signer.coordinator.archive.tombstones_after(None, 999).len();
 
     signer.take(Input::Chain(tip_at(230)));
 
     assert!((1..300).contains(&ended(&signer)));
-    assert!(!signer.coordinator.has_followed(0, 200), "it cannot tell yet what ended there");
+    assert!(!signer.coordinator.facts().has_followed(0, 200), "it cannot tell yet what ended there");
     assert_eq!(signer.coordinator.next_deadline(), Some(signer.now.monotonic));
     signer.take(Input::Tick);
     assert_eq!(ended(&signer), 300);
-    assert!(signer.coordinator.has_followed(0, 200));
+    assert!(signer.coordinator.facts().has_followed(0, 200));
 }
 
 /// A coin that a deposit of this number made, and the deposit.
@@ -304,9 +304,9 @@ fn taken(signer: &Signer) -> usize {
     let core = &signer.coordinator;
     let copy = || {
         let events =
-            (core.sessions.clone(), core.unloaded.clone(), core.proposals.clone(), core.outbox.clone());
-        let others = (core.parents.clone(), core.submissions.clone(), core.waiting.clone());
-        (events, core.chain.clone(), core.volumes.clone(), others)
+            (core.events.sessions.clone(), core.events.unloaded.clone(), core.events.waiting.clone());
+        let signing = (core.proposals.clone(), core.promises.clone(), core.outbox.clone());
+        (events, signing, core.chain.clone(), core.policy.volumes.clone())
     };
     bounds::peak_of(copy).1
 }
@@ -325,7 +325,7 @@ fn the_memory_that_events_take_is_estimated_and_an_accepted_one_takes_little() {
 
         signer.accept(1, 100, 102, &signed.iter().collect::<Vec<_>>());
 
-        assert_eq!(signer.coordinator.sessions.len(), 0);
+        assert_eq!(signer.coordinator.events.sessions.len(), 0);
         let after = estimate(&signer);
         assert!(after * 2 < before);
     }

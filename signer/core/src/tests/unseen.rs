@@ -4,8 +4,8 @@ use igra_tx::Coin;
 
 use super::{following::raised, sweeping::sweep_of, *};
 use crate::{
-    EndedEvent, Explanation, InterventionKind, OpenState, Reason, Step, StoreWarnings, WalletUpdate,
-    sweep::Missing, test_kit::ended_there,
+    EndedEvent, Explanation, InterventionKind, Missing, OpenState, Reason, Step, StoreWarnings, WalletUpdate,
+    tests::kit::ended_there,
 };
 
 /// On Monday the nodes remember the chain only from here on.
@@ -59,7 +59,7 @@ fn signed_without_change(events: &[VerifiedEvent]) -> (Signer, Proposal) {
     assert_eq!(proposal.outputs.len(), events.len());
     signer.hear(0, &propose(0, &proposal));
     signer.hear(0, &approve(&signer, 0, 1, &proposal));
-    assert!(signer.coordinator.outbox.contains_key(&proposal.transaction_id()));
+    assert!(signer.coordinator.outbox.contains(&proposal.transaction_id()));
     (signer, proposal)
 }
 
@@ -90,7 +90,10 @@ fn a_payment_accepted_before_all_members_stood_still_is_final_once_the_node_show
 
     assert!(!is_taken_back(&step) && step.submitted().is_empty(), "{step:?}");
     assert_eq!(state(&signer, &event), SessionState::Accepted);
-    assert!(signer.coordinator.volumes.reserved(&key(&event)).is_none(), "it is spent and not promised");
+    assert!(
+        signer.coordinator.policy.volumes.reserved(&key(&event)).is_none(),
+        "it is spent and not promised"
+    );
     let mut left = coins(&signer, &[20, 30]);
     left.push(change(&signer, &payment, 200));
     shows(&mut signer, &left);
@@ -143,7 +146,7 @@ fn a_payment_without_change_stays_in_doubt_until_an_administrator_says_that_it_w
     assert_eq!(waiting[0].events.iter().map(|view| view.event).collect::<Vec<_>>(), [key(&event)]);
     signer.now.utc.0 += 600;
     assert_eq!(signer.coordinator.open_events(signer.now.utc)[&OpenState::Stuck].count, 1);
-    let refused = signer.coordinator.judge_payment(&key(&event), &[]).unwrap_err();
+    let refused = signer.coordinator.facts().judge_payment(&key(&event), &[]).unwrap_err();
     assert_eq!(refused.code, RefusalCode::Accepted);
     let lost = Input::CoinsLost { event: key(&event), reason: "anna: it is gone".to_owned() };
     assert_eq!(signer.take(lost).ignored(), Some(Ignored::MaybePaid), "that would pay it twice");
@@ -169,7 +172,7 @@ fn a_payment_that_was_submitted_when_all_members_stopped_is_final_once_the_node_
     shows(&mut signer, &left);
 
     assert_eq!(state(&signer, &event), SessionState::Paid);
-    assert!(signer.coordinator.outbox.is_empty() && signer.after(60_000).submitted().is_empty());
+    assert!(signer.coordinator.outbox.by_id.is_empty() && signer.after(60_000).submitted().is_empty());
 }
 
 #[test]
@@ -187,7 +190,7 @@ fn a_submitted_payment_without_change_may_have_been_made_if_its_coin_is_gone() {
     signer.take(paid(&event));
 
     assert_eq!(state(&signer, &event), SessionState::Paid);
-    assert!(signer.coordinator.volumes.reserved(&key(&event)).is_none(), "its volume is free again");
+    assert!(signer.coordinator.policy.volumes.reserved(&key(&event)).is_none(), "its volume is free again");
     assert!(signer.after(60_000).submitted().is_empty());
 }
 
@@ -252,7 +255,7 @@ fn a_coin_of_an_unseen_transaction_is_not_swept_before_its_sweep_is_final() {
         ..tip_at(MONDAY)
     }));
     signer.take(Input::Drawn([7; 32]));
-    let tags = [signer.coordinator.own_tag().unwrap()];
+    let tags = [signer.coordinator.readiness.own_tag().unwrap()];
     let [first, second] = [coin(&signer.group, 20, 20), change(&signer, &payment, 200)]
         .map(|coin| sweep_of(&signer, &[coin], &tags));
     signer.accept(2, MONDAY + 1, MONDAY + 1, &[&first]);
@@ -261,7 +264,7 @@ fn a_coin_of_an_unseen_transaction_is_not_swept_before_its_sweep_is_final() {
 
     shows(&mut signer, &left);
 
-    assert_eq!(signer.coordinator.missing(), [Missing::Coins { unswept: 1, of: 2 }]);
+    assert_eq!(signer.coordinator.facts().missing(), [Missing::Coins { unswept: 1, of: 2 }]);
 }
 
 #[test]
@@ -279,7 +282,7 @@ fn an_administrators_word_about_one_event_says_nothing_about_the_others_or_about
         events.each_ref().map(|event| state(&signer, event)),
         [SessionState::Paid, SessionState::Accepted]
     );
-    assert_eq!(signer.coordinator.final_spender(&payment.inputs[0].outpoint), None);
+    assert_eq!(signer.coordinator.archive.final_spender(&payment.inputs[0].outpoint), None);
     let entry = Entry { event: key(&events[0]), proposals: Vec::new() };
     let (from, to) = (entry.event, entry.event);
     let digest = Digest { view: 0, from, to, entries: vec![entry], answer: false };
@@ -297,7 +300,7 @@ fn over_the_weekend_with_starts(starts: usize) -> (Signer, VerifiedEvent, Propos
     (0..starts).for_each(|_| drop(signer.restart()));
     let gap = ChainUpdate { restarted: true, gapless: false, since_birthday: false, ..tip_at(MONDAY) };
     signer.take(Input::Chain(gap));
-    assert!(signer.coordinator.unloaded.events.contains(&key(&event)), "after {starts} starts");
+    assert!(signer.coordinator.events.unloaded.events.contains(&key(&event)), "after {starts} starts");
     assert_eq!(signer.coordinator.open_events(signer.now.utc).len(), 1);
     let waiting = signer.coordinator.overview().waiting;
     assert_eq!(waiting[0].events.iter().map(|view| view.event).collect::<Vec<_>>(), [key(&event)]);
@@ -312,7 +315,7 @@ fn an_unseen_payment_that_is_only_on_disk_ends_or_comes_back_whole() {
         left.push(change(&signer, &payment, 200));
         shows(&mut signer, &left);
         assert_eq!(state(&signer, &event), SessionState::Paid);
-        assert!(signer.coordinator.unloaded.transactions.is_empty());
+        assert!(signer.coordinator.events.unloaded.transactions.is_empty());
 
         let (mut signer, event, payment) = over_the_weekend_with_starts(starts);
         let all = coins(&signer, &[10, 20, 30]);
@@ -327,7 +330,7 @@ fn an_unseen_payment_that_is_only_on_disk_ends_or_comes_back_whole() {
         let cancel = Input::Cancel { event: key(&event), by: "anna".to_owned() };
         assert_eq!(signer.take(cancel).ignored(), None);
         shows(&mut signer, &all);
-        assert!(signer.coordinator.needs_void(&key(&event)), "it was not paid, and must never be");
+        assert!(signer.coordinator.facts().needs_void(&key(&event)), "it was not paid, and must never be");
     }
 }
 
@@ -347,5 +350,5 @@ fn many_unseen_payments_end_over_several_steps() {
     assert!((1..300).contains(&signer.coordinator.chain.unseen.len()));
     assert_eq!(signer.coordinator.next_deadline(), Some(signer.now.monotonic));
     signer.take(Input::Tick);
-    assert_eq!(signer.coordinator.tombstones_after(None, 999).len(), 300);
+    assert_eq!(signer.coordinator.archive.tombstones_after(None, 999).len(), 300);
 }

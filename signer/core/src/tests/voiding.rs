@@ -149,7 +149,7 @@ fn evidence_that_no_longer_verifies_stops_a_payment_and_lets_it_be_voided() {
 fn a_deadline_counts_again_once_all_approved_proposals_are_dead() {
     let (mut signer, event, _) = approved(Q2);
     signer.now.utc.0 += 100_000_000;
-    let verdict = |signer: &Signer| signer.coordinator.verdict_on(&key(&event)).unwrap();
+    let verdict = |signer: &Signer| signer.coordinator.facts().verdict_on(&key(&event)).unwrap();
     assert_eq!(
         verdict(&signer),
         Verdict::Allow,

@@ -64,13 +64,13 @@ fn a_payment_that_is_read_late_counts_from_the_moment_at_which_it_was_accepted()
 fn payments_are_kept_in_memory_only_while_a_volume_counts_them() {
     for kept in [0, 100] {
         let mut signer = paid_at(policy(), 100, 101 + kept);
-        assert_eq!(signer.coordinator.volumes.events().len(), 0);
+        assert_eq!(signer.coordinator.policy.volumes.events().len(), 0);
         signer.take(Input::Policy(one_in(MINUTE)));
         assert_eq!(state(&signer, &event(2)), SessionState::Held);
         signer.take(Input::Policy(policy()));
-        assert_eq!(signer.coordinator.volumes.events().len(), 0);
+        assert_eq!(signer.coordinator.policy.volumes.events().len(), 0);
         signer.restart();
-        assert_eq!(signer.coordinator.volumes.events().len(), 0);
+        assert_eq!(signer.coordinator.policy.volumes.events().len(), 0);
         signer.take(Input::Policy(one_in(MINUTE)));
         assert_eq!(state(&signer, &event(2)), SessionState::Held);
     }
@@ -83,7 +83,7 @@ fn of_final_payments_only_the_sums_are_in_memory_and_a_new_limit_by_destination_
         let mut limited = one_in(3_600);
         limited.volumes[0].scope = scope;
         signer.take(Input::Policy(limited));
-        assert_eq!(signer.coordinator.volumes.events().len(), 0);
+        assert_eq!(signer.coordinator.policy.volumes.events().len(), 0);
         assert_eq!(state(&signer, &event(2)), SessionState::Held);
     }
     wait(&mut signer, 3_600);
@@ -95,7 +95,7 @@ fn a_longer_window_finds_payments_that_the_shorter_one_did_not_reach() {
     let mut signer = paid_at(one_in(MINUTE), 100, 101);
     wait(&mut signer, 3_000);
     signer.accept(2, 101 + 30_000, 102 + 30_000, &[]);
-    assert_eq!(signer.coordinator.volumes.events().len(), 0);
+    assert_eq!(signer.coordinator.policy.volumes.events().len(), 0);
     assert_ne!(state(&signer, &event(2)), SessionState::Held);
     signer.take(Input::Policy(one_in(3_600)));
     assert_eq!(state(&signer, &event(2)), SessionState::Held);

@@ -1,0 +1,93 @@
+//! Says what a transaction paid for an event. That may differ from the request that this signer holds, because a client
+//! can send another amount under the same id to a member that was away.
+
+use igra_group::Sompi;
+use igra_tx::{EventKey, Output, PayloadHash, Payment, Proposal, ProposalId, ProposalKind, TransactionId};
+use serde::Serialize;
+
+use crate::{
+    facts::Facts,
+    records::{Family, OutboxRecord, UNKNOWN_PAYLOAD, VolumeEntry, paid_key, signed_key},
+    rules::Rules,
+};
+
+/// The fee of a whole transaction.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+pub struct TransactionFee {
+    /// Its inputs less its outputs.
+    pub amount: Sompi,
+    /// The number of events that share it.
+    pub events: u32,
+}
+
+impl<R: Rules> Facts<'_, R> {
+    /// The payment that an accepted transaction makes for an event, if one does.
+    pub(crate) fn accepted_payment(&self, event: &EventKey) -> Option<Payment> {
+        let (transaction, record) = self.chain.link(event)?;
+        record.link.as_ref().filter(|link| link.kind == ProposalKind::Pay)?;
+        self.paid_by(transaction, record.daa_score, event, None)
+    }
+
+    /// The payment that a transaction made for an event. None if only other members have told of the transaction. If it
+    /// pays something else than was verified here, the payload hash covers only recipient and amount.
+    pub(crate) fn paid_by(
+        &self,
+        transaction: TransactionId,
+        daa_score: u64,
+        event: &EventKey,
+        verified: Option<&Payment>,
+    ) -> Option<Payment> {
+        let Output { script, amount } =
+            self.output_in_proposal(transaction, event).or_else(|| self.output_on_chain(daa_score, event))?;
+        let payload = match verified {
+            Some(verified) if (&verified.recipient, verified.amount) == (&script, amount) => verified.payload,
+            Some(_) => PayloadHash::derive(&script, amount, &[]),
+            None => UNKNOWN_PAYLOAD,
+        };
+        Some(Payment { event: *event, payload, recipient: script, amount })
+    }
+
+    fn output_in_proposal(&self, transaction: TransactionId, event: &EventKey) -> Option<Output> {
+        let tracked = self.naming(event).find(|tracked| tracked.transaction == Some(transaction))?;
+        let body = tracked.body()?;
+        body.outputs.get(body.events.iter().position(|named| named == event)?).cloned()
+    }
+
+    fn output_on_chain(&self, daa_score: u64, event: &EventKey) -> Option<Output> {
+        let paid: VolumeEntry = self.archive.get(Family::Paid, &paid_key(daa_score, event))?;
+        Some(Output { script: paid.recipient, amount: paid.amount })
+    }
+
+    /// The fee of a transaction that names the event. None unless this signer approved it or saw it signed: the id of
+    /// a transaction does not cover the amounts of its inputs, so a proposal alone proves no fee.
+    pub(crate) fn fee_of(&self, event: &EventKey, transaction: &TransactionId) -> Option<TransactionFee> {
+        let known = self.naming(event).find(|tracked| {
+            tracked.transaction == Some(*transaction)
+                && (tracked.own.is_some() || tracked.assembled.is_some())
+        });
+        if let Some(tracked) = known {
+            return TransactionFee::of(tracked.body()?);
+        }
+        if let Some(record) = self.archive.get::<OutboxRecord>(Family::Outbox, transaction.as_bytes()) {
+            return TransactionFee::of(&record.transaction.proposal);
+        }
+        let signed: ProposalId = self.archive.get(Family::Partial, &signed_key(transaction))?;
+        TransactionFee::of(&self.archive.get(Family::Proposal, signed.as_bytes())?)
+    }
+}
+
+impl TransactionFee {
+    fn of(proposal: &Proposal) -> Option<Self> {
+        Some(Self { amount: proposal.fee()?, events: proposal.events.len() as u32 })
+    }
+}
+
+/// The payload of the first payment, if a request asks for another one.
+pub(crate) fn other_payload(first: &Payment, asked: &Payment) -> Option<PayloadHash> {
+    let on_chain = PayloadHash::derive(&first.recipient, first.amount, &[]);
+    if ![UNKNOWN_PAYLOAD, on_chain].contains(&first.payload) {
+        return (first.payload != asked.payload).then_some(first.payload);
+    }
+    let differs = (&first.recipient, first.amount) != (&asked.recipient, asked.amount);
+    differs.then_some(on_chain)
+}

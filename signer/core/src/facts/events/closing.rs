@@ -1,0 +1,85 @@
+//! Closes events that expired or were cancelled or denied, if no approval for them can lead to a payment any more.
+//!
+//! A request first waits for its void (`void/lapsed.rs`).
+//!
+//! Their sessions would take memory without end, so a short note in the store replaces them. The note has what is
+//! needed to judge the event again if its evidence comes again. It is not a tombstone: other members may have approved
+//! the event without this signer's knowledge. Once one of them shows such an approval, the event is opened again.
+
+use igra_tx::EventKey;
+
+use crate::{
+    facts::{Facts, tracked::Tracked},
+    parts::events::Stage,
+    records::{Closed, LINGER},
+    rules::Rules,
+    values::{Denial, DenialCode, Millis, UnixSeconds, Verdict},
+};
+
+// An event also stays open this long in this process, so that a short jump of the clock closes nothing.
+pub(crate) const AT_LEAST_OPEN: Millis = Millis(60_000);
+// How long a request stays open after its deadline if no void comes about, for example because members are down.
+const AWAITS_VOID: UnixSeconds = UnixSeconds(7 * 86_400);
+// A request also gets this long for its void after a start, and after it was opened again.
+const AWAITS_LATE_VOID: Millis = Millis(3_600_000);
+// How long a denied event without a deadline stays open.
+const DENIED_KEPT: UnixSeconds = UnixSeconds(24 * 3_600);
+
+impl<R: Rules> Facts<'_, R> {
+    /// The note of an event that can be closed now.
+    pub(crate) fn to_close(&self, event: &EventKey) -> Option<Closed> {
+        let session = self.events.sessions.get(event)?;
+        let deadline = self.deadline_of(&session.event, session.dates());
+        let (denial, may_be_paid) = match session.verdict.as_ref()? {
+            Verdict::Deny { denial } => (denial.clone(), false),
+            Verdict::Hold { denial, .. } if denial.code == DenialCode::HistoryMissing => {
+                (Denial::deadline_passed(self.setup.now.utc, deadline?), true)
+            }
+            Verdict::Allow | Verdict::Hold { .. } => return None,
+        };
+        let since = match deadline {
+            Some(deadline) => deadline.0.saturating_add(LINGER.0),
+            None => session.seen.0.saturating_add(DENIED_KEPT.0),
+        };
+        let is_due = |after_deadline: UnixSeconds, open: Millis| {
+            self.setup.now.utc.0 >= since.saturating_add(after_deadline.0)
+                && self.setup.now.monotonic.0 >= session.since.0.saturating_add(open.0)
+        };
+        if !is_due(UnixSeconds(0), AT_LEAST_OPEN) || self.may_still_end(event) {
+            return None;
+        }
+        let repeat = self.repeat_of_other_source(&session.event);
+        if repeat.is_none() && self.may_lapse(session) && !is_due(AWAITS_VOID, AWAITS_LATE_VOID) {
+            return None;
+        }
+        let denial = repeat.unwrap_or(denial);
+        let (payload, seen) = (session.event.payment.payload, session.seen);
+        let objection = session.objection.clone();
+        let event = (may_be_paid || objection.unproven.is_some()).then(|| session.event.clone());
+        Some(Closed { payload, seen, since: UnixSeconds(since), denial, objection, event })
+    }
+
+    /// Whether a payment or void of the event may still become final: a member promised something for it that is not
+    /// dead, or an accepted transaction names it.
+    pub(crate) fn may_still_end(&self, event: &EventKey) -> bool {
+        let is_signed = |tracked: &Tracked| !tracked.partials.is_empty() || tracked.assembled.is_some();
+        let is_promised = |tracked: Tracked| {
+            tracked.is_asked || tracked.has_approvals() || tracked.is_live() && is_signed(&tracked)
+        };
+        self.listed(event).chain(self.naming(event)).any(is_promised) || self.chain.link(event).is_some()
+    }
+
+    /// The note of a closed event as people see it. An event that may be paid already does not count as expired.
+    pub(crate) fn closed_as_shown(&self, event: &EventKey) -> Option<Closed> {
+        let note = self.archive.closed(event)?;
+        let kept = note.event.as_ref().filter(|_| note.objection.cancelled.is_none());
+        let denial = kept.and_then(|kept| self.history_hold_after_deadline(kept)).unwrap_or(note.denial);
+        Some(Closed { denial, ..note })
+    }
+
+    /// Whether new evidence of an event can be ignored: it is closed, and no peer shows an approval of it.
+    pub(crate) fn stays_closed(&self, event: &EventKey, stage: &Stage) -> bool {
+        matches!(stage, Stage::Closed(note) if self.setup.now.utc >= note.since)
+            && !self.events.reopened.contains(event)
+    }
+}

@@ -1,0 +1,62 @@
+//! Handles an event for which members were told different payments.
+//!
+//! Each member keeps the payment that it verified first, and sends its evidence to members that hold another one. If no
+//! payment can get a quorum, the event cannot be paid any more. Members then void it if an approval of it
+//! holds a coin. `aside.rs` keeps it from holding up other events.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use igra_group::MemberIndex;
+use igra_tx::{EventKey, PayloadHash};
+
+use crate::{
+    facts::Facts,
+    parts::events::session::HeldPayment,
+    rules::Rules,
+    values::{Evidence, evidence_hash},
+};
+
+impl<R: Rules> Facts<'_, R> {
+    /// The payload of this evidence, if it was verified here as another payment for a known event.
+    pub(crate) fn other_payment(&self, event: &EventKey, evidence: &Evidence) -> Option<PayloadHash> {
+        let others = &self.events.sessions.get(event)?.held_payments;
+        let known = evidence_hash(evidence);
+        others.values().find(|other| other.evidence == known).map(|other| other.payload)
+    }
+
+    /// Whether members hold different payments for the event, so that none of these can get a quorum.
+    pub(crate) fn is_split(&self, event: &EventKey) -> bool {
+        let Some(held) = self.payments_by_member(event) else { return false };
+        let spare = self.setup.spare();
+        let payloads: BTreeSet<&PayloadHash> = held.values().collect();
+        payloads.into_iter().all(|payload| held.values().filter(|other| *other != payload).count() > spare)
+    }
+
+    /// The payment that each member is known to hold, this signer included. None if no other member has shown one.
+    pub(crate) fn payments_by_member(&self, event: &EventKey) -> Option<BTreeMap<MemberIndex, PayloadHash>> {
+        let session = self.events.sessions.get(event).filter(|session| !session.held_payments.is_empty())?;
+        let others = session.held_payments.iter().map(|(member, other)| (*member, other.payload));
+        Some(others.chain([(self.setup.me, session.event.payment.payload)]).collect())
+    }
+
+    /// The members that are known to hold another payment than this signer.
+    pub(crate) fn told_otherwise(&self, event: &EventKey) -> impl Iterator<Item = MemberIndex> {
+        self.events.sessions.get(event).into_iter().flat_map(|session| {
+            let differs =
+                |(_, other): &(&MemberIndex, &HeldPayment)| other.payload != session.event.payment.payload;
+            session.held_payments.iter().filter(differs).map(|(member, _)| *member)
+        })
+    }
+
+    /// Whether some member is known to hold another payment than this signer.
+    pub(crate) fn is_contested(&self, event: &EventKey) -> bool {
+        self.told_otherwise(event).next().is_some()
+    }
+
+    pub(crate) fn silent_on(&self, event: &EventKey) -> Vec<MemberIndex> {
+        let known = |member: &MemberIndex| {
+            self.events.sessions.get(event).is_some_and(|session| session.held_payments.contains_key(member))
+        };
+        self.peers.up().into_iter().filter(|member| !known(member)).collect()
+    }
+}

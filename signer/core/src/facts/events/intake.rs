@@ -1,0 +1,95 @@
+//! Decides whether an event is taken.
+
+use igra_tx::{PayloadHash, Payment, TransactionId};
+
+use crate::{
+    facts::{Facts, chain::paid::other_payload},
+    parts::events::{Stage, session::Dates},
+    records::{Closed, Objection},
+    rules::Rules,
+    values::{Denial, Now, SessionState, Verdict, VerifiedEvent},
+};
+
+/// How this signer would treat an event that came in now.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Intake {
+    /// It would be taken.
+    New,
+    /// The same event is known, and is in this state.
+    Same(SessionState),
+    /// The event key is known with another payload.
+    Replayed {
+        /// The hash of the first payload.
+        first: PayloadHash,
+    },
+    /// The policy forbids the payment, and waiting would not help.
+    Denied(Denial),
+    /// This final transaction paid or voided it.
+    Final(TransactionId),
+    /// It would not be taken, because too many events of its source are waiting.
+    Full {
+        /// The limit for waiting events.
+        waiting: usize,
+    },
+}
+
+impl<R: Rules> Facts<'_, R> {
+    /// The policy's limit, if the event's source has so many waiting events that no client may add one.
+    ///
+    /// Events that came to other members are taken up to a higher limit: the same number once for each member.
+    pub(crate) fn limit_reached(&self, event: &VerifiedEvent, from_peer: bool) -> Option<usize> {
+        let most =
+            usize::try_from(self.policy.rules.sources.get(&event.source)?.most_waiting).unwrap_or(usize::MAX);
+        let apis = if from_peer { self.setup.members() } else { 1 };
+        (self.events.waiting.of_source(&event.source) >= most.saturating_mul(apis)).then_some(most)
+    }
+
+    /// How this signer would treat an event at this stage.
+    pub(crate) fn intake_at(&self, event: &VerifiedEvent, stage: &Stage, now: Now) -> Intake {
+        let (key, payload) = (event.payment.event, event.payment.payload);
+        let replays = |first: Option<&Payment>| {
+            other_payload(first?, &event.payment).map(|first| Intake::Replayed { first })
+        };
+        let unless_replayed = |intake| replays(self.accepted_payment(&key).as_ref()).unwrap_or(intake);
+        let known = |first| {
+            if first == payload { Intake::Same(self.state_of(&key)) } else { Intake::Replayed { first } }
+        };
+        match stage {
+            Stage::Ended(tombstone) => {
+                replays(tombstone.payment.as_ref()).unwrap_or(Intake::Final(tombstone.transaction))
+            }
+            Stage::Open(session) => unless_replayed(known(session.event.payment.payload)),
+            Stage::Unloaded => unless_replayed(known(self.archive.read_event(&key).event.payment.payload)),
+            Stage::Closed(note) => unless_replayed(self.intake_of_unknown(event, Some(note), now)),
+            Stage::Unknown => unless_replayed(self.intake_of_unknown(event, None, now)),
+        }
+    }
+
+    /// For an event without a session. `note` is its note if it is closed.
+    fn intake_of_unknown(&self, event: &VerifiedEvent, note: Option<&Closed>, now: Now) -> Intake {
+        if let Some(denial) = self.events.doubt(&event.payment.event) {
+            return Intake::Denied(denial);
+        }
+        if let Some(first) =
+            note.and_then(Closed::known_payload).filter(|first| *first != event.payment.payload)
+        {
+            return Intake::Replayed { first };
+        }
+        // The verifier may refuse an earlier proof now and still accept this one.
+        let objection = note.map(|note| Objection { unproven: None, ..note.objection.clone() });
+        if let Some(denial) = objection.and_then(|objection| objection.denial()) {
+            return Intake::Denied(denial);
+        }
+        // The group has paid it already, so the policy has nothing to decide.
+        if self.accepted_payment(&event.payment.event).is_some() {
+            return Intake::New;
+        }
+        match self.judge(event, Dates::of_unknown(note, now.utc), false, &[], now.utc) {
+            Verdict::Deny { denial } => Intake::Denied(denial),
+            Verdict::Allow | Verdict::Hold { .. } => match self.limit_reached(event, false) {
+                Some(waiting) => Intake::Full { waiting },
+                None => Intake::New,
+            },
+        }
+    }
+}

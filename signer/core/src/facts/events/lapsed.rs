@@ -1,0 +1,110 @@
+//! Brings requests that were given up to a void, also if nobody approved anything for them.
+//!
+//! After a deadline or a cancel, a person may ask for the payment under a new id. A store can be lost or restored, so the
+//! end of the old id has to be on the chain. Members tell each other which requests have lapsed at them. They propose a
+//! void only when q of them agree, so a member that is alone with its reason ends no view and binds no coin.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use igra_group::{MemberIndex, Sompi};
+use igra_tx::{EventKey, MAX_PAYMENTS, ProposalKind};
+
+use super::closing::AT_LEAST_OPEN;
+use crate::{
+    facts::Facts,
+    parts::events::session::Session,
+    rules::Rules,
+    values::{Shortage, UnixSeconds},
+};
+
+// How long after its deadline or its cancel a request lapses.
+const LAPSES_AFTER: UnixSeconds = UnixSeconds(60);
+
+impl<R: Rules> Facts<'_, R> {
+    /// Whether a request was cancelled or ran out of time at least [`LAPSES_AFTER`] ago, and this signer asks for its
+    /// void. The repeat of another source's request gets none, because a void invites a new id.
+    pub(crate) fn has_lapsed(&self, event: &EventKey) -> bool {
+        let Some(session) = self.events.sessions.get(event) else { return false };
+        let cancelled = session.objection.cancelled.as_ref().map(|cancelled| cancelled.utc);
+        let since = self.deadline_of(&session.event, session.dates()).into_iter().chain(cancelled).min();
+        since.is_some_and(|since| since.0.saturating_add(LAPSES_AFTER.0) <= self.setup.now.utc.0)
+            && session.since.0.saturating_add(AT_LEAST_OPEN.0) <= self.setup.now.monotonic.0
+            && self.chain.was_synced
+            && self.may_promise(ProposalKind::Void).is_ok()
+            && self.awaits_only_void(event, session)
+            && self.repeat_of_other_source(&session.event).is_none()
+    }
+
+    /// Whether a request's deadline has passed. A peer that learnt of it now would give it a new deadline, and might
+    /// pay it.
+    pub(crate) fn is_overdue(&self, event: &EventKey) -> bool {
+        self.events.sessions.get(event).is_some_and(|session| {
+            self.deadline_of(&session.event, session.dates())
+                .is_some_and(|deadline| deadline < self.setup.now.utc)
+                && self.awaits_only_void(event, session)
+        })
+    }
+
+    fn awaits_only_void(&self, event: &EventKey, session: &Session) -> bool {
+        let approved = self.naming(event).filter(|tracked| tracked.has_approvals());
+        let mut bodies = approved.filter_map(|tracked| tracked.body());
+        self.events.waiting.contains(event)
+            && self.may_lapse(session)
+            && !bodies.any(|body| body.kind == ProposalKind::Pay)
+    }
+
+    /// A bridge's message has no second id, and a request that may be paid already must not be voided.
+    pub(crate) fn may_lapse(&self, session: &Session) -> bool {
+        !session.event.evidence.is_of_bridge() && self.history_hold(&session.event).is_none()
+    }
+
+    /// Whether a request has lapsed here, and at enough members in reach for a void.
+    pub(crate) fn has_lapsed_at_quorum(&self, event: &EventKey) -> bool {
+        let Some(session) = self.events.sessions.get(event) else { return false };
+        self.is_quorum_in_reach(|member| *member == self.setup.me || session.lapsed_at.contains(member))
+            && self.has_lapsed(event)
+    }
+
+    /// A deadline in the past, if f + 1 members said that a request had lapsed before this signer knew it.
+    pub(crate) fn deadline_by_peers(&self, event: &EventKey) -> Option<UnixSeconds> {
+        (self.peers.reports_of(event) > self.setup.may_lie())
+            .then(|| UnixSeconds(self.setup.now.utc.0.saturating_sub(LAPSES_AFTER.0)))
+    }
+
+    /// The events that share the next void: as many as fit, of those on which the same members agree. One member's refusal
+    /// of one event would stop it for all.
+    pub(crate) fn next_void(&self, lapsed: &[EventKey]) -> Vec<EventKey> {
+        let mut alike: BTreeMap<&BTreeSet<MemberIndex>, Vec<EventKey>> = BTreeMap::new();
+        for (event, session) in lapsed.iter().filter_map(|event| self.events.sessions.get_key_value(event)) {
+            alike.entry(&session.lapsed_at).or_default().push(*event);
+        }
+        let mut events = alike.into_values().max_by_key(Vec::len).unwrap_or_default();
+        events.truncate(MAX_PAYMENTS);
+        events
+    }
+
+    /// Whether the next void of lapsed requests has to wait. They go one at a time, leave the last coin to payments, and
+    /// need coins that are worth a fee.
+    pub(crate) fn must_void_wait(&self, available: Sompi) -> bool {
+        let needs_coin = |event: &EventKey| {
+            let lacks_funds = |session: &Session| matches!(session.shortage, Some(Shortage::Missing { .. }));
+            self.waits_to_be_paid(event) && !self.events.sessions.get(event).is_some_and(lacks_funds)
+        };
+        available < self.setup.least_with_change()
+            || self.is_void_under_way()
+            || self.chain.view.spendable(&self.setup.group).nth(1).is_none()
+                && self.events.waiting.iter().any(needs_coin)
+    }
+
+    fn is_void_under_way(&self) -> bool {
+        let unspent = self.proposals.by_coin.keys().filter(|coin| !self.chain.spent.contains_key(coin));
+        let mut rivals = unspent.flat_map(|coin| self.spending(coin));
+        self.has_young_void()
+            || rivals.any(|tracked| {
+                tracked.is(ProposalKind::Void)
+                    && tracked.is_live()
+                    && (tracked.view == Some(self.turns.views.view) || self.may_be_taken(&tracked))
+                    && !self.is_outspent(&tracked)
+            })
+    }
+}

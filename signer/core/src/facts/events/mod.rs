@@ -1,0 +1,11 @@
+//! Decisions about one event: whether it is taken, paid, voided or closed.
+
+pub(crate) mod closing;
+pub(crate) mod contradictions;
+pub(crate) mod intake;
+pub(crate) mod lapsed;
+pub(crate) mod source_names;
+pub(crate) mod state;
+pub(crate) mod unloaded;
+pub(crate) mod verdict;
+pub(crate) mod void;

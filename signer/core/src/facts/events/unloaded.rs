@@ -1,0 +1,81 @@
+//! Reads accepted events that are only on disk.
+
+use igra_tx::{EventKey, Outpoint, Proposal, TransactionId};
+
+use crate::{
+    facts::{Facts, tracked::Tracked},
+    parts::events::session::Session,
+    records::{
+        ChainRecord, EventRecord, Family, Objection, OutboxRecord, Unloaded, accepted_key, spends_any,
+        unseen_key,
+    },
+    rules::Rules,
+    values::UnixSeconds,
+};
+
+impl<'a, R: Rules> Facts<'a, R> {
+    /// Reads an event that is only on disk.
+    pub(crate) fn unloaded_event(&self, event: &EventKey) -> Option<EventRecord> {
+        self.events.unloaded.events.contains(event).then(|| self.archive.read_event(event))
+    }
+
+    /// The accepted transaction of an event, if its events are only on disk. Such an event may be unknown here.
+    pub(crate) fn unloaded_with(&self, event: &EventKey) -> Option<(TransactionId, &'a Unloaded)> {
+        let (id, _) = self.chain.link(event)?;
+        self.events.unloaded.transactions.get(&id).map(|unloaded| (id, unloaded))
+    }
+
+    /// Only plain cases leave memory: one transaction was accepted for the event, and nobody objects to it.
+    pub(crate) fn may_unload(&self, event: &EventKey) -> bool {
+        let is_plain = |session: &Session| session.objection == Objection::default();
+        self.chain.is_linked_once(event)
+            && !self.events.waiting.contains(event)
+            && self.events.sessions.get(event).is_none_or(is_plain)
+            && !self.naming(event).any(|tracked| tracked.is_asked)
+    }
+
+    /// The other proposals that this signer approved or signed for the events of an unloaded transaction. They are read
+    /// one by one, because there may be many.
+    pub(crate) fn unloaded_rivals(&self, id: &TransactionId) -> impl Iterator<Item = Proposal> {
+        let unloaded = self.events.unloaded.transactions.get(id);
+        let accepted = unloaded.and_then(|unloaded| unloaded.proposal.as_ref()).map(|known| known.proposal);
+        let promised = unloaded.into_iter().flat_map(|unloaded| &unloaded.promises);
+        let rivals = promised
+            .filter_map(|promise| self.archive.promised(*promise))
+            .filter(move |id| Some(*id) != accepted);
+        let approved = rivals.filter_map(|id| self.archive.get(Family::Proposal, id.as_bytes()));
+        let signed = unloaded.into_iter().flat_map(|unloaded| &unloaded.signed);
+        let records = signed.filter_map(|id| self.archive.get(Family::Outbox, id.as_bytes()));
+        approved.chain(records.map(|record: OutboxRecord| record.transaction.proposal))
+    }
+
+    /// The whole transaction, as the edge encoded it. Empty if the edge did not have it.
+    pub(crate) fn accepted_body(&self, id: &TransactionId) -> Vec<u8> {
+        let Some(record) = self.chain.accepted.get(id) else { return Vec::new() };
+        if !record.body.is_empty() {
+            return record.body.clone();
+        }
+        let key = if record.unseen { unseen_key(id) } else { accepted_key(id) };
+        self.archive.get(Family::Chain, &key).map(|record: ChainRecord| record.body).unwrap_or_default()
+    }
+
+    /// Whether a proposal stays in memory when these events leave it. One that binds this signer stays if it names an
+    /// event of another transaction, or if it does not spend the coins that the accepted one spent. Any other one stays
+    /// only for an event in memory, because a peer can invent approvals without end.
+    pub(crate) fn stays_loaded(&self, tracked: &Tracked, events: &[EventKey], spends: &[Outpoint]) -> bool {
+        let promised = tracked.approvals.values().flat_map(|promise| &promise.events);
+        let mut named = tracked.events().iter().chain(promised);
+        let is_outspent = || tracked.body().is_some_and(|body| spends_any(body, spends));
+        match tracked.own.is_some() || tracked.assembled.is_some() {
+            true => !named.all(|event| events.contains(event)) || !is_outspent(),
+            false => named.any(|event| self.events.sessions.contains_key(event)),
+        }
+    }
+
+    /// When an open event was first seen. If it is only on disk, this is when the first event of its transaction was.
+    pub(crate) fn first_seen(&self, event: &EventKey) -> Option<UnixSeconds> {
+        let unloaded = || self.events.unloaded.events.contains(event).then(|| self.unloaded_with(event))?;
+        let loaded = self.events.sessions.get(event).map(|session| session.seen);
+        loaded.or_else(|| unloaded().map(|(_, unloaded)| unloaded.first_seen))
+    }
+}

@@ -1,0 +1,84 @@
+//! Gives the last word on an event: the policy's verdict, together with its deadline and this signer's doubts.
+//!
+//! A request keeps the earliest deadline that any policy gave it. After a deadline a person may ask for the payment
+//! under a new id, so a later policy must not make the old id payable again. A bridge's message has no second id, and
+//! follows the present policy.
+
+use igra_tx::{EventKey, Proposal, ProposalKind};
+
+use crate::{
+    facts::{Facts, tracked::Tracked},
+    parts::events::session::Dates,
+    records::VolumeEntry,
+    rules::Rules,
+    values::{Denial, DenialCode, UnixSeconds, Verdict, VerifiedEvent},
+};
+
+impl<R: Rules> Facts<'_, R> {
+    /// The policy's verdict on an event now.
+    pub(crate) fn verdict_on(&self, event: &EventKey) -> Option<Verdict> {
+        self.verdict_beside(event, &[])
+    }
+
+    /// The verdict on an event if others were paid in the same transaction. The deadline counts while no approval of a
+    /// payment is live. This signer's own objections always count.
+    pub(crate) fn verdict_beside(
+        &self,
+        event: &EventKey,
+        beside: &[(EventKey, VolumeEntry)],
+    ) -> Option<Verdict> {
+        let session = self.events.sessions.get(event)?;
+        if let Some(denial) = self.events.doubt(event) {
+            return Some(Verdict::Deny { denial });
+        }
+        if let Some(denial) = session.objection.denial() {
+            return Some(Verdict::Deny { denial });
+        }
+        // A dead proposal does not count, because it can never be completed.
+        let pays = |tracked: &Tracked| tracked.is_live() && tracked.is(ProposalKind::Pay);
+        let approved = self.own_approvals(event).any(|tracked| pays(&tracked));
+        Some(self.judge(&session.event, session.dates(), approved, beside, self.setup.now.utc))
+    }
+
+    /// Whether a payment has to wait for the verifier.
+    pub(crate) fn awaits_proofs(&self, proposal: &Proposal) -> bool {
+        proposal.kind == ProposalKind::Pay
+            && proposal.events.iter().any(|event| self.events.awaits_proof(event))
+    }
+
+    /// The time until which an event may get its first approval.
+    pub(crate) fn deadline_of(&self, event: &VerifiedEvent, dates: Dates) -> Option<UnixSeconds> {
+        let kept = dates.deadline.filter(|_| !event.evidence.is_of_bridge());
+        self.policy.rules.deadline(event, dates.seen).into_iter().chain(kept).min()
+    }
+
+    /// The policy's verdict under the kept deadline. If the event may be paid already, it is held instead, unless the
+    /// policy denies it before its deadline.
+    pub(crate) fn judge(
+        &self,
+        event: &VerifiedEvent,
+        dates: Dates,
+        approved: bool,
+        beside: &[(EventKey, VolumeEntry)],
+        now: UnixSeconds,
+    ) -> Verdict {
+        if let Some(denial) = (!approved).then(|| self.repeat_of_other_source(event)).flatten() {
+            return Verdict::Deny { denial };
+        }
+        let verdict = self.policy.rules.verdict(event, dates.seen, true, &self.policy.volumes, beside, now);
+        let is_denied = matches!(verdict, Verdict::Deny { .. });
+        let passed = self.deadline_of(event, dates).filter(|deadline| now > *deadline);
+        let doubt = match passed {
+            Some(_) if !approved => self.history_hold_after_deadline(event),
+            Some(_) | None => self.history_hold(event).filter(|_| !is_denied),
+        };
+        if let Some(denial) = doubt {
+            return Verdict::Hold { denial, until: None };
+        }
+        let is_ruled_out = is_denied && verdict.code() != Some(DenialCode::VolumeExceeded);
+        match passed.filter(|_| !approved && !is_ruled_out) {
+            Some(deadline) => Verdict::Deny { denial: Denial::deadline_passed(now, deadline) },
+            None => verdict,
+        }
+    }
+}

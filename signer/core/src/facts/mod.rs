@@ -1,0 +1,63 @@
+//! Decisions that read several parts. [`Facts`] holds only shared references, so a decision changes nothing.
+
+pub(crate) mod audit;
+pub(crate) mod chain;
+pub(crate) mod events;
+pub(crate) mod peers;
+pub(crate) mod predecessor;
+pub(crate) mod proposing;
+pub(crate) mod recovery;
+pub(crate) mod submission;
+pub(crate) mod tracked;
+
+use std::borrow::Cow;
+
+use igra_tx::{EventKey, TransactionId};
+
+use crate::{
+    parts::{
+        chain::Chain,
+        events::{Events, Stage},
+        gaps::Gaps,
+        outbox::Outbox,
+        peers::Peers,
+        policy::PolicyInForce,
+        promises::Promises,
+        proposals::Proposals,
+        readiness::Readiness,
+        turns::Turns,
+    },
+    records::{Archive, ChainRecord, Family, accepted_key},
+    rules::Rules,
+    setup::Setup,
+    step::Out,
+};
+
+/// Everything that a coordinator knows, to be read.
+pub(crate) struct Facts<'a, R> {
+    pub setup: &'a Setup<R>,
+    pub out: &'a Out,
+    pub archive: &'a Archive,
+    pub events: &'a Events,
+    pub policy: &'a PolicyInForce,
+    pub chain: &'a Chain,
+    pub gaps: &'a Gaps,
+    pub proposals: &'a Proposals,
+    pub promises: &'a Promises,
+    pub outbox: &'a Outbox,
+    pub peers: &'a Peers,
+    pub readiness: &'a Readiness,
+    pub turns: &'a Turns,
+}
+
+impl<'a, R: Rules> Facts<'a, R> {
+    pub(crate) fn stage(&self, event: &EventKey) -> Stage<'a> {
+        self.events.stage(event, self.archive)
+    }
+
+    /// An accepted transaction, from memory or from the store.
+    pub(crate) fn accepted(&self, id: &TransactionId) -> Option<Cow<'a, ChainRecord>> {
+        let known = self.chain.accepted.get(id).map(Cow::Borrowed);
+        known.or_else(|| self.archive.get(Family::Chain, &accepted_key(id)).map(Cow::Owned))
+    }
+}

@@ -1,0 +1,186 @@
+//! Makes the digests in which this signer lists what it has, and compares those of peers with it.
+
+use std::{cmp::Reverse, collections::BTreeSet, ops::Bound};
+
+use igra_group::MemberIndex;
+use igra_tx::{EventKey, TransactionId};
+
+use crate::{
+    facts::{Facts, tracked::Tracked},
+    messages::{Digest, Entry, KnownProposal, MAX_DIGEST_ENTRIES, bit},
+    parts::{
+        peers::catch_up::{MAX_PUSHED, Places},
+        proposals::round::INTERNAL,
+    },
+    records::events_of,
+    rules::Rules,
+    values::{FIRST_EVENT, LAST_EVENT},
+};
+
+// Maximum number of proposals listed for one event.
+pub(crate) const MAX_PROPOSALS: usize = 8;
+// Maximum number of digests in one exchange for events that are not neighbours.
+const MAX_PAGES: usize = 16;
+
+impl<R: Rules> Facts<'_, R> {
+    /// Whether peers may have something that this signer needs.
+    pub(crate) fn has_to_catch_up(&self) -> bool {
+        let live = self.events.open_len() > 0 || !self.proposals.internal.known.is_empty();
+        live || !self.readiness.handshake_done
+            || self.readiness.quarantine.is_some()
+            || self.asks_for_history()
+    }
+
+    pub(crate) fn waiting_after(&self, told: Option<EventKey>) -> BTreeSet<EventKey> {
+        let from = told.map_or(Bound::Unbounded, after);
+        self.events.waiting.range((from, Bound::Unbounded)).take(MAX_DIGEST_ENTRIES).copied().collect()
+    }
+
+    /// Digests of only these events. A digest covers every event in its range, so each run of neighbours gets its own.
+    pub(crate) fn runs(&self, events: &BTreeSet<EventKey>, answer: bool) -> Vec<Digest> {
+        let mut runs: Vec<Vec<EventKey>> = Vec::new();
+        for event in events.iter().take(MAX_DIGEST_ENTRIES) {
+            let is_next = |last: &EventKey| {
+                self.events.open_keys((after(*last), Bound::Excluded(*event)), 1).is_empty()
+            };
+            let full = runs.len() == MAX_PAGES;
+            match runs.last_mut() {
+                Some(run) if run.last().is_some_and(is_next) => run.push(*event),
+                Some(_) | None if full => break,
+                Some(_) | None => runs.push(vec![*event]),
+            }
+        }
+        let digest = |run: Vec<EventKey>| {
+            let here = |event: &&EventKey| **event == INTERNAL || self.events.knows(event);
+            let known = run.iter().filter(here);
+            let entries = known.map(|event| self.entry(*event)).collect();
+            let (from, to) = (run[0], run[run.len() - 1]);
+            Digest { view: self.turns.views.view, from, to, entries, answer }
+        };
+        runs.into_iter().map(digest).collect()
+    }
+
+    fn session_after(&self, event: EventKey) -> Option<EventKey> {
+        self.events.open_keys((after(event), Bound::Unbounded), 1).first().copied()
+    }
+
+    /// The page that begins at a key. Also returns its last event if more events follow.
+    pub(crate) fn page(&self, from: EventKey, answer: bool) -> (Digest, Option<EventKey>) {
+        let internal = (from == INTERNAL && !self.proposals.internal.known.is_empty()).then_some(INTERNAL);
+        let open = self.events.open_keys((Bound::Included(from), Bound::Unbounded), MAX_DIGEST_ENTRIES + 1);
+        let mut keys = internal.into_iter().chain(open);
+        let page: Vec<EventKey> = keys.by_ref().take(MAX_DIGEST_ENTRIES).collect();
+        let more = keys.next().is_some();
+        let last = page.last().copied().filter(|_| more);
+        let entries = page.iter().map(|event| self.entry(*event)).collect();
+        (Digest { view: self.turns.views.view, from, to: last.unwrap_or(LAST_EVENT), entries, answer }, last)
+    }
+
+    pub(crate) fn entry(&self, event: EventKey) -> Entry {
+        let proposals = self.tellable(&event).into_iter().map(|tracked| self.known(&tracked));
+        let unloaded = self.unloaded_with(&event).and_then(|(_, unloaded)| unloaded.proposal);
+        Entry { event, proposals: proposals.chain(unloaded).collect() }
+    }
+
+    /// The most important live proposals of an event: first those that this signer approved, then those with the most
+    /// approvals.
+    pub(crate) fn tellable(&self, event: &EventKey) -> Vec<Tracked<'_>> {
+        let mut live: Vec<Tracked> = self.listed(event).filter(Tracked::is_live).collect();
+        live.sort_by_key(|tracked| {
+            Reverse((tracked.own.is_some(), tracked.approvals.len(), tracked.view, tracked.id))
+        });
+        live.truncate(MAX_PROPOSALS);
+        live
+    }
+
+    pub(crate) fn known(&self, tracked: &Tracked) -> KnownProposal {
+        let own = tracked.own_under(self.setup.config).map(|_| self.setup.me);
+        KnownProposal {
+            proposal: tracked.id,
+            body: tracked.body.is_some(),
+            approvals: bits(tracked.approvals.keys().copied().chain(own)),
+            partials: bits(tracked.signers().into_iter()),
+        }
+    }
+
+    /// This signer's events in a range, as many as one digest may concern, the waiting ones first. Lapsed ones come
+    /// last, because they are told with every digest.
+    pub(crate) fn ours_first(&self, range: (Bound<EventKey>, Bound<EventKey>)) -> Vec<EventKey> {
+        let most = MAX_DIGEST_ENTRIES + MAX_PUSHED;
+        let waiting: Vec<EventKey> = self.events.waiting.range(range).take(most).copied().collect();
+        let rest = most - waiting.len();
+        let others = self.events.open_keys(range, most).into_iter();
+        let others = others.filter(|event| !self.events.waiting.contains(event)).take(rest);
+        let (lapsed, waiting): (Vec<EventKey>, Vec<EventKey>) =
+            waiting.into_iter().partition(|event| self.has_lapsed(event));
+        waiting.into_iter().chain(others).chain(lapsed).collect()
+    }
+
+    /// Whether a peer's entry names something that this signer lacks.
+    pub(crate) fn lacks(&self, entry: &Entry) -> bool {
+        if self.events.unloaded.events.contains(&entry.event) {
+            return false;
+        }
+        if entry.event != INTERNAL && !self.events.sessions.contains_key(&entry.event) {
+            let approved = entry.proposals.iter().any(|theirs| theirs.approvals != 0);
+            return approved || !self.stays_closed(&entry.event, &self.stage(&entry.event));
+        }
+        entry.proposals.iter().any(|theirs| {
+            let Some(tracked) = self.tracked(&theirs.proposal) else {
+                return theirs.body || theirs.approvals != 0;
+            };
+            let known = self.known(&tracked);
+            let others = !bit(self.setup.me);
+            let new = |theirs: u16, ours: u16| theirs & !ours & others != 0;
+            tracked.is_live()
+                && (theirs.body && !known.body
+                    || new(theirs.approvals, known.approvals)
+                    || new(theirs.partials, known.partials))
+        })
+    }
+
+    /// The digests of the next exchange: first waiting events, then events of unsettled transactions, then the next
+    /// page of all events.
+    pub(crate) fn next_pages(&self, places: &mut Places) -> Vec<Digest> {
+        if self.events.open_len() <= MAX_DIGEST_ENTRIES {
+            return vec![self.page(FIRST_EVENT, false).0];
+        }
+        let mut digests = self.runs(&self.waiting_after(places.waiting), false);
+        let told = digests.last().map(|digest| digest.to);
+        places.waiting =
+            told.filter(|told| self.events.waiting.range((after(*told), Bound::Unbounded)).next().is_some());
+        if places.waiting.is_some() {
+            return digests;
+        }
+        digests.extend(self.runs(&self.unsettled_next(&mut places.unsettled), false));
+        if places.unsettled.is_none() {
+            let (digest, last) = self
+                .page(places.page.and_then(|page| self.session_after(page)).unwrap_or(FIRST_EVENT), false);
+            places.page = last;
+            digests.push(digest);
+        }
+        digests
+    }
+
+    /// Events of accepted transactions that are not settled. It continues where the last exchange ended.
+    fn unsettled_next(&self, place: &mut Option<(u64, TransactionId)>) -> BTreeSet<EventKey> {
+        let mut rest =
+            self.chain.unsettled.range((place.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded));
+        let mut events = BTreeSet::new();
+        let last = rest.by_ref().copied().find(|(_, id)| {
+            let named = self.chain.accepted.get(id).map(events_of).unwrap_or_default();
+            events.extend(named.into_iter().filter(|event| self.events.knows(event)));
+            events.len() >= MAX_DIGEST_ENTRIES / 2
+        });
+        *place = last.filter(|_| rest.next().is_some());
+        events
+    }
+}
+
+fn after(event: EventKey) -> Bound<EventKey> {
+    Bound::Excluded(event)
+}
+
+fn bits(members: impl Iterator<Item = MemberIndex>) -> u16 {
+    members.fold(0, |bits, member| bits | bit(member))
+}

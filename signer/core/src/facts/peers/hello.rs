@@ -1,0 +1,62 @@
+//! Makes this signer's hello, and judges those of others.
+//!
+//! After a start a signer needs a hello from q − 1 other members that know of no promise of this signer which it does
+//! not know itself.
+
+use igra_group::MemberIndex;
+
+use crate::{
+    facts::Facts,
+    messages::{Heard, Hello, Standing},
+    rules::Rules,
+    step::Ignored,
+};
+
+impl<R: Rules> Facts<'_, R> {
+    /// The hello for a peer.
+    pub(crate) fn hello(&self, answer: bool) -> Hello {
+        Hello {
+            promise: self.promises.last,
+            seen: self.setup.group.indices().map(|member| self.promise_seen(member)).collect(),
+            view: self.turns.views.view,
+            config: self.setup.config,
+            policy: self.policy.digest,
+            software: env!("CARGO_PKG_VERSION").to_owned(),
+            tag: self.readiness.own_tag().map(|tag| *tag.as_bytes()),
+            standing: Standing {
+                heard: self.setup.group.indices().map(|member| self.heard_of(member)).collect(),
+                answer,
+            },
+        }
+    }
+
+    fn heard_of(&self, member: MemberIndex) -> Heard {
+        if member == self.setup.me { self.out.heard() } else { self.peers.duplicates.heard(member) }
+    }
+
+    /// Whether a hello counts. Its sender must have heard of this start, and must not know of a later promise of this
+    /// signer. If it claims one, the hello counts only once that promise was shown, because a claim alone proves
+    /// nothing.
+    pub(crate) fn counts(&self, hello: &Hello) -> bool {
+        let place = usize::from(self.setup.me.0);
+        let Some(seen) = hello.seen.get(place) else { return false };
+        let own = self.out.heard();
+        let since = |heard: &Heard| heard.epoch == own.epoch && heard.sequence <= own.sequence;
+        // A member of version 1 does not say what it heard.
+        let fresh =
+            hello.standing == Standing::default() || hello.standing.heard.get(place).is_some_and(since);
+        fresh && *seen <= self.promises.last
+    }
+
+    pub(crate) fn promise_seen(&self, member: MemberIndex) -> u64 {
+        if member == self.setup.me {
+            self.promises.last
+        } else {
+            self.peers.known.get(&member).map_or(0, |peer| peer.promise)
+        }
+    }
+
+    pub(crate) fn may_answer(&self, member: MemberIndex) -> Result<(), Ignored> {
+        self.peers.may_answer(member, self.setup.now.monotonic)
+    }
+}

@@ -1,0 +1,190 @@
+//! Makes a new group wait until the coins of its predecessor have moved to it. Before that, both groups could pay the
+//! same events.
+//!
+//! A member that approved the move of a coin pays nothing more from the old group. So a payment that the old group can
+//! still make spends a coin that was there before the first migration, or change of such a coin. Once final
+//! transactions have spent all these coins, each such payment is either final itself, and has its tombstone here, or it
+//! is dead. Later deposits do not count. Otherwise a stranger could make the new group wait.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use igra_group::Sompi;
+use igra_tx::{Outpoint, ProposalKind, Script};
+use schemars::JsonSchema;
+use serde::Serialize;
+
+use super::Facts;
+use crate::{
+    records::ChainRecord,
+    rules::{Rule, Rules},
+};
+
+/// A coin of the predecessor that no final transaction spends.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct OldCoin {
+    /// The amount of the coin. Coins below the predecessor's dust limit do not make the new group wait.
+    pub amount: Sompi,
+    /// DAA score of the chain block that accepted the coin, if it is a deposit. None for coins that the predecessor's
+    /// own transactions made, and for coins of unknown origin.
+    pub deposited: Option<u64>,
+}
+
+/// The state of the move, as a signer of the new group sees it.
+#[derive(Clone, Copy, Debug)]
+pub struct Handover<'a> {
+    /// The predecessor's migrations at final depth, each with the DAA score of the accepting block, and whether it pays
+    /// this group.
+    pub migrations: &'a [(u64, bool)],
+    /// The predecessor's coins that no final transaction spends.
+    pub coins: &'a BTreeMap<Outpoint, OldCoin>,
+    /// Whether the predecessor's history is known without a gap.
+    pub gapless: bool,
+}
+
+/// Why the new group waits.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Waits {
+    /// The predecessor may still pay.
+    #[error("no migration is final")]
+    NotBegun,
+    /// Two groups could pay the same events.
+    #[error("a migration moved coins to another group")]
+    Elsewhere,
+    /// Payments that the predecessor has signed could still spend these coins.
+    #[error("{} coins from before the first migration have not moved", .0.len())]
+    Unmoved(BTreeSet<Outpoint>),
+    /// A payment of the predecessor may have gone unseen.
+    #[error("the chain data of the predecessor has a gap")]
+    Gap,
+}
+
+/// Something that a signer of the new group waits for before it makes promises.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(rename_all = "snake_case", tag = "awaited")]
+pub enum Awaited {
+    /// A synced node that shows the wallets and the chain up to the same moment.
+    Node,
+    /// A migration at final depth.
+    Migration,
+    /// An administrator. The predecessor also moved coins to another group, which may pay the same events.
+    Elsewhere,
+    /// Old coins that payments signed by the predecessor could still spend.
+    Coins {
+        /// How many there are.
+        unmoved: usize,
+    },
+    /// The records of one of the predecessor's members. This member's node does not show everything that the
+    /// predecessor paid.
+    History,
+}
+
+impl<'a, R: Rules> Facts<'a, R> {
+    /// Whether this signer still waits for the move to end. Until then it makes no promises.
+    pub(crate) fn awaits_predecessor(&self) -> bool {
+        R::holds(Rule::AwaitsPredecessor)
+            && self.readiness.inheritance.is_some_and(|inheritance| inheritance.begun.is_none())
+    }
+
+    /// The DAA score up to which this signer asks other members of its own group for history. It does so while it waits
+    /// for a move that its node may have forgotten. Only members that no longer wait answer.
+    pub(crate) fn unseen_move(&self) -> Option<u64> {
+        let unseen = self.readiness.inheritance.filter(|_| self.awaits_predecessor())?.unseen;
+        // `u64::MAX` means that it is not known how far.
+        unseen.filter(|unseen| *unseen < u64::MAX && !self.chain.accepted.values().any(migrates))
+    }
+
+    /// Everything that this signer still waits for.
+    pub(crate) fn awaited(&self) -> Vec<Awaited> {
+        let Some(predecessor) = self.setup.group.predecessor() else { return Vec::new() };
+        let mut awaited = Vec::new();
+        if !self.shows_all() {
+            awaited.push(Awaited::Node);
+        }
+        let (migrations, coins) = (self.final_migrations(), self.old_coins());
+        let gapless = self.readiness.inheritance.is_some_and(|inheritance| inheritance.is_whole());
+        let handover = Handover { migrations: &migrations, coins: &coins, gapless };
+        awaited.extend(match may_begin(&handover, predecessor.dust) {
+            Ok(()) => None,
+            Err(Waits::NotBegun) => Some(Awaited::Migration),
+            Err(Waits::Elsewhere) => Some(Awaited::Elsewhere),
+            Err(Waits::Unmoved(coins)) => Some(Awaited::Coins { unmoved: coins.len() }),
+            Err(Waits::Gap) => Some(Awaited::History),
+        });
+        awaited
+    }
+
+    fn final_migrations(&self) -> Vec<(u64, bool)> {
+        let migrations = self.chain.accepted.values().filter(|record| record.is_final && migrates(record));
+        migrations.map(|record| (record.daa_score, !record.pays.is_empty())).collect()
+    }
+
+    /// The predecessor's coins that the wallet shows, and those that a transaction spends which is not final yet.
+    fn old_coins(&self) -> BTreeMap<Outpoint, OldCoin> {
+        let open = self.chain.open.iter().filter_map(|(_, id)| self.chain.accepted.get(id));
+        let spending = open.filter(|record| record.by_predecessor).flat_map(|record| &record.spends);
+        let mut coins: BTreeMap<Outpoint, OldCoin> =
+            spending.map(|outpoint| (*outpoint, self.spent_old_coin(outpoint))).collect();
+        let shown = self.chain.predecessor.values();
+        coins.extend(shown.map(|coin| {
+            let creator = self.chain.accepted.get(&coin.outpoint.transaction);
+            let own = creator.is_some_and(|record| record.by_predecessor);
+            let deposited = (!own).then_some(coin.daa_score);
+            (coin.outpoint, OldCoin { amount: coin.amount, deposited })
+        }));
+        coins
+    }
+
+    /// A coin that a transaction spends which is not final yet. Its amount is unknown, so it never counts as dust.
+    fn spent_old_coin(&self, outpoint: &Outpoint) -> OldCoin {
+        let creator = self.chain.accepted.get(&outpoint.transaction);
+        let deposit = creator.filter(|record| !record.by_predecessor);
+        OldCoin { amount: Sompi(u64::MAX), deposited: deposit.map(|record| record.daa_score) }
+    }
+
+    /// The successor to which this member moves coins.
+    pub(crate) fn successor(&self) -> Option<&'a Script> {
+        let proposed = self.policy.rules.internal.successor.as_ref();
+        let confirmed = |script: &&Script| self.readiness.confirmed_successor.as_ref() == Some(script);
+        proposed.filter(|script| confirmed(script) || !R::holds(Rule::ConfirmedSuccessor))
+    }
+}
+
+impl Awaited {
+    /// The stable name.
+    pub fn as_str(&self) -> &'static str {
+        match self {
+            Self::Node => "node",
+            Self::Migration => "migration",
+            Self::Elsewhere => "elsewhere",
+            Self::Coins { .. } => "coins",
+            Self::History => "history",
+        }
+    }
+}
+
+/// Checks whether the chain lets a signer of the new group make promises.
+///
+/// # Errors
+/// The reason why it has to wait.
+#[doc(hidden)]
+pub fn may_begin(handover: &Handover<'_>, dust: Sompi) -> Result<(), Waits> {
+    let Some(first) = handover.migrations.iter().map(|(daa_score, _)| *daa_score).min() else {
+        return Err(Waits::NotBegun);
+    };
+    if handover.migrations.iter().any(|(_, here)| !here) {
+        return Err(Waits::Elsewhere);
+    }
+    let is_late = |coin: &OldCoin| coin.deposited.is_some_and(|daa_score| daa_score > first);
+    let unmoved = handover.coins.iter().filter(|(_, coin)| coin.amount >= dust && !is_late(coin));
+    let unmoved: BTreeSet<Outpoint> = unmoved.map(|(outpoint, _)| *outpoint).collect();
+    if !unmoved.is_empty() {
+        return Err(Waits::Unmoved(unmoved));
+    }
+    if handover.gapless { Ok(()) } else { Err(Waits::Gap) }
+}
+
+/// Whether it moves coins of the predecessor to another group.
+fn migrates(record: &ChainRecord) -> bool {
+    let kind = record.link.as_ref().map(|link| link.kind);
+    record.by_predecessor && kind == Some(ProposalKind::Migrate)
+}

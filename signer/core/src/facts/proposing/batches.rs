@@ -1,0 +1,183 @@
+//! Decides which events are paid together in one transaction.
+//!
+//! Fresh events, for which nobody has approved anything, share a transaction. They wait for company at most as long as
+//! the policy says. While this signer's last proposal still needs approvals, new events are collected for the next one. So
+//! a transaction pays more events when there is more to pay, and a single payment does not wait.
+//!
+//! If members refuse an event by name, it is proposed alone for a while, so that it does not hold back others. If live
+//! approvals bind several events to the same coin, one transaction is made for all of them.
+
+use std::collections::BTreeSet;
+
+use igra_group::Sompi;
+use igra_tx::{DraftError, EventKey, Outpoint, Proposal, ProposalKind};
+
+use crate::{facts::Facts, parts::turns::UnderWay, records::VolumeEntry, rules::Rules, values::Millis};
+
+impl<R: Rules> Facts<'_, R> {
+    /// The latest time until which fresh events wait. None if no proposed payment can still be signed.
+    pub(crate) fn waits_behind_until(&self) -> Option<Millis> {
+        let UnderWay { proposal, until } = self.turns.under_way?;
+        let tracked = self.tracked(&proposal)?;
+        let open =
+            tracked.view == Some(self.turns.views.view) && tracked.is_live() && tracked.assembled.is_none();
+        let refused = tracked.refusals.len() > self.can_spare();
+        (open && !refused && until > self.setup.now.monotonic).then_some(until)
+    }
+
+    /// When to look at the fresh events that wait for a proposed payment.
+    fn next_batch_at(&self) -> Option<Millis> {
+        self.turns.under_way.map(|_| self.waits_behind_until().unwrap_or(self.setup.now.monotonic))
+    }
+
+    /// Whether this signer knows of no live approval for the event.
+    pub(crate) fn is_fresh(&self, event: &EventKey) -> bool {
+        !self.naming(event).any(|tracked| tracked.has_approvals() || tracked.is_asked)
+    }
+
+    /// When a fresh event has waited long enough for company.
+    pub(crate) fn batch_ready_at(&self, event: &EventKey) -> Millis {
+        let Some(session) = self.events.sessions.get(event) else { return self.policy.rules.batch.wait };
+        let wait = self
+            .policy
+            .rules
+            .exits
+            .get(&session.event.source)
+            .map_or(self.policy.rules.batch.wait, |exit| exit.wait);
+        session.since.plus(wait)
+    }
+
+    /// Groups the fresh events that are proposed now into batches, the oldest first. An event that members refused by
+    /// name or hold another payment of gets a batch of its own, and exits are kept apart from other events.
+    pub(crate) fn batches(&self, fresh: Vec<EventKey>) -> Vec<Vec<EventKey>> {
+        let most = usize::from(self.policy.rules.batch.most).max(1);
+        let (alone, mut together): (Vec<EventKey>, Vec<EventKey>) =
+            fresh.into_iter().partition(|event| self.was_refused(event) || self.is_contested(event));
+        // `batch_candidates` has chosen the oldest ones by the same time.
+        together.sort_by_key(|event| (self.exit_prefix(event), self.batch_ready_at(event), *event));
+        let kinds = together.chunk_by(|a, b| self.exit_prefix(a) == self.exit_prefix(b));
+        let mut batches: Vec<Vec<EventKey>> =
+            kinds.flat_map(|kind| kind.chunks(most)).map(<[EventKey]>::to_vec).collect();
+        batches.sort_by_key(|batch| self.batch_ready_at(&batch[0]));
+        // A batch with room left is proposed once its oldest event has waited long enough and no payment is under way.
+        let waits = |batch: &Vec<EventKey>| {
+            batch.len() < most
+                && (self.waits_behind_until().is_some()
+                    || self.batch_ready_at(&batch[0]) > self.setup.now.monotonic)
+                && most > 1
+        };
+        batches.retain(|batch| !waits(batch));
+        batches.extend(alone.into_iter().map(|event| vec![event]));
+        batches
+    }
+
+    /// Whether more members than the group can spare refused the event by name within the last round of views.
+    fn was_refused(&self, event: &EventKey) -> bool {
+        let round = self.setup.round();
+        let recent = |view: &&u64| self.turns.views.view <= view.saturating_add(round);
+        let refused = self.proposals.rounds.get(event).map(|round| &round.refused_by_name);
+        refused.is_some_and(|by| by.values().filter(recent).count() > self.can_spare())
+    }
+
+    /// How many members may refuse a proposal before it is replaced. After a view without success this is 0, because
+    /// there may already be as many silent members as the group can spare.
+    pub(crate) fn can_spare(&self) -> usize {
+        if self.turns.views.failures > 0 { 0 } else { self.setup.spare() }
+    }
+
+    /// The events that the policy allows together. Earlier ones take precedence.
+    fn allowed_together(&self, events: &[EventKey]) -> Vec<EventKey> {
+        let mut beside: Vec<(EventKey, VolumeEntry)> = Vec::new();
+        for event in events {
+            beside.extend(self.judge_payment(event, &beside).ok());
+        }
+        beside.into_iter().map(|(event, _)| event).collect()
+    }
+
+    /// Drafts one proposal for as many of the events as the policy, the coins and one transaction allow, beginning with
+    /// the first. Returns the events that it tried, with the draft. The caller tries the others next. If not even one
+    /// event can be paid, it returns the error for the first.
+    ///
+    /// On a busy network, many small payments may need a higher fee than the policy allows for a whole transaction.
+    /// Then fewer payments share it, because they pay more for each gram.
+    pub(crate) fn draft_batch(
+        &self,
+        events: &[EventKey],
+        avoid: &BTreeSet<Outpoint>,
+    ) -> (Vec<EventKey>, Result<Proposal, DraftError>) {
+        let mut tried = self.allowed_together(events);
+        if tried.is_empty() {
+            tried.extend(events.first());
+        }
+        loop {
+            let drafted = self.draft_payments(&tried, avoid, &[]);
+            let fits =
+                drafted.as_ref().is_ok_and(|proposal| proposal.fee() < Some(self.policy.rules.fee.max));
+            if fits || tried.len() <= 1 {
+                return (tried, drafted.map(|draft| self.mined(draft)));
+            }
+            let fewer = match drafted.err().and_then(|error| error.lack()) {
+                Some((needed, available)) => self.within_lack(&tried, needed, available),
+                None => tried.len() / 2,
+            };
+            tried.truncate(fewer.clamp(1, tried.len() - 1));
+        }
+    }
+
+    /// How many of the events are left if the last ones are dropped until they need no more than is available.
+    fn within_lack(&self, events: &[EventKey], mut needed: Sompi, available: Sompi) -> usize {
+        let mut kept = events.len();
+        while needed >= available && kept > 0 {
+            kept -= 1;
+            needed = needed.checked_sub(self.events.amount_of(&events[kept])).unwrap_or(Sompi::ZERO);
+        }
+        kept
+    }
+
+    /// The event and all events that contend with it for coins. Also returns the live approved proposals with which a
+    /// transaction for all of them must share an input.
+    pub(crate) fn contenders(&self, event: &EventKey) -> (BTreeSet<EventKey>, Vec<&Proposal>) {
+        let most = usize::from(self.policy.rules.batch.most).max(1);
+        let mut events = BTreeSet::from([*event]);
+        let mut bound: Vec<&Proposal> = Vec::new();
+        let mut next = vec![*event];
+        while let Some(event) = next.pop() {
+            for tracked in self.naming(&event).filter(|tracked| tracked.has_approvals()) {
+                let Some(body) = tracked.body() else { continue };
+                if bound.contains(&body) {
+                    continue;
+                }
+                bound.push(body);
+                for other in self.engaged_on_coins_of(body) {
+                    let fits = self.exit_prefix(&other) == self.exit_prefix(&event);
+                    if events.len() < most && fits && self.may_join(&other) && events.insert(other) {
+                        next.push(other);
+                    }
+                }
+            }
+        }
+        (events, bound)
+    }
+
+    fn engaged_on_coins_of(&self, body: &Proposal) -> BTreeSet<EventKey> {
+        let rivals = body.inputs.iter().flat_map(|coin| self.spending(&coin.outpoint));
+        let engaged = rivals.filter(|tracked| tracked.has_approvals());
+        engaged.flat_map(|tracked| tracked.events().iter().copied()).collect()
+    }
+
+    fn may_join(&self, event: &EventKey) -> bool {
+        self.events.waiting.contains(event)
+            && self.has_quorum_in_reach(event, ProposalKind::Pay)
+            && self.judge_payment(event, &[]).is_ok()
+    }
+
+    /// When this signer next has to look at its batches. None if it is not its turn to propose.
+    pub(crate) fn batch_deadline(&self) -> Option<Millis> {
+        let deadlines = [self.turns.ripening, self.next_batch_at(), self.turns.lacks_coins_until];
+        deadlines.into_iter().flatten().min().filter(|_| self.is_my_turn())
+    }
+
+    pub(crate) fn batch_is_due(&self) -> bool {
+        self.batch_deadline().is_some_and(|ripe| ripe <= self.setup.now.monotonic)
+    }
+}

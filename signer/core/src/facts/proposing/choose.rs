@@ -1,0 +1,204 @@
+//! Chooses the proposal to propose for an event that already has approvals. It prefers one that most members can approve,
+//! so that a split between them ends.
+
+use std::{cmp::Reverse, collections::BTreeSet};
+
+use igra_group::MemberIndex;
+use igra_tx::{DraftError, EventKey, Outpoint, Proposal, ProposalKind};
+
+use crate::{
+    facts::{Facts, tracked::Tracked},
+    rules::Rules,
+};
+
+impl<R: Rules> Facts<'_, R> {
+    /// Chooses a void if the event must not be paid any more, and a payment otherwise. If a transaction of that kind is
+    /// signed but pays too low a fee, it is raised.
+    pub(crate) fn choose(&self, event: &EventKey) -> Result<Proposal, DraftError> {
+        let kind = if self.needs_void(event) { ProposalKind::Void } else { ProposalKind::Pay };
+        match self.raise_for(event, kind) {
+            Some(raised) => Ok(raised),
+            None => self.choose_for(event, kind),
+        }
+    }
+
+    /// Tries these in order:
+    /// 1. an existing proposal for all contending events that every member is free to approve
+    /// 2. a new draft that shares an input with each live approval, for all contending events, which ends the split
+    /// 3. an existing proposal that q members are free to approve
+    /// 4. a new draft that shares an input with each live approval of some q members
+    /// 5. a new draft that shares an input with each live approval of this member
+    fn choose_for(&self, event: &EventKey, kind: ProposalKind) -> Result<Proposal, DraftError> {
+        let members = self.setup.members();
+        let (contending, bound) = self.contenders(event);
+        let ends_it = |body: &Proposal| contending.iter().all(|event| body.events.contains(event));
+        if let Some(proposal) = self.standing_proposal(event, kind, members, ends_it) {
+            return Ok(proposal);
+        }
+        let reserved = self.coins_of_others(&BTreeSet::from([*event]));
+        let first = match self.draft_for_all(event, kind, &contending, &bound, &reserved) {
+            Ok(proposal) => return Ok(proposal),
+            Err(error) => error,
+        };
+        let some = || self.standing_proposal(event, kind, self.setup.quorum(), |_| true);
+        if let Some(proposal) = some().or_else(|| self.draft_for_some(event, kind, &reserved)) {
+            return Ok(proposal);
+        }
+        // Reservations are only advice. After a whole round of views without success, only signed transactions keep
+        // their coins.
+        if !self.is_stuck() {
+            return Err(first);
+        }
+        let signed = self.coins_to_avoid(&BTreeSet::from([*event]), |tracked| self.may_be_taken(tracked));
+        self.draft_for_some(event, kind, &signed).ok_or(first)
+    }
+
+    /// The proposal with the most approvals, among those that pass this signer's checks and that at least `free`
+    /// members are free to approve.
+    fn standing_proposal(
+        &self,
+        event: &EventKey,
+        kind: ProposalKind,
+        free: usize,
+        fits: impl Fn(&Proposal) -> bool,
+    ) -> Option<Proposal> {
+        let usable = self.listed(event).filter(|tracked| {
+            tracked.is(kind)
+                && tracked.body().is_some_and(&fits)
+                && tracked.is_live()
+                && self.can_gather(tracked, free)
+        });
+        usable.max_by_key(|tracked| (tracked.approvers().len(), Reverse(tracked.id)))?.body().cloned()
+    }
+
+    fn can_gather(&self, tracked: &Tracked, needed: usize) -> bool {
+        let Some(body) = tracked.body() else { return false };
+        let tied: BTreeSet<MemberIndex> =
+            self.tied_elsewhere(body).into_iter().chain(self.refusing(tracked)).collect();
+        let free = self.setup.members() - tied.len();
+        let is_in_reach = |event: &EventKey| self.has_quorum_in_reach(event, body.kind);
+        free >= needed && body.events.iter().all(is_in_reach) && self.would_approve(body)
+    }
+
+    /// Members that refused it within the last round of views.
+    fn refusing(&self, tracked: &Tracked) -> impl Iterator<Item = MemberIndex> {
+        let is_recent = |view: u64| self.turns.views.view <= view.saturating_add(self.setup.round());
+        tracked.refusals.iter().filter(move |(_, view)| is_recent(**view)).map(|(member, _)| *member)
+    }
+
+    /// Whether more members refuse it than the group can spare.
+    fn is_refused(&self, proposal: &Proposal) -> bool {
+        let tracked = self.tracked(&proposal.id());
+        tracked.is_some_and(|tracked| self.refusing(&tracked).count() > self.can_spare())
+    }
+
+    /// Members with a live approval for one of its events that shares no input with this proposal.
+    fn tied_elsewhere(&self, body: &Proposal) -> BTreeSet<MemberIndex> {
+        let all_tracked = body.events.iter().flat_map(|event| self.naming(event));
+        let engaged = all_tracked.filter(|tracked| tracked.has_approvals());
+        let apart =
+            engaged.filter(|tracked| tracked.body().is_some_and(|other| !other.shares_input_with(body)));
+        apart.flat_map(|tracked| tracked.approvers()).collect()
+    }
+
+    /// A draft that every member can approve, for the event and those that contend with it for coins.
+    fn draft_for_all(
+        &self,
+        event: &EventKey,
+        kind: ProposalKind,
+        contending: &BTreeSet<EventKey>,
+        all: &[&Proposal],
+        avoid: &BTreeSet<Outpoint>,
+    ) -> Result<Proposal, DraftError> {
+        let bound = self.live_approvals_of(event, |_| true);
+        match kind {
+            ProposalKind::Void => self.draft_void(event, avoid, &bound),
+            ProposalKind::Pay | ProposalKind::Consolidate | ProposalKind::Sweep | ProposalKind::Migrate => {
+                let joint = || {
+                    let events: Vec<EventKey> = contending.iter().copied().collect();
+                    let avoid = self.coins_of_others(contending);
+                    self.draft_payments(&events, &avoid, all).map(|draft| self.mined(draft))
+                };
+                let joined = (contending.len() > 1).then(joint).and_then(Result::ok);
+                // An event that cannot be paid now must not hold back the others.
+                let joined =
+                    joined.filter(|proposal| !self.is_refused(proposal) && self.would_approve(proposal));
+                joined.map_or_else(|| self.draft_payments(&[*event], avoid, &bound), Ok)
+            }
+        }
+    }
+
+    /// A draft that shares an input with each live approval of some q members. If there is none, it shares one with
+    /// each live approval of this member.
+    fn draft_for_some(
+        &self,
+        event: &EventKey,
+        kind: ProposalKind,
+        avoid: &BTreeSet<Outpoint>,
+    ) -> Option<Proposal> {
+        let draft = |members: &BTreeSet<MemberIndex>| {
+            let bound = self.live_approvals_of(event, |tracked| {
+                tracked.approvers().iter().any(|member| members.contains(member))
+            });
+            match kind {
+                ProposalKind::Void => self.draft_void(event, avoid, &bound).ok(),
+                ProposalKind::Pay
+                | ProposalKind::Consolidate
+                | ProposalKind::Sweep
+                | ProposalKind::Migrate => self.draft_payments(&[*event], avoid, &bound).ok(),
+            }
+        };
+        let (quorum, others) = (self.setup.quorum(), self.least_bound_first(event));
+        let starts = [BTreeSet::from([self.setup.me]), BTreeSet::new()];
+        let turns = starts.iter().flat_map(|start| (0..others.len().max(1)).map(move |turn| (start, turn)));
+        let mut gathered = turns.map(|(start, turn)| {
+            let (later, sooner) = others.split_at(turn);
+            draft_for_quorum(start.clone(), sooner.iter().chain(later), quorum, &draft)
+        });
+        gathered.find_map(|proposal| proposal).or_else(|| draft(&BTreeSet::from([self.setup.me])))
+    }
+
+    /// The other members, those with the fewest live approvals first. A member that approved a proposal whose body is
+    /// not known here is left out, because no draft can be made to share an input with that proposal.
+    fn least_bound_first(&self, event: &EventKey) -> Vec<MemberIndex> {
+        let unseen: BTreeSet<MemberIndex> = self
+            .listed(event)
+            .filter(|tracked| tracked.body.is_none() && tracked.is_live())
+            .flat_map(|tracked| Vec::from_iter(tracked.approvals.keys().copied()))
+            .collect();
+        let approved = |member: &MemberIndex| {
+            self.live_approvals_of(event, |tracked| tracked.approvers().contains(member)).len()
+        };
+        let mut others: Vec<MemberIndex> =
+            self.setup.group.indices().filter(|m| *m != self.setup.me && !unseen.contains(m)).collect();
+        others.sort_by_key(|member| (approved(member), *member));
+        others
+    }
+
+    /// The bodies of live approved proposals that name the event and for which `binds` returns true.
+    fn live_approvals_of(&self, event: &EventKey, binds: impl Fn(&Tracked) -> bool) -> Vec<&Proposal> {
+        let bound = self.naming(event).filter(|tracked| tracked.has_approvals() && binds(tracked));
+        bound.filter_map(|tracked| tracked.body()).collect()
+    }
+}
+
+/// A draft that `quorum` members can approve. It adds one member after another, and skips those with whom no draft is
+/// possible. So a member whose approvals do not fit does not keep the others from agreeing.
+fn draft_for_quorum<'a>(
+    mut members: BTreeSet<MemberIndex>,
+    others: impl Iterator<Item = &'a MemberIndex>,
+    quorum: usize,
+    draft: &impl Fn(&BTreeSet<MemberIndex>) -> Option<Proposal>,
+) -> Option<Proposal> {
+    let mut drafted = draft(&members);
+    for member in others {
+        if members.len() >= quorum {
+            break;
+        }
+        let with_it = members.iter().copied().chain([*member]).collect();
+        if let Some(proposal) = draft(&with_it) {
+            (members, drafted) = (with_it, Some(proposal));
+        }
+    }
+    drafted.filter(|_| members.len() >= quorum)
+}

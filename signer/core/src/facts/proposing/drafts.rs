@@ -1,0 +1,65 @@
+//! Drafts payments and voids from the coins that this member's node shows.
+
+use std::collections::BTreeSet;
+
+use igra_tx::{
+    Draft, DraftError, EventKey, FeeRate, Outpoint, Payment, Proposal, Purpose, divide_change, draft,
+    fee_rate, raise_fee,
+};
+
+use crate::{facts::Facts, rules::Rules};
+
+// With so many large coins, a group can pay with some of them while it waits for the change of the others.
+const ENOUGH_COINS: usize = 16;
+
+impl<R: Rules> Facts<'_, R> {
+    /// A new payment of these events that shares an input with each of the given proposals.
+    pub(crate) fn draft_payments(
+        &self,
+        events: &[EventKey],
+        avoid: &BTreeSet<Outpoint>,
+        must_share: &[&Proposal],
+    ) -> Result<Proposal, DraftError> {
+        let sessions = events.iter().filter_map(|event| self.events.sessions.get(event));
+        let payments: Vec<Payment> = sessions.map(|session| session.event.payment.clone()).collect();
+        let purpose = if self.exit_prefix_of_all(events).is_some() { Purpose::Exit } else { Purpose::Pay };
+        self.draft(purpose(&payments), avoid, must_share)
+    }
+
+    /// A void with a higher fee rate than the signed transactions for the event, because a node keeps the one that pays
+    /// more.
+    pub(crate) fn draft_void(
+        &self,
+        event: &EventKey,
+        avoid: &BTreeSet<Outpoint>,
+        must_share: &[&Proposal],
+    ) -> Result<Proposal, DraftError> {
+        let void = self.draft(Purpose::Void(&[*event]), avoid, must_share)?;
+        let signed = self.naming(event).filter(|tracked| tracked.assembled.is_some());
+        let paid = signed.filter_map(|tracked| fee_rate(&self.setup.group, tracked.body()?)).max();
+        let Some(paid) = paid else { return Ok(void) };
+        let more = FeeRate::new(paid.saturating_add(paid / 10).saturating_add(1));
+        Ok(raise_fee(&self.setup.group, &void, more, &self.policy.rules.fee).unwrap_or(void))
+    }
+
+    pub(crate) fn draft(
+        &self,
+        purpose: Purpose<'_>,
+        avoid: &BTreeSet<Outpoint>,
+        must_share: &[&Proposal],
+    ) -> Result<Proposal, DraftError> {
+        let tags = self.readiness.served_tags();
+        let order = Draft { purpose, tags: &tags, limits: &self.policy.rules.fee, avoid, must_share };
+        let drafted = draft(&self.setup.group, &self.chain.view, &order)?;
+        Ok(self.with_enough_coins(drafted))
+    }
+
+    /// Divides the change of a draft if the group has few coins.
+    pub(crate) fn with_enough_coins(&self, drafted: Proposal) -> Proposal {
+        // If the policy consolidates coins, the group stays well below the number at which that begins. Otherwise the
+        // two would work against each other.
+        let consolidated = self.policy.rules.internal.consolidate.as_ref().map(|rules| rules.coins / 2);
+        let coins = consolidated.map_or(ENOUGH_COINS, |half| ENOUGH_COINS.min(half as usize));
+        divide_change(&self.setup.group, &self.chain.view, drafted, &self.policy.rules.fee, coins)
+    }
+}

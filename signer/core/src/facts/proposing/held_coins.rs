@@ -1,0 +1,68 @@
+//! Finds the coins that a draft should avoid, because other proposals hold them or members refuse them.
+
+use std::collections::BTreeSet;
+
+use igra_tx::{EventKey, Outpoint, Proposal};
+
+use crate::{
+    facts::{Facts, tracked::Tracked},
+    rules::Rules,
+    values::{Millis, keys_of_both},
+};
+
+impl<R: Rules> Facts<'_, R> {
+    /// The coins that a draft for these events should avoid, because proposals for other events hold them. These
+    /// reservations are only advice. After a whole round of views without success, only signed transactions keep their
+    /// coins.
+    pub(crate) fn coins_of_others(&self, events: &BTreeSet<EventKey>) -> BTreeSet<Outpoint> {
+        let may_lie = self.setup.may_lie();
+        let stuck = self.is_stuck();
+        let holds = |tracked: &Tracked| {
+            (tracked.is_backed(may_lie) || self.is_proposed_now(tracked)) && !self.lacks_quorum(tracked)
+        };
+        self.coins_to_avoid(events, |tracked| holds(tracked) && (!stuck || self.may_be_taken(tracked)))
+    }
+
+    /// Whether the proposal is signed and this member's node shows each of its coins. If a coin is missing, for example
+    /// a deposit that a reorganisation removed, the transaction may never be accepted, and nothing shows that it is
+    /// dead. The other coins must not wait for it forever.
+    pub(crate) fn may_be_taken(&self, tracked: &Tracked) -> bool {
+        let shown = |body: &Proposal| {
+            body.inputs.iter().all(|coin| self.chain.view.coins.contains_key(&coin.outpoint))
+        };
+        tracked.is_live() && tracked.assembled.is_some() && tracked.body().is_some_and(shown)
+    }
+
+    /// Whether it was proposed in this view or in the one before. Approvals of it may then still be on their way.
+    fn is_proposed_now(&self, tracked: &Tracked) -> bool {
+        tracked.is_live() && tracked.view.is_some_and(|view| self.turns.views.view <= view.saturating_add(1))
+    }
+
+    /// Coins that are spent already, that too many members refuse, or that proposals for other events hold.
+    pub(crate) fn coins_to_avoid(
+        &self,
+        events: &BTreeSet<EventKey>,
+        holds: impl Fn(&Tracked) -> bool,
+    ) -> BTreeSet<Outpoint> {
+        let held = |outpoint: &Outpoint| {
+            // An approval that waits for its signature holds its coins too, because the same step handles other events.
+            self.spending(outpoint).any(|tracked| {
+                let other = !tracked.events().iter().any(|event| events.contains(event));
+                other && (holds(&tracked) || tracked.is_asked)
+            })
+        };
+        let shown = &self.chain.view.coins;
+        let refused = self.proposals.refused_coins.keys().copied();
+        let refused = refused.filter(|o| shown.contains_key(o) && self.is_widely_refused(o));
+        let held = keys_of_both(shown, &self.proposals.by_coin).into_iter().filter(held);
+        self.chain.leaving.iter().copied().chain(refused).chain(held).collect()
+    }
+
+    fn is_widely_refused(&self, outpoint: &Outpoint) -> bool {
+        let spare = self.setup.spare();
+        let lasting = self.setup.timing.view_timeout_cap.0;
+        let fresh = |at: &Millis| self.setup.now.monotonic.0 <= at.0.saturating_add(lasting);
+        let refusals = self.proposals.refused_coins.get(outpoint);
+        refusals.is_some_and(|members| members.values().filter(|at| fresh(at)).count() > spare)
+    }
+}

@@ -1,0 +1,100 @@
+//! Drafts sweeps, consolidations, and the migration to the successor.
+
+use std::collections::BTreeSet;
+
+use igra_tx::{Draft, DraftError, Outpoint, Proposal, ProposalId, ProposalKind, Purpose, Script, draft};
+
+use crate::{
+    facts::{Facts, tracked::Tracked},
+    rules::Rules,
+};
+
+/// The proposal that this signer would propose now.
+pub(crate) enum Wanted {
+    /// None is needed, or a signed transaction already does what is needed.
+    Nothing,
+    /// One is needed, but it is proposed already, or proposals for events hold its coins and still make progress.
+    Later,
+    Draft(Result<Proposal, DraftError>),
+}
+
+impl<R: Rules> Facts<'_, R> {
+    /// Whether a proposal is not fully signed yet, but can still succeed.
+    pub(crate) fn is_under_way(&self, id: &ProposalId) -> bool {
+        self.tracked(id).is_some_and(|tracked| {
+            tracked.is_live() && tracked.assembled.is_none() && !self.is_outspent(&tracked)
+        })
+    }
+
+    /// Drafts a sweep for the first tag for which that is possible.
+    pub(crate) fn draft_sweep(&self, turn: u64) -> Wanted {
+        let mut stands = Wanted::Nothing;
+        for coins in self.coins_to_sweep(turn) {
+            match self.draft_from(|taken| coins.is_subset(taken), &Purpose::Sweep(&coins)) {
+                drafted @ Wanted::Draft(Ok(_)) => return drafted,
+                Wanted::Later => stands = Wanted::Later,
+                failed @ Wanted::Draft(Err(_)) if matches!(stands, Wanted::Nothing) => stands = failed,
+                Wanted::Draft(Err(_)) | Wanted::Nothing => {}
+            }
+        }
+        stands
+    }
+
+    pub(crate) fn draft_move_or_consolidation(&self, successor: Option<&Script>) -> Wanted {
+        let all_in = |taken: &BTreeSet<Outpoint>| {
+            self.chain.view.spendable(&self.setup.group).all(|coin| taken.contains(&coin.outpoint))
+        };
+        if let Some(successor) = successor {
+            return self.draft_from(all_in, &Purpose::Migrate(successor));
+        }
+        if self.may_promise(ProposalKind::Consolidate).is_err() || self.may_consolidate().is_err() {
+            return Wanted::Nothing;
+        }
+        match self.draft_from(all_in, &Purpose::Consolidate) {
+            // Nothing depends on a consolidation.
+            Wanted::Later => Wanted::Nothing,
+            wanted => wanted,
+        }
+    }
+
+    /// Drafts a proposal without the coins that proposals for events hold. All but exits carry the tags too. After a
+    /// whole round of views without success, only signed transactions keep their coins. `all_in` says whether a set has
+    /// all coins that the purpose is about.
+    pub(crate) fn draft_from(
+        &self,
+        all_in: impl Fn(&BTreeSet<Outpoint>) -> bool,
+        purpose: &Purpose<'_>,
+    ) -> Wanted {
+        // A signed transaction that pays too low a fee by now may be drafted again.
+        let on_its_way = |tracked: &Tracked| {
+            tracked.is_live()
+                && tracked.assembled.is_some_and(|transaction| !self.is_underpriced(&transaction))
+        };
+        let taken = |tracked: &Tracked| on_its_way(tracked) && self.may_be_taken(tracked);
+        let held = |tracked: &Tracked| {
+            !tracked.events().is_empty() && tracked.has_approvals() && !self.lacks_quorum(tracked)
+                || on_its_way(tracked)
+        };
+
+        let nothing = BTreeSet::new();
+        let (mut avoid, signed) = (self.coins_to_avoid(&nothing, held), self.coins_to_avoid(&nothing, taken));
+        if all_in(&signed) {
+            return Wanted::Nothing;
+        }
+        if all_in(&avoid) {
+            if !self.is_stuck() {
+                return Wanted::Later;
+            }
+            avoid = signed;
+        }
+        let tags = self.readiness.served_tags();
+        let limits = &self.policy.rules.fee;
+        let order = Draft { purpose: *purpose, tags: &tags, limits, avoid: &avoid, must_share: &[] };
+        let drafted = draft(&self.setup.group, &self.chain.view, &order);
+        // A merge is there to make a coin as large as possible.
+        let divides = !matches!(purpose, Purpose::Merge);
+        Wanted::Draft(
+            drafted.map(|proposal| if divides { self.with_enough_coins(proposal) } else { proposal }),
+        )
+    }
+}

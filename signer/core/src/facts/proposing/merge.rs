@@ -1,0 +1,59 @@
+//! Merges coins for a payment that needs more of them than one transaction can spend.
+//!
+//! A merge is a consolidation that needs no `consolidate` in the policy. A member approves it only while it sees such a
+//! payment itself, and its fee counts against the limit of internal fees. The group makes one merge after the other,
+//! and stops as soon as its largest coins are enough.
+
+use std::{cmp::Reverse, collections::BTreeSet};
+
+use igra_tx::{DraftError, EventKey, MAX_INPUTS, Outpoint, Proposal, ProposalKind};
+
+use crate::{
+    facts::{Facts, tracked::Tracked},
+    parts::proposals::round::INTERNAL,
+    rules::Rules,
+};
+
+impl<R: Rules> Facts<'_, R> {
+    /// Whether a payment waits for a merge. It does not if this signer has approved a transaction for it.
+    pub(crate) fn needs_merge(&self) -> bool {
+        let pays = |tracked: Tracked| {
+            (tracked.binds() || tracked.assembled.is_some())
+                && tracked.is_live()
+                && !self.is_outspent(&tracked)
+        };
+        let mut unpaid =
+            self.turns.to_merge_for.iter().filter(|event| !self.naming(event).any(pays)).peekable();
+        // The wallet may have changed since the events were looked at.
+        let funds = unpaid.peek().map(|_| self.chain.funds_now(&self.setup.group));
+        funds.is_some_and(|funds| unpaid.any(|event| funds.needs_merge_for(self.events.amount_of(event))))
+    }
+
+    /// Drafts a batch from the smaller coins if a payment waits for the largest ones and the smaller ones are enough.
+    /// Otherwise a stream of payments would keep the merged coins under way.
+    pub(crate) fn draft_beside_merge(
+        &self,
+        events: &[EventKey],
+        avoid: &BTreeSet<Outpoint>,
+    ) -> (Vec<EventKey>, Result<Proposal, DraftError>) {
+        if !self.turns.to_merge_for.is_empty() {
+            let mut coins: Vec<_> = self.chain.view.coins.values().collect();
+            coins.sort_unstable_by_key(|coin| (Reverse(coin.amount), coin.outpoint));
+            let largest = coins.iter().take(MAX_INPUTS).map(|coin| coin.outpoint);
+            let drafted = self.draft_batch(events, &largest.chain(avoid.iter().copied()).collect());
+            if drafted.1.is_ok() {
+                return drafted;
+            }
+        }
+        self.draft_batch(events, avoid)
+    }
+
+    /// Whether a consolidation is signed and pays enough, and the wallet still shows its inputs.
+    pub(crate) fn is_merging(&self) -> bool {
+        self.listed(&INTERNAL).any(|tracked| {
+            tracked.is(ProposalKind::Consolidate)
+                && self.may_be_taken(&tracked)
+                && tracked.assembled.is_some_and(|transaction| !self.is_underpriced(&transaction))
+        })
+    }
+}

@@ -1,0 +1,11 @@
+//! Decisions of a proposer: what to propose, and with which coins. None of them is a reason to approve anything.
+
+pub(crate) mod aside;
+pub(crate) mod batches;
+pub(crate) mod choose;
+pub(crate) mod drafts;
+pub(crate) mod exits;
+pub(crate) mod held_coins;
+pub(crate) mod internal;
+pub(crate) mod merge;
+pub(crate) mod turns;

@@ -1,0 +1,76 @@
+//! Says whose turn it is, and whether an event still needs a proposal.
+
+use std::collections::BTreeMap;
+
+use igra_group::Sompi;
+use igra_tx::{EventKey, Outpoint, ProposalId};
+
+use crate::{
+    facts::{Facts, tracked::Tracked},
+    rules::Rules,
+    values::Millis,
+};
+
+impl<R: Rules> Facts<'_, R> {
+    /// The sum of the coins that signed transactions spend and accepted ones do not spend yet. No proposer can propose
+    /// these coins, so another view would not help the events that wait for them.
+    pub(crate) fn on_its_way(&self) -> Sompi {
+        let signed = self.outbox.due.iter().filter_map(|(_, id)| self.outbox.get(id));
+        let stands = |id: &ProposalId| {
+            self.tracked(id).is_some_and(|tracked| tracked.is_live() && !self.is_outspent(&tracked))
+        };
+        let coins: BTreeMap<Outpoint, Sompi> = signed
+            .filter(|submission| stands(&submission.record.proposal))
+            .flat_map(|submission| &submission.record.transaction.proposal.inputs)
+            .filter(|coin| !self.chain.spent.contains_key(&coin.outpoint))
+            .filter_map(|coin| self.chain.view.coins.get(&coin.outpoint))
+            .map(|coin| (coin.outpoint, coin.amount))
+            .collect();
+        coins.into_values().fold(Sompi::ZERO, Sompi::saturating_add)
+    }
+
+    pub(crate) fn proposed_now(&self, event: &EventKey) -> Option<ProposalId> {
+        self.proposals.round(event)?.proposed_in(self.turns.views.view)
+    }
+
+    /// Since when an event counts as waiting. For a fresh event, this is after its wait for others to share a
+    /// transaction with.
+    pub(crate) fn waits_since(&self, event: &EventKey) -> Millis {
+        if self.is_fresh(event) {
+            return self.batch_ready_at(event);
+        }
+        self.events.sessions.get(event).map_or(Millis(0), |session| session.since)
+    }
+
+    /// Whether a transaction for the event is signed, can still be accepted, and pays enough.
+    pub(crate) fn is_complete(&self, event: &EventKey) -> bool {
+        let signed = self.naming(event).filter_map(|tracked| Some((tracked, tracked.assembled?)));
+        signed.into_iter().any(|(tracked, transaction)| {
+            tracked.is_live() && !self.is_outspent(&tracked) && !self.is_underpriced(&transaction)
+        })
+    }
+
+    /// Whether another accepted transaction spends one of its coins.
+    pub(crate) fn is_outspent(&self, tracked: &Tracked) -> bool {
+        let Some(body) = tracked.body() else { return false };
+        let spender = |outpoint: &Outpoint| self.chain.spent.get(outpoint).copied();
+        body.inputs.iter().filter_map(|coin| spender(&coin.outpoint)).any(|by| Some(by) != tracked.assembled)
+    }
+
+    pub(crate) fn is_my_turn(&self) -> bool {
+        self.turns.views.proposer(&self.setup.group) == self.setup.me
+    }
+
+    /// Whether a whole round of views has brought nothing.
+    pub(crate) fn is_stuck(&self) -> bool {
+        u64::from(self.turns.views.failures) >= self.setup.round()
+    }
+
+    /// Whether these events have another proposal in this view. Only the first one counts. Of those that name no event,
+    /// the next one may come once the last one is signed or cannot succeed any more.
+    pub(crate) fn is_taken(&self, events: &[EventKey], id: ProposalId) -> bool {
+        let mut proposed =
+            self.proposals.rounds_of(events).filter_map(|round| round.proposed_in(self.turns.views.view));
+        proposed.any(|other| other != id && (!events.is_empty() || self.is_under_way(&other)))
+    }
+}

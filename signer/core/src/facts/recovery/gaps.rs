@@ -1,0 +1,91 @@
+//! Says which parts of the group's history this signer lacks.
+
+use std::collections::BTreeSet;
+
+use igra_group::MemberIndex;
+
+use crate::{
+    facts::Facts,
+    messages::AskHistory,
+    records::{Gap, Known},
+    rules::Rules,
+};
+
+impl<R: Rules> Facts<'_, R> {
+    /// The DAA score up to which this signer has followed the chain at final depth, and knows everything that ended.
+    pub(crate) fn final_point(&self) -> u64 {
+        let deep = self.chain.followed.saturating_sub(self.setup.group.depths().final_);
+        // If many transactions became final at once, the next steps end the last ones.
+        self.chain.open.first().map_or(deep, |(daa_score, _)| deep.min(daa_score.saturating_sub(1)))
+    }
+
+    /// Whether this member's node has shown a whole interval at final depth. Both ends are included.
+    pub(crate) fn has_followed(&self, from: u64, to: u64) -> bool {
+        to <= self.final_point() && !self.gaps.list.touch(from, to)
+    }
+
+    /// Whether an end at this DAA score dates the group. The ends of a predecessor are older than the group, and look
+    /// like its own. An end that is only disputed has the score 0.
+    pub(crate) fn dates_the_group(&self, daa_score: u64) -> bool {
+        daa_score > 0 && self.setup.group.predecessor().is_none()
+    }
+
+    /// The end of the unread part, if f + 1 members say that the group paid in it. This member then does not claim to
+    /// know the whole history.
+    pub(crate) fn doubted_date(&self) -> Option<u64> {
+        self.gaps
+            .key_date
+            .unread
+            .filter(|_| self.gaps.key_date.contradicted_by.len() >= self.setup.believed_from())
+    }
+
+    /// The interval about which other members are asked. If this signer waits for a move of the predecessor that its
+    /// node no longer shows, it is the time before the node's memory. Otherwise it is a gap: one that leaves coins
+    /// unexplained, the first open one, or the first that an administrator closed.
+    /// Without a gap it is the time before the node's memory, if this signer assumed
+    /// that its group was new.
+    pub(crate) fn wanted_history(&self) -> Option<Gap> {
+        let before = |to| Gap { from: 0, to, known: Known::Not };
+        let assumed = || self.readiness.assumed_through().map(before);
+        let released = || self.gaps.list.first_untold().filter(|_| self.readiness.quarantine.is_none());
+        let open = || self.gaps.doubted_gap().or_else(|| self.gaps.list.open());
+        self.unseen_move().map(before).or_else(open).or_else(released).or_else(assumed)
+    }
+
+    /// Whether this signer cannot go on without an answer.
+    pub(crate) fn needs_history(&self) -> bool {
+        self.readiness.quarantine.is_some() || self.unseen_move().is_some()
+    }
+
+    pub(crate) fn asks_for_history(&self) -> bool {
+        let is_urgent = self.needs_history() || self.gaps.coins.are_unexplained();
+        let rests = self.setup.now.monotonic < self.gaps.histories.rests_until && !is_urgent;
+        !rests && self.wanted_history().is_some()
+    }
+
+    pub(crate) fn next_page(&self, gap: &Gap) -> AskHistory {
+        AskHistory { from: gap.from, to: gap.to, after: self.gaps.histories.after }
+    }
+
+    pub(crate) fn silent_members(&self) -> BTreeSet<MemberIndex> {
+        let counts = |member: &MemberIndex| {
+            !self.peers.may_have_forgotten(*member) && self.gaps.histories.is_believed(*member)
+        };
+        self.peers
+            .up()
+            .into_iter()
+            .filter(|member| !self.gaps.histories.pages.contains_key(member) && counts(member))
+            .collect()
+    }
+
+    /// The DAA score up to which there are parts of the chain that this member's node did not show, and of which nobody
+    /// has told what ended there.
+    pub(crate) fn untold(&self) -> Option<u64> {
+        self.gaps.list.untold().max(self.on_trust()).max(self.unseen_move())
+    }
+
+    /// The DAA score up to which this signer does not know what ended, but goes on all the same.
+    pub(crate) fn on_trust(&self) -> Option<u64> {
+        self.readiness.assumed_through().max(self.readiness.released_through()).max(self.doubted_date())
+    }
+}

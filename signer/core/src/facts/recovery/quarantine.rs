@@ -1,0 +1,178 @@
+//! Chooses and checks sweeps, and decides when a member leaves quarantine.
+//!
+//! Sweeps move the group's coins under the tags of members in quarantine. A member leaves quarantine once no
+//! transaction that was signed before its tag was drawn can spend a coin any more.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use igra_group::Sompi;
+use igra_tx::{EventKey, Outpoint, Tag};
+use schemars::JsonSchema;
+use serde::{Serialize, Serializer};
+
+use super::sweep_rule::{FinalCoin, Move, Moves, Scan, Stays, may_leave, unswept};
+use crate::{
+    facts::Facts,
+    records::{ChainRecord, events_of, tags_of},
+    rules::{Rule, Rules},
+};
+
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct UnsweptFields {
+    /// How many have not moved yet.
+    unswept: usize,
+    /// The same as `unswept`.
+    #[schemars(extend("deprecated" = true))]
+    unwashed: usize,
+}
+
+/// Something that a signer in quarantine waits for.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(rename_all = "snake_case", tag = "missing")]
+pub enum Missing {
+    /// Hello from enough others since the start.
+    Hello,
+    /// A synced node that shows the wallet and its chain up to the same moment.
+    Node,
+    /// A tag of its own.
+    Tag,
+    /// Coins that earlier promises could still spend.
+    Coins {
+        /// How many have not moved yet.
+        #[serde(flatten, serialize_with = "unswept_fields")]
+        #[schemars(with = "UnsweptFields")]
+        unswept: usize,
+        /// How many coins the group has.
+        of: usize,
+    },
+    /// The chain data since the store's last final point has a gap.
+    History,
+    /// The record of an event that ended meanwhile.
+    Tombstone {
+        /// The event.
+        event: EventKey,
+    },
+}
+
+impl<R: Rules> Facts<'_, R> {
+    /// The group's transactions that were accepted since the first one with one of these tags, with the facts that
+    /// matter for a recovery sweep.
+    pub(crate) fn moves(
+        &self,
+        tags: &BTreeSet<Tag>,
+        counts: impl Fn(&ChainRecord) -> bool,
+    ) -> Moves<'_, Tag> {
+        let own = || self.chain.accepted.iter().filter(|(_, record)| record.by_group && counts(record));
+        let carries = |record: &ChainRecord| !tags_of(record).is_disjoint(tags);
+        let first = own().filter(|(_, record)| carries(record)).map(|(_, record)| record.daa_score).min();
+        let since = own().filter(|(_, record)| first.is_some_and(|first| record.daa_score >= first));
+        since.map(|(id, record)| (*id, as_move(record))).collect()
+    }
+
+    /// The spendable coins that still have to move under a tag, for each tag that is served here. This signer's own tag
+    /// comes first. The others follow, each `turn` beginning with another one.
+    ///
+    /// The coins of all tags are not put into one sweep. Otherwise a member that tells each peer another tag could stop
+    /// all sweeps: each sweep would contain coins that already have the tags that the other members know, and they
+    /// would refuse it.
+    pub(crate) fn coins_to_sweep(&self, turn: u64) -> Vec<BTreeSet<Outpoint>> {
+        let tags = self.readiness.served_tags();
+        if tags.is_empty() {
+            return Vec::new();
+        }
+        let moves = self.moves(&tags, |_| true);
+        let coins = self.chain.view.spendable(&self.setup.group);
+        let unspent = coins.filter(|coin| !self.chain.spent.contains_key(&coin.outpoint));
+        let coins: BTreeMap<Outpoint, FinalCoin> = unspent
+            .map(|coin| (coin.outpoint, FinalCoin { amount: coin.amount, daa_score: coin.daa_score }))
+            .collect();
+        let dust = self.setup.group.dust();
+        let open = |tag: &Tag| Some(unswept(&coins, &moves, tag, dust)).filter(|open| !open.is_empty());
+        let own = self.readiness.own_tag();
+        let mut others: Vec<_> = tags.iter().filter(|tag| Some(**tag) != own).filter_map(open).collect();
+        let turns = u64::try_from(others.len().max(1)).unwrap_or(u64::MAX);
+        others.rotate_left(usize::try_from(turn % turns).unwrap_or(0));
+        own.as_ref().and_then(open).into_iter().chain(others).collect()
+    }
+
+    /// Everything that a signer in quarantine still waits for.
+    pub(crate) fn missing(&self) -> Vec<Missing> {
+        let mut missing = Vec::new();
+        if !self.readiness.handshake_done {
+            missing.push(Missing::Hello);
+        }
+        if !self.shows_all() {
+            missing.push(Missing::Node);
+        }
+        match self.readiness.own_tag() {
+            Some(tag) => missing.extend(self.stays(&tag)),
+            None => missing.push(Missing::Tag),
+        }
+        missing
+    }
+
+    /// Whether this member's node has shown the wallet and the chain as of the same moment.
+    pub(crate) fn shows_all(&self) -> bool {
+        let fits = self.chain.fits_wallet(self.setup.group.depths().final_);
+        self.chain.synced && self.chain.sink.is_some() && fits
+    }
+
+    /// The reason in the chain data why this signer cannot leave quarantine yet.
+    fn stays(&self, tag: &Tag) -> Option<Missing> {
+        let is_final = |record: &ChainRecord| record.is_final || !R::holds(Rule::SweepAtFinal);
+        let (coins, moves) = (self.final_coins(), self.moves(&BTreeSet::from([*tag]), is_final));
+        let ended =
+            self.chain.accepted.values().filter(|record| R::holds(Rule::Tombstones) && record.is_final);
+        let links = ended.flat_map(events_of).collect();
+        let gapless = !R::holds(Rule::Tombstones) || self.gaps.list.open().is_none();
+        let scan = Scan { coins: &coins, moves: &moves, links: &links, gapless };
+        let has_tombstone = |event: &EventKey| self.archive.has_ended(event);
+        match may_leave(&scan, tag, self.setup.group.dust(), has_tombstone) {
+            Ok(()) => None,
+            Err(Stays::Unswept(open)) => Some(Missing::Coins { unswept: open.len(), of: coins.len() }),
+            Err(Stays::NotBegun) => {
+                let young = self.chain.view.coins.len();
+                Some(Missing::Coins { unswept: young, of: young })
+            }
+            Err(Stays::Gap) => Some(Missing::History),
+            Err(Stays::NoTombstone(event)) => Some(Missing::Tombstone { event }),
+        }
+    }
+
+    /// The group's coins at final depth, which are those that no final transaction spends.
+    fn final_coins(&self) -> BTreeMap<Outpoint, FinalCoin> {
+        let depth = if R::holds(Rule::SweepAtFinal) { self.setup.group.depths().final_ } else { 0 };
+        let is_deep = |daa: u64| daa.saturating_add(depth) <= self.chain.tip_daa;
+        let there = self.chain.view.coins.values().filter(|coin| is_deep(coin.daa_score));
+        let mut coins: BTreeMap<Outpoint, FinalCoin> = there
+            .map(|coin| (coin.outpoint, FinalCoin { amount: coin.amount, daa_score: coin.daa_score }))
+            .collect();
+        let open = self.chain.open.iter().filter_map(|(_, id)| self.chain.accepted.get(id));
+        let open = open.filter(|record| record.by_group && R::holds(Rule::SweepAtFinal));
+        for outpoint in open.flat_map(|record| &record.spends) {
+            coins.extend(self.coin_before(outpoint).map(|coin| (*outpoint, coin)));
+        }
+        coins
+    }
+
+    /// A coin that an accepted transaction spends, as it was before. None if it was not at final depth.
+    fn coin_before(&self, outpoint: &Outpoint) -> Option<FinalCoin> {
+        let Some(creator) = self.accepted(&outpoint.transaction) else {
+            // The coin is older than everything that this store has followed.
+            return Some(FinalCoin { amount: Sompi(u64::MAX), daa_score: 0 });
+        };
+        let paid = creator.pays.iter().find(|(index, _)| *index == outpoint.index);
+        let coin = |(_, amount): &(u32, Sompi)| FinalCoin { amount: *amount, daa_score: creator.daa_score };
+        // An unseen transaction may have been final long before this signer missed it.
+        paid.filter(|_| creator.is_final || creator.unseen).map(coin)
+    }
+}
+
+/// Writes the JSON field `unswept` under both of its names.
+pub(crate) fn unswept_fields<S: Serializer>(count: &usize, to: S) -> Result<S::Ok, S::Error> {
+    UnsweptFields { unswept: *count, unwashed: *count }.serialize(to)
+}
+
+fn as_move(record: &ChainRecord) -> Move<'_, Tag> {
+    Move { daa_score: record.daa_score, spends: &record.spends, tags: tags_of(record) }
+}

@@ -1,0 +1,42 @@
+//! Finds the statement about an event that enough members make.
+
+use igra_group::MemberIndex;
+use igra_tx::{EventKey, ProposalKind, TransactionId};
+
+use crate::{
+    facts::Facts,
+    messages::{Ended, FinalClaim},
+    rules::Rules,
+};
+
+impl<R: Rules> Facts<'_, R> {
+    pub(crate) fn claim(
+        &self,
+        event: EventKey,
+        transaction: TransactionId,
+        kind: Option<ProposalKind>,
+        daa_score: u64,
+    ) -> FinalClaim {
+        // An administrator may have said how the event ended. The others must not conclude more from that.
+        let record = self.accepted(&transaction).filter(|record| record.is_final);
+        let spends = record.map(|record| record.spends.clone());
+        let ended = Ended { kind, daa_score, spends: spends.unwrap_or_default() };
+        FinalClaim { event, transaction, ended: Some(ended) }
+    }
+
+    /// The statement about an event that f + 1 members make alike.
+    pub(crate) fn stated(&self, event: &EventKey) -> Option<(FinalClaim, Ended)> {
+        let range = (*event, MemberIndex(0))..=(*event, MemberIndex(u8::MAX));
+        let words: Vec<(MemberIndex, &FinalClaim)> = self
+            .gaps
+            .statements
+            .range(range)
+            .map(|((_, member), statement)| (*member, &statement.claim))
+            .filter(|(member, _)| !self.peers.may_have_forgotten(*member))
+            .collect();
+        let needed = self.setup.believed_from();
+        let alike = |claim: &FinalClaim| words.iter().filter(|(_, other)| *other == claim).count();
+        let (_, claim) = words.iter().find(|(_, claim)| alike(claim) >= needed)?;
+        Some(((*claim).clone(), claim.ended.clone()?))
+    }
+}

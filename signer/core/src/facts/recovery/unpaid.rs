@@ -1,0 +1,59 @@
+//! Holds every event that may have been paid in a gap, until the history is known or a person says that it was not.
+//!
+//! Nothing in a request shows its age: a list that runs again signs its old ids anew. So only a person can tell which
+//! ids are new. Such an event is not voided and does not expire either, because both invite a request under a new id.
+
+use crate::{
+    facts::Facts,
+    records::{ANY, Known, LostHistory},
+    rules::{Rule, Rules},
+    values::{Denial, DenialCode, SourceName, VerifiedEvent},
+};
+
+impl<R: Rules> Facts<'_, R> {
+    /// The reason to hold an event that may have been paid in a gap.
+    pub(crate) fn history_hold(&self, event: &VerifiedEvent) -> Option<Denial> {
+        let is_lost = || self.lost_history().is_some_and(|lost| !lost.is_unpaid(event));
+        (R::holds(Rule::UnknownHeld) && (self.awaits_history() || is_lost())).then(hold)
+    }
+
+    /// The same for an event whose deadline has passed. After a start, only the chain can show that there is no gap.
+    pub(crate) fn history_hold_after_deadline(&self, event: &VerifiedEvent) -> Option<Denial> {
+        self.history_hold(event).or_else(|| (!self.chain.was_synced).then(hold))
+    }
+
+    /// Whether new requests wait for a person, because this signer goes on without its history.
+    pub(crate) fn lacks_history(&self) -> bool {
+        self.lost_history().is_some_and(|lost| !lost.names(None, ANY.to_owned()))
+    }
+
+    /// Whether no new request is paid here, because each one may have been paid in a gap. Single ids do not end that.
+    pub(crate) fn holds_every_request(&self) -> bool {
+        let frees_new_ids = |(source, id): &(Option<SourceName>, String)| {
+            id.ends_with(ANY)
+                && source.as_ref().is_none_or(|source| self.policy.rules.sources.contains_key(source))
+        };
+        self.awaits_history()
+            || self.lost_history().is_some_and(|lost| !lost.unpaid.iter().any(frees_new_ids))
+    }
+
+    /// Whether the group may have paid in an open gap.
+    pub(crate) fn awaits_history(&self) -> bool {
+        self.gaps.doubted_gap().is_some()
+            || self.readiness.quarantine.is_some() && self.gaps.list.open().is_some()
+    }
+
+    /// The record of the lost history, unless a member or a file has told that history since.
+    pub(crate) fn lost_history(&self) -> Option<&LostHistory> {
+        self.gaps.lost.as_ref().filter(|lost| {
+            let mut untold = self.gaps.list.0.iter().filter(|gap| gap.known < Known::Told);
+            untold.any(|gap| gap.from <= lost.through)
+                || self.readiness.lacks_predecessors_history()
+                || self.readiness.assumed_through().is_some()
+        })
+    }
+}
+
+fn hold() -> Denial {
+    Denial::new(DenialCode::HistoryMissing, "history", "incomplete", "an id that is known to be unpaid")
+}

@@ -1,0 +1,161 @@
+//! Joins what others said about a proposal with what this signer promised for it.
+
+use std::{
+    collections::BTreeSet,
+    ops::{Deref, RangeInclusive},
+};
+
+use igra_group::{ConfigDigest, MemberIndex};
+use igra_tx::{EventKey, Outpoint, Partial, Proposal, ProposalId, ProposalKind, TransactionId};
+
+use super::Facts;
+use crate::{
+    parts::{promises::own::Own, proposals::HeardProposal},
+    records::ApprovalRecord,
+    rules::Rules,
+};
+
+/// A proposal, with everything that this signer knows about it. It can be read as what was heard of it.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Tracked<'a> {
+    pub id: ProposalId,
+    pub own: Option<&'a Own>,
+    /// The key was asked to sign it, and has not answered yet.
+    pub is_asked: bool,
+    pub dead: Option<TransactionId>,
+    heard: &'a HeardProposal,
+    me: MemberIndex,
+}
+
+impl Deref for Tracked<'_> {
+    type Target = HeardProposal;
+
+    fn deref(&self) -> &Self::Target {
+        self.heard
+    }
+}
+
+impl<'a> Tracked<'a> {
+    pub(crate) fn body(&self) -> Option<&'a Proposal> {
+        self.heard.body.as_ref()
+    }
+
+    pub(crate) fn events(&self) -> &'a [EventKey] {
+        self.heard.events()
+    }
+
+    pub(crate) fn is(&self, kind: ProposalKind) -> bool {
+        self.body().is_some_and(|body| body.kind == kind)
+    }
+
+    pub(crate) fn is_live(&self) -> bool {
+        self.dead.is_none()
+    }
+
+    /// Whether this signer has approved it, or will once the key has answered.
+    pub(crate) fn binds(&self) -> bool {
+        self.own.is_some() || self.is_asked
+    }
+
+    pub(crate) fn is_certified(&self) -> bool {
+        self.own.is_some_and(Own::is_certified)
+    }
+
+    /// Whether it is only kept for the approvals of others. It was not proposed here, and this signer did not approve
+    /// it.
+    pub(crate) fn known_from_peers_only(&self) -> bool {
+        self.own.is_none() && self.view.is_none()
+    }
+
+    /// Whether it is live and a member has approved it.
+    pub(crate) fn has_approvals(&self) -> bool {
+        self.is_backed(0)
+    }
+
+    /// Whether it is live and approved by a member that does not lie: this signer, or more others than may lie. One
+    /// member alone must not be able to keep all others from using the group's coins.
+    pub(crate) fn is_backed(&self, may_lie: usize) -> bool {
+        self.is_live() && (self.own.is_some() || self.approvals.len() > may_lie)
+    }
+
+    /// This signer's approval, if it counts under the present configuration.
+    pub(crate) fn own_under(&self, config: ConfigDigest) -> Option<&'a ApprovalRecord> {
+        self.own.map(|own| &own.approval).filter(|approval| approval.config == config)
+    }
+
+    pub(crate) fn own_partial(&self) -> Option<&'a Partial> {
+        self.own?.partial()
+    }
+
+    /// Members known to have approved it.
+    pub(crate) fn approvers(&self) -> BTreeSet<MemberIndex> {
+        self.approvals.keys().copied().chain(self.own.map(|_| self.me)).collect()
+    }
+
+    /// Members whose partials this signer has.
+    pub(crate) fn signers(&self) -> BTreeSet<MemberIndex> {
+        self.partials.keys().copied().chain(self.own_partial().map(|_| self.me)).collect()
+    }
+}
+
+impl<'a, R: Rules> Facts<'a, R> {
+    pub(crate) fn tracked(&self, id: &ProposalId) -> Option<Tracked<'a>> {
+        let (heard, promises) = (self.proposals.by_id.get(id)?, self.promises);
+        let (own, dead) = (promises.own.get(id), promises.dead.get(id).copied());
+        Some(Tracked {
+            id: *id,
+            own,
+            is_asked: promises.asked.contains_key(id),
+            dead,
+            heard,
+            me: self.setup.me,
+        })
+    }
+
+    pub(crate) fn all_tracked(&self) -> impl Iterator<Item = Tracked<'a>> {
+        self.each(self.proposals.by_id.keys())
+    }
+
+    /// The proposals whose body names an event, whether or not the event was known when the body came.
+    pub(crate) fn naming(&self, event: &EventKey) -> impl Iterator<Item = Tracked<'a>> + use<'a, '_, R> {
+        self.each(self.proposals.by_event.get(event).into_iter().flatten())
+    }
+
+    /// The proposals in the round of an event, or of [`INTERNAL`].
+    pub(crate) fn listed(&self, key: &EventKey) -> impl Iterator<Item = Tracked<'a>> + use<'a, '_, R> {
+        self.each(self.proposals.round(key).into_iter().flat_map(|round| &round.known))
+    }
+
+    /// The proposals that spend a coin.
+    pub(crate) fn spending(&self, coin: &Outpoint) -> impl Iterator<Item = Tracked<'a>> + use<'a, '_, R> {
+        self.each(self.proposals.by_coin.get(coin).into_iter().flatten())
+    }
+
+    /// The proposals that spend a coin of a range.
+    pub(crate) fn spending_any(&self, coins: RangeInclusive<Outpoint>) -> impl Iterator<Item = Tracked<'a>> {
+        self.each(self.proposals.by_coin.range(coins).flat_map(|(_, ids)| ids))
+    }
+
+    pub(crate) fn each(
+        &self,
+        ids: impl Iterator<Item = &'a ProposalId>,
+    ) -> impl Iterator<Item = Tracked<'a>> {
+        ids.filter_map(|id| self.tracked(id))
+    }
+
+    /// The proposals of an event that this signer approved.
+    pub(crate) fn own_approvals(&self, event: &EventKey) -> impl Iterator<Item = Tracked<'a>> {
+        self.naming(event).filter(|tracked| tracked.own.is_some())
+    }
+
+    /// The proposals of a round that could be forgotten to make room, the least important one first. They do not bind
+    /// this signer.
+    pub(crate) fn loose(&self, key: &EventKey) -> Vec<ProposalId> {
+        let is_awaited = |id| self.proposals.round(key).is_some_and(|round| round.waits_for(id));
+        let is_loose =
+            |tracked: &Tracked| !tracked.binds() && tracked.assembled.is_none() && !is_awaited(tracked.id);
+        let mut loose: Vec<Tracked> = self.listed(key).filter(is_loose).collect();
+        loose.sort_by_key(|tracked| (tracked.approvals.len(), tracked.view, tracked.id));
+        loose.iter().map(|tracked| tracked.id).collect()
+    }
+}

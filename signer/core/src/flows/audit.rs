@@ -1,0 +1,40 @@
+//! Writes the audit log at the end of each step.
+
+use std::borrow::Cow;
+
+use crate::{
+    coordinator::Coordinator, facts::audit::fact_of_alarm, records::AuditFact, rules::Rules, step::Effect,
+    values::AuditHead,
+};
+
+impl<R: Rules> Coordinator<R> {
+    /// Begins the audit log of a store that has none yet, with an entry for each open event.
+    pub(crate) fn begin_audit(&mut self) {
+        if self.audit.log.head != AuditHead::EMPTY {
+            return;
+        }
+        let facts = self.facts();
+        let accepted =
+            self.events.unloaded.events.iter().map(|event| Cow::Owned(self.archive.read_event(event).event));
+        let accepted = accepted.map(|event| AuditFact::Taken { event, from: None, verdict: None });
+        let open = self.events.sessions.keys().filter_map(|event| facts.taken(event, None)).chain(accepted);
+        let entries = self.audit.entries(None, open, self.setup.now.utc);
+        self.audit.write(entries, &mut self.out);
+    }
+
+    /// Writes an entry for each fact of the step. It runs last, when all facts are known.
+    pub(crate) fn write_audit(&mut self) {
+        let (facts, step) = (self.facts(), &self.out.step);
+        let policy = AuditFact::Policy {
+            network: self.setup.group.network(),
+            rules: Cow::Borrowed(&self.policy.rules),
+        };
+        let notes = step
+            .effects
+            .iter()
+            .filter_map(|effect| if let Effect::Note(note) = effect { facts.fact(note) } else { None });
+        let all = notes.chain(step.alarms.iter().filter_map(fact_of_alarm));
+        let entries = self.audit.entries(Some((self.policy.digest, policy)), all, self.setup.now.utc);
+        self.audit.write(entries, &mut self.out);
+    }
+}

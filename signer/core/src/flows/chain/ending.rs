@@ -1,0 +1,198 @@
+//! Ends events with a final transaction, and forgets the proposals that are dead or done.
+
+use std::collections::BTreeMap;
+
+use igra_group::Sompi;
+use igra_tx::{EventKey, Outpoint, ProposalId, ProposalKind, TransactionId};
+
+use crate::{
+    coordinator::Coordinator,
+    facts::tracked::Tracked,
+    parts::{events::session::Session, promises::Cost, proposals::round::INTERNAL},
+    records::{ChainRecord, Objection, Row, Tombstone, events_of},
+    rules::Rules,
+    step::{Alarm, Note},
+    values::VerifiedEvent,
+};
+
+// Fees are remembered at least this long, in seconds, because the policy's window may become longer.
+const COUNTED_AT_LEAST: u64 = 7 * 24 * 3_600;
+
+impl<R: Rules> Coordinator<R> {
+    /// Handles a transaction that became final. Its events end, and proposals that conflict with it are dead.
+    pub(crate) fn on_final(&mut self, transaction: TransactionId, record: &ChainRecord) {
+        for rival in self.facts().rivals_of(&transaction, &record.spends) {
+            self.note_if_dead(rival);
+        }
+        self.promises.parents.forget_after_final(&transaction, &record.spends, &mut self.out);
+        let events = events_of(record);
+        let kind = record.link.as_ref().map_or(ProposalKind::Pay, |link| link.kind);
+        for event in &events {
+            self.end(*event, kind, transaction, record.daa_score);
+        }
+        self.outbox.forget(&transaction, &mut self.out);
+        // Forget more than were added, so that all old ones go in time.
+        self.policy.forget_spent(
+            2 * events.len(),
+            self.chain.highest_daa(),
+            &mut self.archive,
+            &mut self.out,
+        );
+        if record.by_group || !events.is_empty() {
+            self.out.note(Note::Final { events, transaction });
+        }
+    }
+
+    pub(crate) fn end(
+        &mut self,
+        event: EventKey,
+        kind: ProposalKind,
+        transaction: TransactionId,
+        daa_score: u64,
+    ) {
+        if let Some(first) = self.archive.tombstone(&event) {
+            if first.transaction != transaction {
+                let (first, second) = (first.transaction, transaction);
+                self.raise(Alarm::PaidTwice { event, first, second });
+            }
+            return;
+        }
+        self.reload_event(&event);
+        self.turns.forget(event);
+        let session = self.events.remove(&event);
+        if session.as_ref().is_some_and(|session| session.objection != Objection::default()) {
+            self.out.write(Row::forget_objection(&event));
+        }
+        let verified = session.as_ref().map(|session| &session.event.payment);
+        let payment = match kind {
+            ProposalKind::Pay => self.facts().paid_by(transaction, daa_score, &event, verified),
+            ProposalKind::Void | ProposalKind::Consolidate | ProposalKind::Sweep | ProposalKind::Migrate => {
+                verified.cloned()
+            }
+        };
+        if payment.as_ref().zip(verified).is_some_and(|(payment, verified)| payment != verified) {
+            self.out.note(Note::Replayed { event, from: None });
+        }
+        let fee = self.facts().fee_of(&event, &transaction).map(|fee| (fee.amount, fee.events));
+        let tombstone = Tombstone {
+            transaction,
+            kind,
+            daa_score,
+            utc: self.setup.now.utc,
+            payment: payment.clone(),
+            fee,
+        };
+        self.out.write(self.archive.keep(Row::tombstone(&event, &tombstone)));
+        if self.facts().dates_the_group(daa_score) {
+            self.gaps.note_paid_at(daa_score, &mut self.out);
+        }
+        let id = session.as_ref().and_then(|session| session.event.evidence.request_id());
+        self.events.recent.add_ended(event, tombstone.utc, id);
+        self.out.write(Row::forget_event(&event));
+        self.gaps.forget_statements(&event, &mut self.out);
+        self.events.forget_doubt(&event, &mut self.out);
+        self.forget_note(&event);
+        self.forget_other_payments(&event, transaction);
+        // There may be promises for an event that is not known here.
+        let named = self.proposals.by_event.get(&event).cloned();
+        let proposals = self.proposals.close_round(&event).or(named).unwrap_or_default();
+        let verified = session.map(|Session { event, .. }| VerifiedEvent {
+            payment: payment.unwrap_or(event.payment),
+            ..event
+        });
+        match kind {
+            ProposalKind::Pay => self.spend_for_good(event, verified, daa_score),
+            ProposalKind::Void | ProposalKind::Consolidate | ProposalKind::Sweep | ProposalKind::Migrate => {
+                self.policy.release(&event, &mut self.out)
+            }
+        }
+        for id in &proposals {
+            self.forget_proposal(id);
+        }
+    }
+
+    /// Forgets a proposal once all its events have ended.
+    fn forget_proposal(&mut self, id: &ProposalId) {
+        let Some(tracked) = self.facts().tracked(id) else { return };
+        let binds = |event: &EventKey| tracked.own.is_some() && !self.archive.has_ended(event);
+        if tracked.events().iter().any(|event| self.events.sessions.contains_key(event) || binds(event)) {
+            return;
+        }
+        if tracked.assembled.is_some_and(|transaction| self.outbox.forget(&transaction, &mut self.out)) {
+            self.chain.set_on_its_way(None);
+        }
+        self.proposals.forget(id);
+        let Some(own) = self.promises.forget(id) else { return };
+        // An approval without events is kept for a while, because its fee still counts.
+        self.out.write_all(
+            (!own.approval.events.is_empty()).then(|| Row::no_live_approval(own.approval.promise)),
+        );
+        self.out.write_all(own.is_certified().then(|| Row::forget_certificate(id)));
+    }
+
+    /// Records that a proposal is dead, if it is.
+    pub(crate) fn note_if_dead(&mut self, id: ProposalId) {
+        if let Some(by) = self.facts().killed_by(&id, |outpoint| self.archive.final_spender(outpoint)) {
+            self.note_dead(id, by);
+        }
+    }
+
+    /// Records the final transaction that spent these coins.
+    pub(crate) fn note_spends(&mut self, by: &TransactionId, spends: &[Outpoint]) {
+        for outpoint in spends {
+            self.out.write(self.archive.keep(Row::final_spend(outpoint, by)));
+        }
+    }
+
+    /// Releases an event and lets it wait again, if this signer has no live approval for it. If an accepted transaction
+    /// names the event, it stays as it is until that transaction is final or undone.
+    pub(crate) fn free(&mut self, event: EventKey) {
+        let is_promised = self
+            .facts()
+            .naming(&event)
+            .any(|tracked| tracked.is_asked || tracked.own.is_some() && tracked.is_live());
+        if !is_promised && self.chain.link(&event).is_none() {
+            self.policy.release(&event, &mut self.out);
+            self.events.wait(event);
+        }
+    }
+
+    /// Records that a proposal is dead, because this transaction took a coin that it needs.
+    pub(crate) fn note_dead(&mut self, id: ProposalId, by: TransactionId) {
+        let Some(tracked) = self.facts().tracked(&id) else { return };
+        // A proposal for which nobody promised anything need not be remembered.
+        let (is_promised, assembled) = (tracked.binds() || !tracked.approvals.is_empty(), tracked.assembled);
+        self.chain.set_on_its_way(None);
+        self.promises.set_dead(id, by);
+        self.out.write_all(is_promised.then(|| Row::dead(&id, &by)));
+        self.out.note(Note::Dead { proposal: id, by });
+        assembled.map(|transaction| self.outbox.forget(&transaction, &mut self.out));
+        self.free_events_of(&id);
+    }
+
+    pub(crate) fn free_events_of(&mut self, id: &ProposalId) {
+        let events = self.proposals.by_id.get(id).map(|heard| heard.events().to_vec());
+        events.into_iter().flatten().for_each(|event| self.free(event));
+    }
+
+    /// Forgets proposals that are final or dead, and fees that do not count any more.
+    pub(crate) fn forget_ended_internals(&mut self) {
+        let is_final = |id| self.facts().accepted(&id).is_some_and(|record| record.is_final);
+        let has_ended = |tracked: &Tracked| !tracked.is_live() || tracked.transaction.is_some_and(is_final);
+        let ended: BTreeMap<ProposalId, bool> = self
+            .facts()
+            .listed(&INTERNAL)
+            .filter(has_ended)
+            .map(|tracked| (tracked.id, tracked.is_live()))
+            .collect();
+        ended.keys().for_each(|id| self.forget_proposal(id));
+        let counted = self.policy.rules.internal.fees.seconds.max(COUNTED_AT_LEAST);
+        let is_over = |cost: &Cost| {
+            let is_old = cost.approved.0.saturating_add(counted) <= self.setup.now.utc.0;
+            let is_dead = ended.get(&cost.proposal) == Some(&false);
+            !self.proposals.internal.known.contains(&cost.proposal)
+                && (cost.fee == Sompi::ZERO || is_old || is_dead)
+        };
+        self.promises.forget_fees(is_over, &mut self.out);
+    }
+}

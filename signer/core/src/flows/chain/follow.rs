@@ -1,0 +1,222 @@
+//! Follows the group's transactions on the chain of this member's node: accepted, settled, final, and back after a
+//! reorganisation. Messages of peers play no part here.
+
+use igra_group::Sompi;
+use igra_tx::{EventKey, Output, ProposalKind, TransactionId, payload};
+
+use crate::{
+    coordinator::Coordinator,
+    records::{ChainRecord, Family, FirstStart, Row, accepted_key, events_of},
+    rules::Rules,
+    step::Note,
+    values::{AcceptedBlock, ChainUpdate, WalletUpdate},
+};
+
+// How many final depths a transaction stays in memory if it carries a tag or came after one that does. Sweeps look at
+// these, and a member in quarantine is noticed long before this time is over.
+const KEPT_DEPTHS: u64 = 4;
+// Maximum number of transactions that one step ends.
+pub(crate) const MAX_FINAL: usize = 128;
+
+impl<R: Rules> Coordinator<R> {
+    pub(crate) fn on_chain(&mut self, update: ChainUpdate) {
+        self.note_gap(&update);
+        self.chain.begin_update(&update);
+        // A transaction that builds on another one is removed first. It decides whether the other one is still needed.
+        let (removed, lost) = self.chain.gone_by(&update);
+        removed.into_iter().rev().for_each(|transaction| self.take_back(transaction));
+        self.lose_sight(lost);
+        self.chain.set_tip(update.virtual_daa);
+        update.added.into_iter().for_each(|block| self.accept_block(block));
+        self.chain.follow(update.cursor, update.cursor_daa, &mut self.out);
+        self.settle();
+        self.finalise();
+        self.forget_ended_internals();
+        self.forget_old_transactions();
+        self.decide_birth();
+        self.refresh_tags();
+        self.leave_due();
+        self.begin_due();
+        self.turns.recheck_all();
+    }
+
+    pub(crate) fn on_wallet(&mut self, update: WalletUpdate) {
+        self.chain.take_wallet(update);
+        self.chain.note_missing(self.proposals.by_coin.keys());
+        self.judge_unseen();
+        self.turns.try_coins_again();
+        self.outbox.note_fee_rate(self.chain.view.fee_rate, self.setup.now.monotonic);
+        self.proposals.keep_refusals_of(&self.chain.view.coins);
+        self.turns.recheck_all();
+        self.decide_birth();
+        self.compare_wallet();
+        self.leave_due();
+        self.begin_due();
+    }
+
+    pub(crate) fn on_node_down(&mut self) {
+        self.chain.lose_node();
+        self.turns.recheck_all();
+    }
+
+    pub(crate) fn take_back(&mut self, transaction: TransactionId) {
+        self.reload_promises(&transaction);
+        let body = self.facts().accepted_body(&transaction);
+        let Some(record) = self.chain.remove(&transaction) else { return };
+        let record = ChainRecord { body, ..record };
+        self.out.write(self.archive.keep(Row::reorganised(&transaction)));
+        self.out.write(Row::not_live(Family::Chain, &accepted_key(&transaction)));
+        if record.unseen {
+            self.out.write(Row::forget_unseen(&transaction));
+        }
+        self.gaps.coins.remove_made_by(transaction, &record, &mut self.out);
+        self.keep_dropped(transaction, &record);
+        let events = events_of(&record);
+        events.iter().for_each(|event| self.events.wait_again(*event));
+        // Submit the same transaction again, because it is already signed. Any other transaction that is signed for its
+        // events excludes it.
+        self.outbox.begin_again(&transaction, self.setup.now.monotonic);
+        let named = events.iter().filter_map(|event| self.proposals.by_event.get(event)).flatten();
+        let signed = named.filter_map(|id| self.proposals.by_id.get(id)?.assembled);
+        signed.chain([transaction]).for_each(|id| self.outbox.schedule(&id));
+        // An event may have ended by another transaction, which is counted instead.
+        let open: Vec<EventKey> =
+            events.iter().filter(|event| !self.archive.has_ended(event)).copied().collect();
+        self.policy.take_back_spent(&open, record.daa_score, &mut self.archive, &mut self.out);
+        for event in &events {
+            self.free(*event);
+        }
+        if accepted_note(transaction, &record).is_some() {
+            self.out.note(Note::Reorganised { events, transaction });
+        }
+    }
+
+    fn accept_block(&mut self, block: AcceptedBlock) {
+        for transaction in block.transactions {
+            if self.facts().accepted(&transaction.id).is_some_and(|known| known.is_final) {
+                continue;
+            }
+            self.look_for_own_signature(&transaction);
+            if self.chain.confirm(&transaction.id) {
+                continue;
+            }
+            if transaction.by_group {
+                self.compare_spends(&transaction.spends);
+            }
+            let counts = transaction.by_group || transaction.by_predecessor;
+            let link = payload::read(&transaction.payload).filter(|_| counts);
+            let record = ChainRecord {
+                block: block.block,
+                daa_score: block.daa_score,
+                spends: transaction.spends,
+                pays: transaction.pays,
+                link,
+                by_group: transaction.by_group,
+                is_final: false,
+                body: transaction.body,
+                by_predecessor: transaction.by_predecessor,
+                unseen: false,
+            };
+            self.accept(transaction.id, record, &transaction.outputs);
+        }
+    }
+
+    pub(crate) fn accept(&mut self, transaction: TransactionId, record: ChainRecord, outputs: &[Output]) {
+        let (events, kind) = (events_of(&record), record.link.as_ref().map(|link| link.kind));
+        self.take_back_unseen(transaction, &record.spends);
+        self.reload(&transaction);
+        for event in &events {
+            self.reload_event(event);
+        }
+        match record.unseen {
+            true => self.out.write(Row::unseen(&transaction, &record)),
+            false => self.out.write_all(self.archive.keep_live(Row::accepted(&transaction, &record))),
+        }
+        accepted_note(transaction, &record).into_iter().for_each(|note| self.out.note(note));
+        self.gaps.coins.add_made_by(transaction, &record, &mut self.out);
+        if record.by_group && !events.is_empty() {
+            self.gaps.note_paid_at(record.daa_score, &mut self.out);
+        }
+        let is_strange = !record.by_group && record.pays.is_empty();
+        let (by_group, daa_score) = (record.by_group, record.daa_score);
+        // The node may show a block again without removing it first. The new record replaces the old one.
+        self.chain.remove(&transaction);
+        self.chain.insert(transaction, record);
+        self.events.unloaded.plan(daa_score, transaction);
+        self.promises.parents.note_back(&transaction);
+        for event in &events {
+            self.events.stop_waiting(event);
+            self.turns.forget(*event);
+        }
+        if kind == Some(ProposalKind::Pay) {
+            self.spend(&events, outputs, daa_score);
+        }
+        // A migration of the predecessor does not end this group's payments.
+        match kind.filter(|_| by_group) {
+            Some(ProposalKind::Migrate) => self.readiness.end_payments(&mut self.out),
+            Some(ProposalKind::Sweep | ProposalKind::Consolidate) => {}
+            // A foreign transaction that only spends a watched coin is no progress for the group.
+            None if is_strange => {}
+            Some(ProposalKind::Pay | ProposalKind::Void) | None => self.turns.views.progress(),
+        }
+    }
+
+    pub(crate) fn settle(&mut self) {
+        while let Some(id) = self.chain.next_settled(self.setup.group.depths().settled) {
+            let record = self.chain.accepted.get(&id).filter(|record| is_worth_telling(record));
+            if let Some(events) = record.map(events_of) {
+                self.out.note(Note::Settled { events, transaction: id });
+            }
+        }
+    }
+
+    /// Ends the transactions that are deep enough. If there are many, the next inputs end the others, so that one step
+    /// does not take too much memory.
+    pub(crate) fn finalise(&mut self) {
+        for _ in 0..MAX_FINAL {
+            let Some(id) = self.chain.next_final(self.setup.final_depth()) else { return };
+            self.make_final(id);
+        }
+    }
+
+    pub(crate) fn make_final(&mut self, id: TransactionId) {
+        self.reload(&id);
+        let record = self.chain.finalise(&id).expect("what becomes final was accepted");
+        self.out.write(self.archive.keep(Row::accepted(&id, &record)));
+        self.note_spends(&id, &record.spends);
+        self.on_final(id, &record);
+    }
+
+    /// Removes old final transactions from memory. While a member is in quarantine or this group waits for its
+    /// predecessor, all of them stay, because both need every transaction since some point in time.
+    fn forget_old_transactions(&mut self) {
+        let sweeps = self.readiness.quarantine.is_some()
+            || !self.readiness.served_tags().is_empty()
+            || !self.readiness.handshake_done;
+        if sweeps || self.readiness.first_start == FirstStart::Undecided || self.facts().awaits_predecessor()
+        {
+            return;
+        }
+        let depth = self.setup.group.depths().final_.saturating_mul(KEPT_DEPTHS);
+        for id in self.chain.take_old(depth) {
+            self.out.write(Row::not_live(Family::Chain, &accepted_key(&id)));
+        }
+    }
+}
+
+/// Whether people should hear of a transaction: it is the group's, or the predecessor paid or voided events with it.
+fn is_worth_telling(record: &ChainRecord) -> bool {
+    record.by_group || !events_of(record).is_empty()
+}
+
+/// The note for an accepted transaction, which may also be a deposit. None if the transaction is only watched for the
+/// coins that it spends.
+fn accepted_note(transaction: TransactionId, record: &ChainRecord) -> Option<Note> {
+    if is_worth_telling(record) {
+        let events = events_of(record);
+        return Some(Note::Accepted { events, transaction, daa_score: record.daa_score });
+    }
+    let amounts = record.pays.iter().map(|(_, amount)| *amount);
+    let amount = amounts.fold(Sompi::ZERO, Sompi::saturating_add);
+    (!record.pays.is_empty()).then_some(Note::Deposited { transaction, amount })
+}

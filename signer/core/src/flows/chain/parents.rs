@@ -1,0 +1,71 @@
+//! Stores the transactions that approved proposals build on, and submits them again after a reorganisation.
+
+use std::collections::BTreeSet;
+
+use igra_tx::{Proposal, TransactionId};
+
+use crate::{
+    coordinator::Coordinator,
+    parts::promises::parents::creators,
+    records::{ChainRecord, ParentRecord},
+    rules::Rules,
+    step::Effect,
+};
+
+impl<R: Rules> Coordinator<R> {
+    /// Keeps a transaction that a reorganisation removed, if a proposal builds on it, so that it can be submitted
+    /// again.
+    pub(crate) fn keep_dropped(&mut self, id: TransactionId, record: &ChainRecord) {
+        let approved = self.facts().is_needed(&id);
+        let known = self.promises.parents.by_id.get(&id).is_some_and(|parent| parent.recorded || !approved);
+        if !known && (approved || self.facts().offers_on([id]).next().is_some()) {
+            let (record, by_group) = (ParentRecord::of(record), record.by_group);
+            self.promises.parents.keep(id, record, approved, by_group, &mut self.archive, &mut self.out);
+        }
+        self.promises.parents.note_dropped(id, self.setup.now.monotonic);
+    }
+
+    /// Submits removed parents again, the one with the lowest DAA score first, as long as a live approval builds on
+    /// them.
+    pub(crate) fn submit_parents(&mut self) {
+        let mut wanted = BTreeSet::new();
+        for id in self.promises.parents.due(self.setup.now.monotonic) {
+            if self.facts().is_needed(&id) {
+                wanted
+                    .extend(self.promises.parents.by_id.get(&id).map(|parent| (parent.record.daa_score, id)));
+            } else if self.facts().offers_on([id]).any(|tracked| tracked.is_live()) {
+                self.promises.parents.note_back(&id);
+            } else {
+                self.promises.parents.forget(&id, &mut self.out);
+            }
+        }
+        for (_, transaction) in wanted {
+            let body = self.promises.parents.attempt(transaction, &self.setup, &self.archive);
+            // The outbox submits the transactions that this signer combined itself.
+            if let Some(body) = body.filter(|_| !self.outbox.contains(&transaction)) {
+                self.out.perform(Effect::SubmitRaw { transaction, body });
+            }
+        }
+    }
+
+    /// Stores the transactions that a proposal builds on and that are not final yet, in the same step as the approval.
+    pub(crate) fn keep_parents(&mut self, proposal: &Proposal) {
+        let mut open = creators(proposal.outpoints().iter());
+        while let Some(id) = open.pop() {
+            let known = self.promises.parents.by_id.get(&id);
+            // The parents of a recorded transaction are on disk too.
+            if known.is_some_and(|parent| parent.recorded) {
+                continue;
+            }
+            let Some(record) = self.facts().parent_record(&id) else { continue };
+            open.extend(creators(record.spends.iter()));
+            let by_group = known.is_some_and(|parent| parent.by_group)
+                || self.chain.view.own.contains(&id)
+                || self.outbox.contains(&id);
+            self.promises.parents.keep(id, record, true, by_group, &mut self.archive, &mut self.out);
+            if !self.chain.accepted.contains_key(&id) {
+                self.promises.parents.note_dropped(id, self.setup.now.monotonic);
+            }
+        }
+    }
+}

@@ -1,0 +1,137 @@
+//! Ends or takes back transactions whose end this member's node did not show.
+
+use std::collections::BTreeSet;
+
+use igra_tx::{EventKey, Outpoint, Proposal, ProposalKind, TransactionId};
+
+use super::follow::MAX_FINAL;
+use crate::{
+    coordinator::Coordinator,
+    facts::{
+        chain::unseen::{End, MaybePaid},
+        tracked::Tracked,
+    },
+    records::{ChainRecord, Family, Row, accepted_key, events_of},
+    rules::Rules,
+    step::Ignored,
+    values::InterventionKind,
+};
+
+impl<R: Rules> Coordinator<R> {
+    /// Keeps accepted transactions that the node does not show any more. Their events stay on disk if they are there.
+    pub(crate) fn lose_sight(&mut self, lost: Vec<TransactionId>) {
+        for id in lost {
+            let body = self.facts().accepted_body(&id);
+            let Some(record) = self.chain.remove(&id) else { continue };
+            let record = ChainRecord { unseen: true, body, ..record };
+            self.out.write(self.archive.keep(Row::reorganised(&id)));
+            self.out.write(Row::not_live(Family::Chain, &accepted_key(&id)));
+            self.out.write(Row::unseen(&id, &record));
+            // The whole transaction leaves memory again once the row is on disk.
+            self.events.unloaded.plan(record.daa_score, id);
+            self.chain.insert(id, record);
+        }
+    }
+
+    /// Takes unseen transactions back whose coins an accepted transaction spends. If it was unseen itself, the chain
+    /// accepted it again.
+    pub(crate) fn take_back_unseen(&mut self, by: TransactionId, spends: &[Outpoint]) {
+        if self.chain.unseen.is_empty() {
+            return;
+        }
+        let spenders = spends.iter().filter_map(|outpoint| self.chain.spent.get(outpoint)).copied();
+        for id in spenders.chain([by]).collect::<BTreeSet<TransactionId>>() {
+            if self.chain.accepted.get(&id).is_some_and(|record| record.unseen) {
+                self.take_back(id);
+            }
+        }
+    }
+
+    /// Goes on if there were too many unseen transactions for one step.
+    pub(crate) fn judge_rest(&mut self) {
+        if self.chain.to_judge {
+            self.judge_unseen();
+        }
+    }
+
+    /// Decides from the group's coins how unseen transactions ended. If many ended, the next inputs go on, so that one
+    /// step does not take too much memory.
+    pub(crate) fn judge_unseen(&mut self) {
+        self.chain.set_to_judge(false);
+        if !self.chain.synced {
+            return;
+        }
+        if self.gaps.begin_search() {
+            self.find_unseen();
+        }
+        // Each one may show that the one before it is final, so the last one comes first.
+        let unseen: Vec<TransactionId> = self.chain.unseen.iter().rev().map(|(_, id)| *id).collect();
+        let mut ended = 0;
+        for id in unseen {
+            if ended == MAX_FINAL {
+                return self.chain.set_to_judge(true);
+            }
+            let Some(record) = self.chain.accepted.get(&id).filter(|record| record.unseen) else { continue };
+            let matters = events_of(record).iter().any(|event| !self.archive.has_ended(event));
+            match self.facts().end_of(&id, record) {
+                End::Final => {
+                    self.out.write(Row::forget_unseen(&id));
+                    self.out.write(Row::live(Family::Chain, &accepted_key(&id)));
+                    self.make_final(id);
+                    ended += 1;
+                }
+                End::Undone => {
+                    self.take_back(id);
+                    ended += 1;
+                }
+                End::Accepted => {}
+                End::Unknown if matters => {}
+                End::Unknown => {
+                    self.out.write(Row::forget_unseen(&id));
+                    self.chain.remove(&id);
+                }
+            }
+        }
+    }
+
+    /// Takes known proposals as accepted whose transactions were accepted in a gap, although this signer had not seen
+    /// them accepted before.
+    fn find_unseen(&mut self) {
+        let unseen: Vec<TransactionId> = self.chain.unseen.iter().map(|(_, id)| *id).collect();
+        for id in unseen {
+            // The chain may have accepted another transaction for the same events at last.
+            if self.facts().unloaded_rivals(&id).any(|rival| self.facts().accepted_in_gap(&rival).is_some()) {
+                self.reload_for_now(&id);
+            }
+        }
+        let facts = self.facts();
+        let live = facts.all_tracked().filter(Tracked::is_live);
+        let bodies = live.filter_map(|tracked| tracked.body());
+        let found: Vec<(u64, Proposal)> =
+            bodies.filter_map(|body| Some((self.facts().accepted_in_gap(body)?, body.clone()))).collect();
+        for (daa_score, body) in found {
+            let id = body.transaction_id();
+            // The same transaction may be known under two proposals.
+            if self.facts().accepted(&id).is_none() {
+                self.accept(id, self.facts().unseen_record(&body, daa_score), &body.outputs);
+            }
+        }
+    }
+
+    /// Ends an event that was paid unseen, on an administrator's word. Nothing else follows from that word: the
+    /// transaction does not make any other one dead. So a wrong order keeps a payment from being made, and never makes
+    /// one twice.
+    pub(crate) fn on_event_paid(&mut self, event: EventKey, reason: String) -> Result<(), Ignored> {
+        if self.archive.has_ended(&event) {
+            return Err(Ignored::FinalEvent);
+        }
+        let MaybePaid { transaction, daa_score, .. } =
+            self.facts().maybe_paid(&event).ok_or(Ignored::NotInDoubt)?;
+        self.end(event, ProposalKind::Pay, transaction, daa_score);
+        let about = format!("event {event}, paid by transaction {transaction}");
+        self.intervene(InterventionKind::EventPaid, about, reason);
+        self.judge_unseen();
+        self.turns.recheck_all();
+        Ok(())
+    }
+}

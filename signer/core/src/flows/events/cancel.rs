@@ -1,0 +1,142 @@
+//! Cancels events, on an administrator's order or from the records of another signer.
+//!
+//! A signer with an empty store takes over the events that were closed elsewhere. Otherwise a cancelled request would
+//! be new there. It takes them as objections and not as ended events, because no transaction paid or voided them.
+
+use borsh::BorshSerialize;
+use igra_group::{Digest, tagged_hash};
+use igra_tx::{EventKey, PayloadHash};
+
+use crate::{
+    coordinator::Coordinator,
+    records::{Closed, Objection, Row, UNKNOWN_PAYLOAD},
+    rules::Rules,
+    step::{Ignored, Note},
+    values::{Cancelled, ClosedEvent, Denial, DenialCode, InterventionKind, UnixSeconds},
+};
+
+const PAGE_TAG: &str = "igra.dev 2026 history page v1";
+
+impl<R: Rules> Coordinator<R> {
+    /// Cancels an event, also one that this signer does not have. A denied event is not kept, but its evidence stays valid,
+    /// and a later policy may allow it.
+    pub(crate) fn on_forbid(&mut self, event: EventKey, by: String) -> Result<(), Ignored> {
+        let cancelled = self.on_cancel(event, by.clone());
+        if cancelled != Err(Ignored::UnknownEvent) {
+            return cancelled;
+        }
+        let note = self.closed_now(
+            UNKNOWN_PAYLOAD,
+            self.setup.now.utc,
+            Some(Cancelled { by: by.clone(), utc: self.setup.now.utc }),
+        );
+        self.out.write(self.archive.keep(Row { promise: true, ..Row::closed(&event, &note) }));
+        self.out.note(Note::Cancelled { event, by });
+        Ok(())
+    }
+
+    /// Cancels a closed event. If it is opened again, it is cancelled.
+    fn cancel_closed(&mut self, event: EventKey, by: String) -> Result<(), Ignored> {
+        let mut note = self.archive.closed(&event).ok_or(Ignored::UnknownEvent)?;
+        if note.objection.cancelled.is_some() {
+            return Err(Ignored::Duplicate);
+        }
+        note.objection.cancelled = Some(Cancelled { by: by.clone(), utc: self.setup.now.utc });
+        // The administrator gets a confirmation, so this row must be durable.
+        self.out.write(self.archive.keep(Row { promise: true, ..Row::closed(&event, &note) }));
+        self.out.note(Note::Cancelled { event, by });
+        Ok(())
+    }
+
+    /// Takes over events that another signer closed. They can only prevent payments, so they are accepted at any time.
+    pub(crate) fn on_closed_elsewhere(
+        &mut self,
+        closed: Vec<ClosedEvent>,
+        reason: String,
+    ) -> Result<(), Ignored> {
+        self.note_page(InterventionKind::ClosedElsewhere, &closed, reason);
+        for ClosedEvent { event, payload, first_seen, cancelled } in closed {
+            if self.archive.has_ended(&event) {
+                continue;
+            }
+            if cancelled.is_some() {
+                self.reload_event(&event);
+            }
+            if self.events.knows(&event) {
+                self.set_cancelled(&event, cancelled);
+                continue;
+            }
+            let note = match self.archive.closed(&event) {
+                Some(note) => Closed {
+                    seen: note.seen.min(first_seen),
+                    objection: Objection {
+                        cancelled: note.objection.cancelled.or(cancelled),
+                        ..note.objection
+                    },
+                    ..note
+                },
+                None => self.closed_now(payload, first_seen, cancelled),
+            };
+            // The administrator gets a confirmation, so this row must be durable.
+            self.out.write(self.archive.keep(Row { promise: true, ..Row::closed(&event, &note) }));
+        }
+        Ok(())
+    }
+
+    /// Records that an administrator gave a page of events that must not be paid. A list may have thousands of pages.
+    /// Each has an entry in the audit log, and the interventions keep only the last one.
+    pub(crate) fn note_page<T: BorshSerialize>(
+        &mut self,
+        kind: InterventionKind,
+        page: &[T],
+        reason: String,
+    ) {
+        if page.is_empty() {
+            return;
+        }
+        let hash = Digest(tagged_hash(PAGE_TAG, &borsh::to_vec(page).expect("a vector takes all bytes")));
+        self.readiness.forget_last_intervention(kind, &reason);
+        self.intervene(kind, format!("a page of {} events with hash {hash}", page.len()), reason);
+    }
+
+    fn closed_now(&self, payload: PayloadHash, seen: UnixSeconds, cancelled: Option<Cancelled>) -> Closed {
+        let objection = Objection { cancelled, ..Objection::default() };
+        // This denial is only for people. If the request comes again, the note's time is its deadline.
+        let closed =
+            || Denial::new(DenialCode::DeadlinePassed, "deadline", "closed by another signer", seen.0);
+        let denial = objection.denial().unwrap_or_else(closed);
+        Closed { payload, seen, since: self.setup.now.utc, denial, objection, event: None }
+    }
+
+    pub(crate) fn on_cancel(&mut self, event: EventKey, by: String) -> Result<(), Ignored> {
+        if self.archive.has_ended(&event) {
+            return Err(Ignored::FinalEvent);
+        }
+        self.reload_event(&event);
+        if !self.events.sessions.contains_key(&event) {
+            return self.cancel_closed(event, by);
+        }
+        let cancelled = Cancelled { by, utc: self.setup.now.utc };
+        if self.set_cancelled(&event, Some(cancelled)) { Ok(()) } else { Err(Ignored::Duplicate) }
+    }
+
+    /// Cancels a known event, on an order given here or at a signer whose records are taken over. Returns whether that
+    /// is new.
+    fn set_cancelled(&mut self, event: &EventKey, cancelled: Option<Cancelled>) -> bool {
+        let Some(cancelled) = cancelled else { return false };
+        let by = cancelled.by.clone();
+        let is_new = self.object(*event, |objection| _ = objection.cancelled.get_or_insert(cancelled));
+        if is_new {
+            self.out.note(Note::Cancelled { event: *event, by });
+        }
+        is_new
+    }
+
+    pub(crate) fn object(&mut self, event: EventKey, change: impl FnOnce(&mut Objection)) -> bool {
+        let differs = self.events.object(event, change, &mut self.out);
+        if differs {
+            self.recheck(event);
+        }
+        differs
+    }
+}

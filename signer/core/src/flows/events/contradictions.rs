@@ -1,0 +1,59 @@
+//! Exchanges evidence with members that were told another payment for an event.
+
+use igra_group::MemberIndex;
+use igra_tx::{EventKey, PayloadHash};
+
+use crate::{
+    coordinator::Coordinator,
+    parts::events::session::HeldPayment,
+    rules::Rules,
+    step::To,
+    values::{Evidence, evidence_hash},
+};
+
+impl<R: Rules> Coordinator<R> {
+    /// Records that a member holds another payment for a known event. Its evidence was verified here.
+    pub(crate) fn note_other_payment(
+        &mut self,
+        event: &EventKey,
+        from: MemberIndex,
+        payload: PayloadHash,
+        evidence: &Evidence,
+    ) {
+        let Some(session) = self.events.sessions.get(event) else { return };
+        let now = self.setup.now.monotonic;
+        let answered = session.held_payments.get(&from).and_then(|other| other.answered);
+        let is_due = answered.is_none_or(|at| at.plus(self.setup.timing.catch_up) <= now);
+        let answered = if is_due { Some(now) } else { answered };
+        self.events.set_held_payment(
+            event,
+            from,
+            HeldPayment { payload, evidence: evidence_hash(evidence), answered },
+        );
+        if is_due {
+            self.announce(To::Member(from), event);
+        }
+        self.recheck(*event);
+    }
+
+    /// Records that a member holds the same payment. This matters only if other members hold another one.
+    pub(crate) fn note_same_payment(&mut self, event: &EventKey, from: MemberIndex) {
+        let Some(session) = self.events.sessions.get(event) else { return };
+        if session.objection.contradicted {
+            let (payload, evidence) = (session.event.payment.payload, evidence_hash(&session.event.evidence));
+            self.events.set_held_payment(event, from, HeldPayment { payload, evidence, answered: None });
+            self.recheck(*event);
+        }
+    }
+
+    /// Sends this signer's evidence to members whose payment is not known here. Members with another payment answer
+    /// with their evidence. Each exchange covers some of the events, and the next one continues after them.
+    pub(crate) fn ask_for_other_payments(&mut self) {
+        self.events.prune_contradicted();
+        for event in self.peers.catch_up.next_contradicted(&self.events.contradicted) {
+            for member in self.facts().silent_on(&event) {
+                self.announce(To::Member(member), &event);
+            }
+        }
+    }
+}

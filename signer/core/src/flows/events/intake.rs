@@ -1,0 +1,203 @@
+//! Takes in events, from this signer's API or from a peer. The evidence that a peer sends is judged by this signer's
+//! own verifier.
+
+use igra_group::MemberIndex;
+
+use crate::{
+    coordinator::Coordinator,
+    facts::events::intake::Intake,
+    messages::Announce,
+    parts::events::{
+        Stage,
+        session::{Dates, Session},
+    },
+    records::{Closed, EventRecord, Objection, RefusedEvent, Row},
+    rules::Rules,
+    step::{Ignored, Note, To},
+    values::{Denial, DenialCode, Evidence, EvidenceFault, MAX_EVIDENCE_BYTES, VerifiedEvent},
+};
+
+impl<R: Rules> Coordinator<R> {
+    pub(crate) fn on_event(
+        &mut self,
+        event: VerifiedEvent,
+        from: Option<MemberIndex>,
+    ) -> Result<(), Ignored> {
+        let key = event.payment.event;
+        if event.evidence.bytes.len() > MAX_EVIDENCE_BYTES {
+            return Err(Ignored::TooLarge);
+        }
+        let stage = self.facts().stage(&key);
+        let intake = self.facts().intake_at(&event, &stage, self.setup.now);
+        let note = if let Stage::Closed(note) = stage { Some(note) } else { None };
+        match intake {
+            Intake::New => {}
+            Intake::Same(_) => return self.renew_proof(event, from),
+            Intake::Final(_) => return Err(Ignored::FinalEvent),
+            Intake::Replayed { .. } => {
+                self.out.note(Note::Replayed { event: key, from });
+                self.object(key, |objection| objection.contradicted = true);
+                if let Some(from) = from {
+                    self.note_other_payment(&key, from, event.payment.payload, &event.evidence);
+                }
+                return Err(Ignored::Replayed);
+            }
+            // No other policy can make it payable, and neither can waiting.
+            Intake::Denied(denial) if from.is_some() && denial.code == DenialCode::AmountUnpayable => {
+                return Err(Ignored::Denied);
+            }
+            // A denied event is taken from a peer all the same, because others may allow it and the policy may change.
+            Intake::Denied(_) if from.is_some() && self.facts().limit_reached(&event, true).is_none() => {}
+            Intake::Full { .. } if from.is_some() && self.facts().limit_reached(&event, true).is_none() => {}
+            Intake::Full { .. } => return Err(Ignored::TooMany),
+            Intake::Denied(_) if from.is_some() => return Err(Ignored::TooMany),
+            Intake::Denied(denial) => {
+                self.turn_away(&event, denial.clone());
+                if note.is_some() {
+                    self.reopen_for_void(event, &denial);
+                }
+                return Err(Ignored::Denied);
+            }
+        }
+        self.open_session(event, from, note);
+        self.set_unproven(&key, None);
+        Ok(())
+    }
+
+    /// Opens a session for an event. `note` is its note if it was closed.
+    pub(crate) fn open_session(
+        &mut self,
+        event: VerifiedEvent,
+        from: Option<MemberIndex>,
+        note: Option<Closed>,
+    ) {
+        let key = event.payment.event;
+        let (source, amount) = (event.source.clone(), event.payment.amount);
+        self.events.reopened.remove(&key);
+        self.reload_event(&key);
+        if note.is_some() {
+            self.out.write(self.archive.keep(Row::forget_closed(&key)));
+        }
+        let mut dates = Dates::of_unknown(note.as_ref(), self.setup.now.utc);
+        dates.deadline = dates.deadline.or_else(|| self.facts().deadline_by_peers(&key));
+        let record =
+            EventRecord { deadline: self.facts().deadline_of(&event, dates), event, seen: dates.seen };
+        self.out.write(Row::event(&key, &record, from.is_none()));
+        self.out.note(Note::EventTaken { event: key, source: source.clone(), amount, from });
+        let objection = note.map(|note| note.objection).unwrap_or_default();
+        self.out.write_all((objection != Objection::default()).then(|| Row::objection(&key, &objection)));
+        let (proof_round, lapsed_at) = (self.events.proofs.round, self.peers.take_reporters(&key));
+        self.events.open(Session {
+            proof_round,
+            lapsed_at,
+            objection,
+            ..Session::new(record, self.setup.now.monotonic)
+        });
+        self.proposals.open_round(key);
+        if from.is_none() {
+            self.events.prove_after_change(&key, &self.setup, &mut self.out);
+        }
+        match self.chain.link(&key).map(|(id, record)| (record.daa_score, id)) {
+            None => self.events.wait(key),
+            // Its transaction was accepted before the event was known here.
+            Some((daa_score, id)) => {
+                self.policy.name_source(&key, source, daa_score, &mut self.archive, &mut self.out);
+                self.events.unloaded.plan(daa_score, id);
+            }
+        }
+        self.recheck(key);
+        match from {
+            None => self.announce(To::All, &key),
+            // Ask for proposals and approvals that came here before the event was known.
+            Some(peer) if self.peers.catch_up.missed_something(&key) => self.ask(peer, &[key].into()),
+            Some(_) => {}
+        }
+        if let Some((proposer, propose)) = self.proposals.take_unverified(&key) {
+            // The outcome is not reported, because this message was already counted when it came.
+            let _ = self.on_propose(proposer, propose);
+        }
+    }
+
+    pub(crate) fn on_verified(&mut self, from: MemberIndex, event: VerifiedEvent) -> Result<(), Ignored> {
+        let hash = self.events.verifying.take_answer(&event.evidence);
+        let key = event.payment.event;
+        let is_known = self.events.sessions.get(&key).is_some_and(|session| session.event == event);
+        if is_known {
+            self.set_unproven(&key, None);
+        }
+        if let Some(asked) = self.events.proofs.take_answer(&hash) {
+            return self.on_proven_again(asked, event);
+        }
+        if is_known {
+            return Err(Ignored::KnownEvent);
+        }
+        if self.facts().stays_closed(&key, &self.facts().stage(&key)) {
+            return Err(Ignored::ClosedEvent);
+        }
+        let taken = self.on_event(event, Some(from));
+        if taken.is_ok() {
+            self.pulled(from, key);
+        }
+        if taken.is_err() {
+            self.events.verifying.never_again(hash);
+        }
+        taken
+    }
+
+    pub(crate) fn on_verify_failed(
+        &mut self,
+        from: MemberIndex,
+        evidence: &Evidence,
+        code: String,
+        fault: EvidenceFault,
+    ) -> Result<(), Ignored> {
+        let hash = self.events.verifying.take_answer(evidence);
+        match (self.events.proofs.take_answer(&hash), fault) {
+            (Some(event), EvidenceFault::Malformed | EvidenceFault::RefusedByPolicy) => {
+                self.set_unproven(&event, Some(code.clone()));
+                self.proof_is_judged(&event);
+            }
+            (None, EvidenceFault::Malformed) => self.events.verifying.never_again(hash),
+            // Another policy may accept it.
+            (None, EvidenceFault::RefusedByPolicy) => {}
+        }
+        self.out.note(Note::EvidenceRejected { from, source: evidence.source.clone(), code });
+        Err(Ignored::VerifyFailed)
+    }
+
+    fn turn_away(&mut self, told: &VerifiedEvent, denial: Denial) {
+        let event = told.payment.event;
+        let refused = self.audit.is_first_refusal(event, denial.code).then(|| Box::new(told.clone()));
+        self.out.note(Note::EventDenied { event, denial: denial.clone(), refused });
+        self.events
+            .recent
+            .add_refused(RefusedEvent { event, denial, utc: self.setup.now.utc }, &mut self.out);
+    }
+
+    pub(crate) fn on_announce(
+        &mut self,
+        from: MemberIndex,
+        Announce { event, evidence }: Announce,
+    ) -> Result<(), Ignored> {
+        match self.facts().stage(&event) {
+            Stage::Unloaded => return Err(Ignored::KnownEvent),
+            Stage::Ended(_) => return Err(Ignored::FinalEvent),
+            closed @ Stage::Closed(_) if self.facts().stays_closed(&event, &closed) => {
+                return Err(Ignored::ClosedEvent);
+            }
+            Stage::Open(session) => {
+                if let Some(payload) = self.facts().other_payment(&event, &evidence) {
+                    self.note_other_payment(&event, from, payload, &evidence);
+                    return Err(Ignored::Replayed);
+                }
+                // Other evidence for a known event may prove another payload, so the verifier has to see it.
+                if session.event.evidence == evidence {
+                    self.note_same_payment(&event, from);
+                    return Err(Ignored::KnownEvent);
+                }
+            }
+            Stage::Closed(_) | Stage::Unknown => {}
+        }
+        self.events.verifying.ask(from, evidence, self.setup.now.monotonic, &mut self.out)
+    }
+}

@@ -1,0 +1,72 @@
+//! Takes the word of peers that a request has lapsed, and gives a void to one that was closed without it.
+//!
+//! Without a void, nobody could safely pay its invoice under a new id. Only a client opens such a request again. If
+//! each `Lapsed` did, members that close it at different times would open it for each other without end.
+
+use igra_group::MemberIndex;
+
+use crate::{
+    coordinator::Coordinator,
+    messages::{Announce, Message},
+    parts::events::Stage,
+    records::Closed,
+    rules::Rules,
+    step::{Ignored, To},
+    values::{Denial, DenialCode, VerifiedEvent},
+};
+
+impl<R: Rules> Coordinator<R> {
+    pub(crate) fn on_lapsed(
+        &mut self,
+        from: MemberIndex,
+        Announce { event, evidence }: Announce,
+    ) -> Result<(), Ignored> {
+        match self.facts().stage(&event) {
+            Stage::Open(_) => {
+                let is_news = self.events.set_lapsed_at(&event, from, true);
+                return is_news.then(|| self.recheck(event)).ok_or(Ignored::Duplicate);
+            }
+            Stage::Unloaded | Stage::Ended(_) => return Err(Ignored::KnownEvent),
+            closed @ Stage::Closed(_) if self.facts().stays_closed(&event, &closed) => {
+                return Err(Ignored::KnownEvent);
+            }
+            Stage::Closed(_) | Stage::Unknown => {}
+        }
+        self.peers.note_lapsed(from, event, self.setup.may_lie());
+        self.facts().deadline_by_peers(&event).ok_or(Ignored::UnknownEvent)?;
+        self.events.verifying.ask(from, evidence, self.setup.now.monotonic, &mut self.out)
+    }
+
+    /// Opens a request that a client has sent and this signer has denied, if the group took and closed it before.
+    pub(crate) fn reopen_for_void(&mut self, event: VerifiedEvent, denial: &Denial) {
+        let key = event.payment.event;
+        let Some(note) = self.archive.closed(&key).filter(|note| self.lacks_void(note)) else { return };
+        let may_be_paid = denial.code == DenialCode::IdOfOtherSource
+            || self.events.doubt(&key).is_some()
+            || self.facts().history_hold(&event).is_some();
+        if may_be_paid || event.evidence.is_of_bridge() || self.facts().limit_reached(&event, false).is_some()
+        {
+            return;
+        }
+        let announce = Announce { event: key, evidence: event.evidence.clone() };
+        self.open_session(event, None, Some(note));
+        self.set_unproven(&key, None);
+        self.out.send(To::All, &Message::Reopen(announce));
+    }
+
+    /// A member without the note ignores this, because it would give the request a new deadline.
+    pub(crate) fn on_reopen(
+        &mut self,
+        from: MemberIndex,
+        Announce { event, evidence }: Announce,
+    ) -> Result<(), Ignored> {
+        self.archive.closed(&event).filter(|note| self.lacks_void(note)).ok_or(Ignored::UnknownEvent)?;
+        self.events.reopened.await_evidence(event, from);
+        self.events.verifying.ask(from, evidence, self.setup.now.monotonic, &mut self.out)
+    }
+
+    /// An id that was only forbidden in advance was never a request of the group.
+    fn lacks_void(&self, note: &Closed) -> bool {
+        note.known_payload().is_some() && note.since <= self.setup.now.utc
+    }
+}

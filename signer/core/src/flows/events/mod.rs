@@ -1,0 +1,9 @@
+//! Takes events in, and closes, cancels or unloads them.
+
+mod cancel;
+mod closing;
+mod contradictions;
+mod intake;
+mod lapsed;
+mod proofs;
+mod unloading;

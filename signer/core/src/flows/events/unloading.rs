@@ -1,0 +1,138 @@
+//! Takes accepted events out of memory. A payment is final only after an hour on the main network, and a group may pay
+//! more in an hour than fits into memory.
+//!
+//! Once a transaction is so deep that the group may spend its change, everything about its events is only on disk. It is
+//! read again when the transaction becomes final, when a reorganisation takes it back, or when an administrator cancels
+//! one of the events. This signer then knows the same as after a restart.
+
+use std::collections::BTreeSet;
+
+use igra_tx::{EventKey, ProposalId, TransactionId};
+
+use crate::{
+    coordinator::Coordinator,
+    facts::tracked::Tracked,
+    parts::events::session::Session,
+    records::{ApprovalRecord, CertificateRecord, Family, Unloaded, dead_key, events_of},
+    rules::Rules,
+    values::UnixSeconds,
+};
+
+impl<R: Rules> Coordinator<R> {
+    /// Unloads the events of all transactions that are deep enough. All rows about them must be in the journal.
+    pub(crate) fn unload_due(&mut self) {
+        let depth = self.setup.group.depths().coin;
+        while let Some(id) = self.events.unloaded.next_due(|daa_score| self.chain.is_deep(daa_score, depth)) {
+            self.unload(&id);
+        }
+    }
+
+    fn unload(&mut self, id: &TransactionId) {
+        let Some(record) = self.chain.accepted.get(id).filter(|record| !record.is_final) else { return };
+        let (events, spends) = (events_of(record), record.spends.clone());
+        self.chain.forget_body(id);
+        if self.events.unloaded.transactions.contains_key(id)
+            || !events.iter().all(|event| self.facts().may_unload(event))
+        {
+            return;
+        }
+        let sessions: Vec<Session> = events.iter().filter_map(|event| self.events.remove(event)).collect();
+        let mut ids: BTreeSet<ProposalId> =
+            events.iter().filter_map(|event| self.proposals.close_round(event)).flatten().collect();
+        ids.extend(events.iter().filter_map(|event| self.proposals.by_event.get(event)).flatten());
+        let mut unloaded = Unloaded {
+            first_seen: sessions.iter().map(|session| session.seen).min().unwrap_or(UnixSeconds(u64::MAX)),
+            proof_round: sessions.iter().map(|session| session.proof_round).min().unwrap_or(0),
+            ..Unloaded::default()
+        };
+        for proposal in ids {
+            let is_needed = |tracked: &Tracked| self.facts().stays_loaded(tracked, &events, &spends);
+            let Some(tracked) = self.facts().tracked(&proposal).filter(|tracked| !is_needed(tracked)) else {
+                continue;
+            };
+            if tracked.transaction == Some(*id) {
+                unloaded.proposal = Some(self.facts().known(&tracked));
+            }
+            unloaded.promises.extend(tracked.own.map(|own| own.approval.promise));
+            if let Some(signed) = tracked.assembled {
+                self.outbox.unload(&signed);
+                unloaded.signed.extend((signed != *id).then_some(signed));
+            }
+            self.drop_proposal(&proposal);
+        }
+        self.chain.set_on_its_way(None);
+        self.events.unloaded.add(*id, &sessions, unloaded);
+    }
+
+    /// Loads the events of a transaction again if they are only on disk. Returns the proposals that this signer
+    /// approved for them.
+    pub(crate) fn reload(&mut self, transaction: &TransactionId) -> Vec<ProposalId> {
+        let mut events = self.chain.accepted.get(transaction).map(events_of).unwrap_or_default();
+        let Some(unloaded) = self.events.unloaded.take(transaction, &mut events) else { return Vec::new() };
+        for event in events {
+            let session = Session::new(self.archive.read_event(&event), self.setup.now.monotonic);
+            self.events.open(Session { proof_round: unloaded.proof_round, ..session });
+            self.proposals.open_round(event);
+        }
+        self.chain.set_on_its_way(None);
+        let approved = unloaded.promises.iter().map(|promise| self.reload_approval(*promise)).collect();
+        for id in unloaded.signed.into_iter().chain([*transaction]) {
+            if let Some(record) = self.archive.get(Family::Outbox, id.as_bytes()) {
+                self.load_signed(id, record);
+            }
+        }
+        approved
+    }
+
+    /// Loads an event again, with all others of its transaction. They leave memory again with the next commit, unless
+    /// something stands against that now.
+    pub(crate) fn reload_event(&mut self, event: &EventKey) {
+        let Some((id, _)) = self.facts().unloaded_with(event) else { return };
+        self.reload_for_now(&id);
+    }
+
+    /// The same for all events of a transaction.
+    pub(crate) fn reload_for_now(&mut self, id: &TransactionId) {
+        if let Some(record) = self.chain.accepted.get(id) {
+            self.events.unloaded.plan(record.daa_score, *id);
+        }
+        // Other transactions may have taken the coins of these proposals for good while they were on disk.
+        for approved in self.reload(id) {
+            self.note_if_dead(approved);
+        }
+    }
+
+    /// Loads the events of a transaction that a reorganisation takes back. The approvals of others count again.
+    pub(crate) fn reload_promises(&mut self, transaction: &TransactionId) {
+        for id in self.reload(transaction) {
+            self.note_if_dead(id);
+            let certificate: Option<CertificateRecord> = self.archive.get(Family::Certificate, id.as_bytes());
+            if let Some(certificate) = certificate {
+                self.load_certificate(certificate.approvals);
+            }
+        }
+    }
+
+    fn reload_approval(&mut self, promise: u64) -> ProposalId {
+        let approval: Option<ApprovalRecord> = self.archive.get(Family::Approval, &promise.to_be_bytes());
+        let approval = approval.expect("an approval is never deleted");
+        let (id, key) = (approval.proposal, *approval.proposal.as_bytes());
+        self.load_approval(approval);
+        self.proposals.adopt(
+            id,
+            self.archive.get(Family::Proposal, &key).expect("the proposal of an approval is never deleted"),
+        );
+        self.archive
+            .get(Family::Partial, &key)
+            .into_iter()
+            .for_each(|partial| self.promises.load_partial(partial));
+        self.archive
+            .get(Family::Chain, &dead_key(&id))
+            .into_iter()
+            .for_each(|by| self.promises.set_dead(id, by));
+        if self.archive.has(Family::Certificate, &key) {
+            self.promises.load_certificate(&id);
+        }
+        id
+    }
+}

@@ -1,0 +1,30 @@
+//! Raises alarms, and takes the orders to halt and to go on.
+
+use crate::{
+    coordinator::Coordinator,
+    rules::Rules,
+    step::{Alarm, Ignored},
+    values::{Intervention, InterventionKind},
+};
+
+impl<R: Rules> Coordinator<R> {
+    /// Raises an alarm, and halts the signer if the alarm requires it.
+    pub(crate) fn raise(&mut self, alarm: Alarm) {
+        if let Some(cause) = alarm.halts() {
+            self.readiness.halt_for(cause, &alarm.to_string(), self.setup.now.utc, &mut self.out);
+        }
+        self.out.alarm(alarm);
+    }
+
+    pub(crate) fn on_clear_halt(&mut self, reason: String, read: Option<&str>) -> Result<(), Ignored> {
+        let halt = self.readiness.clear_halt(read, &mut self.out)?;
+        self.intervene(InterventionKind::HaltCleared, halt.text, reason);
+        self.turns.recheck_all();
+        Ok(())
+    }
+
+    pub(crate) fn intervene(&mut self, kind: InterventionKind, about: String, reason: String) {
+        self.readiness
+            .intervene(Intervention { utc: self.setup.now.utc, kind, about, reason }, &mut self.out);
+    }
+}

@@ -1,0 +1,14 @@
+//! Flows act. Each one handles an input or something that is due: it asks the facts, and tells the parts.
+
+mod audit;
+mod chain;
+mod events;
+mod halt;
+mod moving;
+mod peers;
+mod policy;
+mod proposing;
+mod recovery;
+mod signing;
+mod submission;
+mod volumes;

@@ -1,0 +1,112 @@
+//! Moves a group to its successor, and lets a new group begin once the coins of its predecessor have come.
+//!
+//! A policy comes from Kubernetes, where one edit reaches every member. The move of a whole wallet must not depend on
+//! one edit, so the policy only proposes a successor. A member moves coins only to the address that its own
+//! administrator confirmed.
+
+use igra_tx::Script;
+
+use crate::{
+    coordinator::Coordinator,
+    facts::predecessor::Awaited,
+    messages::EndedEvent,
+    records::Word,
+    rules::Rules,
+    step::{Ignored, Note},
+    values::InterventionKind,
+};
+
+impl<R: Rules> Coordinator<R> {
+    /// Ends the events that ended in the predecessor. The records come in pages from one of its members. They may also
+    /// come from a member of this group, if this group's own history is incomplete here.
+    pub(crate) fn on_predecessor_ended(
+        &mut self,
+        ended: Vec<EndedEvent>,
+        reason: String,
+    ) -> Result<(), Ignored> {
+        if self.facts().untold().is_none() {
+            self.readiness.unseen_history()?;
+        }
+        self.note_page(InterventionKind::EndedElsewhere, &ended, reason);
+        for EndedEvent { event, transaction, kind, daa_score } in ended {
+            self.end(event, kind, transaction, daa_score);
+        }
+        Ok(())
+    }
+
+    /// Records that the pages were complete. They must cover everything that this member's node does not show.
+    pub(crate) fn on_predecessor_known(&mut self, through: u64, reason: String) -> Result<(), Ignored> {
+        let (inheritance, unseen) = self.readiness.unseen_history()?;
+        if through < unseen {
+            return Err(Ignored::NotFollowed);
+        }
+        let word = inheritance.word.filter(|word| *word != Word::Paid);
+        self.readiness.note_known(Some(through), word, &mut self.out);
+        let about = format!("what the predecessor paid up to DAA score {through}");
+        self.intervene(InterventionKind::PredecessorKnown, about, reason);
+        self.begin_due();
+        Ok(())
+    }
+
+    /// Notes that all that ended in an interval is known, including what the predecessor paid.
+    ///
+    /// If this signer's node has forgotten the move, the signer now stops waiting, as the other members did. f + 1 of
+    /// them say that the move is over, and at least one of them is honest. So a payment that the predecessor signed has
+    /// its tombstone here, is on the chain that this member's node shows, or can never be accepted.
+    pub(crate) fn note_told(&mut self, from: u64, to: u64) {
+        let needs = self.facts().awaits_predecessor()
+            || self.readiness.released_through().is_some_and(|through| through <= to);
+        let Some(inheritance) = self.readiness.inheritance.filter(|_| from == 0 && needs) else { return };
+        let has_forgotten = self.facts().unseen_move().is_some_and(|unseen| unseen <= to);
+        self.readiness.note_known(inheritance.known.max(Some(to)), None, &mut self.out);
+        if has_forgotten {
+            self.out.note(Note::PredecessorMoved);
+            self.begin(None);
+        } else {
+            self.begin_due();
+        }
+    }
+
+    /// Lets this signer make promises if it has nothing left to wait for.
+    pub(crate) fn begin_due(&mut self) {
+        // There may be many coins to look at, so this waits until the node shows wallet and chain as of one moment.
+        if self.facts().awaits_predecessor() && self.facts().shows_all() && self.facts().awaited().is_empty()
+        {
+            self.out.note(Note::PredecessorMoved);
+            self.begin(None);
+        }
+    }
+
+    pub(crate) fn begin(&mut self, word: Option<Word>) {
+        self.readiness.begin(word, self.setup.now.utc, &mut self.out);
+        self.ask_for_waiting_signatures();
+        self.turns.recheck_all();
+    }
+
+    /// Releases this signer from waiting, on an administrator's word. That word only counts for this signer, so other
+    /// members must not begin because of it (`on_ask_history`).
+    pub(crate) fn on_release_predecessor(&mut self, reason: String) -> Result<(), Ignored> {
+        if !self.facts().awaits_predecessor() {
+            return Err(Ignored::NothingToClear);
+        }
+        let awaited = self.facts().awaited();
+        let about = awaited.iter().map(Awaited::as_str).collect::<Vec<_>>().join(", ");
+        let word = if awaited == [Awaited::History] { Word::Paid } else { Word::Over };
+        self.begin(Some(word));
+        if self.readiness.lacks_predecessors_history() {
+            self.gaps.lose_history(0, &mut self.out);
+        }
+        self.intervene(InterventionKind::PredecessorReleased, about, reason);
+        Ok(())
+    }
+
+    pub(crate) fn on_confirm_successor(&mut self, successor: Script, reason: String) -> Result<(), Ignored> {
+        if self.policy.rules.internal.successor.as_ref() != Some(&successor) {
+            return Err(Ignored::OtherSuccessor);
+        }
+        self.readiness.confirm_successor(&successor, &mut self.out)?;
+        self.intervene(InterventionKind::SuccessorConfirmed, self.setup.shown(&successor), reason);
+        self.turns.recheck_all();
+        Ok(())
+    }
+}

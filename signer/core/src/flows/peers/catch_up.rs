@@ -1,0 +1,80 @@
+//! Exchanges the events, proposals and approvals that members lack. Each member lists what it has in digests, page by
+//! page, and its peers push what is missing (`pushing.rs`).
+//!
+//! Waiting events come first, then accepted ones, then settled ones. The size of each exchange is bounded. A member
+//! that lacks many events gets the next page as soon as it has taken the events of the last one. Final events are not
+//! exchanged, because each member learns of them from its own node.
+
+use std::collections::BTreeSet;
+
+use igra_group::MemberIndex;
+use igra_tx::EventKey;
+
+use crate::{
+    coordinator::Coordinator,
+    messages::Message,
+    rules::Rules,
+    step::To,
+    values::{FIRST_EVENT, QuarantineCause},
+};
+
+impl<R: Rules> Coordinator<R> {
+    /// Sends the first page. If more pages follow, it also sends the first waiting events.
+    pub(crate) fn send_page(&mut self, peer: MemberIndex) {
+        let (digest, more) = self.facts().page(FIRST_EVENT, false);
+        let waiting = if more.is_some() { self.facts().waiting_after(None) } else { BTreeSet::new() };
+        for digest in self.facts().runs(&waiting, false).into_iter().chain([digest]) {
+            self.out.send(To::Member(peer), &Message::Digest(digest));
+        }
+    }
+
+    /// Counts an event that a peer brought. Once the peer has brought as many as it sends for one digest, it gets the
+    /// next page at once.
+    pub(crate) fn pulled(&mut self, from: MemberIndex, event: EventKey) {
+        if let Some(last) = self.peers.catch_up.count_pulled(from, event) {
+            let (digest, _) = self.facts().page(last, false);
+            self.out.send(To::Member(from), &Message::Digest(digest));
+        }
+    }
+
+    /// Runs the regular exchange with every peer when it is due and something is live.
+    pub(crate) fn catch_up_due(&mut self) {
+        let is_needed = self.facts().has_to_catch_up();
+        if !self.peers.catch_up.begin(is_needed, &self.setup) {
+            return;
+        }
+        self.peers.allow_questions();
+        if !self.readiness.handshake_done {
+            return self.greet_all();
+        }
+        if self.gaps.coins.count_round() {
+            self.suspect(QuarantineCause::CoinsUnexplained);
+        }
+        self.ask_histories();
+        self.repeat_tag();
+        self.ask_for_other_payments();
+        // A hold may end and a deadline may pass without any input.
+        self.turns.recheck_all();
+        let mut places = self.peers.catch_up.places;
+        let digests: Vec<Message> =
+            self.facts().next_pages(&mut places).into_iter().map(Message::Digest).collect();
+        self.peers.catch_up.go_on_from(places);
+        for member in self.peers.up() {
+            digests.iter().for_each(|digest| self.out.send(To::Member(member), digest));
+        }
+    }
+
+    /// Remembers unknown events that a message named. What the message said about them has to be asked for later.
+    pub(crate) fn note_missed<'a>(&mut self, events: impl IntoIterator<Item = &'a EventKey>) {
+        // Accepted events that are only on disk lack nothing.
+        let unknown = events.into_iter().filter(|event| !self.events.unloaded.events.contains(event));
+        self.peers.catch_up.note_missed(unknown.copied());
+    }
+
+    /// Asks a peer for what this signer lacks for some events, by listing what it has.
+    pub(crate) fn ask(&mut self, peer: MemberIndex, events: &BTreeSet<EventKey>) {
+        for digest in self.facts().runs(events, true) {
+            self.out.send(To::Member(peer), &Message::Digest(digest));
+        }
+    }
+}

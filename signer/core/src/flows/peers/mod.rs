@@ -1,0 +1,6 @@
+//! Talks with the other members.
+
+mod catch_up;
+mod hello;
+mod pushing;
+mod receive;

@@ -1,0 +1,144 @@
+//! Answers the digests of peers: sends a peer what it lacks, and asks it for what this signer lacks.
+//!
+//! Everything that is sent proves itself: events by their evidence, bodies by their hash, approvals and partials by
+//! their signatures. So it does not matter which member sends it.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::Bound,
+};
+
+use igra_group::MemberIndex;
+use igra_tx::{EventKey, Proposal, ProposalId};
+
+use crate::{
+    coordinator::Coordinator,
+    facts::peers::digests::MAX_PROPOSALS,
+    messages::{Announce, Body, Digest, Entry, KnownProposal, MAX_DIGEST_ENTRIES, Message, Propose, bit},
+    parts::{peers::catch_up::MAX_PUSHED, proposals::round::INTERNAL},
+    rules::Rules,
+    step::{Ignored, To},
+};
+
+impl<R: Rules> Coordinator<R> {
+    /// Sends a peer what it lacks, and asks it for what this signer lacks.
+    pub(crate) fn on_digest(&mut self, from: MemberIndex, digest: Digest) -> Result<(), Ignored> {
+        if digest.entries.len() > MAX_DIGEST_ENTRIES || digest.from > digest.to {
+            return Err(Ignored::TooMany);
+        }
+        self.turns.views.report(from, digest.view);
+        self.facts().may_answer(from)?;
+        let theirs: BTreeMap<EventKey, &Entry> =
+            digest.entries.iter().map(|entry| (entry.event, entry)).collect();
+        let range = (Bound::Included(digest.from), Bound::Included(digest.to));
+        let internal =
+            (digest.from == INTERNAL && !self.proposals.internal.known.is_empty()).then_some(INTERNAL);
+        let ours: Vec<EventKey> = internal.into_iter().chain(self.facts().ours_first(range)).collect();
+        let before = self.out.step.effects.len();
+        for event in ours {
+            if self.out.step.effects.len() - before >= MAX_PUSHED {
+                break;
+            }
+            self.push(from, event, theirs.get(&event).copied());
+        }
+        let mut lacking = BTreeSet::new();
+        for entry in &digest.entries {
+            if self.archive.has_ended(&entry.event) {
+                self.state_end(from, entry.event);
+                continue;
+            }
+            for known in entry.proposals.iter().take(MAX_PROPOSALS) {
+                self.state_death(from, entry.event, &known.proposal);
+            }
+            if self.facts().lacks(entry) && !self.reopen(&entry.event, from) {
+                lacking.insert(entry.event);
+            }
+        }
+        if !digest.answer {
+            self.ask(from, &lacking);
+        }
+        Ok(())
+    }
+
+    pub(crate) fn push(&mut self, to: MemberIndex, event: EventKey, theirs: Option<&Entry>) {
+        let nothing = Entry { event, proposals: Vec::new() };
+        let Some(entry) = theirs.or((event == INTERNAL).then_some(&nothing)) else {
+            return self.announce(To::Member(to), &event);
+        };
+        let has: BTreeMap<ProposalId, &KnownProposal> =
+            entry.proposals.iter().map(|known| (known.proposal, known)).collect();
+        if self.facts().has_lapsed(&event) {
+            self.show_evidence(To::Member(to), &event, Message::Lapsed);
+        }
+        let ids: Vec<ProposalId> = self.facts().tellable(&event).iter().map(|tracked| tracked.id).collect();
+        for id in ids {
+            self.push_proposal(to, event, id, has.get(&id).copied());
+        }
+    }
+
+    fn push_proposal(
+        &mut self,
+        to: MemberIndex,
+        event: EventKey,
+        id: ProposalId,
+        theirs: Option<&KnownProposal>,
+    ) {
+        let Some(tracked) = self.facts().tracked(&id) else { return };
+        let Some(body) = tracked.body.clone() else { return };
+        let none = KnownProposal { proposal: id, body: false, approvals: 0, partials: 0 };
+        let theirs = *theirs.unwrap_or(&none);
+        let lacking = |has: u16, member: &MemberIndex| *member != to && has & bit(*member) == 0;
+        // If quorum and threshold are equal, the approval carries the partial.
+        let approvals = tracked.approvals.iter().filter(|(member, _)| lacking(theirs.approvals, member));
+        let partials =
+            tracked.partial_envelopes.iter().filter(|(member, _)| lacking(theirs.partials, member));
+        let envelope: Vec<Vec<u8>> = approvals
+            .map(|(_, promise)| promise.envelope.clone())
+            .chain(partials.map(|(_, envelope)| envelope.clone()))
+            .collect();
+        envelope.into_iter().for_each(|envelope| self.out.relay(to, envelope));
+        if lacking(theirs.approvals, &self.setup.me) {
+            self.send_approval(To::Member(to), id);
+        }
+        if lacking(theirs.partials, &self.setup.me) {
+            self.send_partial(To::Member(to), id);
+        }
+        if !theirs.body {
+            self.send_body(to, event, id, &body);
+        }
+    }
+
+    /// Sends the body of a proposal. The proposer proposes it again to a peer in the same view. In any other case the
+    /// body is only shown, and only if the proposal has an approval, because a peer does not take a body that no
+    /// approval names.
+    fn send_body(&mut self, to: MemberIndex, event: EventKey, id: ProposalId, body: &Proposal) {
+        let engaged = self.facts().tracked(&id).is_some_and(|tracked| tracked.has_approvals());
+        let view = self.turns.views.view;
+
+        let proposal = borsh::to_vec(body).expect("a vector takes all bytes");
+        let is_mine = self.facts().proposed_now(&event) == Some(id) && self.facts().is_my_turn();
+        if is_mine {
+            let propose = Propose { view, proposal: proposal.clone() };
+            self.out.send(To::Member(to), &Message::Propose(propose));
+        }
+        if engaged && !(is_mine && self.turns.views.reported(to) == view) {
+            self.out.send(To::Member(to), &Message::Body(Body { proposal }));
+        }
+    }
+
+    pub(crate) fn announce(&mut self, to: To, event: &EventKey) {
+        if !self.facts().is_overdue(event) {
+            self.show_evidence(to, event, Message::Announce);
+        } else if self.facts().has_lapsed(event) {
+            self.show_evidence(to, event, Message::Lapsed);
+        }
+    }
+
+    fn show_evidence(&mut self, to: To, event: &EventKey, message: fn(Announce) -> Message) {
+        let known = self.events.sessions.get(event).map(|session| session.event.evidence.clone());
+        let known = known.or_else(|| self.facts().unloaded_event(event).map(|record| record.event.evidence));
+        let Some(evidence) = known else { return };
+        let announce = Announce { event: *event, evidence };
+        self.out.send(to, &message(announce));
+    }
+}

@@ -1,0 +1,111 @@
+//! Handles messages from peers. It opens each message, checks whether it is new, and passes it on by its kind.
+
+use igra_group::MemberIndex;
+
+use crate::{
+    coordinator::Coordinator,
+    messages::{Heard, Message, MessageKind, Opened, Unread, open},
+    parts::peers::duplicates::Seen,
+    records::PeerLog,
+    rules::Rules,
+    step::{Effect, Ignored},
+};
+
+impl<R: Rules> Coordinator<R> {
+    pub(crate) fn on_received(&mut self, envelope: Vec<u8>) -> Result<(), Ignored> {
+        let Opened { header, body } = open(&self.setup.group, &envelope).map_err(Ignored::Unopened)?;
+        if header.member == self.setup.me {
+            return self.on_own_message(&header, &body);
+        }
+        let last = self.peers.duplicates.heard(header.member);
+        let seen = self.peers.duplicates.take(header.member, header.epoch, header.sequence);
+        // A promise is valid however old it is and whoever relays it, so it does no harm to look at one again.
+        let carries_promise = matches!(header.kind, MessageKind::Approve | MessageKind::Partial);
+        let heard = Heard { epoch: header.epoch, sequence: header.sequence };
+        if heard < last && header.kind == MessageKind::Hello || seen == Seen::OldEpoch && !carries_promise {
+            self.peers.remind(header.member, &mut self.out);
+        }
+        match seen {
+            Seen::New => self.peers.note_heard(&header, &envelope, self.setup.now.utc),
+            Seen::Duplicate | Seen::OldEpoch if carries_promise => {}
+            Seen::Duplicate => return Err(Ignored::Duplicate),
+            Seen::OldEpoch => return Err(Ignored::OldEpoch),
+        }
+        let message = Message::read(header.kind, &body).map_err(|unread| match unread {
+            Unread::Malformed => Ignored::Malformed(header.kind),
+            Unread::Newer => Ignored::NewerVersion(header.kind),
+        })?;
+        let before = self.out.step.effects.len();
+        if heard.epoch > last.epoch {
+            if self.facts().may_answer(header.member).is_ok() {
+                self.audit.show_head(header.member, &mut self.out);
+            }
+            self.peers.own_health.tell_again();
+        }
+        let heard = self.hear(header.member, heard, message, envelope);
+        let said = |effect: &&Effect| matches!(effect, Effect::Send { .. } | Effect::Relay { .. });
+        self.peers.count(
+            header.member,
+            self.out.step.effects[before..].iter().filter(said).count(),
+            self.setup.now.monotonic,
+        );
+        heard
+    }
+
+    pub(crate) fn hear(
+        &mut self,
+        from: MemberIndex,
+        at: Heard,
+        message: Message,
+        envelope: Vec<u8>,
+    ) -> Result<(), Ignored> {
+        match message {
+            Message::Hello(hello) => self.on_hello(from, hello),
+            Message::Status(status) => {
+                self.on_view(from, status.view);
+                Ok(())
+            }
+            Message::Announce(announce) => self.on_announce(from, announce),
+            Message::Propose(propose) => self.on_propose(from, propose),
+            Message::Approve(approve) => self.on_approve(from, approve, envelope),
+            Message::Refuse(refuse) => self.on_refuse(from, refuse),
+            Message::Certificate(certificate) => self.on_certificate(certificate),
+            Message::Partial(partial) => self.on_partial(from, partial, envelope),
+            Message::Final(claim) => self.on_final_claim(from, claim, envelope),
+            Message::Hint(hint) => self.outbox.take_hint(hint, &self.setup),
+            Message::Digest(digest) => {
+                let heard = self.on_digest(from, digest);
+                self.jump();
+                heard
+            }
+            Message::Body(body) => self.on_body(body),
+            Message::AskHistory(asked) => self.on_ask_history(from, asked),
+            Message::History(page) => self.on_history(from, page),
+            Message::Health(health) => {
+                self.peers.note_health(from, health, self.chain.virtual_daa());
+                Ok(())
+            }
+            Message::Ability(ability) => self.peers.note_ability(from, at, ability),
+            Message::Lapsed(announce) => self.on_lapsed(from, announce),
+            Message::Reopen(announce) => self.on_reopen(from, announce),
+            Message::FirstPaid(daa_score) => {
+                self.on_first_paid(from, daa_score);
+                Ok(())
+            }
+            Message::FormerSources(names) => {
+                self.policy.take_names(from, names, &mut self.out).map(|()| self.turns.recheck_all())
+            }
+            Message::Audit(head) => self.audit.take_head(
+                from,
+                PeerLog { head, at, envelope, cuts: 0 },
+                self.setup.now.monotonic,
+                &mut self.out,
+            ),
+        }
+    }
+
+    pub(crate) fn tell_health(&mut self) {
+        let (report, health) = (self.facts().report(), self.facts().own_health());
+        self.peers.own_health.tell(report, health, &mut self.out);
+    }
+}

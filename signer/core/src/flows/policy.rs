@@ -1,0 +1,60 @@
+//! Takes a new policy, and keeps what must outlast it: the deadlines of events and the names of sources.
+
+use std::collections::BTreeSet;
+
+use crate::{
+    coordinator::Coordinator,
+    records::{Family, VolumeEntry},
+    rules::Rules,
+    step::Note,
+    values::{Policy, SourceName},
+};
+
+impl<R: Rules> Coordinator<R> {
+    pub(crate) fn on_policy(&mut self, policy: Policy) {
+        self.policy.replace(policy);
+        self.turns.try_coins_again();
+        self.follow_policy();
+        self.events.proofs.policy_changed(self.setup.now.monotonic);
+        self.policy.recall_spent(self.chain.highest_daa(), self.chain.first_open(), &self.archive);
+        self.turns.recheck_all();
+        self.out.note(Note::PolicyChanged { digest: self.policy.digest });
+        self.greet_all();
+    }
+
+    /// Records what follows from the present policy. It may also have changed while this signer was stopped.
+    pub(crate) fn follow_policy(&mut self) {
+        self.keep_deadlines();
+        self.keep_source_names();
+        self.readiness.check_successor(self.policy.rules.internal.successor.as_ref(), &mut self.out);
+    }
+
+    pub(crate) fn on_source_names(&mut self, names: Vec<SourceName>) {
+        self.policy.keep_names(names, self.setup.me, &mut self.out);
+        self.turns.recheck_all();
+    }
+
+    /// Records the deadlines that the present policy has made earlier.
+    fn keep_deadlines(&mut self) {
+        let changed = self.events.sessions.iter().filter_map(|(key, session)| {
+            let deadline = self.facts().deadline_of(&session.event, session.dates());
+            (deadline != session.deadline).then_some((*key, deadline))
+        });
+        for (key, deadline) in changed.collect::<Vec<_>>() {
+            self.events.set_deadline(&key, deadline, &mut self.out);
+        }
+    }
+
+    /// Records the sources of the present policy. Stores of earlier versions keep no names, but their open events and
+    /// their last payments have them.
+    fn keep_source_names(&mut self) {
+        let mut names: BTreeSet<SourceName> = self.policy.rules.sources.keys().cloned().collect();
+        if self.policy.source_names.0.is_empty() {
+            names.extend(self.events.sessions.values().map(|session| session.event.source.clone()));
+            names.extend(
+                self.archive.all_after(Family::Paid, None).map(|(_, paid): (_, VolumeEntry)| paid.source),
+            );
+        }
+        self.policy.keep_names(names, self.setup.me, &mut self.out);
+    }
+}

@@ -1,0 +1,101 @@
+//! Handles transactions of the group for itself: sweeps, consolidations, and the migration to its successor. They name
+//! no event and pay only the group, or its successor. They are approved, signed and followed like payments, but do not
+//! count as progress of a view.
+
+use std::collections::BTreeSet;
+
+use igra_tx::{DraftError, Outpoint, ProposalKind, Purpose};
+
+use crate::{coordinator::Coordinator, facts::proposing::internal::Wanted, rules::Rules, values::Millis};
+
+// A draft looks at every coin, so one that failed is tried again only after this time.
+const DRAFT_AGAIN: Millis = Millis(1_000);
+
+impl<R: Rules> Coordinator<R> {
+    /// Drafts the next merge, once the wallet shows the result of the last one.
+    fn draft_merge(&mut self) -> Wanted {
+        let now = self.setup.now.monotonic;
+        let rests = self.turns.failed_merge.as_ref().is_some_and(|(at, _)| now < at.plus(DRAFT_AGAIN));
+        if rests || self.facts().is_merging() {
+            return Wanted::Nothing;
+        }
+        if self
+            .proposals
+            .internal
+            .proposed_in(self.turns.views.view)
+            .is_some_and(|id| self.facts().is_under_way(&id))
+        {
+            return Wanted::Later;
+        }
+        let obstacle = match self.facts().draft_from(|_: &BTreeSet<Outpoint>| false, &Purpose::Merge) {
+            Wanted::Draft(Ok(merge)) if self.facts().judge_internal_fee(&merge).is_ok() => {
+                self.turns.set_failed_merge(None);
+                return Wanted::Draft(Ok(merge));
+            }
+            Wanted::Draft(Ok(_)) => Some(format!(
+                "merging them would cost more than the {} that `internalFees` in the policy allows within its window: \
+                 raise that limit, or wait until earlier fees have left the window",
+                self.policy.rules.internal.fees.max
+            )),
+            // The other coins are young, or payments hold them.
+            Wanted::Draft(Err(DraftError::TooFewCoins(_))) | Wanted::Later | Wanted::Nothing => None,
+            Wanted::Draft(Err(error)) => Some(format!(
+                "they cannot be merged ({error}): allow a higher `fee` in the policy, or send the group a larger coin"
+            )),
+        };
+        self.turns.set_failed_merge(Some((now, obstacle)));
+        Wanted::Nothing
+    }
+
+    /// Judges the proposal of this view, or makes one if it is this signer's turn. Returns whether one is wanted.
+    pub(crate) fn attend_internal(&mut self) -> bool {
+        let view = self.turns.views.view;
+        let proposed = self.proposals.internal.proposed_in(view);
+        if let Some(id) = proposed {
+            self.answer(id, view);
+        }
+        let proposal = match self.draft_internal() {
+            Wanted::Nothing | Wanted::Draft(Err(_)) => return false,
+            Wanted::Later => return true,
+            Wanted::Draft(Ok(proposal)) => proposal,
+        };
+        if self.facts().is_my_turn() && !proposed.is_some_and(|id| self.facts().is_under_way(&id)) {
+            self.propose(proposal);
+        }
+        true
+    }
+
+    /// Drafts the proposal that is needed now and that this signer may approve: a sweep, a migration, or a
+    /// consolidation if neither is needed. If there is a successor, every other round of views is for sweeps.
+    fn draft_internal(&mut self) -> Wanted {
+        if !self.chain.synced {
+            return Wanted::Nothing;
+        }
+        let free = |kind: ProposalKind| self.facts().may_promise(kind).is_ok();
+        let successor = self.facts().successor().filter(|_| free(ProposalKind::Migrate));
+        // A dishonest member may send each member another tag. Then each one wants a sweep that the others refuse. So
+        // every other round of views is left to the migration.
+        let round = self.turns.views.view / self.setup.round();
+        let (sweeps, turn) = match successor {
+            Some(_) => (round.is_multiple_of(2), round / 2),
+            None => (true, round),
+        };
+        let sweep = match sweeps && free(ProposalKind::Sweep) {
+            true => self.facts().draft_sweep(turn),
+            false => Wanted::Nothing,
+        };
+        if matches!(sweep, Wanted::Later | Wanted::Draft(Ok(_))) {
+            return sweep;
+        }
+        // Coins that cannot be swept do not hold up anything else.
+        let other = match successor.is_none() && free(ProposalKind::Consolidate) && self.facts().needs_merge()
+        {
+            true => self.draft_merge(),
+            false => self.facts().draft_move_or_consolidation(successor),
+        };
+        match other {
+            Wanted::Nothing => sweep,
+            other => other,
+        }
+    }
+}

@@ -1,0 +1,173 @@
+//! Makes the proposals for waiting events when it is this signer's turn.
+
+use std::collections::BTreeSet;
+
+use igra_tx::{DraftError, EventKey, Proposal, Purpose};
+
+use crate::{
+    coordinator::Coordinator,
+    messages::{Message, Propose},
+    parts::turns::recheck::SLICE,
+    rules::Rules,
+    step::{Note, To},
+};
+
+impl<R: Rules> Coordinator<R> {
+    /// The fresh events that have waited longest, of those that have no proposal in this view yet.
+    pub(crate) fn batch_candidates(&mut self) -> Vec<EventKey> {
+        // Exits that wait for a full batch must not hide a full batch of other events.
+        let most = SLICE * (1 + self.policy.rules.exits.len());
+        let oldest: Vec<EventKey> = self.turns.unproposed.in_order().take(most).collect();
+        let (open, proposed): (Vec<EventKey>, Vec<EventKey>) = oldest.into_iter().partition(|event| {
+            self.events.waiting.contains(event)
+                && self.facts().proposed_now(event).is_none()
+                && self.facts().is_fresh(event)
+                && !self.events.awaits_proof(event)
+                && !self.facts().needs_void(event)
+        });
+        proposed.into_iter().for_each(|event| self.turns.set_unproposed(event, None));
+        open
+    }
+
+    /// Offers proposals for these events: one for each event that has approvals, and batches for the fresh ones.
+    pub(crate) fn propose_all(&mut self, open: Vec<EventKey>) {
+        let (fresh, bound): (Vec<EventKey>, Vec<EventKey>) =
+            open.into_iter().partition(|event| self.facts().is_fresh(event));
+        for event in bound {
+            // The exit that was mined for an earlier event may pay this one too.
+            if self.facts().exit_prefix(&event).is_some() && self.facts().proposed_now(&event).is_some() {
+                continue;
+            }
+            let chosen = self.facts().choose(&event).map(|draft| self.facts().mined(draft));
+            // If the other transaction takes the coin, each member that approved this one is bound until that is final.
+            if chosen.as_ref().is_ok_and(|proposal| self.facts().refuse_reserved(proposal).is_err()) {
+                continue;
+            }
+            self.propose_or_say_why(&[event], chosen);
+        }
+        if self.facts().waits_behind_until().is_none() {
+            self.turns.stop_waiting_behind();
+        }
+        let batches = self.facts().batches(fresh);
+        if self.turns.lacks_coins_until.is_some_and(|until| until > self.setup.now.monotonic) {
+            return;
+        }
+        self.turns.try_coins_again();
+        let to_sweep = self.facts().coins_left_to_sweep(&batches);
+        // The coins only get fewer here. So if they do not cover one payment, no draft is needed for one as large.
+        let mut lack: Option<DraftError> = None;
+        for mut batch in batches {
+            let yields = !to_sweep.is_empty() && self.facts().exit_prefix_of_all(&batch).is_some();
+            loop {
+                batch.retain(|event| {
+                    let error = lack.as_ref().and_then(|lack| lack.also_for(self.events.amount_of(event)));
+                    error.inspect(|error| self.cannot_draft(event, error)).is_none()
+                });
+                if batch.is_empty() {
+                    break;
+                }
+                let mut avoid = self.facts().coins_of_others(&BTreeSet::new());
+                if yields {
+                    avoid.extend(&to_sweep);
+                }
+                let (tried, drafted) = self.facts().draft_beside_merge(&batch, &avoid);
+                match &drafted {
+                    Ok(proposal) => self.turns.wait_behind(proposal.id(), &self.setup),
+                    Err(error) => {
+                        self.turns.wait_for_coins(self.setup.now.monotonic);
+                        if !yields && error.lack().is_some() {
+                            lack = Some(error.clone());
+                        }
+                    }
+                }
+                let waits_for_sweep = yields && drafted.is_err();
+                self.propose_or_say_why(&tried, drafted);
+                if waits_for_sweep {
+                    break;
+                }
+                batch.retain(|event| !tried.contains(event));
+            }
+        }
+    }
+
+    /// Offers one void for requests that have lapsed without an approval.
+    pub(crate) fn propose_void(&mut self) {
+        let is_due = |event: &EventKey| {
+            self.facts().is_fresh(event)
+                && self.facts().needs_void(event)
+                && self.facts().proposed_now(event).is_none()
+        };
+        let events = self.facts().next_void(
+            &self.events.waiting.iter().copied().filter(is_due).take(4 * SLICE).collect::<Vec<_>>(),
+        );
+        let drafted =
+            self.facts().draft(Purpose::Void(&events), &self.facts().coins_of_others(&BTreeSet::new()), &[]);
+        self.propose_or_say_why(&events, drafted);
+    }
+
+    /// Offers the proposal for these events, or remembers why there is none.
+    fn propose_or_say_why(&mut self, events: &[EventKey], chosen: Result<Proposal, DraftError>) {
+        match chosen {
+            Ok(proposal) => self.propose(proposal),
+            Err(error) => {
+                for event in events {
+                    self.cannot_draft(event, &error);
+                }
+            }
+        }
+    }
+
+    /// Sends a proposal, unless one of its events already has another one in this view. Members ignore a second one.
+    pub(crate) fn propose(&mut self, proposal: Proposal) {
+        let (view, id, kind, events) =
+            (self.turns.views.view, proposal.id(), proposal.kind, proposal.events.clone());
+        if self.facts().is_taken(&events, id) || events.is_empty() && self.make_room(id, &events).is_err() {
+            return;
+        }
+        let encoded = borsh::to_vec(&proposal).expect("a vector takes all bytes");
+        self.proposals.set_proposed(&events, view, id);
+        if !events.is_empty() {
+            self.proposals.set_view(id, view);
+        }
+        self.know(id, proposal, view);
+        events.iter().for_each(|event| self.events.set_blocked(event, None));
+        self.out.note(Note::Proposed { kind, events, proposal: id, view });
+        self.out.send(To::All, &Message::Propose(Propose { view, proposal: encoded }));
+        self.send_promises(id);
+        self.answer(id, view);
+    }
+
+    fn cannot_draft(&mut self, event: &EventKey, error: &DraftError) {
+        self.events.set_blocked(event, Some(&with_remedy(error)));
+        // The amounts in the text change with each attempt, so each kind of error is reported only once.
+        if self.events.note_fault(event, error.code()) {
+            self.out.note(Note::DraftFailed { event: *event, reason: error.to_string() });
+        }
+    }
+}
+
+/// Why a draft failed and what would help, as the end of a sentence.
+pub(crate) fn with_remedy(error: &igra_tx::DraftError) -> String {
+    use igra_tx::DraftError as E;
+    let remedy = match error {
+        E::NotEnoughFunds { .. } | E::TooManyCoins { .. } => {
+            "it goes on when other transactions have freed their coins, or when the group gets another coin"
+        }
+        E::FeeOverLimit { .. } => "`fee` in the policy has to allow more",
+        E::MassOverLimit { which: "storage", .. } => {
+            "the payment or its change is too small for the coins that are free, so it goes on when the group has another one"
+        }
+        E::AnchorGone(_) | E::TooManyAnchors => {
+            "it goes on when the transactions that took the coins of its approvals are final"
+        }
+        E::MassOverLimit { .. }
+        | E::Payments(_)
+        | E::SameEvent(_)
+        | E::NoChange
+        | E::ZeroAmount(_)
+        | E::Recipient(_)
+        | E::Overflow
+        | E::TooFewCoins(_) => "members try again whenever the group's coins or the policy change",
+    };
+    format!("{error}: {remedy}")
+}

@@ -1,0 +1,170 @@
+//! Decides what to do for each waiting event: answer a proposal, propose one, or wait.
+
+use std::{cell::OnceCell, collections::BTreeSet};
+
+use igra_group::Sompi;
+use igra_tx::{EventKey, Funds, ProposalKind, Young};
+
+use crate::{
+    coordinator::Coordinator,
+    rules::Rules,
+    values::{Shortage, Verdict},
+};
+
+/// Which voids may be proposed now. One review finds that out at most once.
+#[derive(Default)]
+struct VoidTurns {
+    contested: OnceCell<BTreeSet<EventKey>>,
+    lapsed_wait: OnceCell<bool>,
+}
+
+impl<R: Rules> Coordinator<R> {
+    pub(crate) fn recheck(&mut self, event: EventKey) {
+        self.turns.recheck(event, self.events.waiting.len());
+    }
+
+    /// Looks at the waiting events that something changed for. Answers the proposals for them, and makes
+    /// new ones if it is this signer's turn.
+    pub(crate) fn review(&mut self, goes_on: bool) {
+        let available = self.chain.available(&self.setup.group);
+        let on_its_way = self.chain.on_its_way.unwrap_or_else(|| self.facts().on_its_way());
+        debug_assert_eq!(
+            on_its_way,
+            self.facts().on_its_way(),
+            "code that changes this sum must call `chain.set_on_its_way(None)`"
+        );
+        self.chain.set_on_its_way(Some(on_its_way));
+        let free = available.checked_sub(on_its_way).unwrap_or(Sompi::ZERO);
+        let (mut open, mut proposed_ids) = (BTreeSet::new(), Vec::new());
+        let turns = VoidTurns::default();
+        for event in self.turns.next_slice(&self.events.waiting, goes_on) {
+            // A payment of an event with live approvals shares a coin with them, so it may spend coins of signed
+            // transactions.
+            let available = if self.facts().is_fresh(&event) { free } else { available };
+            let wanted = self.is_wanted_now(&event, available, &turns);
+            self.events.note_payable(&event, self.setup.now.utc);
+            if self.close_due(&event) {
+                continue;
+            }
+            let since = wanted.then(|| self.facts().waits_since(&event));
+            self.turns.set_wanted(event, since);
+            let proposed = self.facts().proposed_now(&event);
+            let fresh = wanted
+                && proposed.is_none()
+                && self.facts().is_fresh(&event)
+                && !self.facts().needs_void(&event);
+            self.turns.set_unproposed(event, since.filter(|_| fresh));
+            match proposed {
+                // This signer may agree to a void that it would not propose itself.
+                Some(id) if wanted || self.facts().void_reason(&event).is_some() => {
+                    // One proposal may pay many of these events.
+                    if !proposed_ids.contains(&id) {
+                        proposed_ids.push(id);
+                    }
+                }
+                None if wanted => drop(open.insert(event)),
+                Some(_) | None => {}
+            }
+        }
+        for id in proposed_ids {
+            self.answer(id, self.turns.views.view);
+        }
+        if self.facts().is_my_turn() {
+            let is_lapsed = |event: &EventKey| self.facts().is_fresh(event) && self.facts().needs_void(event);
+            let (lapsed, mut open): (BTreeSet<EventKey>, BTreeSet<EventKey>) =
+                open.into_iter().partition(is_lapsed);
+            open.extend(self.batch_candidates());
+            self.propose_all(open.into_iter().collect());
+            if !lapsed.is_empty() {
+                self.propose_void();
+            }
+        }
+        let wants_internal = self.attend_internal();
+        self.turns.end_review(wants_internal, self.setup.now.monotonic);
+    }
+
+    /// Whether this signer could do something for the event now.
+    fn is_wanted_now(&mut self, event: &EventKey, available: Sompi, turns: &VoidTurns) -> bool {
+        let verdict = self.facts().verdict_on(event);
+        self.events.set_verdict(*event, verdict, &mut self.out);
+        self.turns.set_needs_merge(*event, false);
+        let Some(session) = self.events.sessions.get(event) else { return false };
+        let spare = self.setup.spare();
+        let allowed = session.verdict == Some(Verdict::Allow);
+        if session.final_claims.len() > spare
+            || self.facts().may_promise(ProposalKind::Pay).is_err()
+            || !self.chain.synced
+        {
+            return false;
+        }
+        if self.facts().needs_void(event) {
+            let is_in_turn = || match self.facts().is_fresh(event) {
+                true => !turns.lapsed_wait.get_or_init(|| self.facts().must_void_wait(available)),
+                false => {
+                    !self.facts().void_takes_turns(event)
+                        || turns.contested.get_or_init(|| self.facts().voids_in_turn()).contains(event)
+                }
+            };
+            return available > Sompi::ZERO
+                && self.facts().has_quorum_in_reach(event, ProposalKind::Void)
+                && is_in_turn();
+        }
+        if self.facts().is_split(event) {
+            let why = "members were told different payments under this id, and none has a quorum";
+            self.events.set_blocked(event, Some(why));
+            return false;
+        }
+        if !allowed || self.events.awaits_proof(event) || self.facts().is_complete(event) {
+            return false;
+        }
+        if !self.facts().has_quorum_in_reach(event, ProposalKind::Pay) {
+            let why = (!self.facts().bound_to_spent_coins(event).is_empty()).then_some(
+                "members that are needed approved a transaction for it whose coins another one has spent: it goes on \
+                 when that one is final, or when enough other members can be reached",
+            );
+            self.events.set_blocked(event, why);
+            self.events.set_shortage(event, None);
+            return false;
+        }
+        self.has_funds(event, available)
+    }
+
+    /// Whether a draft for the event is worth a try, if coins of this sum are free for it. Remembers why not, and
+    /// whether coins have to be merged for it.
+    fn has_funds(&mut self, event: &EventKey, available: Sompi) -> bool {
+        let (funds, amount) = (self.chain.funds(&self.setup.group), self.events.amount_of(event));
+        let shortage = shortage(&funds, amount, available, || self.turns.failed_merge.as_ref()?.1.clone());
+        let is_enough = shortage.is_none();
+        self.events.set_shortage(event, shortage);
+        let needs_merge =
+            amount <= funds.rewards.most_without && funds.at_once.is_some_and(|at_once| amount > at_once.now);
+        self.turns.set_needs_merge(*event, needs_merge);
+        is_enough
+    }
+}
+
+/// The longest wait comes first.
+fn shortage(
+    funds: &Funds,
+    amount: Sompi,
+    available: Sompi,
+    obstacle: impl FnOnce() -> Option<String>,
+) -> Option<Shortage> {
+    let young = |rewards, Young { sum, blocks, .. }| Some(Shortage::Young { rewards, sum, blocks });
+    if amount > funds.most {
+        return Some(Shortage::Missing { usable: funds.usable, most: funds.everything });
+    }
+    if amount > funds.rewards.most_without {
+        return young(true, funds.rewards);
+    }
+    if amount > funds.deposits.most_without {
+        return young(false, funds.deposits);
+    }
+    match funds.at_once.filter(|at_once| amount > at_once.now) {
+        Some(at_once) if amount > at_once.soon => {
+            Some(Shortage::SmallCoins { at_once: at_once.coins, obstacle: obstacle() })
+        }
+        Some(_) => Some(Shortage::UnderWay),
+        None => (amount > available).then_some(Shortage::UnderWay),
+    }
+}

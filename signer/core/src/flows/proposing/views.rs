@@ -1,0 +1,43 @@
+//! Moves to the next view, after a timeout or when enough members are ahead.
+
+use igra_group::MemberIndex;
+
+use crate::{
+    coordinator::Coordinator,
+    messages::{Message, Status},
+    rules::Rules,
+    setup::Setup,
+    step::{Note, To},
+};
+
+impl<R: Rules> Coordinator<R> {
+    /// Moves to a later view if enough members report one.
+    pub(crate) fn jump(&mut self) {
+        if self.turns.views.jump(&self.setup.group, self.setup.now.monotonic) {
+            self.view_moved();
+        }
+    }
+
+    /// Tells the others about a new view, and rechecks all waiting events.
+    fn view_moved(&mut self) {
+        let view = self.turns.views.view;
+        self.proposals.forget_unverified();
+        self.out.note(Note::ViewMoved { view, proposer: self.turns.views.proposer(&self.setup.group) });
+        self.out.send(To::All, &Message::Status(Status { view }));
+        self.turns.recheck_all();
+    }
+
+    /// Takes the view that a member reports.
+    pub(crate) fn on_view(&mut self, from: MemberIndex, view: u64) {
+        self.turns.views.report(from, view);
+        self.jump();
+    }
+
+    pub(crate) fn time_out_due(&mut self) {
+        let Setup { group, timing, now, .. } = &self.setup;
+        if self.turns.views.deadline(group, timing).is_some_and(|deadline| deadline <= now.monotonic) {
+            self.turns.views.time_out(group, now.monotonic);
+            self.view_moved();
+        }
+    }
+}

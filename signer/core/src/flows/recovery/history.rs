@@ -1,0 +1,200 @@
+//! Asks other members which events ended in a part of the chain that this member's node did not show.
+//!
+//! A signer in quarantine must know every final event before it may promise anything again. It asks the other members
+//! for what its node cannot show. Only members that have followed the whole interval answer, page by page. The answers
+//! of f + 1 members are combined, because one of them is honest and leaves nothing out. An event has ended if f + 1
+//! members say the same about it. If fewer do, it is refused from then on and never shown as paid.
+//!
+//! Other signers with a gap ask too, so that somebody can still tell the group's whole history after years. They go on
+//! working meanwhile. So they do not refuse an event that too few members name, but ask again later.
+//!
+//! Pages are in the order of the event keys. A page is taken as soon as f + 1 members have told that much. So memory
+//! holds only one page of each member, even if the history is long. After a restart, asking begins with the first page.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use igra_group::MemberIndex;
+
+use crate::{
+    coordinator::Coordinator,
+    messages::{AskHistory, EndedEvent, History, MAX_HISTORY_EVENTS, Message},
+    parts::gaps::histories::Reach,
+    records::Gap,
+    rules::Rules,
+    step::{Ignored, Note, To},
+    values::InterventionKind,
+};
+
+// Maximum number of tombstones that one page looks at, and how many of them count as much work as one message.
+const MAX_LOOKED_AT: usize = 5_000;
+const LOOKED_AT_A_MESSAGE: usize = 1_000;
+// Number of rounds in which members that have not answered are waited for, even if enough others have.
+const LATE_AFTER_ROUNDS: u32 = 3;
+// Number of rounds after which all members are asked again, if their answers differ.
+const NEW_AFTER: u32 = 12;
+
+impl<R: Rules> Coordinator<R> {
+    /// Asks all connected members that have not answered. A member that has not followed the interval does not answer.
+    pub(crate) fn ask_histories(&mut self) {
+        let Some(gap) = self.facts().wanted_history().filter(|_| self.facts().asks_for_history()) else {
+            return;
+        };
+        self.gaps.histories.turn_to(&gap);
+        if self.gaps.histories.rounds >= NEW_AFTER && !self.facts().needs_history() {
+            return self.gaps.histories.rest(self.setup.now.monotonic);
+        }
+        self.gaps.histories.count_round();
+        self.ask_for_pages(&gap);
+        self.unite_histories(&gap);
+    }
+
+    fn ask_for_pages(&mut self, gap: &Gap) {
+        let ask = Message::AskHistory(self.facts().next_page(gap));
+        for member in self.facts().silent_members() {
+            self.out.send(To::Member(member), &ask);
+        }
+    }
+
+    /// Answers with the next page, if this signer has followed the whole interval.
+    pub(crate) fn on_ask_history(&mut self, from: MemberIndex, asked: AskHistory) -> Result<(), Ignored> {
+        // An answer also says that the predecessor's coins have moved.
+        let waits = self.readiness.quarantine.is_some() || self.facts().awaits_predecessor();
+        let trusts = self.facts().on_trust() >= Some(asked.from);
+        if waits || trusts || asked.from > asked.to || !self.facts().has_followed(asked.from, asked.to) {
+            return Err(Ignored::NotFollowed);
+        }
+        self.facts().may_answer(from)?;
+        let mut page = History { asked, upto: None, moved: self.readiness.past.moved, ended: Vec::new() };
+        // One more than fits shows whether there is a next page.
+        let tombstones = self.archive.tombstones_after(asked.after, MAX_LOOKED_AT + 1);
+        self.peers.count(from, tombstones.len() / LOOKED_AT_A_MESSAGE, self.setup.now.monotonic);
+        for (looked, (event, stone)) in tombstones.iter().enumerate() {
+            if (asked.from..=asked.to).contains(&stone.daa_score) {
+                page.ended.push(EndedEvent::of(*event, stone));
+            }
+            let full = page.ended.len() == MAX_HISTORY_EVENTS || looked + 1 == MAX_LOOKED_AT;
+            if full && looked + 1 < tombstones.len() {
+                page.upto = Some(*event);
+                break;
+            }
+        }
+        self.out.send(To::Member(from), &Message::History(page));
+        Ok(())
+    }
+
+    pub(crate) fn on_history(&mut self, from: MemberIndex, page: History) -> Result<(), Ignored> {
+        let gap = self.facts().wanted_history().ok_or(Ignored::NotAsked)?;
+        self.gaps.histories.turn_to(&gap);
+        let known = self.gaps.histories.pages.contains_key(&from);
+        if known || page.asked != self.facts().next_page(&gap) || !page.is_sound() {
+            return Err(Ignored::NotAsked);
+        }
+        if !self.gaps.histories.is_believed(from) {
+            return Err(Ignored::TooMany);
+        }
+        self.gaps.histories.add_page(from, page);
+        // In some groups all other members together are too few to be believed. But if each of them knows the history,
+        // no quorum pays an event of it again.
+        if self.gaps.histories.pages.len() + 1 == self.setup.members()
+            && self.gaps.histories.pages.len() < self.setup.believed_from()
+            && self.gaps.doubted_gap() == Some(gap)
+            && self.gaps.list.end() == Some(gap.to)
+        {
+            self.gaps.coins.end_comparison(&mut self.out);
+        }
+        self.unite_histories(&gap);
+        Ok(())
+    }
+
+    /// Takes the events that enough members told, once no other member is waited for.
+    fn unite_histories(&mut self, gap: &Gap) {
+        let needed = self.setup.believed_from();
+        let pages =
+            self.gaps.histories.pages.iter().filter(|(from, _)| !self.peers.may_have_forgotten(**from));
+        let pages: Vec<(MemberIndex, &History)> = pages.map(|(from, page)| (*from, page)).collect();
+        let silent = self.facts().silent_members();
+        let waits =
+            !silent.is_subset(&self.gaps.histories.late) && self.gaps.histories.rounds <= LATE_AFTER_ROUNDS;
+        // Enough members have told everything up to this point. A member with short pages does not hold up the others.
+        let mut reached: Vec<Reach> = pages.iter().map(|(_, page)| page.reach()).collect();
+        reached.sort_unstable_by(|one, other| other.cmp(one));
+        let Some(reach) = reached.get(needed - 1).copied().filter(|_| !waits) else { return };
+        let moved = pages.iter().filter(|(_, page)| page.upto.is_none() && page.moved).count();
+        if reach == Reach::End && (1..needed).contains(&moved) {
+            // Some say that the group moves, and others do not. Some may know more, or lie, so all are asked again later.
+            if self.gaps.histories.rounds > NEW_AFTER {
+                self.gaps.histories.ask_again();
+            }
+            return;
+        }
+        let mut said: BTreeMap<EndedEvent, Vec<MemberIndex>> = BTreeMap::new();
+        for (from, page) in &pages {
+            let within = page.ended.iter().filter(|ended| Reach::Event(ended.event) <= reach);
+            within.for_each(|ended| said.entry(*ended).or_default().push(*from));
+        }
+        if !self.facts().needs_history() {
+            // One of f + 1 members is honest and leaves nothing out. So an event that f + 1 members leave out has not
+            // ended.
+            let leave_out = |event| pages.iter().filter(|(_, page)| page.leaves_out(event)).count();
+            said.retain(|ended, by| by.len() >= needed || leave_out(ended.event) < needed);
+            if said.iter().any(|(ended, by)| by.len() < needed && !self.archive.has_ended(&ended.event)) {
+                return self.gaps.histories.rest(self.setup.now.monotonic);
+            }
+        }
+        self.gaps.coins.note_answer();
+        self.take_history(said, silent);
+        match reach {
+            Reach::Event(event) => {
+                self.gaps.histories.go_on(event);
+                self.ask_for_pages(gap);
+            }
+            Reach::End => {
+                if moved > 0 {
+                    self.readiness.end_payments(&mut self.out);
+                }
+                let (ended, disputed) = self.gaps.histories.counts;
+                self.out.note(Note::GapClosed { from: gap.from, to: gap.to, ended, disputed });
+                self.close_gaps(gap.from, gap.to);
+            }
+        }
+    }
+
+    fn take_history(&mut self, said: BTreeMap<EndedEvent, Vec<MemberIndex>>, silent: BTreeSet<MemberIndex>) {
+        let (sure, unsure): (Vec<_>, Vec<_>) =
+            said.into_iter().partition(|(_, by)| by.len() >= self.setup.believed_from());
+        self.gaps.histories.note_taken(silent, sure.len());
+        for (EndedEvent { event, transaction, kind, daa_score }, _) in sure {
+            self.end(event, kind, transaction, daa_score);
+            self.out.note(Note::Final { events: vec![event], transaction });
+        }
+        for (ended, by) in unsure.into_iter().filter(|(ended, _)| !self.archive.has_ended(&ended.event)) {
+            self.events.dispute(ended.event, ended.transaction, &mut self.out);
+            self.gaps.histories.note_disputed(&by);
+        }
+    }
+
+    /// An administrator says that the records of a member told all events that ended. They must cover everything that
+    /// this member's node did not show.
+    pub(crate) fn on_history_known(&mut self, through: u64, reason: String) -> Result<(), Ignored> {
+        if through < self.facts().untold().ok_or(Ignored::NothingToClear)? {
+            return Err(Ignored::NotFollowed);
+        }
+        let about = format!("what this group paid up to DAA score {through}");
+        self.intervene(InterventionKind::HistoryKnown, about, reason);
+        self.close_gaps(0, through);
+        Ok(())
+    }
+
+    fn close_gaps(&mut self, from: u64, to: u64) {
+        if from == 0 && self.readiness.assumed_through().is_some_and(|unseen| unseen <= to) {
+            self.miss_what_ended();
+        }
+        if from == 0 && self.facts().doubted_date().is_some_and(|unread| unread <= to) {
+            self.drop_doubted_date();
+        }
+        self.gaps.close(from, to, &mut self.out);
+        self.note_told(from, to);
+        self.leave_due();
+        self.turns.recheck_all();
+    }
+}

@@ -1,0 +1,9 @@
+//! Notices lost records and gaps in the chain, and recovers from both.
+
+mod gaps;
+mod history;
+mod key_date;
+mod own_messages;
+mod quarantine;
+mod statements;
+mod unpaid;

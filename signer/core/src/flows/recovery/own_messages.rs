@@ -1,0 +1,53 @@
+//! Handles messages with this member's own signature. They are echoes of what this process sent, or they show that the
+//! store went back in time or that a second copy of this signer runs.
+
+use crate::{
+    coordinator::Coordinator,
+    messages::{Approve, Header, Message},
+    rules::Rules,
+    step::{Alarm, Ignored},
+    values::QuarantineCause,
+};
+
+impl<R: Rules> Coordinator<R> {
+    pub(crate) fn on_own_message(&mut self, header: &Header, body: &[u8]) -> Result<(), Ignored> {
+        let message = Message::decode(header.kind, body);
+        if let Some(Message::Audit(head)) = message {
+            self.audit.check_own_head(header.epoch, head, &self.archive, &mut self.out);
+        }
+        if self.out.is_foreign(header, body) {
+            self.on_foreign_epoch(header.epoch);
+        }
+        if let Some(Message::Approve(approve)) = message {
+            self.on_own_promise(header.epoch, &approve);
+        }
+        self.count_hellos();
+        Err(Ignored::OwnMessage)
+    }
+
+    /// Checks that a promise of this member that somebody shows is in the store. Promises from before the epoch of the
+    /// last tag are swept with that tag, so showing them again does not require a new one.
+    fn on_own_promise(&mut self, epoch: u64, approve: &Approve) {
+        if self.archive.promised(approve.promise) == Some(approve.proposal) {
+            return;
+        }
+        if approve.promise > self.promises.last {
+            self.promises.skip_to(approve.promise);
+            self.readiness.note_lost_promise(approve.promise, &mut self.out);
+        }
+        if epoch < self.readiness.past.swept_from {
+            return;
+        }
+        self.raise(Alarm::OwnPromiseUnknown { promise: approve.promise });
+        self.suspect(QuarantineCause::PromiseUnknown);
+    }
+
+    fn on_foreign_epoch(&mut self, epoch: u64) {
+        let Some(above) = self.readiness.jump_above(epoch) else {
+            return self.raise(Alarm::OwnEpochUnknown { epoch });
+        };
+        self.out.enter_epoch(above);
+        self.suspect(QuarantineCause::EpochUnknown);
+        self.greet_all();
+    }
+}

@@ -1,0 +1,117 @@
+//! Enters and leaves quarantine.
+
+use crate::{
+    coordinator::Coordinator,
+    records::{ChainRecord, FirstStart, GapList},
+    rules::{Rule, Rules},
+    step::{Ignored, Note, StoreWarnings},
+    values::{AcceptedTransaction, InterventionKind, QuarantineCause},
+};
+
+impl<R: Rules> Coordinator<R> {
+    /// Enters quarantine, or starts it again with another tag.
+    pub(crate) fn suspect(&mut self, cause: QuarantineCause) {
+        if !R::holds(Rule::Quarantine) {
+            return;
+        }
+        self.readiness.suspect(cause, &self.setup, &mut self.out);
+        self.miss_what_ended();
+        self.drop_doubted_date();
+        self.gaps.coins.end_comparison(&mut self.out);
+        self.turns.recheck_all();
+    }
+
+    /// Drops the assumption that the group is as new as the store. Everything before its node's memory becomes a gap.
+    pub(crate) fn miss_what_ended(&mut self) {
+        if let Some(unseen) = self.readiness.assumed_through() {
+            self.readiness.set_first_start(FirstStart::Decided, &mut self.out);
+            self.gaps.add(0, unseen, &mut self.out);
+        }
+    }
+
+    /// Checks that the store knows each transaction with this signer's signature. Once a tag is drawn, an unknown one
+    /// is not a new warning, because it was signed before the tag was drawn.
+    pub(crate) fn look_for_own_signature(&mut self, transaction: &AcceptedTransaction) {
+        let own = transaction.signers.contains(&self.setup.me) && !self.archive.has_signed(&transaction.id);
+        if own && self.readiness.own_tag().is_none() {
+            self.suspect(QuarantineCause::SignatureUnknown);
+        }
+    }
+
+    /// Decides once whether an empty store can be trusted, from the first wallet and chain that the node shows. The
+    /// group must be as new as the store.
+    pub(crate) fn decide_birth(&mut self) {
+        if self.readiness.first_start != FirstStart::Undecided
+            || !self.chain.synced
+            || self.chain.sink.is_none()
+        {
+            return;
+        }
+        self.turns.recheck_all();
+        let mut first_start = FirstStart::Decided;
+        let shown = |record: &ChainRecord| record.by_group || !record.pays.is_empty();
+        if !self.chain.view.coins.is_empty() || self.chain.accepted.values().any(shown) {
+            self.suspect(QuarantineCause::StoreEmpty);
+        } else if self.readiness.quarantine.is_none() && self.gaps.list != GapList::default() {
+            // The node has shown no coins, so there is no history to miss, unless the wallet was emptied before.
+            if let Some(unseen) = self.gaps.list.untold() {
+                first_start = FirstStart::Assumed { unseen };
+                self.gaps.lose_history(unseen, &mut self.out);
+            }
+            self.gaps.forget_all(&mut self.out);
+        }
+        self.readiness.set_first_start(first_start, &mut self.out);
+    }
+
+    pub(crate) fn on_drawn(&mut self, random: [u8; 32]) -> Result<(), Ignored> {
+        self.readiness.draw_tag(random, self.chain.sink, &mut self.out)?;
+        self.greet_all();
+        self.turns.recheck_all();
+        Ok(())
+    }
+
+    pub(crate) fn on_release(&mut self, reason: String) -> Result<(), Ignored> {
+        let quarantine = self.readiness.quarantine.as_ref().ok_or(Ignored::NothingToClear)?;
+        let causes: Vec<&str> = quarantine.causes.iter().map(|cause| cause.as_str()).collect();
+        self.gaps.close_on_word(&mut self.out);
+        self.end_quarantine(true);
+        self.intervene(InterventionKind::QuarantineReleased, causes.join(", "), reason);
+        Ok(())
+    }
+
+    pub(crate) fn end_quarantine(&mut self, is_released: bool) {
+        self.readiness.end_quarantine(is_released, &mut self.out);
+        self.gaps.histories.clear();
+        self.greet_all();
+        self.ask_for_waiting_signatures();
+        self.turns.recheck_all();
+    }
+
+    /// Leaves quarantine if there is nothing left to wait for.
+    pub(crate) fn leave_due(&mut self) {
+        if self.readiness.quarantine.is_some() && self.facts().missing().is_empty() {
+            self.out.note(Note::QuarantineLeft);
+            self.end_quarantine(false);
+        }
+    }
+
+    pub(crate) fn refresh_tags(&mut self) {
+        let final_depth = self.setup.group.depths().final_;
+        if self.readiness.refresh_tags(self.chain.tip_daa, final_depth, |member| self.peers.is_up(member)) {
+            self.turns.recheck_all();
+        }
+    }
+
+    /// Handles the warnings that are there at a start.
+    pub(crate) fn suspect_at_start(&mut self, warnings: StoreWarnings, is_behind: bool) {
+        if self.readiness.quarantine.is_some() {
+            self.miss_what_ended();
+        }
+        let causes = [
+            (warnings.backup, QuarantineCause::Backup),
+            (warnings.other_volume, QuarantineCause::OtherVolume),
+            (is_behind, QuarantineCause::StoreBehind),
+        ];
+        causes.into_iter().filter(|(is_so, _)| *is_so).for_each(|(_, cause)| self.suspect(cause));
+    }
+}

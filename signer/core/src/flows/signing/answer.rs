@@ -1,0 +1,72 @@
+//! Approves or refuses a proposal, and remembers the refusals of all members.
+
+use igra_group::MemberIndex;
+use igra_tx::{EventKey, ProposalId};
+
+use crate::{
+    coordinator::Coordinator,
+    gate::permit::Moment,
+    messages::{Message, Refuse},
+    rules::Rules,
+    step::{Ignored, Note, To},
+    values::{Refusal, RefusalCode},
+};
+
+impl<R: Rules> Coordinator<R> {
+    pub(crate) fn on_refuse(&mut self, from: MemberIndex, refuse: Refuse) -> Result<(), Ignored> {
+        self.on_view(from, refuse.view);
+        self.proposals.by_id.get(&refuse.proposal).ok_or(Ignored::UnknownProposal)?;
+        self.take_refusal(from, &refuse);
+        let Refuse { proposal, code, mut detail, .. } = refuse;
+        detail.truncate(detail.char_indices().nth(100).map_or(detail.len(), |(at, _)| at));
+        self.out.note(Note::PeerRefused { from, proposal, code, detail });
+        Ok(())
+    }
+
+    /// Judges a proposal: approves it, or says once why not.
+    pub(crate) fn answer(&mut self, id: ProposalId, view: u64) {
+        let Some(tracked) = self.facts().tracked(&id) else { return };
+        let Some(proposal) = tracked.body() else { return };
+        if tracked.own_under(self.setup.config).is_some() {
+            return self.progress(id);
+        }
+        // The verifier's answer brings the proposal here again.
+        if tracked.is_asked || self.facts().awaits_proofs(proposal) {
+            return;
+        }
+        match self.facts().gate(proposal, Moment::First { view }) {
+            Ok(permit) => self.begin_approval(permit),
+            Err(refusal) => self.refuse(id, view, &proposal.events.clone(), refusal),
+        }
+    }
+
+    fn refuse(&mut self, id: ProposalId, view: u64, events: &[EventKey], refusal: Refusal) {
+        if !self.proposals.refuse_once(events, (view, id, refusal.code)) {
+            return;
+        }
+        let Refusal { code, detail, outpoints, events } = refusal;
+        self.out.note(Note::Refused {
+            proposal: id,
+            code,
+            detail: detail.clone(),
+            outpoints: outpoints.clone(),
+        });
+        let refuse = Refuse { proposal: id, view, code, detail, outpoints, events };
+        self.take_refusal(self.setup.me, &refuse);
+        // The proposer holds another payment of these events, and may not know that this signer does.
+        let differing = if code == RefusalCode::Check { refuse.events.clone() } else { Vec::new() };
+        self.out.send(To::All, &Message::Refuse(refuse));
+        for event in differing {
+            if !self.facts().is_contested(&event) {
+                self.announce(To::All, &event);
+            }
+        }
+    }
+
+    fn take_refusal(&mut self, from: MemberIndex, refuse: &Refuse) {
+        for event in self.proposals.add_refusal(from, refuse, self.setup.now.monotonic) {
+            // It says so again if that still holds.
+            self.events.set_lapsed_at(&event, from, false);
+        }
+    }
+}

@@ -1,0 +1,153 @@
+//! Handles the promises of other members: approvals, certificates and partials. Each one is checked by itself, so any
+//! member may relay it.
+
+use igra_group::MemberIndex;
+use igra_tx::{EventKey, MAX_INPUTS, Partial, ProposalId};
+
+use crate::{
+    coordinator::Coordinator,
+    facts::tracked::Tracked,
+    messages::{Approve, Certificate, Message, MessageKind, Opened, PartialMessage, open},
+    parts::proposals::round::INTERNAL,
+    rules::Rules,
+    step::{Ignored, Note},
+};
+
+// The most proposals of one event that this signer knows only from approvals of one member.
+const MAX_TOLD: usize = 16;
+const MAX_EVENTS: usize = igra_tx::MAX_PAYMENTS;
+
+impl<R: Rules> Coordinator<R> {
+    /// Takes an approval that came inside another message, or from the store.
+    pub(crate) fn take_approval_envelope(&mut self, envelope: Vec<u8>) -> Result<(), Ignored> {
+        let Opened { header, body } = open(&self.setup.group, &envelope).map_err(Ignored::Unopened)?;
+        if header.member == self.setup.me {
+            return self.on_own_message(&header, &body);
+        }
+        match Message::decode(header.kind, &body) {
+            Some(Message::Approve(approve)) => self.on_approve(header.member, approve, envelope),
+            _ => Err(Ignored::Malformed(header.kind)),
+        }
+    }
+
+    pub(crate) fn on_approve(
+        &mut self,
+        from: MemberIndex,
+        approve: Approve,
+        envelope: Vec<u8>,
+    ) -> Result<(), Ignored> {
+        // The promise number is used up, even if the approval was made under another configuration.
+        let kept = |first: &ProposalId| {
+            Some(self.proposals.by_id.get(first)?.approvals.get(&from)?.envelope.clone())
+        };
+        self.peers.note_promise(from, &approve, &envelope, kept, self.setup.now.utc, &mut self.out);
+        if approve.config != self.setup.config {
+            return Err(Ignored::OtherConfig);
+        }
+        self.turns.views.report_at_least(from, approve.view);
+        let most_signatures = if self.setup.signs_at_once() { MAX_INPUTS } else { 0 };
+        let signatures = approve.signatures.as_ref().map_or(0, Vec::len);
+        if approve.events.len() > MAX_EVENTS || signatures > most_signatures {
+            return Err(Ignored::Malformed(MessageKind::Approve));
+        }
+        let internal = approve.events.is_empty();
+        if !internal && approve.events.iter().all(|event| self.archive.has_ended(event)) {
+            return Err(Ignored::FinalEvent);
+        }
+        self.place_for(from, &approve)?;
+        let id = approve.proposal;
+        self.proposals.add_approval(from, &approve, envelope)?;
+        self.check_approval(id, from)?;
+        self.out.note(Note::PeerApproved { from, proposal: id });
+        if self.proposals.ask_for_body(&id) {
+            self.ask_for_body(from, &approve.events);
+        }
+        self.progress(id);
+        Ok(())
+    }
+
+    /// Asks a peer for the body of a proposal.
+    ///
+    /// This signer forgets a proposal that names no event once it is dead. A peer whose node lags shows such proposals
+    /// again with each answer. So they are asked for only once for each regular exchange. Otherwise each answer would
+    /// cause more than one question.
+    fn ask_for_body(&mut self, from: MemberIndex, events: &[EventKey]) {
+        let events = match events.is_empty() {
+            true if !self.peers.ask_once(from) => return,
+            true => [INTERNAL].into(),
+            false => events.iter().copied().collect(),
+        };
+        self.ask(from, &events);
+    }
+
+    /// Checks that an approval names a known event, and that one member alone does not make this signer keep too many
+    /// proposals.
+    fn place_for(
+        &mut self,
+        from: MemberIndex,
+        Approve { proposal, events, .. }: &Approve,
+    ) -> Result<(), Ignored> {
+        if self.proposals.by_id.contains_key(proposal) {
+            return Ok(());
+        }
+        if self.proposals.rounds_of(events).next().is_none() {
+            self.note_missed(events);
+            return Err(Ignored::UnknownEvent);
+        }
+        let is_told = |id: &&ProposalId| {
+            self.facts().tracked(id).is_some_and(|tracked| {
+                tracked.known_from_peers_only() && tracked.approvals.contains_key(&from)
+            })
+        };
+        if self
+            .proposals
+            .rounds_of(events)
+            .any(|round| round.known.iter().filter(is_told).count() >= MAX_TOLD)
+        {
+            return Err(Ignored::TooMany);
+        }
+        self.make_room(*proposal, events)
+    }
+
+    pub(crate) fn on_certificate(&mut self, certificate: Certificate) -> Result<(), Ignored> {
+        if certificate.approvals.len() > self.setup.members() {
+            return Err(Ignored::TooMany);
+        }
+        let mut heard = Err(Ignored::Duplicate);
+        for envelope in certificate.approvals {
+            heard = self.take_approval_envelope(envelope).or(heard);
+        }
+        heard
+    }
+
+    pub(crate) fn on_partial(
+        &mut self,
+        from: MemberIndex,
+        PartialMessage { proposal, signatures }: PartialMessage,
+        envelope: Vec<u8>,
+    ) -> Result<(), Ignored> {
+        if self.setup.signs_at_once() {
+            return Err(Ignored::Mismatch);
+        }
+        self.proposals.add_partial(
+            Partial { proposal, member: from, signatures },
+            Some(envelope),
+            &self.setup.group,
+        )?;
+        self.progress(proposal);
+        Ok(())
+    }
+
+    /// Drops an approval that does not match its proposal, and the proposal too if nothing else is known of it.
+    pub(crate) fn check_approval(&mut self, id: ProposalId, member: MemberIndex) -> Result<(), Ignored> {
+        let Err(reason) = self.proposals.check_approval(id, member, &self.setup) else { return Ok(()) };
+        self.proposals.drop_approval(id, member);
+        let is_empty = |tracked: Tracked| {
+            tracked.known_from_peers_only() && tracked.approvals.is_empty() && tracked.partials.is_empty()
+        };
+        if self.facts().tracked(&id).is_some_and(is_empty) {
+            self.drop_proposal(&id);
+        }
+        Err(reason)
+    }
+}

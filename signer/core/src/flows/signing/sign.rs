@@ -1,0 +1,189 @@
+//! Takes a proposal from its checks to a signed transaction. Each promise is durable before another member can see it.
+//!
+//! If quorum and threshold are equal, the partial is made first and kept in memory. Approval, proposal, reservation and
+//! partial are then written in one batch, and the approval carries the partial. If the quorum is larger, the approval
+//! comes first. The partial follows once a certificate of q approvals is durable.
+
+use igra_tx::{Partial, ProposalId, ProposalKind, combine, verify_partial};
+
+use crate::{
+    coordinator::Coordinator,
+    facts::tracked::Tracked,
+    gate::permit::{Moment, Permit},
+    messages::{Certificate, Message},
+    records::{ApprovalRecord, CertificateRecord, OutboxRecord, Row},
+    rules::{Rule, Rules},
+    step::{Alarm, Ignored, Note, To},
+    values::RefusalCode,
+};
+
+impl<R: Rules> Coordinator<R> {
+    /// Begins to approve a proposal that passed every check.
+    pub(crate) fn begin_approval(&mut self, permit: Permit) {
+        // The payments count from now on. Otherwise two events that wait for their signatures could both take the last
+        // room in a volume.
+        if permit.proposal().kind == ProposalKind::Pay && R::holds(Rule::Reserve) {
+            let sessions =
+                permit.proposal().events.iter().filter_map(|event| self.events.sessions.get(event));
+            sessions.for_each(|session| self.policy.reserve(&session.event));
+        }
+        match self.setup.signs_at_once() {
+            true => self.promises.ask_key(permit, &mut self.out),
+            false => self.record_approval(permit, None),
+        }
+    }
+
+    /// Takes the key's answer, if the proposal still passes the gate.
+    pub(crate) fn on_signed(&mut self, partial: Partial) -> Result<(), Ignored> {
+        let id = partial.proposal;
+        let moment = self.promises.take_question(&id)?;
+        let proposal =
+            self.facts().tracked(&id).and_then(|tracked| tracked.body()).ok_or(Ignored::FinalEvent)?;
+        // If the partial is bad, the key may not be the member's.
+        let verified = match partial.member == self.setup.me {
+            true => verify_partial(&self.setup.group, proposal, &partial).map_err(|error| error.to_string()),
+            false => Err("it is another member's".to_owned()),
+        };
+        if let Err(reason) = verified {
+            self.raise(Alarm::OwnPartialBad { proposal: id, reason });
+            self.free_events_of(&id);
+            return Err(Ignored::BadPartial);
+        }
+        match self.facts().gate(proposal, moment) {
+            Ok(permit) if moment == Moment::Partial => self.record_partial(permit, partial),
+            Ok(permit) => self.record_approval(permit, Some(partial)),
+            Err(refusal) => {
+                self.free_events_of(&id);
+                return Err(ignored_for(refusal.code));
+            }
+        }
+        Ok(())
+    }
+
+    /// Halts this signer, because its key could not sign. The key of the member can sign every proposal that passes the
+    /// checks, so the fault is here.
+    pub(crate) fn on_sign_failed(&mut self, id: ProposalId, reason: String) -> Result<(), Ignored> {
+        self.promises.take_question(&id)?;
+        self.raise(Alarm::SignFailed { proposal: id, reason });
+        self.free_events_of(&id);
+        Ok(())
+    }
+
+    /// Writes the approval in one batch, and then sends it.
+    fn record_approval(&mut self, permit: Permit, partial: Option<Partial>) {
+        let (approval, proposal) =
+            self.promises.approve(permit, partial, &self.setup, &mut self.archive, &mut self.out);
+        self.keep_parents(&proposal);
+        match proposal.kind {
+            ProposalKind::Pay => self.policy.write_reservations(&proposal.events, &mut self.out),
+            ProposalKind::Migrate => self.readiness.end_payments(&mut self.out),
+            ProposalKind::Void | ProposalKind::Consolidate | ProposalKind::Sweep => {}
+        }
+        if proposal.kind.names_events() {
+            self.turns.views.progress();
+        } else {
+            let fee = self.facts().capped_fee(&proposal);
+            self.promises.count_fee(&approval, fee);
+        }
+        let ApprovalRecord { proposal: id, events, promise, .. } = approval;
+        events.iter().for_each(|event| self.events.set_blocked(event, None));
+        self.out.note(Note::Approved { kind: proposal.kind, events, proposal: id, promise });
+        self.send_approval(To::All, id);
+        self.progress(id);
+    }
+
+    /// Takes the next step for a proposal, if it is possible now.
+    pub(crate) fn progress(&mut self, id: ProposalId) {
+        self.certify(id);
+        self.assemble(id);
+    }
+
+    /// Writes a certificate and asks for the signature, once q members have approved, this signer included.
+    fn certify(&mut self, id: ProposalId) {
+        let Some(tracked) = self.facts().tracked(&id).filter(|_| !self.setup.signs_at_once()) else { return };
+        let quorum = self.setup.quorum() - usize::from(!R::holds(Rule::Quorum));
+        if tracked.own_under(self.setup.config).is_none() || tracked.approvals.len() + 1 < quorum {
+            return;
+        }
+        let Some(permit) = self.permit_for_partial(&tracked) else { return };
+        // An older certificate may be there, if this signer could not sign when it was written.
+        if !tracked.is_certified() {
+            let approvals =
+                tracked.approvals.values().take(quorum - 1).map(|promise| promise.envelope.clone());
+            let record = CertificateRecord { approvals: approvals.collect() };
+            self.promises.certify(id, &record, &mut self.out);
+            self.out.send(
+                To::All,
+                &Message::Certificate(Certificate { proposal: id, approvals: record.approvals }),
+            );
+        }
+        self.promises.ask_key(permit, &mut self.out);
+    }
+
+    /// Combines m partials into the signed transaction. It goes into the outbox first, and then to the node.
+    fn assemble(&mut self, id: ProposalId) {
+        let is_due = |tracked: &Tracked| {
+            tracked.is_live()
+                && tracked.assembled.is_none()
+                && tracked.signers().len() >= usize::from(self.setup.group.threshold().needed())
+        };
+        let Some(tracked) = self.facts().tracked(&id).filter(is_due) else { return };
+        let Some(proposal) = tracked.body() else { return };
+        let mut partials = tracked.partials.clone();
+        partials.extend(tracked.own_partial().map(|own| (self.setup.me, own.clone())));
+        let transaction = match combine(&self.setup.group, proposal, &partials) {
+            Ok(transaction) => transaction,
+            Err(error) => {
+                return self.raise(Alarm::CombineFailed { proposal: id, reason: error.to_string() });
+            }
+        };
+        let (events, name, first) =
+            (proposal.events.clone(), transaction.id(), self.facts().first_submission(tracked.view));
+        match proposal.kind.names_events() {
+            true => self.turns.views.progress(),
+            false => self.turns.recheck_all(),
+        }
+        let record = OutboxRecord { proposal: id, transaction };
+        self.out.write(Row::outbox(&name, &record));
+        self.out.note(Note::Assembled { events: events.clone(), proposal: id, transaction: name });
+        self.proposals.set_assembled(id, name);
+        self.chain.set_on_its_way(None);
+        self.outbox.add(name, record, first, &self.setup.group);
+        events.into_iter().for_each(|event| self.recheck(event));
+    }
+
+    /// Asks for the signatures of certified proposals, if this signer may make promises now.
+    pub(crate) fn ask_for_waiting_signatures(&mut self) {
+        for id in Vec::from_iter(self.promises.own.keys().copied()) {
+            let certified = self.facts().tracked(&id).filter(Tracked::is_certified);
+            if let Some(permit) = certified.and_then(|tracked| self.permit_for_partial(&tracked)) {
+                self.promises.ask_key(permit, &mut self.out);
+            }
+        }
+    }
+
+    fn record_partial(&mut self, permit: Permit, partial: Partial) {
+        let id = partial.proposal;
+        self.promises.sign(permit, partial, &mut self.archive, &mut self.out);
+        self.send_partial(To::All, id);
+        self.progress(id);
+    }
+
+    /// The permit for a partial that is still missing.
+    fn permit_for_partial(&self, tracked: &Tracked) -> Option<Permit> {
+        let is_missing = tracked.is_live() && tracked.own_partial().is_none() && !tracked.is_asked;
+        self.facts().gate(tracked.body().filter(|_| is_missing)?, Moment::Partial).ok()
+    }
+}
+
+/// Why a signature is thrown away, if the gate refuses it with this code.
+fn ignored_for(code: RefusalCode) -> Ignored {
+    use RefusalCode::*;
+    match code {
+        Stopped | Starting | Predecessor | Quarantined | Moved => Ignored::Stopped,
+        Final | Accepted => Ignored::FinalEvent,
+        Anchor => Ignored::NothingToSign,
+        UnknownEvent | Expired | Policy | Held | Check | Spent | SameTransaction | NodeNotSynced
+        | NoVoidReason | Tags | Reserved => Ignored::Denied,
+    }
+}

@@ -1,0 +1,66 @@
+//! Counts accepted and final payments against the policy's volumes.
+
+use igra_tx::{EventKey, Output, TransactionId};
+
+use crate::{
+    coordinator::Coordinator,
+    parts::policy::spending::DAA_PER_SECOND,
+    records::{Family, Row, VolumeEntry, VolumeState, paid_key},
+    rules::{Rule, Rules},
+    values::{UnixSeconds, VerifiedEvent},
+};
+
+impl<R: Rules> Coordinator<R> {
+    /// Counts the payments of an accepted transaction as spent. The first outputs pay the events, in the same order.
+    /// Payments that other members made without this signer's approval count as well, also for events that it never
+    /// saw.
+    pub(crate) fn spend(&mut self, events: &[EventKey], outputs: &[Output], daa_score: u64) {
+        for (place, event) in events.iter().enumerate().filter(|_| R::holds(Rule::Reserve)) {
+            let known = self.events.sessions.get(event);
+            let known = known.map(|session| VolumeEntry::of(&session.event, VolumeState::Reserved));
+            let known = known.or_else(|| self.policy.volumes.get(event));
+            let entry = match (known, outputs.get(place)) {
+                (Some(known), Some(paid)) => {
+                    VolumeEntry { amount: paid.amount, recipient: paid.script.clone(), ..known }
+                }
+                (Some(known), None) => known,
+                (None, Some(paid)) => VolumeEntry::of_unknown_event(paid),
+                (None, None) => continue,
+            };
+            self.write_spent(*event, entry, daa_score);
+        }
+    }
+
+    /// Counts a final payment as spent. Most payments were counted when they were accepted, but not those that this
+    /// signer only knows from other members.
+    pub(crate) fn spend_for_good(
+        &mut self,
+        event: EventKey,
+        verified: Option<VerifiedEvent>,
+        daa_score: u64,
+    ) {
+        let reserved = self.policy.volumes.reserved(&event);
+        let is_counted = reserved.is_none() && self.archive.has(Family::Paid, &paid_key(daa_score, &event));
+        let verified = verified.map(|verified| VolumeEntry::of(&verified, VolumeState::Reserved));
+        if let Some(entry) = verified.or(reserved).filter(|_| !is_counted) {
+            self.write_spent(event, entry, daa_score);
+        }
+        self.policy.end(&event);
+    }
+
+    /// Of all accepted transactions of an event, only the one that ended it counts.
+    pub(crate) fn forget_other_payments(&mut self, event: &EventKey, ended_by: TransactionId) {
+        let others = self.chain.links(event).filter(|(_, id)| *id != ended_by);
+        let places = others.filter_map(|(_, id)| self.chain.accepted.get(id)).map(|record| record.daa_score);
+        for place in places.collect::<Vec<_>>() {
+            self.out.write(self.archive.keep(Row::forget_paid(paid_key(place, event))));
+        }
+    }
+
+    fn write_spent(&mut self, event: EventKey, entry: VolumeEntry, daa_score: u64) {
+        // The block may be read long after it was made. If the node lags, its payments count for longer.
+        let age = self.chain.tip_daa.saturating_sub(daa_score) / DAA_PER_SECOND;
+        let state = VolumeState::Spent { at: UnixSeconds(self.setup.now.utc.0.saturating_sub(age)) };
+        self.policy.spend(event, VolumeEntry { state, ..entry }, daa_score, &mut self.archive, &mut self.out);
+    }
+}

@@ -1,0 +1,139 @@
+//! The anchor rule decides whether a signer may approve another proposal for the same event.
+
+use igra_tx::{Proposal, ProposalId};
+
+use crate::{
+    facts::{Facts, tracked::Tracked},
+    rules::{Rule, Rules},
+};
+
+/// A proposal that this signer approved for the same event, or is about to approve.
+#[derive(Clone, Copy, Debug)]
+pub struct Earlier<'a> {
+    /// The hash of the proposal.
+    pub id: ProposalId,
+    /// The proposal itself.
+    pub proposal: &'a Proposal,
+    /// Its transaction can never become final; see the module `dead`.
+    pub dead: bool,
+}
+
+/// The earlier approval that forbids a proposal.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("proposal {with} was approved before, is not dead and shares no input")]
+pub struct AnchorConflict {
+    /// The earlier proposal.
+    pub with: ProposalId,
+}
+
+impl<R: Rules> Facts<'_, R> {
+    /// Checks the anchor rule for each event of a proposal.
+    pub(crate) fn is_anchored(&self, proposal: &Proposal) -> Result<(), AnchorConflict> {
+        if !R::holds(Rule::Anchor) {
+            return Ok(());
+        }
+        proposal.events.iter().try_for_each(|event| {
+            let earlier = self.naming(event).filter(Tracked::binds).filter_map(|tracked| {
+                Some(Earlier { id: tracked.id, proposal: tracked.body()?, dead: !tracked.is_live() })
+            });
+            anchor_rule(proposal, earlier)
+        })
+    }
+}
+
+/// Checks a proposal for an event against the proposals that this signer approved for that event before. Each of them
+/// must be equal to it, share an input with it, or be dead.
+///
+/// The chain accepts only one of two transactions that share an input, and it never accepts a dead one. So at most one
+/// of the proposals that a signer approved for an event can become final, no matter which partials exist.
+pub fn anchor_rule<'a>(
+    proposal: &Proposal,
+    earlier: impl IntoIterator<Item = Earlier<'a>>,
+) -> Result<(), AnchorConflict> {
+    let bound = |earlier: &Earlier| {
+        !earlier.dead && earlier.proposal != proposal && !proposal.shares_input_with(earlier.proposal)
+    };
+    match earlier.into_iter().find(bound) {
+        Some(conflict) => Err(AnchorConflict { with: conflict.id }),
+        None => Ok(()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+    use crate::tests::kit::{coin, event, group};
+    use igra_tx::{Proposal, ProposalKind};
+    use proptest::prelude::*;
+
+    /// A proposal that spends these coins. All its other fields are the same in each test.
+    fn spending(coins: &[u8]) -> Proposal {
+        let group = group(3, 2, None);
+        Proposal {
+            group: group.id(),
+            kind: ProposalKind::Pay,
+            events: vec![event(1).payment.event],
+            inputs: coins.iter().map(|number| coin(&group, *number, 10)).collect(),
+            outputs: Vec::new(),
+            payload: Vec::new(),
+        }
+    }
+
+    fn earlier(proposal: &Proposal, dead: bool) -> Earlier<'_> {
+        Earlier { id: proposal.id(), proposal, dead }
+    }
+
+    #[test]
+    fn the_first_proposal_is_allowed() {
+        assert_eq!(anchor_rule(&spending(&[1]), []), Ok(()));
+    }
+
+    #[test]
+    fn the_same_proposal_is_allowed_again() {
+        let proposal = spending(&[1]);
+        assert_eq!(anchor_rule(&proposal, [earlier(&proposal, false)]), Ok(()));
+    }
+
+    #[test]
+    fn one_shared_input_is_enough_and_none_is_not() {
+        let first = spending(&[1, 2]);
+        assert_eq!(anchor_rule(&spending(&[2, 3]), [earlier(&first, false)]), Ok(()));
+        assert_eq!(
+            anchor_rule(&spending(&[3]), [earlier(&first, false)]),
+            Err(AnchorConflict { with: first.id() })
+        );
+    }
+
+    #[test]
+    fn every_earlier_approval_counts_and_not_only_the_last() {
+        let (first, second) = (spending(&[1]), spending(&[1, 2]));
+        let earlier = [earlier(&first, false), earlier(&second, false)];
+        assert_eq!(anchor_rule(&spending(&[2]), earlier), Err(AnchorConflict { with: first.id() }));
+    }
+
+    #[test]
+    fn a_dead_proposal_does_not_bind_any_more() {
+        assert_eq!(anchor_rule(&spending(&[2]), [earlier(&spending(&[1]), true)]), Ok(()));
+    }
+
+    proptest! {
+        #[test]
+        fn invariant_3_whatever_is_approved_in_a_row_shares_inputs_pairwise(
+            sets in prop::collection::vec(prop::collection::btree_set(0u8..6, 1..3), 1..8),
+        ) {
+            let mut approved: Vec<Proposal> = Vec::new();
+            for coins in sets {
+                let coins: Vec<u8> = BTreeSet::into_iter(coins).collect();
+                let next = spending(&coins);
+                if anchor_rule(&next, approved.iter().map(|proposal| earlier(proposal, false))).is_ok() {
+                    approved.push(next);
+                }
+            }
+            for one in &approved {
+                prop_assert!(approved.iter().all(|other| one == other || one.shares_input_with(other)));
+            }
+        }
+    }
+}

@@ -1,0 +1,101 @@
+//! Checks the proposals that name no event: sweeps, consolidations and migrations.
+
+use std::collections::BTreeSet;
+
+use igra_group::Sompi;
+use igra_tx::{Coin, EventKey, Proposal, ProposalKind, Tag};
+
+use crate::{
+    facts::{Facts, recovery::sweep_rule::may_sweep},
+    parts::promises::Cost,
+    rules::{Rule, Rules},
+    values::{Refusal, RefusalCode},
+};
+
+impl<R: Rules> Facts<'_, R> {
+    /// Judges the purpose and the fee of a proposal that names no event.
+    pub(crate) fn judge_internal(&self, proposal: &Proposal) -> Result<(), Refusal> {
+        match proposal.kind {
+            ProposalKind::Sweep => self.judge_sweep(proposal)?,
+            ProposalKind::Consolidate if self.needs_merge() => {}
+            ProposalKind::Consolidate => self.may_consolidate()?,
+            // The check of the transaction looks at the address that it pays.
+            ProposalKind::Migrate => {}
+            ProposalKind::Pay | ProposalKind::Void => {
+                return Err(Refusal::new(RefusalCode::Check, "kind"));
+            }
+        }
+        self.judge_internal_fee(proposal)
+    }
+
+    /// A consolidation is allowed if there are many coins, fees are low, and no payment waits.
+    pub(crate) fn may_consolidate(&self) -> Result<(), Refusal> {
+        let refused = |detail: &str| Err(Refusal::new(RefusalCode::Policy, detail));
+        let Some(rules) = &self.policy.rules.internal.consolidate else {
+            return refused("consolidate");
+        };
+        let enough = usize::try_from(rules.coins).unwrap_or(usize::MAX);
+        if self.chain.view.spendable(&self.setup.group).take(enough).count() < enough {
+            return refused("consolidate.coins");
+        }
+        if self.chain.view.fee_rate.get() > rules.max_sompi_per_gram {
+            return refused("consolidate.max_sompi_per_gram");
+        }
+        let allowed = |event: &EventKey| self.verdict_on(event) == Some(crate::Verdict::Allow);
+        match self.events.waiting.iter().any(allowed) {
+            true => refused("consolidate.idle"),
+            false => Ok(()),
+        }
+    }
+
+    /// Checks that the fees that this signer approved within the window stay within the cap, including this one. A
+    /// proposal that shares an input with this one does not count, because the chain accepts only one of the two.
+    pub(crate) fn judge_internal_fee(&self, proposal: &Proposal) -> Result<(), Refusal> {
+        let rules = &self.policy.rules.internal.fees;
+        let fee = self.capped_fee(proposal);
+        if fee == Sompi::ZERO {
+            return Ok(());
+        }
+        // If the clock was set back, fees still count.
+        let recent = |cost: &&Cost| cost.approved.0.saturating_add(rules.seconds) > self.setup.now.utc.0;
+        let rivals = |cost: &&Cost| {
+            let body = self.tracked(&cost.proposal).and_then(|tracked| tracked.body());
+            body.is_some_and(|body| body.shares_input_with(proposal))
+        };
+        let beside = self.promises.fees.iter().filter(recent).filter(|cost| !rivals(cost));
+        let all = beside.map(|cost| cost.fee).fold(fee, Sompi::saturating_add);
+        if all > rules.max {
+            return Err(Refusal::new(RefusalCode::Held, "internal.fees"));
+        }
+        Ok(())
+    }
+
+    /// The fee that counts against the cap. Migrations and first sweeps do not count: each coin needs only one of each,
+    /// and a group with many coins must not wait for weeks. Later sweeps count, because a member could ask for them
+    /// again and again with new tags.
+    pub(crate) fn capped_fee(&self, proposal: &Proposal) -> Sompi {
+        let is_swept = |coin: &Coin| {
+            let maker = self.accepted(&coin.outpoint.transaction);
+            maker
+                .is_some_and(|maker| maker.link.as_ref().is_some_and(|link| link.kind == ProposalKind::Sweep))
+        };
+        let counts = match proposal.kind {
+            ProposalKind::Consolidate => true,
+            ProposalKind::Sweep => proposal.inputs.iter().any(is_swept),
+            ProposalKind::Migrate | ProposalKind::Pay | ProposalKind::Void => false,
+        };
+        proposal.fee().filter(|_| counts).unwrap_or(Sompi::ZERO)
+    }
+
+    /// Checks that each input but one lacks a tag that the sweep brings and that is served here. Other tags in the
+    /// sweep do no harm. So no member can make the group sweep forever.
+    fn judge_sweep(&self, proposal: &Proposal) -> Result<(), Refusal> {
+        let tags: BTreeSet<Tag> =
+            proposal.tags().intersection(&self.readiness.served_tags()).copied().collect();
+        let moves = self.moves(&tags, |_| true);
+        if R::holds(Rule::SweepTags) && !may_sweep(&proposal.outpoints(), &tags, &moves) {
+            return Err(Refusal::new(RefusalCode::Tags, "too many of its coins have its tags already"));
+        }
+        Ok(())
+    }
+}

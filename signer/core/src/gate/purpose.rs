@@ -1,0 +1,117 @@
+//! Checks what a proposal is for: that the policy allows its payments, or that there is a reason for its void.
+
+use igra_tx::{EventKey, Proposal, ProposalKind};
+
+use crate::{
+    facts::Facts,
+    parts::events::session::Session,
+    records::{VolumeEntry, VolumeState},
+    rules::{Rule, Rules},
+    values::{DenialCode, Refusal, RefusalCode, Verdict},
+};
+
+impl<R: Rules> Facts<'_, R> {
+    /// Checks the purpose of a proposal: all its events together, or what the group does with its own coins.
+    pub(crate) fn judge_purpose(&self, proposal: &Proposal) -> Result<(), Refusal> {
+        match proposal.kind {
+            ProposalKind::Pay => self.judge_payments(&proposal.events),
+            ProposalKind::Void => self.judge_voids(&proposal.events),
+            ProposalKind::Consolidate | ProposalKind::Sweep | ProposalKind::Migrate => {
+                self.judge_internal(proposal)
+            }
+        }
+    }
+
+    /// Checks the events of an approved proposal: none has ended, and this signer objects to none.
+    pub(crate) fn judge_purpose_again(&self, proposal: &Proposal) -> Result<(), Refusal> {
+        match proposal.kind {
+            ProposalKind::Pay => proposal.events.iter().try_for_each(|event| {
+                self.refuse_ended(event)?;
+                let denial = self.proven(event)?.objection.denial();
+                denial.map_or(Ok(()), |denial| Err(Refusal::new(RefusalCode::Policy, denial.code.as_str())))
+            }),
+            ProposalKind::Void => self.judge_voids(&proposal.events),
+            ProposalKind::Consolidate | ProposalKind::Sweep | ProposalKind::Migrate => Ok(()),
+        }
+    }
+
+    /// Checks that each event is allowed together with those before it. The refusal names all events that are not.
+    fn judge_payments(&self, events: &[EventKey]) -> Result<(), Refusal> {
+        if events.len() > usize::from(self.policy.rules.batch.most) {
+            return Err(Refusal::new(RefusalCode::Policy, "batch"));
+        }
+        let mut beside = Vec::new();
+        let mut refused: Option<Refusal> = None;
+        for event in events {
+            match self.judge_payment(event, &beside) {
+                Ok(entry) => beside.push(entry),
+                Err(refusal) => match &mut refused {
+                    Some(first) => first.events.push(*event),
+                    None => refused = Some(refusal.about(event)),
+                },
+            }
+        }
+        refused.map_or(Ok(()), Err)?;
+        if events.iter().any(|event| self.exit_prefix(event) != self.exit_prefix_of_all(events)) {
+            return Err(Refusal::new(RefusalCode::Policy, "exits share no transaction with other events"));
+        }
+        Ok(())
+    }
+
+    /// Checks whether an event may be paid together with others, and returns its entry for the volumes.
+    pub(crate) fn judge_payment(
+        &self,
+        event: &EventKey,
+        beside: &[(EventKey, VolumeEntry)],
+    ) -> Result<(EventKey, VolumeEntry), Refusal> {
+        self.refuse_ended(event)?;
+        if self.chain.link(event).is_some() {
+            return Err(Refusal::new(RefusalCode::Accepted, "an accepted transaction names the event"));
+        }
+        let session = self.proven(event)?;
+        match self.verdict_beside(event, beside).expect("an event with a session has a verdict") {
+            Verdict::Allow => {}
+            Verdict::Hold { denial, .. } => {
+                return Err(Refusal::new(RefusalCode::Held, denial.code.as_str()));
+            }
+            Verdict::Deny { denial } if denial.code == DenialCode::DeadlinePassed => {
+                return Err(Refusal::new(RefusalCode::Expired, denial.code.as_str()));
+            }
+            Verdict::Deny { denial } => {
+                return Err(Refusal::new(RefusalCode::Policy, denial.code.as_str()));
+            }
+        }
+        Ok((*event, VolumeEntry::of(&session.event, VolumeState::Reserved)))
+    }
+
+    fn judge_voids(&self, events: &[EventKey]) -> Result<(), Refusal> {
+        for event in events {
+            self.refuse_ended(event)?;
+            if R::holds(Rule::VoidReason) && self.void_reason(event).is_none() {
+                return Err(Refusal::new(RefusalCode::NoVoidReason, "no reason for a void").about(event));
+            }
+        }
+        Ok(())
+    }
+
+    /// The session of an event for which the verifier has answered.
+    pub(crate) fn proven(&self, event: &EventKey) -> Result<&Session, Refusal> {
+        let session = self.events.sessions.get(event).filter(|_| !self.events.awaits_proof(event));
+        session.ok_or_else(|| Refusal::new(RefusalCode::UnknownEvent, "the event is not verified here"))
+    }
+
+    fn refuse_ended(&self, event: &EventKey) -> Result<(), Refusal> {
+        if self.archive.has_ended(event) {
+            return Err(Refusal::new(RefusalCode::Final, "a final transaction names the event"));
+        }
+        // This signer's promises for the event are only on disk.
+        if self.unloaded_with(event).is_some() {
+            return Err(Refusal::new(RefusalCode::Accepted, "an accepted transaction names the event"));
+        }
+        // The event may have ended while this member's node showed nothing, so it is neither paid nor voided.
+        if self.events.disputed.contains_key(event) {
+            return Err(Refusal::new(RefusalCode::Policy, DenialCode::Disputed.as_str()).about(event));
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,117 @@
+//! Checks the transaction of a proposal: its form, its fee, and its coins.
+
+use igra_tx::{CheckError, EventKey, Outpoint, Payment, Proposal, Terms, check, check_again};
+
+use crate::{
+    facts::{Facts, tracked::Tracked},
+    rules::Rules,
+    values::{Refusal, RefusalCode},
+};
+
+impl<R: Rules> Facts<'_, R> {
+    /// Checks the transaction itself: form, coins, outputs, fee and mass. Its signatures must not serve another purpose
+    /// too.
+    pub(crate) fn judge_transaction(&self, proposal: &Proposal) -> Result<(), Refusal> {
+        let payments = self.payments_of(proposal);
+        let terms = self.terms(proposal, &payments);
+        check(&self.setup.group, &self.chain.view, proposal, &terms).map_err(|error| Refusal {
+            outpoints: error.outpoints(),
+            events: paid_otherwise(proposal, &payments, &error),
+            ..Refusal::new(RefusalCode::Check, error.code())
+        })?;
+        let outpoints = proposal.inputs.iter().map(|coin| coin.outpoint);
+        let spent: Vec<Outpoint> =
+            outpoints.filter(|outpoint| self.chain.spent.contains_key(outpoint)).collect();
+        if !spent.is_empty() {
+            let refusal = Refusal::new(RefusalCode::Spent, "an accepted transaction spends a coin of it");
+            return Err(Refusal { outpoints: spent, ..refusal });
+        }
+        self.refuse_double_use(proposal)
+    }
+
+    /// Checks form, outputs, fee and mass against the present policy.
+    pub(crate) fn judge_transaction_again(&self, proposal: &Proposal) -> Result<(), Refusal> {
+        let payments = self.payments_of(proposal);
+        let terms = self.terms(proposal, &payments);
+        check_again(&self.setup.group, proposal, &terms)
+            .map_err(|error| Refusal::new(RefusalCode::Check, error.code()))
+    }
+
+    fn terms<'a>(&'a self, proposal: &Proposal, payments: &'a [Payment]) -> Terms<'a> {
+        Terms {
+            payments,
+            exit: self.exit_prefix_of_all(&proposal.events),
+            successor: self.successor(),
+            limits: &self.policy.rules.fee,
+        }
+    }
+
+    /// The payments that were verified here for the events of a proposal.
+    fn payments_of(&self, proposal: &Proposal) -> Vec<Payment> {
+        let sessions = proposal.events.iter().filter_map(|event| self.events.sessions.get(event));
+        sessions.map(|session| session.event.payment.clone()).collect()
+    }
+
+    /// Refuses the same transaction under another kind or for other events, because one set of signatures must not
+    /// serve two purposes.
+    fn refuse_double_use(&self, proposal: &Proposal) -> Result<(), Refusal> {
+        let transaction = proposal.transaction_id();
+        let shared = proposal.inputs.iter().flat_map(|coin| self.spending(&coin.outpoint));
+        let approved = shared.filter(Tracked::binds);
+        let mut bodies = approved.filter_map(|tracked| tracked.body());
+        let other = bodies.any(|body| {
+            let same_purpose = body.kind == proposal.kind && body.events == proposal.events;
+            !same_purpose && body.transaction_id() == transaction
+        });
+        if other {
+            return Err(Refusal::new(RefusalCode::SameTransaction, "approved before under another proposal"));
+        }
+        Ok(())
+    }
+
+    /// Refuses coins that this signer promised to a transaction for other events, for one round of views. The chain
+    /// accepts only one of two signed transactions that share a coin, and the events of the other one then wait until
+    /// it is dead. With a longer reservation, a promise that comes to nothing could hold up everything else.
+    pub(crate) fn refuse_reserved(&self, proposal: &Proposal) -> Result<(), Refusal> {
+        let round = self.setup.round();
+        let is_fresh = |tracked: &Tracked| {
+            tracked.own.is_some_and(|own| self.turns.views.view <= own.approval.view.saturating_add(round))
+        };
+        let apart = |tracked: &Tracked| !tracked.events().iter().any(|event| proposal.events.contains(event));
+        // A transaction that names no event only reserves its coins once it is signed, and only against proposals that
+        // name events. Otherwise such transactions that came to nothing would hold each other's coins forever.
+        let matters = |tracked: &Tracked| {
+            !tracked.events().is_empty() || (tracked.assembled.is_some() && proposal.kind.names_events())
+        };
+        let id = proposal.id();
+        let reserved = |outpoint: &Outpoint| {
+            self.spending(outpoint).any(|tracked| {
+                tracked.id != id
+                    && (is_fresh(&tracked) || tracked.is_asked)
+                    && matters(&tracked)
+                    && apart(&tracked)
+                    && tracked.is_live()
+                    && !self.is_outspent(&tracked)
+                    && !self.lacks_quorum(&tracked)
+            })
+        };
+        let reserved: Vec<Outpoint> = proposal.outpoints().into_iter().filter(reserved).collect();
+        if reserved.is_empty() {
+            return Ok(());
+        }
+        let refusal = Refusal::new(RefusalCode::Reserved, "a coin of it is promised to another transaction");
+        Err(Refusal { outpoints: reserved, ..refusal })
+    }
+}
+
+/// If a check failed because of a payment: all events that the proposal pays otherwise than they were verified here.
+fn paid_otherwise(proposal: &Proposal, payments: &[Payment], error: &CheckError) -> Vec<EventKey> {
+    if !matches!(error, CheckError::Amount { .. } | CheckError::Recipient(_)) {
+        return Vec::new();
+    }
+    // The check came so far, so there is one payment for each event, in the order of the outputs.
+    let pairs = payments.iter().zip(&proposal.outputs);
+    let differing =
+        pairs.filter(|(due, output)| (&due.recipient, due.amount) != (&output.script, output.amount));
+    differing.map(|(due, _)| due.event).collect()
+}

@@ -1,0 +1,104 @@
+//! This member's audit log, and the ends of the others' logs.
+
+pub(crate) mod heads;
+pub(crate) mod refusals;
+
+use std::collections::{BTreeMap, VecDeque};
+
+use igra_group::MemberIndex;
+use igra_tx::EventKey;
+
+use crate::{
+    records::{AuditEntry, AuditFact, AuditLog, PeerLog, Refusals, Row},
+    step::Out,
+    values::{AuditHash, AuditHead, DenialCode, Millis, PolicyDigest, UnixSeconds},
+};
+
+// Number of refused events that are remembered. So a client that repeats a refused request makes only one entry.
+const REFUSED_KEPT: usize = 1_000;
+
+/// This member's audit log, and the ends of the others' logs.
+#[readonly::make]
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Audit {
+    pub log: AuditLog,
+    /// The newest entry that a power failure cannot remove, once the last step's writes are durable.
+    pub durable: AuditHead,
+    /// The entry that was last reported to the others.
+    told: AuditHead,
+    /// The earliest time for the next report.
+    tell_at: Millis,
+    pub peers: BTreeMap<MemberIndex, PeerLog>,
+    /// When this process last raised an alarm about a member's log.
+    alarmed: BTreeMap<MemberIndex, Millis>,
+    refusals: Refusals,
+    refused: VecDeque<(EventKey, DenialCode)>,
+}
+
+/// Entries that continue the log.
+pub(crate) struct Entries {
+    log: AuditLog,
+    refusals: Refusals,
+    rows: Vec<Row>,
+}
+
+impl AuditLog {
+    fn append(&mut self, utc: UnixSeconds, fact: AuditFact<'_>) -> Row {
+        let AuditHead { number, hash: before } = self.head;
+        let entry = AuditEntry { number: number + 1, before, utc, fact };
+        let value = entry.encode();
+        self.head = AuditHead { number: entry.number, hash: AuditHash::of(&value) };
+        Row::audit_entry(entry.number, value)
+    }
+}
+
+impl Audit {
+    /// Continues the log of a store.
+    pub(crate) fn restore(log: AuditLog, refusals: Refusals, peers: BTreeMap<MemberIndex, PeerLog>) -> Self {
+        Self { log: AuditLog { lost: 0, ..log }, durable: log.head, refusals, peers, ..Self::default() }
+    }
+
+    /// Remembers a refusal at this signer's API. Returns whether it is not a repetition of a recent one.
+    pub(crate) fn is_first_refusal(&mut self, event: EventKey, code: DenialCode) -> bool {
+        let is_first = !self.refused.contains(&(event, code));
+        if is_first {
+            self.refused.truncate(REFUSED_KEPT - 1);
+            self.refused.push_front((event, code));
+        }
+        is_first
+    }
+
+    /// Makes an entry for each fact. The first one is for the policy, if it is not the last one in the log.
+    pub(crate) fn entries<'a>(
+        &self,
+        policy: Option<(PolicyDigest, AuditFact<'a>)>,
+        facts: impl Iterator<Item = AuditFact<'a>>,
+        utc: UnixSeconds,
+    ) -> Entries {
+        let (mut log, mut refusals, mut rows) = (self.log, self.refusals.clone(), Vec::new());
+        if let Some((digest, fact)) = policy.filter(|(digest, _)| log.policy != Some(*digest)) {
+            log.policy = Some(digest);
+            rows.push(log.append(utc, fact));
+        }
+        let counted = refusals.begin_day(utc);
+        let mut counts_changed = !counted.is_empty();
+        let is_kept = |fact: &AuditFact<'_>| {
+            let AuditFact::Refused { event, .. } = fact else { return true };
+            counts_changed = true;
+            refusals.count(&event.source)
+        };
+        rows.extend(counted.into_iter().chain(facts.filter(is_kept)).map(|fact| log.append(utc, fact)));
+        rows.extend(counts_changed.then(|| Row::refusals(&refusals)));
+        rows.extend((log != self.log).then(|| Row::audit_log(&log)));
+        Entries { log, refusals, rows }
+    }
+
+    pub(crate) fn write(&mut self, Entries { log, refusals, rows }: Entries, out: &mut Out) {
+        (self.log, self.refusals) = (log, refusals);
+        out.write_all(rows);
+        // A synced batch also makes all earlier writes durable.
+        if out.step.writes.iter().any(|row| row.promise) {
+            self.durable = log.head;
+        }
+    }
+}

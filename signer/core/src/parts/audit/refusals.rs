@@ -1,0 +1,38 @@
+//! Limits how much the audit log keeps of refused events. Otherwise a client could fill the disk with them.
+
+use std::collections::BTreeMap;
+
+use crate::{
+    records::{AuditFact, Refusals},
+    values::{SourceName, UnixSeconds},
+};
+
+/// How many refused events of each source the log keeps whole on one day, in UTC.
+const MAX_WHOLE: u64 = 100;
+const DAY: u64 = 86_400;
+
+impl Refusals {
+    /// Begins another day if the last one is over. Returns an entry for each source of which the log does not have all
+    /// refused events of the last day.
+    pub(super) fn begin_day(&mut self, now: UnixSeconds) -> Vec<AuditFact<'static>> {
+        let day = now.0 / DAY;
+        // The clock may also have been set back.
+        if day == self.day {
+            return Vec::new();
+        }
+        let last = std::mem::replace(self, Self { day, counts: BTreeMap::new() });
+        let midnight = UnixSeconds(last.day.saturating_mul(DAY));
+        let more = |(source, count): (SourceName, u64)| {
+            let count = count.checked_sub(MAX_WHOLE).filter(|more| *more > 0)?;
+            Some(AuditFact::RefusedMore { source, day: midnight, count })
+        };
+        last.counts.into_iter().filter_map(more).collect()
+    }
+
+    /// Counts a refused event. Returns whether the log keeps it whole.
+    pub(super) fn count(&mut self, source: &SourceName) -> bool {
+        let count = self.counts.entry(source.clone()).or_default();
+        *count += 1;
+        *count <= MAX_WHOLE
+    }
+}

@@ -1,0 +1,61 @@
+//! Follows a node that tells the chain anew, because it does not know the block at which this signer stopped.
+//!
+//! Nearly all transactions are then shown again in the same blocks. So each one stays accepted until the node has told
+//! the chain up to its block, and only a transaction that is not there is taken back. Otherwise everything that was
+//! accepted within the last hour would be in memory at once.
+
+use std::collections::BTreeMap;
+
+use igra_tx::TransactionId;
+
+use super::Chain;
+use crate::values::{BlockId, ChainUpdate, FIRST_TRANSACTION};
+
+impl Chain {
+    /// The transactions that an update takes back, and those whose end the node does not show any more. In both lists
+    /// the deepest ones come first.
+    pub(crate) fn gone_by(&mut self, update: &ChainUpdate) -> (Vec<TransactionId>, Vec<TransactionId>) {
+        let mut removed = self.open_in(&update.removed);
+        if update.restarted {
+            self.unconfirmed = self.open.clone();
+            // The node shows these again if they are still in the chain.
+            let is_told =
+                |(daa_score, _): &&(u64, TransactionId)| update.gapless || *daa_score > update.cursor_daa;
+            removed.extend(self.unseen.iter().filter(is_told));
+        }
+        let shown: BTreeMap<TransactionId, BlockId> = update
+            .added
+            .iter()
+            .filter(|_| !self.unconfirmed.is_empty())
+            .flat_map(|block| block.transactions.iter().map(|transaction| (transaction.id, block.block)))
+            .collect();
+        let mut lost = Vec::new();
+        for (daa_score, id) in &self.unconfirmed {
+            let Some(record) = self.accepted.get(id) else { continue };
+            match shown.get(id) {
+                Some(block) if record.block == *block => {}
+                None if *daa_score > update.cursor_daa => {}
+                None if !update.gapless && record.concerns_coins_of_the_group() => lost.push(*id),
+                Some(_) | None => drop(removed.insert((*daa_score, *id))),
+            }
+        }
+        (removed.into_iter().map(|(_, id)| id).collect(), lost)
+    }
+
+    /// After a start, a node may still have to show blocks again up to the place where it began anew.
+    pub(crate) fn await_confirmation(&mut self) {
+        let beyond = self.open.range((self.followed.saturating_add(1), FIRST_TRANSACTION)..);
+        self.unconfirmed = beyond.copied().collect();
+    }
+
+    /// Notes that a block holds a transaction. Returns whether that was known before the node began anew.
+    pub(crate) fn confirm(&mut self, id: &TransactionId) -> bool {
+        let place = self.accepted.get(id).map(|record| (record.daa_score, *id));
+        place.is_some_and(|place| self.unconfirmed.remove(&place))
+    }
+
+    /// Whether the node has not shown a transaction again yet. It is neither settled nor final before that.
+    pub(crate) fn is_unconfirmed(&self, place: &(u64, TransactionId)) -> bool {
+        self.unconfirmed.contains(place)
+    }
+}

@@ -1,0 +1,144 @@
+//! Keeps the coins that the node shows, and their sums.
+
+use igra_group::{Group, Sompi};
+use igra_tx::{Coin, Funds, Outpoint};
+
+use super::Chain;
+use crate::values::{WalletUpdate, keys_of_both};
+
+impl Chain {
+    pub(crate) fn take_wallet(&mut self, update: WalletUpdate) {
+        self.view.virtual_daa = update.virtual_daa;
+        self.view.coins = update.coins.into_iter().map(|coin| (coin.outpoint, coin)).collect();
+        self.view.fee_rate = update.fee_rate;
+        self.predecessor = update.predecessor.into_iter().map(|coin| (coin.outpoint, coin)).collect();
+        (self.synced, self.moved_back) = (update.synced, false);
+        self.was_synced |= update.synced;
+        self.leaving = keys_of_both(&self.view.coins, &self.spent).into_iter().collect();
+        self.balance = sum(self.view.coins.values());
+        (self.fit, self.funds) = (None, None);
+        self.count_again();
+    }
+
+    /// Whether chain and wallet together show every coin. The wallet omits a coin as soon as a block spends it, but the
+    /// chain reports that spend only with the next block. So the chain must be ahead of the wallet, or a coin could be
+    /// missing in both. It must not be ahead by more than final depth, because then final transactions may have made
+    /// coins that the wallet does not show yet. After a reorganisation, coins may exist again that the wallet does not
+    /// show.
+    pub(crate) fn fits_wallet(&self, final_depth: u64) -> bool {
+        let ahead = self.tip_daa.saturating_sub(self.view.virtual_daa);
+        !self.moved_back && (1..=final_depth.max(1)).contains(&ahead)
+    }
+
+    /// The same as [`Chain::spendable_sum`], and it remembers the sum.
+    pub(crate) fn available(&mut self, group: &Group) -> Sompi {
+        if let Some(sum) = self.available {
+            return sum;
+        }
+        let fit = self.fit.unwrap_or_else(|| sum(self.view.spendable(group)));
+        let leaving = self.leaving.iter().filter_map(|outpoint| self.view.coins.get(outpoint));
+        let leaving = sum(self.view.spendable_among(group, leaving));
+        let available = fit.checked_sub(leaving).unwrap_or(Sompi::ZERO);
+        (self.fit, self.available) = (Some(fit), Some(available));
+        available
+    }
+
+    /// How much the coins that the wallet shows can pay.
+    pub(crate) fn funds_now(&self, group: &Group) -> Funds {
+        self.funds.unwrap_or_else(|| Funds::of(group, &self.view))
+    }
+
+    /// The same, and it remembers the answer.
+    pub(crate) fn funds(&mut self, group: &Group) -> Funds {
+        *self.funds.get_or_insert_with(|| Funds::of(group, &self.view))
+    }
+
+    /// The sum of the coins that can be spent now.
+    pub(crate) fn spendable_sum(&self, group: &Group) -> Sompi {
+        self.available.unwrap_or_else(|| self.spendable_sum_anew(group))
+    }
+
+    fn spendable_sum_anew(&self, group: &Group) -> Sompi {
+        sum(self.view.spendable(group).filter(|coin| !self.leaving.contains(&coin.outpoint)))
+    }
+
+    pub(crate) fn set_on_its_way(&mut self, sum: Option<Sompi>) {
+        self.on_its_way = sum;
+    }
+
+    /// Notes since when the node does not show these coins, if it is synced.
+    pub(crate) fn note_missing<'a>(&mut self, coins: impl Iterator<Item = &'a Outpoint>) {
+        let missing =
+            coins.filter(|coin| !self.view.coins.contains_key(coin) && !self.spent.contains_key(coin));
+        let since = |coin: &Outpoint| self.missing_since.get(coin).copied().unwrap_or(self.view.virtual_daa);
+        if self.synced {
+            self.missing_since = missing.map(|coin| (*coin, since(coin))).collect();
+        }
+    }
+}
+
+fn sum<'a>(coins: impl Iterator<Item = &'a Coin>) -> Sompi {
+    coins.fold(Sompi::ZERO, |sum, coin| sum.saturating_add(coin.amount))
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+    use crate::tests::kit::{coin, group};
+    use crate::{BlockId, records::ChainRecord};
+    use igra_tx::{FeeRate, TransactionId};
+
+    const COINS: u8 = 6;
+
+    /// A transaction that spends one coin. The wallet may show a coin that it made.
+    fn record(spends: u8, daa_score: u64) -> ChainRecord {
+        ChainRecord {
+            block: BlockId::from_bytes([1; 32]),
+            daa_score,
+            spends: vec![Outpoint { transaction: TransactionId::from_bytes([spends; 32]), index: 0 }],
+            pays: Vec::new(),
+            link: None,
+            by_group: true,
+            is_final: false,
+            body: Vec::new(),
+            by_predecessor: false,
+            unseen: false,
+        }
+    }
+
+    proptest! {
+        #[test]
+        fn the_cached_sum_is_that_of_all_spendable_coins_after_any_change(
+            changes in proptest::collection::vec((0u8..4, 0..COINS, 0..COINS), 1..40),
+        ) {
+            let group = group(3, 2, None);
+            let mut chain = Chain::default();
+            for (change, number, other) in changes {
+                let id = TransactionId::from_bytes([number; 32]);
+                match change {
+                    0 if !chain.accepted.contains_key(&id) => chain.insert(id, record(other, 90)),
+                    1 => drop(chain.remove(&id)),
+                    2 => drop(chain.finalise(&id)),
+                    _wallet => chain.take_wallet(WalletUpdate {
+                        virtual_daa: 100,
+                        // Deep enough for the group's own change, and not always for a deposit.
+                        coins: (other..COINS)
+                            .map(|at| Coin { daa_score: 93 + u64::from(at), ..coin(&group, at, 1 << at) })
+                            .collect(),
+                        predecessor: Vec::new(),
+                        fee_rate: FeeRate::new(1),
+                        synced: true,
+                    }),
+                }
+                let shown = chain.view.coins.keys();
+                prop_assert!(chain.leaving.iter().eq(shown.filter(|coin| chain.spent.contains_key(coin))));
+                let free = chain.view.spendable(&group).filter(|coin| !chain.spent.contains_key(&coin.outpoint));
+                let slowly = sum(free);
+                prop_assert_eq!((chain.spendable_sum(&group), chain.available(&group)), (slowly, slowly));
+                prop_assert_eq!(chain.spendable_sum(&group), slowly);
+            }
+        }
+    }
+}

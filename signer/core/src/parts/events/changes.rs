@@ -1,0 +1,126 @@
+//! The changes that a session goes through while its event is open.
+
+use igra_group::MemberIndex;
+use igra_tx::EventKey;
+
+use super::{
+    Events,
+    session::{HeldPayment, Session},
+};
+use crate::{
+    records::{Objection, Row},
+    step::{Note, Out},
+    values::{DenialCode, Shortage, UnixSeconds, Verdict, VerifiedEvent},
+};
+
+impl Events {
+    /// Takes the policy's new verdict, and reports it if it differs from the last one.
+    pub(crate) fn set_verdict(&mut self, event: EventKey, verdict: Option<Verdict>, out: &mut Out) {
+        let Some(session) = self.sessions.get_mut(&event) else { return };
+        let before = std::mem::replace(&mut session.verdict, verdict);
+        if before.as_ref().map(Verdict::code) == session.verdict.as_ref().map(Verdict::code) {
+            return;
+        }
+        self.held.remove(&event);
+        match session.verdict.clone() {
+            Some(Verdict::Hold { denial, .. }) => {
+                self.held.insert(event);
+                out.note(Note::EventHeld { event, denial });
+            }
+            Some(Verdict::Deny { denial }) if denial.code == DenialCode::DeadlinePassed => {
+                out.note(Note::Expired { event })
+            }
+            Some(Verdict::Deny { denial }) => out.note(Note::EventDenied { event, denial, refused: None }),
+            Some(Verdict::Allow) | None => {}
+        }
+    }
+
+    /// Remembers why an event is not paid yet, for people who ask.
+    pub(crate) fn set_blocked(&mut self, event: &EventKey, why: Option<&str>) {
+        self.change(event, |session| session.blocked = why.map(str::to_owned));
+    }
+
+    pub(crate) fn set_shortage(&mut self, event: &EventKey, shortage: Option<Shortage>) {
+        self.change(event, |session| session.shortage = shortage);
+    }
+
+    /// Notes whether the event could be paid when it was last checked.
+    pub(crate) fn note_payable(&mut self, event: &EventKey, now: UnixSeconds) {
+        self.change(event, |session| {
+            let is_payable = session.verdict == Some(Verdict::Allow) && session.shortage.is_none();
+            session.payable_since = is_payable.then(|| session.payable_since.unwrap_or(now));
+        });
+    }
+
+    /// Returns whether a draft for the event fails with this kind of error for the first time.
+    pub(crate) fn note_fault(&mut self, event: &EventKey, code: &'static str) -> bool {
+        self.change(event, |session| session.told_faults.insert(code)).unwrap_or(false)
+    }
+
+    /// Notes that the verifier has answered for an event.
+    pub(crate) fn note_judged(&mut self, event: &EventKey) -> bool {
+        let round = self.proofs.round;
+        self.change(event, |session| session.proof_round = round).is_some()
+    }
+
+    /// Notes that a member says that a final transaction names the event.
+    pub(crate) fn note_final_claim(&mut self, event: &EventKey, from: MemberIndex) {
+        self.change(event, |session| session.final_claims.insert(from));
+    }
+
+    /// Notes whether an event has lapsed at a member. Returns whether that is news.
+    pub(crate) fn set_lapsed_at(&mut self, event: &EventKey, member: MemberIndex, has_lapsed: bool) -> bool {
+        let set = |session: &mut Session| {
+            if has_lapsed { session.lapsed_at.insert(member) } else { session.lapsed_at.remove(&member) }
+        };
+        self.change(event, set).unwrap_or(false)
+    }
+
+    pub(crate) fn set_held_payment(&mut self, event: &EventKey, member: MemberIndex, held: HeldPayment) {
+        self.change(event, |session| session.held_payments.insert(member, held));
+    }
+
+    pub(crate) fn set_deadline(&mut self, event: &EventKey, deadline: Option<UnixSeconds>, out: &mut Out) {
+        self.change(event, |session| {
+            session.deadline = deadline;
+            out.write(Row::event(event, &session.record(), true));
+        });
+    }
+
+    /// Replaces the evidence of a waiting event. The row must be durable if a client waits for the answer.
+    pub(crate) fn replace(&mut self, event: VerifiedEvent, is_promise: bool, out: &mut Out) {
+        let key = event.payment.event;
+        // Waiting events are counted by source, and the source may have another name now.
+        self.stop_waiting(&key);
+        self.change(&key, |session| {
+            session.event = event;
+            out.write(Row::event(&key, &session.record(), is_promise));
+        });
+        self.wait(key);
+    }
+
+    /// Changes this signer's objections to paying an event, and records them. Returns whether they differ now.
+    pub(crate) fn object(
+        &mut self,
+        event: EventKey,
+        change: impl FnOnce(&mut Objection),
+        out: &mut Out,
+    ) -> bool {
+        let Some(session) = self.sessions.get_mut(&event) else { return false };
+        let before = session.objection.clone();
+        change(&mut session.objection);
+        if session.objection == before {
+            return false;
+        }
+        out.write(Row::objection(&event, &session.objection));
+        self.contradicted.extend((session.objection.contradicted && !before.contradicted).then_some(event));
+        if self.waiting.contains(&event) {
+            self.wait(event);
+        }
+        true
+    }
+
+    fn change<T>(&mut self, event: &EventKey, change: impl FnOnce(&mut Session) -> T) -> Option<T> {
+        self.sessions.get_mut(event).map(change)
+    }
+}

@@ -1,0 +1,196 @@
+//! The events that the group was asked to pay, and how each one stands.
+
+pub(crate) mod changes;
+pub(crate) mod proofs;
+pub(crate) mod recent;
+pub(crate) mod reopened;
+pub(crate) mod session;
+pub(crate) mod unloaded;
+pub(crate) mod verifying;
+pub(crate) mod waiting;
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    mem::take,
+    ops::Bound,
+};
+
+use igra_group::Sompi;
+use igra_tx::{EventKey, TransactionId};
+
+use self::{
+    proofs::Proofs, recent::Recent, reopened::Reopened, session::Session, unloaded::UnloadedEvents,
+    verifying::Verifying, waiting::Waiting,
+};
+use crate::{
+    records::{Archive, Closed, Records, Row, Tombstone},
+    rules::Rules,
+    setup::Setup,
+    step::Out,
+    values::{Denial, DenialCode, Millis},
+};
+
+/// All events that have not ended and are not closed.
+#[readonly::make]
+#[derive(Default)]
+pub(crate) struct Events {
+    #[readonly]
+    pub sessions: BTreeMap<EventKey, Session>,
+    /// Events without an accepted transaction.
+    #[readonly]
+    pub waiting: Waiting,
+    /// Waiting events that the policy held at their last check.
+    #[readonly]
+    pub held: BTreeSet<EventKey>,
+    /// Events that some members, but too few, report as ended in a gap.
+    #[readonly]
+    pub disputed: BTreeMap<EventKey, TransactionId>,
+    /// Known events for which another payment was proven too.
+    #[readonly]
+    pub contradicted: BTreeSet<EventKey>,
+    pub unloaded: UnloadedEvents,
+    pub verifying: Verifying,
+    pub proofs: Proofs,
+    pub reopened: Reopened,
+    pub recent: Recent,
+}
+
+/// How an event stands at this signer.
+pub(crate) enum Stage<'a> {
+    Unknown,
+    Open(&'a Session),
+    /// It is accepted, and only on disk.
+    Unloaded,
+    /// It came to nothing, and only a note is left.
+    Closed(Closed),
+    /// A final transaction paid or voided it.
+    Ended(Tombstone),
+}
+
+impl Events {
+    /// Restores the sessions. None of them waits yet, because that depends on the chain.
+    pub(crate) fn restore(records: &mut Records, archive: &Archive, now: Millis) -> Self {
+        let mut events = Self {
+            disputed: take(&mut records.disputed),
+            recent: Recent::restore(archive),
+            ..Self::default()
+        };
+        for (key, record) in take(&mut records.events).into_iter().filter(|(key, _)| !archive.has_ended(key))
+        {
+            let objection = records.objections.remove(&key).unwrap_or_default();
+            events.contradicted.extend(objection.contradicted.then_some(key));
+            events.open(Session { objection, ..Session::new(record, now) });
+        }
+        events
+    }
+
+    pub(crate) fn stage(&self, event: &EventKey, archive: &Archive) -> Stage<'_> {
+        let unloaded = || self.unloaded.events.contains(event).then_some(Stage::Unloaded);
+        let stored = || {
+            archive.tombstone(event).map(Stage::Ended).or_else(|| archive.closed(event).map(Stage::Closed))
+        };
+        self.sessions.get(event).map(Stage::Open).or_else(unloaded).or_else(stored).unwrap_or(Stage::Unknown)
+    }
+
+    pub(crate) fn open(&mut self, session: Session) {
+        self.sessions.insert(session.event.payment.event, session);
+    }
+
+    /// Takes an event out of memory, because it has ended, is closed, or is only on disk from now on.
+    pub(crate) fn remove(&mut self, event: &EventKey) -> Option<Session> {
+        self.stop_waiting(event);
+        self.sessions.remove(event)
+    }
+
+    /// Marks a known event as waiting for a transaction.
+    pub(crate) fn wait(&mut self, event: EventKey) {
+        if let Some(session) = self.sessions.get(&event) {
+            self.waiting.insert(event, session);
+        }
+    }
+
+    /// Makes an event wait again. The verifier is asked about it later, because it did not wait when the others were
+    /// asked about.
+    pub(crate) fn wait_again(&mut self, event: EventKey) {
+        self.wait(event);
+        if self.awaits_proof(&event) {
+            self.proofs.miss(event);
+        }
+    }
+
+    pub(crate) fn stop_waiting(&mut self, event: &EventKey) {
+        if let Some(session) = self.sessions.get(event) {
+            self.waiting.remove(event, &session.event.source);
+        }
+        self.held.remove(event);
+    }
+
+    /// Asks the verifier about the next waiting events. The rest follows with the answers.
+    pub(crate) fn ask_for_proofs(&mut self, setup: &Setup<impl Rules>, out: &mut Out) {
+        let round = self.proofs.round;
+        let sessions =
+            |from: EventKey| self.waiting.range(from..).filter_map(|event| self.sessions.get(event));
+        let due = |from| {
+            sessions(from).filter(move |session| session.proof_round != round).map(|session| &session.event)
+        };
+        self.proofs.ask_next(due, setup, out);
+    }
+
+    /// Asks the verifier about an event that came in at this signer's API soon after a change of the policy. The API
+    /// may have verified it under the old policy.
+    pub(crate) fn prove_after_change(&mut self, event: &EventKey, setup: &Setup<impl Rules>, out: &mut Out) {
+        if let Some(session) =
+            self.sessions.get_mut(event).filter(|_| self.proofs.is_policy_new(setup.now.monotonic))
+        {
+            session.proof_round = 0;
+            self.proofs.ask(&session.event, setup, out);
+        }
+    }
+
+    /// Records that an event may have ended with this transaction.
+    pub(crate) fn dispute(&mut self, event: EventKey, transaction: TransactionId, out: &mut Out) {
+        out.write(Row::disputed(&event, &transaction));
+        self.disputed.insert(event, transaction);
+    }
+
+    pub(crate) fn forget_doubt(&mut self, event: &EventKey, out: &mut Out) {
+        out.write_all(self.disputed.remove(event).map(|_| Row::forget_doubt(event)));
+    }
+
+    /// Forgets the contradictions of events that have no session any more.
+    pub(crate) fn prune_contradicted(&mut self) {
+        self.contradicted.retain(|event| self.sessions.contains_key(event));
+    }
+
+    /// Whether this signer has the evidence of an event that has not ended.
+    pub(crate) fn knows(&self, event: &EventKey) -> bool {
+        self.sessions.contains_key(event) || self.unloaded.events.contains(event)
+    }
+
+    pub(crate) fn open_len(&self) -> usize {
+        self.sessions.len() + self.unloaded.events.len()
+    }
+
+    /// The first such events of a range, in the order of their keys.
+    pub(crate) fn open_keys(&self, range: (Bound<EventKey>, Bound<EventKey>), limit: usize) -> Vec<EventKey> {
+        let loaded = self.sessions.range(range).map(|(event, _)| *event).take(limit);
+        let unloaded = self.unloaded.events.range(range).copied().take(limit);
+        let all: BTreeSet<EventKey> = loaded.chain(unloaded).collect();
+        all.into_iter().take(limit).collect()
+    }
+
+    /// Whether the verifier has yet to say if an event is still proven.
+    pub(crate) fn awaits_proof(&self, event: &EventKey) -> bool {
+        self.sessions.get(event).is_some_and(|session| session.proof_round != self.proofs.round)
+    }
+
+    pub(crate) fn amount_of(&self, event: &EventKey) -> Sompi {
+        self.sessions.get(event).map_or(Sompi::ZERO, |session| session.event.payment.amount)
+    }
+
+    /// The denial of an event that may have ended in a gap.
+    pub(crate) fn doubt(&self, event: &EventKey) -> Option<Denial> {
+        let by: &TransactionId = self.disputed.get(event)?;
+        Some(Denial::new(DenialCode::Disputed, "history", by, "an event that nobody says has ended"))
+    }
+}

@@ -1,0 +1,53 @@
+//! Keeps the last events that ended or were refused, for people who look for them.
+
+use std::collections::VecDeque;
+
+use igra_tx::EventKey;
+
+use crate::{
+    records::{Archive, MAX_REFUSED, RefusedEvent, Row},
+    step::Out,
+    values::UnixSeconds,
+};
+
+const MAX_SHOWN: usize = 10;
+
+/// In both lists the latest event comes first.
+#[readonly::make]
+#[derive(Default)]
+pub(crate) struct Recent {
+    /// A tombstone lacks the id of the request, so it is kept here.
+    pub ended: VecDeque<(UnixSeconds, EventKey, Option<String>)>,
+    pub refused: VecDeque<RefusedEvent>,
+    /// The place of the next refused event in the store.
+    next: u64,
+}
+
+impl Recent {
+    pub(super) fn restore(archive: &Archive) -> Self {
+        let mut known = archive.refused();
+        // The sort is stable. If two events have the same second, the one at the higher place is the later one.
+        known.sort_by_key(|(_, refused)| refused.utc);
+        let next = known.last().map_or(0, |(place, _)| (place + 1) % MAX_REFUSED);
+        let refused = known.into_iter().rev().take(MAX_SHOWN).map(|(_, refused)| refused).collect();
+        Self { ended: VecDeque::new(), refused, next }
+    }
+
+    /// Restores the ends from the events of final transactions, the latest one first.
+    pub(crate) fn recall_ended(&mut self, events: impl Iterator<Item = EventKey>, archive: &Archive) {
+        let ended = events.filter_map(|event| Some((archive.tombstone(&event)?.utc, event, None)));
+        self.ended = ended.take(MAX_SHOWN).collect();
+    }
+
+    pub(crate) fn add_ended(&mut self, event: EventKey, at: UnixSeconds, id: Option<String>) {
+        self.ended.push_front((at, event, id));
+        self.ended.truncate(MAX_SHOWN);
+    }
+
+    pub(crate) fn add_refused(&mut self, refused: RefusedEvent, out: &mut Out) {
+        out.write(Row::refused(self.next, &refused));
+        self.next = (self.next + 1) % MAX_REFUSED;
+        self.refused.push_front(refused);
+        self.refused.truncate(MAX_SHOWN);
+    }
+}

@@ -1,0 +1,59 @@
+//! Keeps the events that have no accepted transaction, and counts them by source.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::Deref,
+};
+
+use igra_tx::EventKey;
+
+use super::session::Session;
+use crate::values::SourceName;
+
+/// The waiting events. It can be read as a set.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Waiting {
+    events: BTreeSet<EventKey>,
+    /// Events that this signer itself objects to. They do not count against the limit of their source.
+    refused: BTreeSet<EventKey>,
+    /// The number of the other events of each source.
+    by_source: BTreeMap<SourceName, usize>,
+}
+
+impl Deref for Waiting {
+    type Target = BTreeSet<EventKey>;
+
+    fn deref(&self) -> &Self::Target {
+        &self.events
+    }
+}
+
+impl Waiting {
+    /// Adds an event, or updates whether this signer objects to it.
+    pub(crate) fn insert(&mut self, event: EventKey, session: &Session) {
+        let source = &session.event.source;
+        self.remove(&event, source);
+        self.events.insert(event);
+        if session.objection.denial().is_some() {
+            self.refused.insert(event);
+        } else {
+            *self.by_source.entry(source.clone()).or_default() += 1;
+        }
+    }
+
+    pub(crate) fn remove(&mut self, event: &EventKey, source: &SourceName) {
+        if !self.events.remove(event) || self.refused.remove(event) {
+            return;
+        }
+        if let Some(count) = self.by_source.get_mut(source) {
+            *count -= 1;
+            if *count == 0 {
+                self.by_source.remove(source);
+            }
+        }
+    }
+
+    pub(crate) fn of_source(&self, source: &SourceName) -> usize {
+        self.by_source.get(source).copied().unwrap_or(0)
+    }
+}

@@ -1,0 +1,174 @@
+//! The signed transactions that this member's node must still take.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use igra_group::Group;
+use igra_tx::{FeeRate, TransactionId, fee_rate};
+
+use crate::{
+    messages::{Hint, Message},
+    records::{OutboxRecord, Row},
+    rules::Rules,
+    setup::Setup,
+    step::{Effect, Ignored, Note, Out, To},
+    values::{Millis, SubmitOutcome},
+};
+
+/// A signed transaction in the outbox.
+#[derive(Clone, Debug)]
+pub(crate) struct Submission {
+    pub record: OutboxRecord,
+    pub next: Millis,
+    pub attempts: u32,
+    /// Whether this member's node has ever taken it.
+    pub taken: bool,
+    /// The last answer of the node, and whether it was about a replacement.
+    pub answer: Option<(Answer, bool)>,
+    /// Whether the last attempt asked to replace a transaction that pays less.
+    pub replacing: bool,
+    /// Since when the node has asked for more than it pays.
+    pub underpriced: Option<Millis>,
+    /// The fee rate by which nodes sort it, in sompi per gram of its largest mass.
+    pub rate: u64,
+    /// Whether a member said that its node has taken it.
+    pub hinted: bool,
+}
+
+/// The answer of this member's node to the last attempt.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Answer {
+    Taken,
+    /// Another transaction in the node's mempool spends one of the coins.
+    Conflict,
+    TurnedAway,
+}
+
+/// Signed transactions, until they are final or dead.
+#[readonly::make]
+#[derive(Clone, Default)]
+pub(crate) struct Outbox {
+    /// When to submit which transaction. Accepted ones are not in it.
+    pub due: BTreeSet<(Millis, TransactionId)>,
+    pub by_id: BTreeMap<TransactionId, Submission>,
+}
+
+impl Answer {
+    /// None if the node did not answer.
+    pub(crate) fn of(outcome: &SubmitOutcome) -> Option<Self> {
+        match outcome {
+            SubmitOutcome::InMempool | SubmitOutcome::Known => Some(Self::Taken),
+            SubmitOutcome::Conflict(_) => Some(Self::Conflict),
+            SubmitOutcome::Orphan(_) | SubmitOutcome::Refused(_) => Some(Self::TurnedAway),
+            SubmitOutcome::Unavailable(_) => None,
+        }
+    }
+}
+
+impl Outbox {
+    pub(crate) fn get(&self, id: &TransactionId) -> Option<&Submission> {
+        self.by_id.get(id)
+    }
+
+    pub(crate) fn contains(&self, id: &TransactionId) -> bool {
+        self.by_id.contains_key(id)
+    }
+
+    pub(crate) fn deadline(&self) -> Option<Millis> {
+        self.due.first().map(|(at, _)| *at)
+    }
+
+    /// Takes a recorded transaction, to be submitted at this time.
+    pub(crate) fn add(&mut self, id: TransactionId, record: OutboxRecord, next: Millis, group: &Group) {
+        let rate = fee_rate(group, &record.transaction.proposal).unwrap_or(u64::MAX);
+        let (answer, underpriced, taken, replacing, hinted) = (None, None, false, false, false);
+        self.by_id.insert(
+            id,
+            Submission { record, next, attempts: 0, taken, answer, replacing, underpriced, rate, hinted },
+        );
+        self.schedule(&id);
+    }
+
+    /// Takes a transaction out of memory. It stays on disk.
+    pub(crate) fn unload(&mut self, id: &TransactionId) {
+        self.by_id.remove(id);
+    }
+
+    /// Deletes a transaction. Returns whether it was here.
+    pub(crate) fn forget(&mut self, id: &TransactionId, out: &mut Out) -> bool {
+        self.by_id.remove(id).inspect(|_| out.write(Row::forget_outbox(id))).is_some()
+    }
+
+    /// Schedules the next look at a transaction. It may be needed from now on, or earlier than before.
+    pub(crate) fn schedule(&mut self, id: &TransactionId) {
+        self.due.extend(self.by_id.get(id).map(|submission| (submission.next, *id)));
+    }
+
+    pub(crate) fn look_at(&mut self, id: TransactionId, at: Millis) {
+        self.due.insert((at, id));
+    }
+
+    pub(crate) fn next_due(&mut self, now: Millis) -> Option<TransactionId> {
+        self.deadline().filter(|at| *at <= now)?;
+        self.due.pop_first().map(|(_, id)| id)
+    }
+
+    pub(crate) fn submit(
+        &mut self,
+        id: &TransactionId,
+        replaces: bool,
+        setup: &Setup<impl Rules>,
+        out: &mut Out,
+    ) {
+        let submission = self.by_id.get_mut(id).expect("a transaction that is due is in the outbox");
+        (submission.next, submission.replacing) = (setup.retry_at(submission.attempts), replaces);
+        submission.attempts += 1;
+        out.perform(Effect::Submit { transaction: submission.record.transaction.clone(), replaces });
+        self.schedule(id);
+    }
+
+    /// Starts again after a reorganisation.
+    pub(crate) fn begin_again(&mut self, id: &TransactionId, now: Millis) {
+        if let Some(submission) = self.by_id.get_mut(id) {
+            (submission.next, submission.attempts, submission.underpriced) = (now, 0, None);
+        }
+    }
+
+    /// Takes the node's answer. Each problem may pass, so the attempts go on until the chain decides.
+    pub(crate) fn take_answer(
+        &mut self,
+        transaction: TransactionId,
+        outcome: SubmitOutcome,
+        out: &mut Out,
+    ) -> Result<(), Ignored> {
+        let submission = self.by_id.get_mut(&transaction).ok_or(Ignored::UnknownTransaction)?;
+        let answer = Answer::of(&outcome);
+        out.note(Note::Submitted { transaction, outcome });
+        submission.answer = answer.map(|answer| (answer, submission.replacing)).or(submission.answer);
+        if answer == Some(Answer::Taken) && !std::mem::replace(&mut submission.taken, true) {
+            out.send(To::All, &Message::Hint(Hint { transaction }));
+        }
+        Ok(())
+    }
+
+    /// Waits longer with the first attempt, because another member's node has taken the transaction. This signer still
+    /// submits it later, because the member may be wrong.
+    pub(crate) fn take_hint(&mut self, hint: Hint, setup: &Setup<impl Rules>) -> Result<(), Ignored> {
+        let submission = self.by_id.get_mut(&hint.transaction).ok_or(Ignored::UnknownTransaction)?;
+        // Only the first hint counts. Otherwise one member could keep all others from submitting.
+        if submission.attempts == 0 && !std::mem::replace(&mut submission.hinted, true) {
+            submission.next = submission.next.max(setup.retry_at(0));
+        }
+        Ok(())
+    }
+
+    /// Updates since when each waiting transaction pays less than the node asks for.
+    pub(crate) fn note_fee_rate(&mut self, asked: FeeRate, now: Millis) {
+        for (_, id) in &self.due {
+            let Some(submission) = self.by_id.get_mut(id) else { continue };
+            // Only a rate that is more than a tenth higher counts. Otherwise the fee would rise again and again in
+            // small steps. An idle network takes each transaction, even if it pays nothing for its storage mass.
+            let low = asked.is_busy() && asked.get() > submission.rate.saturating_add(submission.rate / 10);
+            submission.underpriced = low.then(|| submission.underpriced.unwrap_or(now));
+        }
+    }
+}

@@ -1,0 +1,87 @@
+//! Keeps the progress of the regular exchange, in which members tell each other what they have.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    mem::take,
+    ops::Bound,
+};
+
+use igra_group::MemberIndex;
+use igra_tx::{EventKey, TransactionId};
+
+use crate::{rules::Rules, setup::Setup, values::Millis};
+
+// Maximum number of events about which one regular exchange asks.
+const MAX_CONTRADICTIONS_ASKED: usize = 32;
+// Maximum number of unknown events that are remembered. With more, peers are asked about each new event.
+const MAX_MISSED: usize = 4_096;
+// Maximum number of messages pushed in answer to one digest. The next digest brings the rest.
+pub(crate) const MAX_PUSHED: usize = 200;
+
+#[readonly::make]
+#[derive(Default)]
+pub(crate) struct CatchUp {
+    /// When the next exchange is due.
+    pub next: Millis,
+    pub places: Places,
+    /// The last contradicted event about which others were asked.
+    contradicted: Option<EventKey>,
+    /// For each peer, how many events it brought since it was last asked for more, and the last of them.
+    pulled: BTreeMap<MemberIndex, (usize, Option<EventKey>)>,
+    /// Unknown events that approvals or proposals named since the last exchange.
+    missed: BTreeSet<EventKey>,
+}
+
+/// The places at which the digests of the last exchange ended.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Places {
+    /// The last event of the page, for all events and for the waiting ones.
+    pub page: Option<EventKey>,
+    pub waiting: Option<EventKey>,
+    /// The last unsettled transaction whose events were listed.
+    pub unsettled: Option<(u64, TransactionId)>,
+}
+
+impl CatchUp {
+    /// Whether an exchange begins now. While none is needed, the next one is put off.
+    pub(crate) fn begin(&mut self, is_needed: bool, setup: &Setup<impl Rules>) -> bool {
+        let is_due = self.next <= setup.now.monotonic;
+        if is_due || !is_needed {
+            self.next = setup.after(setup.timing.catch_up);
+        }
+        if is_due && is_needed {
+            self.missed.clear();
+        }
+        is_due && is_needed
+    }
+
+    pub(crate) fn go_on_from(&mut self, places: Places) {
+        self.places = places;
+    }
+
+    /// The contradicted events to ask about now. The next exchange continues after them.
+    pub(crate) fn next_contradicted(&mut self, all: &BTreeSet<EventKey>) -> Vec<EventKey> {
+        let after = self.contradicted.map_or(Bound::Unbounded, Bound::Excluded);
+        let next: Vec<EventKey> =
+            all.range((after, Bound::Unbounded)).take(MAX_CONTRADICTIONS_ASKED).copied().collect();
+        self.contradicted = next.last().copied().filter(|_| next.len() == MAX_CONTRADICTIONS_ASKED);
+        next
+    }
+
+    /// Counts an event that a peer brought. Once it has brought as many as it sends for one digest, this returns the
+    /// last of them.
+    pub(crate) fn count_pulled(&mut self, from: MemberIndex, event: EventKey) -> Option<EventKey> {
+        let pulled = self.pulled.entry(from).or_default();
+        *pulled = (pulled.0 + 1, Some(event).max(pulled.1));
+        (pulled.0 >= MAX_PUSHED).then(|| take(pulled).1)?
+    }
+
+    pub(crate) fn note_missed(&mut self, events: impl Iterator<Item = EventKey>) {
+        self.missed.extend(events.take(MAX_MISSED.saturating_sub(self.missed.len())));
+    }
+
+    /// Whether a message about this event may have come before the event was known.
+    pub(crate) fn missed_something(&mut self, event: &EventKey) -> bool {
+        self.missed.remove(event) || self.missed.len() >= MAX_MISSED
+    }
+}

@@ -1,0 +1,168 @@
+//! Keeps the volumes in step with the chain and the store.
+//!
+//! Memory holds all reserved payments, and the spent ones as far back as the policy's longest window reaches, of final
+//! ones only the sums. The store holds more of the spent ones, in the order of the chain, for a policy with a longer
+//! window.
+
+use std::collections::BTreeMap;
+
+use igra_tx::EventKey;
+
+use super::PolicyInForce;
+use crate::{
+    records::{Archive, Family, Row, VolumeEntry, VolumeState, paid_key, paid_place},
+    step::Out,
+    values::{FIRST_EVENT, SourceName, VerifiedEvent, VolumeScope},
+};
+
+/// About how many blocks a Kaspa chain makes in a second; see docs/protocol.md, Parameters.
+pub(crate) const DAA_PER_SECOND: u64 = 10;
+// The chain may make more blocks for a while. So memory reaches back this many times as far as the longest window.
+const LEEWAY: u64 = 2;
+// The store keeps spent payments for at least this many seconds, so that a policy with a longer window finds them.
+const KEPT_AT_LEAST: u64 = 7 * 86_400;
+
+impl PolicyInForce {
+    /// Counts a payment from its approval on.
+    pub(crate) fn reserve(&mut self, event: &VerifiedEvent) {
+        if self.volumes.get(&event.payment.event).is_none() {
+            self.volumes.insert(event.payment.event, VolumeEntry::of(event, VolumeState::Reserved), 0);
+        }
+    }
+
+    pub(crate) fn write_reservations(&self, events: &[EventKey], out: &mut Out) {
+        out.write_all(
+            events.iter().filter_map(|event| Some(Row::reservation(event, &self.volumes.reserved(event)?))),
+        );
+    }
+
+    /// Removes the reservation of an event that has no promise left. A spent payment still counts. Only a
+    /// reorganisation takes it back.
+    pub(crate) fn release(&mut self, event: &EventKey, out: &mut Out) {
+        if self.volumes.reserved(event).is_some() {
+            out.write(Row::release(event));
+            self.volumes.remove(event);
+        }
+    }
+
+    /// Counts a payment that a block of this DAA score accepted.
+    pub(crate) fn spend(
+        &mut self,
+        event: EventKey,
+        entry: VolumeEntry,
+        daa_score: u64,
+        archive: &mut Archive,
+        out: &mut Out,
+    ) {
+        self.release(&event, out);
+        out.write(archive.keep(Row::paid(daa_score, &event, &entry)));
+        self.volumes.insert(event, entry, daa_score);
+    }
+
+    /// Keeps only the sums of a payment, because it is final.
+    pub(crate) fn end(&mut self, event: &EventKey) {
+        self.volumes.end(event);
+    }
+
+    /// Turns payments back into reservations, because a reorganisation removed the transaction that was accepted at
+    /// this DAA score.
+    pub(crate) fn take_back_spent(
+        &mut self,
+        events: &[EventKey],
+        daa_score: u64,
+        archive: &mut Archive,
+        out: &mut Out,
+    ) {
+        for event in events {
+            let key = paid_key(daa_score, event);
+            let Some(spent) = archive.get::<VolumeEntry>(Family::Paid, &key) else { continue };
+            let entry = VolumeEntry { state: VolumeState::Reserved, ..spent };
+            out.write_all([archive.keep(Row::forget_paid(key)), Row::reservation(event, &entry)]);
+            self.volumes.insert(*event, entry, 0);
+        }
+    }
+
+    /// Adds the source to an accepted payment that was counted before its event was known here.
+    pub(crate) fn name_source(
+        &mut self,
+        event: &EventKey,
+        source: SourceName,
+        daa_score: u64,
+        archive: &mut Archive,
+        out: &mut Out,
+    ) {
+        if let Some(spent) = archive.get::<VolumeEntry>(Family::Paid, &paid_key(daa_score, event)) {
+            let entry = VolumeEntry { source, ..spent };
+            out.write(archive.keep(Row::paid(daa_score, event, &entry)));
+            self.volumes.insert(*event, entry, daa_score);
+        }
+    }
+
+    /// Restores the volumes from their rows. In an older store, spent payments are among the reserved ones.
+    pub(crate) fn restore_volumes(
+        &mut self,
+        rows: BTreeMap<EventKey, VolumeEntry>,
+        (tip, open): (u64, u64),
+        archive: &mut Archive,
+        out: &mut Out,
+    ) {
+        // No spent payment is in memory yet.
+        self.volumes.since = u64::MAX;
+        self.recall_spent(tip, open, archive);
+        for (event, entry) in rows {
+            let mut accepted = 0;
+            if entry.state != VolumeState::Reserved {
+                accepted = archive.tombstone(&event).map_or(0, |tombstone| tombstone.daa_score);
+                out.write_all([Row::release(&event), archive.keep(Row::paid(accepted, &event, &entry))]);
+            }
+            self.volumes.insert(event, entry, accepted);
+        }
+    }
+
+    /// Loads the spent payments that the policy's windows reach back to from the DAA score `tip`, and drops all others
+    /// from memory. Those below `open` are final.
+    pub(crate) fn recall_spent(&mut self, tip: u64, open: u64, archive: &Archive) {
+        let since = self.counted_since(tip);
+        let without = self.rules.volumes.iter().all(|rule| rule.scope != VolumeScope::Destination);
+        if since >= self.volumes.since && self.volumes.without_destinations == without {
+            return self.volumes.forget_before(since);
+        }
+        self.volumes.begin_again(since, without);
+        for (key, entry) in archive.all_after(Family::Paid, Some(paid_key(since, &FIRST_EVENT))) {
+            let (accepted, event) = paid_place(&key);
+            if self.volumes.reserved(&event).is_none() {
+                self.volumes.insert(event, entry, accepted);
+                if accepted < open {
+                    self.volumes.end(&event);
+                }
+            }
+        }
+    }
+
+    /// Drops the spent payments that no window counts any more from memory, and the oldest ones from the store. It
+    /// deletes at most `most` rows at a time.
+    pub(crate) fn forget_spent(&mut self, most: usize, tip: u64, archive: &mut Archive, out: &mut Out) {
+        let since = self.counted_since(tip);
+        self.volumes.forget_before(since);
+        let since = since.min(daa_score_before(tip, KEPT_AT_LEAST));
+        let rows = archive.after::<VolumeEntry>(
+            Family::Paid,
+            Some(&paid_key(self.volumes.stored_since, &FIRST_EVENT)),
+            most,
+        );
+        for (key, _) in rows.into_iter().take_while(|(key, _)| paid_place(key).0 < since) {
+            self.volumes.stored_since = paid_place(&key).0;
+            out.write(archive.keep(Row::forget_paid(key)));
+        }
+    }
+
+    /// The DAA score from which on accepted payments may count for a rule of the policy.
+    fn counted_since(&self, tip: u64) -> u64 {
+        let longest = self.rules.volumes.iter().map(|rule| rule.window.seconds()).max();
+        longest.map_or(u64::MAX, |seconds| daa_score_before(tip, seconds.saturating_mul(LEEWAY)))
+    }
+}
+
+fn daa_score_before(tip: u64, seconds: u64) -> u64 {
+    tip.saturating_sub(seconds.saturating_mul(DAA_PER_SECOND))
+}

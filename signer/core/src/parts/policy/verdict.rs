@@ -1,0 +1,116 @@
+//! Applies the rules of the policy to one payment: source, amount, destination, deadline and volumes.
+
+use igra_group::Sompi;
+use igra_tx::{ALL_MONEY, EventKey, SMALLEST_PAYMENT};
+
+use super::volumes::Volumes;
+use crate::{
+    records::VolumeEntry,
+    values::{Denial, DenialCode, Policy, UnixSeconds, Verdict, VerifiedEvent},
+};
+
+impl Policy {
+    /// The verdict on an event that was first seen at `seen`. If any rule denies the payment, the verdict is to deny.
+    /// Otherwise, if any rule holds it, the verdict is to hold.
+    ///
+    /// The deadline only counts until the first approval. The event's own entry in `volumes` does not count against it.
+    /// `beside` are the events that would be paid in the same transaction.
+    pub(crate) fn verdict(
+        &self,
+        event: &VerifiedEvent,
+        seen: UnixSeconds,
+        approved: bool,
+        volumes: &Volumes,
+        beside: &[(EventKey, VolumeEntry)],
+        now: UnixSeconds,
+    ) -> Verdict {
+        let standing = [
+            self.source(event),
+            self.amount(event),
+            self.destination(event),
+            self.in_time(event, seen, now).filter(|_| !approved),
+        ];
+        if let Some(denial) = standing.into_iter().flatten().next() {
+            return Verdict::Deny { denial };
+        }
+        self.volume(event, volumes, beside, now)
+    }
+
+    fn source(&self, event: &VerifiedEvent) -> Option<Denial> {
+        let listed = self.sources.contains_key(&event.source);
+        let names: Vec<&str> = self.sources.keys().map(|name| name.0.as_str()).collect();
+        (!listed)
+            .then(|| Denial::new(DenialCode::SourceUnknown, "sources", &event.source.0, names.join(", ")))
+    }
+
+    fn amount(&self, event: &VerifiedEvent) -> Option<Denial> {
+        let amount = event.payment.amount;
+        if amount == Sompi::ZERO {
+            return Some(Denial::new(DenialCode::AmountZero, "amount", amount, "more than 0 KAS"));
+        }
+        if !(SMALLEST_PAYMENT..=ALL_MONEY).contains(&amount) {
+            let allowed = format!("from {SMALLEST_PAYMENT} to {ALL_MONEY}");
+            return Some(Denial::new(DenialCode::AmountUnpayable, "network", amount, allowed));
+        }
+        if amount < self.amount_min {
+            return Some(Denial::new(DenialCode::AmountBelowMin, "amount.min", amount, self.amount_min));
+        }
+        let max = self.amount_max.filter(|max| amount > *max)?;
+        Some(Denial::new(DenialCode::AmountAboveMax, "amount.max", amount, max))
+    }
+
+    fn destination(&self, event: &VerifiedEvent) -> Option<Denial> {
+        let recipient = &event.payment.recipient;
+        let shown = || hex::encode(&recipient.bytes);
+        if self.deny.contains(recipient) {
+            return Some(Denial::new(
+                DenialCode::DestinationDenied,
+                "destinations.deny",
+                shown(),
+                "no address of that list",
+            ));
+        }
+        let allowed = self.anyone || self.allow.contains(recipient);
+        let list = || format!("{} listed", self.allow.len());
+        (!allowed)
+            .then(|| Denial::new(DenialCode::DestinationNotAllowed, "destinations.allow", shown(), list()))
+    }
+
+    fn in_time(&self, event: &VerifiedEvent, seen: UnixSeconds, now: UnixSeconds) -> Option<Denial> {
+        let deadline = self.deadline(event, seen)?;
+        let passed = now > deadline;
+        passed.then(|| Denial::deadline_passed(now, deadline))
+    }
+
+    fn volume(
+        &self,
+        event: &VerifiedEvent,
+        volumes: &Volumes,
+        beside: &[(EventKey, VolumeEntry)],
+        now: UnixSeconds,
+    ) -> Verdict {
+        let mut hold = None;
+        for rule in self.volumes.iter().filter(|rule| rule.concerns(event)) {
+            let used = volumes.used(rule, event, beside, now);
+            let total = used.checked_add(event.payment.amount);
+            if total.is_some_and(|total| total <= rule.limit) {
+                continue;
+            }
+            let denial = Denial::new(
+                DenialCode::VolumeExceeded,
+                &rule.to_string(),
+                total.unwrap_or(Sompi(u64::MAX)),
+                rule.limit,
+            );
+            // The payment alone is above the limit, so waiting does not help.
+            if event.payment.amount > rule.limit {
+                return Verdict::Deny { denial };
+            }
+            hold.get_or_insert(Verdict::Hold { denial, until: None });
+        }
+        hold.unwrap_or(Verdict::Allow)
+    }
+}
+
+#[cfg(test)]
+mod tests;

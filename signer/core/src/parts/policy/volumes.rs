@@ -1,0 +1,295 @@
+//! Adds up paid and promised amounts, for the policy's volume rules.
+//!
+//! A payment is reserved from its first approval on, and then counts in every window. Once the chain accepts it, it is
+//! spent, and counts in the windows that reach back to that moment. It is released when every approval for its event is
+//! dead.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
+
+use igra_group::Sompi;
+use igra_tx::{EventKey, Script};
+
+use super::sums::{Sums, Totals, quarter_of};
+use crate::{
+    records::{VolumeEntry, VolumeState},
+    values::{SourceName, UnixSeconds, VerifiedEvent, Volume, VolumeScope, VolumeWindow},
+};
+
+const SECONDS_PER_DAY: u64 = 86_400;
+// The most memory of one payment, and of one destination with its sums, in bytes.
+const PART: usize = 320;
+const DESTINATION: usize = 768;
+
+/// All payments that a rule may count. Their sums are kept up to date, so that a verdict is fast. Of final payments there
+/// are only sums, because nothing takes them back.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Volumes {
+    /// The payments that are not final.
+    parts: BTreeMap<EventKey, Part>,
+    open: Totals,
+    /// Those of them that are spent, in the order of the DAA score at which they were accepted.
+    spent: BTreeSet<(u64, EventKey)>,
+    ended: Totals,
+    /// The quarters of an hour with final payments, each with the highest DAA score at which one of them was accepted.
+    quarters: BTreeMap<u64, u64>,
+    /// No rule counts by destination. There may be as many destinations as payments, so their sums are left out then.
+    pub(super) without_destinations: bool,
+    /// Payments that were accepted before this DAA score are not in memory.
+    pub(super) since: u64,
+    /// Up to this DAA score, spent payments were deleted from the store since the start.
+    pub(super) stored_since: u64,
+}
+
+/// A [`VolumeEntry`] in memory. Payments share their source and their recipient, to save memory.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Part {
+    amount: Sompi,
+    source: Arc<SourceName>,
+    recipient: Arc<Script>,
+    state: VolumeState,
+    /// The DAA score at which it was accepted, if it is spent.
+    accepted: u64,
+}
+
+impl Volumes {
+    pub(crate) fn recipients(&self) -> BTreeSet<&Script> {
+        let all = self.open.by_recipient.keys().chain(self.ended.by_recipient.keys());
+        all.map(AsRef::as_ref).collect()
+    }
+
+    /// When payments of at least this amount have left the window.
+    pub(crate) fn has_left(
+        &self,
+        rule: &Volume,
+        event: &VerifiedEvent,
+        amount: Sompi,
+        now: UnixSeconds,
+    ) -> Option<UnixSeconds> {
+        let start = rule.window.start(now);
+        let mut leaving: BTreeMap<UnixSeconds, u128> = BTreeMap::new();
+        for sums in self.counted(&rule.scope, &event.payment.recipient) {
+            for (at, sum) in sums.by_second.range(start..) {
+                *leaving.entry(rule.window.leaves(*at)).or_default() += sum;
+            }
+        }
+        let mut left = 0;
+        let enough = leaving.into_iter().find(|(_, sum)| {
+            left += sum;
+            left >= u128::from(amount.0)
+        });
+        enough.map(|(at, _)| at)
+    }
+
+    pub(crate) fn get(&self, event: &EventKey) -> Option<VolumeEntry> {
+        self.parts.get(event).map(Part::entry)
+    }
+
+    #[cfg(test)]
+    pub(crate) fn events(&self) -> Vec<EventKey> {
+        self.parts.keys().copied().collect()
+    }
+
+    pub(crate) fn reserved(&self, event: &EventKey) -> Option<VolumeEntry> {
+        self.get(event).filter(|entry| entry.state == VolumeState::Reserved)
+    }
+
+    /// `accepted` is the DAA score at which a spent payment was accepted.
+    pub(crate) fn insert(&mut self, event: EventKey, entry: VolumeEntry, accepted: u64) {
+        self.remove(&event);
+        let (amount, state) = (entry.amount, entry.state);
+        if matches!(state, VolumeState::Spent { .. }) {
+            if accepted < self.since {
+                return;
+            }
+            self.spent.insert((accepted, event));
+        }
+        let (source, recipient) = self.open.add(entry, !self.without_destinations);
+        self.parts.insert(event, Part { amount, source, recipient, state, accepted });
+    }
+
+    pub(crate) fn remove(&mut self, event: &EventKey) {
+        drop(self.take(event));
+    }
+
+    fn take(&mut self, event: &EventKey) -> Option<Part> {
+        let part = self.parts.remove(event)?;
+        self.spent.remove(&(part.accepted, *event));
+        self.open.take(part.amount, part.state, &part.source, &part.recipient);
+        Some(part)
+    }
+
+    /// Keeps only the sums of a payment, because it is final.
+    pub(crate) fn end(&mut self, event: &EventKey) {
+        let Some(VolumeState::Spent { at }) = self.parts.get(event).map(|part| part.state) else { return };
+        let Some(part) = self.take(event) else { return };
+        self.ended.add(part.entry(), !self.without_destinations);
+        let last = self.quarters.entry(quarter_of(at.0)).or_default();
+        *last = part.accepted.max(*last);
+    }
+
+    /// How much of a rule other events use now, if those in `beside` are paid in the same transaction.
+    pub(crate) fn used(
+        &self,
+        rule: &Volume,
+        event: &VerifiedEvent,
+        beside: &[(EventKey, VolumeEntry)],
+        now: UnixSeconds,
+    ) -> Sompi {
+        let key = &event.payment.event;
+        let counts = |entry: &VolumeEntry| rule.adds(entry, event) && rule.window.reaches(entry.state, now);
+        let start = rule.window.start(now);
+        let all: u128 =
+            self.counted(&rule.scope, &event.payment.recipient).map(|sums| sums.since(start)).sum();
+        let own = self.get(key).filter(counts).map_or(0, |entry| u128::from(entry.amount.0));
+        let more = beside.iter().filter(|(other, _)| other != key && !self.parts.contains_key(other));
+        let more = more.map(|(_, entry)| entry).filter(|entry| counts(entry));
+        let more: u128 = more.map(|entry| u128::from(entry.amount.0)).sum();
+        Sompi(u64::try_from(all - own + more).unwrap_or(u64::MAX))
+    }
+
+    /// The sums that a rule of this scope adds up for a payment to this recipient.
+    pub(crate) fn counted(&self, scope: &VolumeScope, recipient: &Script) -> impl Iterator<Item = &Sums> {
+        self.open.counted(scope, recipient).chain(self.ended.counted(scope, recipient))
+    }
+
+    /// Removes payments that were accepted before this DAA score. Reserved payments stay.
+    pub(crate) fn forget_before(&mut self, since: u64) {
+        self.since = self.since.max(since);
+        while let Some((_, event)) = self.spent.first().copied().filter(|(accepted, _)| *accepted < since) {
+            self.remove(&event);
+        }
+        while let Some((quarter, _)) = self.quarters.first_key_value().filter(|(_, last)| **last < since) {
+            self.ended.forget(*quarter);
+            self.quarters.pop_first();
+        }
+    }
+
+    /// Begins anew with the reserved payments. The spent ones have to be read again.
+    pub(crate) fn begin_again(&mut self, since: u64, without_destinations: bool) {
+        let (parts, stored_since) = (std::mem::take(&mut self.parts), self.stored_since);
+        *self = Self { since, stored_since, without_destinations, ..Self::default() };
+        for (event, part) in parts.into_iter().filter(|(_, part)| part.state == VolumeState::Reserved) {
+            self.insert(event, part.entry(), 0);
+        }
+    }
+
+    /// How much memory the payments that are not final take at most, in bytes.
+    pub(crate) fn memory(&self) -> usize {
+        self.parts.len() * PART + self.open.by_recipient.len() * DESTINATION
+    }
+}
+
+impl Part {
+    fn entry(&self) -> VolumeEntry {
+        let (source, recipient) = (self.source.as_ref().clone(), self.recipient.as_ref().clone());
+        VolumeEntry { amount: self.amount, source, recipient, state: self.state }
+    }
+}
+
+impl Volume {
+    fn adds(&self, entry: &VolumeEntry, event: &VerifiedEvent) -> bool {
+        match &self.scope {
+            VolumeScope::Group => true,
+            VolumeScope::Source(name) => entry.source == *name || !entry.has_source(),
+            VolumeScope::Destination => entry.recipient == event.payment.recipient,
+        }
+    }
+}
+
+impl VolumeWindow {
+    /// The longest time that it looks back.
+    pub(crate) fn seconds(self) -> u64 {
+        match self {
+            Self::Rolling { seconds } => seconds,
+            Self::UtcDay => SECONDS_PER_DAY,
+        }
+    }
+
+    /// The first second that it reaches back to.
+    pub(crate) fn start(self, now: UnixSeconds) -> u64 {
+        match self {
+            Self::Rolling { seconds } => now.0.saturating_add(1).saturating_sub(seconds),
+            Self::UtcDay => now.0 / SECONDS_PER_DAY * SECONDS_PER_DAY,
+        }
+    }
+
+    /// When a payment that was accepted in this second stops counting.
+    pub(crate) fn leaves(self, at: u64) -> UnixSeconds {
+        UnixSeconds(match self {
+            Self::Rolling { seconds } => at.saturating_add(seconds),
+            Self::UtcDay => (at / SECONDS_PER_DAY + 1).saturating_mul(SECONDS_PER_DAY),
+        })
+    }
+
+    /// Whether a payment counts in the window. One that was spent "later than now" counts, because a clock that was set
+    /// back must not free anything.
+    fn reaches(self, state: VolumeState, now: UnixSeconds) -> bool {
+        match (state, self) {
+            (VolumeState::Reserved, Self::Rolling { .. } | Self::UtcDay) => true,
+            (VolumeState::Spent { at }, Self::Rolling { seconds }) => at.0.saturating_add(seconds) > now.0,
+            (VolumeState::Spent { at }, Self::UtcDay) => at.0 / SECONDS_PER_DAY >= now.0 / SECONDS_PER_DAY,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tests::kit::{event_of, recipient};
+    use proptest::prelude::*;
+
+    fn entries() -> impl Strategy<Value = Vec<(u64, u64, u8, Option<u64>)>> {
+        let at = prop::option::of(0u64..10_000);
+        prop::collection::vec((0u64..8, 0u64..1_000, 0u8..3, at), 0..30)
+    }
+
+    /// The sum as it is defined, one entry after another.
+    fn one_by_one(volumes: &Volumes, rule: &Volume, event: &VerifiedEvent, now: UnixSeconds) -> u64 {
+        let others = volumes.parts.iter().filter(|(key, _)| **key != event.payment.event);
+        let entries = others.map(|(_, part)| part.entry());
+        let counted =
+            entries.filter(|entry| rule.adds(entry, event) && rule.window.reaches(entry.state, now));
+        counted.map(|entry| entry.amount.0).sum()
+    }
+
+    proptest! {
+        #[test]
+        fn the_sums_are_those_of_the_entries(
+            changes in entries(), removed in prop::collection::vec(0u64..8, 0..4), now in 0u64..12_000, seconds in 1u64..9_000,
+        ) {
+            let mut volumes = Volumes::default();
+            for (id, amount, to, at) in changes {
+                let state = at.map_or(VolumeState::Reserved, |at| VolumeState::Spent { at: UnixSeconds(at) });
+                let mut paid = event_of(id, amount);
+                paid.payment.recipient = recipient(to);
+                volumes.insert(paid.payment.event, VolumeEntry::of(&paid, state), amount);
+            }
+            removed.iter().for_each(|id| volumes.remove(&event_of(*id, 1).payment.event));
+            let (event, now) = (event_of(3, 1), UnixSeconds(now));
+            for window in [VolumeWindow::Rolling { seconds }, VolumeWindow::UtcDay] {
+                for scope in [VolumeScope::Group, VolumeScope::Source(event.source.clone()), VolumeScope::Destination] {
+                    let rule = Volume { window, limit: Sompi(1), scope };
+                    let used = volumes.used(&rule, &event, &[], now);
+                    prop_assert_eq!(used.0, one_by_one(&volumes, &rule, &event, now));
+                }
+            }
+            let other = event_of(99, 1);
+            let rules = [VolumeScope::Group, VolumeScope::Source(other.source.clone()), VolumeScope::Destination]
+                .map(|scope| Volume { window: VolumeWindow::Rolling { seconds }, limit: Sompi(1), scope });
+            let used = |volumes: &Volumes| rules.clone().map(|rule| volumes.used(&rule, &other, &[], now));
+            let before = used(&volumes);
+            let mut ended = volumes.clone();
+            ended.events().iter().for_each(|event| ended.end(event));
+            prop_assert!(ended.spent.is_empty());
+            prop_assert_eq!(used(&ended), before, "once they are final");
+            ended.forget_before(u64::MAX);
+            prop_assert_eq!(ended.ended, Totals::default());
+            let all = volumes.events();
+            all.iter().for_each(|event| volumes.remove(event));
+            prop_assert_eq!(volumes, Volumes::default());
+        }
+    }
+}

@@ -1,0 +1,221 @@
+//! Keeps the transactions that approved proposals build on and that were not final when the proposals were approved.
+//!
+//! A reorganisation can remove such a parent from the chain. The proposals above it can then only become final if the
+//! parent comes back, so this signer submits it again. If another transaction spends one of the parent's coins for
+//! good, the proposals are dead. Both cases need the parent after the chain has forgotten it. So it is stored on disk
+//! with the approval, until it is final or no live proposal builds on it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use igra_tx::{Outpoint, Proposal, TransactionId};
+
+use crate::{
+    records::{Archive, Family, ParentRecord, Row, parent_key},
+    rules::Rules,
+    setup::Setup,
+    step::Out,
+    values::{FIRST_TRANSACTION, LAST_TRANSACTION, Millis, outputs_of},
+};
+
+/// A transaction that a known proposal builds on.
+#[derive(Clone, Debug)]
+pub(crate) struct Parent {
+    pub record: ParentRecord,
+    /// It is on disk, because a proposal that this signer approved builds on it.
+    pub recorded: bool,
+    /// The group made it, so it spends only coins of the group.
+    pub by_group: bool,
+    /// When to submit it again, if no block holds it now.
+    pub next: Option<Millis>,
+    pub attempts: u32,
+}
+
+/// All parents that are kept.
+#[readonly::make]
+#[derive(Clone, Debug, Default)]
+pub(crate) struct ParentTransactions {
+    pub by_id: BTreeMap<TransactionId, Parent>,
+    /// The coins that they spend.
+    by_outpoint: BTreeSet<(Outpoint, TransactionId)>,
+    /// Parents that no block holds now, by the time of their next submission.
+    dropped: BTreeSet<(Millis, TransactionId)>,
+    /// How often the set of those that the group did not make has changed.
+    pub changes: u64,
+}
+
+/// The parents of a proposal, their parents, and so on: all transactions that it builds on and that were not final when
+/// it was approved. Each has the outpoints that it spends.
+pub type Parents = BTreeMap<TransactionId, Vec<Outpoint>>;
+
+impl ParentTransactions {
+    /// Parents as they were recorded. `own` are transactions of the group.
+    pub(crate) fn restore(
+        records: BTreeMap<TransactionId, ParentRecord>,
+        own: &BTreeSet<TransactionId>,
+    ) -> Self {
+        let mut kept = Self::default();
+        for (id, record) in records {
+            kept.insert(id, record, true, own.contains(&id));
+        }
+        kept
+    }
+
+    pub(crate) fn contains(&self, id: &TransactionId) -> bool {
+        self.by_id.contains_key(id)
+    }
+
+    pub(crate) fn spends(&self, id: &TransactionId) -> Option<&[Outpoint]> {
+        self.by_id.get(id).map(|parent| parent.record.spends.as_slice())
+    }
+
+    pub(crate) fn ids(&self) -> impl Iterator<Item = TransactionId> + '_ {
+        self.by_id.keys().copied()
+    }
+
+    /// If the record is on disk, the whole transaction stays only there.
+    fn insert(&mut self, id: TransactionId, mut record: ParentRecord, recorded: bool, by_group: bool) {
+        self.changes += u64::from(!by_group);
+        if recorded {
+            record.body = Vec::new();
+        }
+        self.by_outpoint.extend(record.spends.iter().map(|outpoint| (*outpoint, id)));
+        self.by_id.insert(id, Parent { record, recorded, by_group, next: None, attempts: 0 });
+    }
+
+    fn remove(&mut self, id: &TransactionId) -> Option<Parent> {
+        self.note_back(id);
+        let parent = self.by_id.remove(id)?;
+        self.changes += u64::from(!parent.by_group);
+        for outpoint in &parent.record.spends {
+            self.by_outpoint.remove(&(*outpoint, *id));
+        }
+        Some(parent)
+    }
+
+    /// Notes that a block holds the transaction.
+    pub(crate) fn note_back(&mut self, id: &TransactionId) {
+        let next = self.by_id.get_mut(id).and_then(|parent| parent.next.take());
+        if let Some(next) = next {
+            self.dropped.remove(&(next, *id));
+        }
+    }
+
+    /// Notes that no block holds the transaction any more, and when to submit it again.
+    pub(crate) fn note_dropped(&mut self, id: TransactionId, next: Millis) {
+        self.note_back(&id);
+        if let Some(parent) = self.by_id.get_mut(&id) {
+            (parent.attempts, parent.next) = (0, Some(next));
+            self.dropped.insert((next, id));
+        }
+    }
+
+    pub(crate) fn deadline(&self) -> Option<Millis> {
+        self.dropped.first().map(|(next, _)| *next)
+    }
+
+    /// All kept transactions that a proposal builds on, directly or through others.
+    pub(crate) fn above(&self, proposal: &Proposal) -> Parents {
+        let mut found = Parents::new();
+        let mut open: Vec<TransactionId> = creators(proposal.outpoints().iter());
+        while let Some(id) = open.pop() {
+            let Some(parent) = self.by_id.get(&id).filter(|_| !found.contains_key(&id)) else { continue };
+            open.extend(creators(parent.record.spends.iter()));
+            found.insert(id, parent.record.spends.clone());
+        }
+        found
+    }
+
+    pub(crate) fn spending(&self, outpoint: &Outpoint) -> impl Iterator<Item = TransactionId> + '_ {
+        self.by_outpoint
+            .range((*outpoint, FIRST_TRANSACTION)..=(*outpoint, LAST_TRANSACTION))
+            .map(|(_, id)| *id)
+    }
+
+    fn children(&self, id: &TransactionId) -> impl Iterator<Item = TransactionId> + '_ {
+        let outputs = outputs_of(id);
+        self.by_outpoint
+            .range((*outputs.start(), FIRST_TRANSACTION)..=(*outputs.end(), LAST_TRANSACTION))
+            .map(|(_, id)| *id)
+    }
+
+    /// These transactions, and all kept ones that build on them.
+    pub(crate) fn with_descendants(
+        &self,
+        ids: impl IntoIterator<Item = TransactionId>,
+    ) -> BTreeSet<TransactionId> {
+        let mut open: Vec<TransactionId> = ids.into_iter().collect();
+        let mut found = BTreeSet::new();
+        while let Some(id) = open.pop() {
+            if found.insert(id) {
+                open.extend(self.children(&id));
+            }
+        }
+        found
+    }
+
+    /// Keeps a transaction. It goes on disk if a proposal that this signer approved builds on it.
+    pub(crate) fn keep(
+        &mut self,
+        id: TransactionId,
+        record: ParentRecord,
+        is_needed: bool,
+        by_group: bool,
+        archive: &mut Archive,
+        out: &mut Out,
+    ) {
+        if is_needed {
+            out.write_all(archive.keep_live(Row::parent(&id, &record)));
+        }
+        self.remove(&id);
+        self.insert(id, record, is_needed, by_group);
+    }
+
+    pub(crate) fn forget(&mut self, id: &TransactionId, out: &mut Out) {
+        if self.remove(id).is_some_and(|parent| parent.recorded) {
+            let row = Row::forget_parent(id);
+            out.write_all([Row::not_live(row.family, &row.key), row]);
+        }
+    }
+
+    /// Forgets the parents that are not needed any more because a transaction is final: that transaction itself, and
+    /// all that the chain can never accept now.
+    pub(crate) fn forget_after_final(
+        &mut self,
+        transaction: &TransactionId,
+        spends: &[Outpoint],
+        out: &mut Out,
+    ) {
+        let lost = spends.iter().flat_map(|outpoint| self.spending(outpoint)).filter(|id| id != transaction);
+        for id in self.with_descendants(lost).iter().chain([transaction]) {
+            self.forget(id, out);
+        }
+    }
+
+    /// The parents that no block holds and that are to be submitted now.
+    pub(crate) fn due(&self, now: Millis) -> Vec<TransactionId> {
+        self.dropped.iter().take_while(|(next, _)| *next <= now).map(|(_, id)| *id).collect()
+    }
+
+    /// Counts an attempt to submit a parent. Returns the whole transaction, or nothing if this signer lacks it.
+    pub(crate) fn attempt(
+        &mut self,
+        id: TransactionId,
+        setup: &Setup<impl Rules>,
+        archive: &Archive,
+    ) -> Option<Vec<u8>> {
+        let attempts = self.by_id.get(&id)?.attempts;
+        self.note_dropped(id, setup.retry_at(attempts));
+        let parent = self.by_id.get_mut(&id)?;
+        parent.attempts = attempts.saturating_add(1);
+        let record = if parent.recorded {
+            archive.get(Family::Proposal, &parent_key(&id))?
+        } else {
+            parent.record.clone()
+        };
+        Some(record.body).filter(|body| !body.is_empty())
+    }
+}
+
+pub(crate) fn creators<'a>(outpoints: impl Iterator<Item = &'a Outpoint>) -> Vec<TransactionId> {
+    outpoints.map(|outpoint| outpoint.transaction).collect()
+}

@@ -1,0 +1,129 @@
+//! Keeps the answers of members to proposals: approvals, partials and refusals.
+
+use std::collections::BTreeMap;
+
+use igra_group::{Group, MemberIndex};
+use igra_tx::{Coin, EventKey, Outpoint, Partial, ProposalId, verify_partial};
+
+use super::{Promise, Proposals};
+use crate::{
+    messages::{Approve, Refuse},
+    rules::Rules,
+    setup::Setup,
+    step::Ignored,
+    values::{Millis, RefusalCode},
+};
+
+// So many characters of the cause of a refusal are kept.
+const MAX_DETAIL: usize = 100;
+
+impl Proposals {
+    /// Adds the approval of another member. It counts only if [`Self::check_approval`] passes.
+    pub(crate) fn add_approval(
+        &mut self,
+        from: MemberIndex,
+        approve: &Approve,
+        envelope: Vec<u8>,
+    ) -> Result<(), Ignored> {
+        let (id, events, signatures) = (approve.proposal, approve.events.clone(), approve.signatures.clone());
+        let heard = self.by_id.entry(id).or_default();
+        if heard.approvals.contains_key(&from) {
+            return Err(Ignored::Duplicate);
+        }
+        heard.approvals.insert(from, Promise { envelope, events, signatures });
+        self.change_rounds(&approve.events, |round| _ = round.known.insert(id));
+        Ok(())
+    }
+
+    /// Checks an approval against the body of its proposal, once that is here. It must name the same events. It must
+    /// carry a valid partial if q = m, and none otherwise.
+    pub(crate) fn check_approval(
+        &mut self,
+        id: ProposalId,
+        member: MemberIndex,
+        setup: &Setup<impl Rules>,
+    ) -> Result<(), Ignored> {
+        let heard = self.by_id.get_mut(&id).ok_or(Ignored::UnknownProposal)?;
+        let Some(body) = &heard.body else { return Ok(()) };
+        let promise = heard.approvals.get_mut(&member).ok_or(Ignored::UnknownProposal)?;
+        if promise.events != body.events {
+            return Err(Ignored::Mismatch);
+        }
+        match (setup.signs_at_once(), promise.signatures.take()) {
+            (true, Some(signatures)) => {
+                self.add_partial(Partial { proposal: id, member, signatures }, None, &setup.group)
+            }
+            // The partial was checked before.
+            (true, None) if heard.partials.contains_key(&member) => Ok(()),
+            (true, None) | (false, Some(_)) => Err(Ignored::Mismatch),
+            (false, None) => Ok(()),
+        }
+    }
+
+    /// Drops an approval that does not match its proposal, and its traces at the events that it named.
+    pub(crate) fn drop_approval(&mut self, id: ProposalId, member: MemberIndex) {
+        let Some(heard) = self.by_id.get_mut(&id) else { return };
+        let Some(promise) = heard.approvals.remove(&member) else { return };
+        for event in promise.events.iter().filter(|event| !heard.events().contains(event)) {
+            self.rounds.get_mut(event).map(|round| round.known.remove(&id));
+        }
+    }
+
+    /// Verifies and keeps the partial of another member, with its message if it came in one of its own.
+    pub(crate) fn add_partial(
+        &mut self,
+        partial: Partial,
+        envelope: Option<Vec<u8>>,
+        group: &Group,
+    ) -> Result<(), Ignored> {
+        let heard = self.by_id.get_mut(&partial.proposal).ok_or(Ignored::UnknownProposal)?;
+        let body = heard.body.as_ref().ok_or(Ignored::UnknownProposal)?;
+        if heard.partials.contains_key(&partial.member) {
+            return Err(Ignored::Duplicate);
+        }
+        verify_partial(group, body, &partial).map_err(|_| Ignored::BadPartial)?;
+        heard.partial_envelopes.extend(envelope.map(|envelope| (partial.member, envelope)));
+        heard.partials.insert(partial.member, partial);
+        Ok(())
+    }
+
+    /// Whether the body is missing and nobody was asked for it yet. The caller then asks.
+    pub(crate) fn ask_for_body(&mut self, id: &ProposalId) -> bool {
+        let missing = self.by_id.get_mut(id).filter(|heard| heard.body.is_none());
+        missing.is_some_and(|heard| !std::mem::replace(&mut heard.is_asked_for, true))
+    }
+
+    /// Notes a refusal of this signer. Returns whether it has not sent the same one before.
+    pub(crate) fn refuse_once(&mut self, events: &[EventKey], said: (u64, ProposalId, RefusalCode)) -> bool {
+        let mut is_new = true;
+        self.change_rounds(events, |round| is_new = is_new && round.refused.replace(said) != Some(said));
+        is_new
+    }
+
+    /// Remembers the refusal of a member, so that later proposals can avoid its cause. Returns the events that it is
+    /// about.
+    pub(crate) fn add_refusal(&mut self, from: MemberIndex, refuse: &Refuse, now: Millis) -> Vec<EventKey> {
+        let Some(heard) = self.by_id.get_mut(&refuse.proposal) else { return Vec::new() };
+        heard.refusals.insert(from, refuse.view);
+        let Some(body) = &heard.body else { return Vec::new() };
+        for outpoint in body.outpoints().into_iter().filter(|outpoint| refuse.outpoints.contains(outpoint)) {
+            self.refused_coins.entry(outpoint).or_default().insert(from, now);
+        }
+        // People read this text of a peer in terminals and pages.
+        let is_plain = |letter: &char| letter.is_ascii_graphic() || *letter == ' ';
+        let detail: String = refuse.detail.chars().filter(is_plain).take(MAX_DETAIL).collect();
+        let is_named = |event: &EventKey| refuse.events.is_empty() || refuse.events.contains(event);
+        let events: Vec<EventKey> = body.events.iter().copied().filter(is_named).collect();
+        for event in &events {
+            let Some(round) = self.rounds.get_mut(event) else { continue };
+            round.refusals.insert(from, (refuse.code, detail.clone()));
+            round.refused_by_name.extend((!refuse.events.is_empty()).then_some((from, refuse.view)));
+        }
+        events
+    }
+
+    /// Forgets the refusals of coins that are gone.
+    pub(crate) fn keep_refusals_of(&mut self, coins: &BTreeMap<Outpoint, Coin>) {
+        self.refused_coins.retain(|outpoint, _| coins.contains_key(outpoint));
+    }
+}

@@ -1,0 +1,189 @@
+//! The proposals that this signer knows, and the answers of other members. Nothing here is durable.
+
+pub(crate) mod answers;
+pub(crate) mod round;
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::RangeInclusive,
+};
+
+use igra_group::MemberIndex;
+use igra_tx::{EventKey, Outpoint, Partial, Proposal, ProposalId, Signature, TransactionId};
+
+use self::round::{INTERNAL, Round};
+use crate::{messages::Propose, step::Ignored, values::Millis};
+
+// Proposals that are kept until the verifier has answered for their event.
+const MAX_UNVERIFIED: usize = 256;
+
+/// All proposals that this signer knows for open events, and those that name no event.
+#[readonly::make]
+#[derive(Clone, Default)]
+pub(crate) struct Proposals {
+    pub by_id: BTreeMap<ProposalId, HeardProposal>,
+    pub by_coin: BTreeMap<Outpoint, BTreeSet<ProposalId>>,
+    /// Taken from the bodies only. If a peer says that a proposal names an event, that does not count.
+    pub by_event: BTreeMap<EventKey, BTreeSet<ProposalId>>,
+    /// Each event with a session has one.
+    pub rounds: BTreeMap<EventKey, Round>,
+    pub internal: Round,
+    pub refused_coins: BTreeMap<Outpoint, BTreeMap<MemberIndex, Millis>>,
+    /// Proposals of the present view whose events are not known here yet.
+    unverified: BTreeMap<EventKey, (MemberIndex, Propose)>,
+}
+
+/// Everything that this signer has heard about one proposal.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct HeardProposal {
+    pub body: Option<Proposal>,
+    /// The id of the transaction that the body makes, signed or not.
+    pub transaction: Option<TransactionId>,
+    /// The last view in which it was proposed, if this signer saw it.
+    pub view: Option<u64>,
+    /// Approvals of others, verified.
+    pub approvals: BTreeMap<MemberIndex, Promise>,
+    /// Partials of others, verified.
+    pub partials: BTreeMap<MemberIndex, Partial>,
+    /// The signed messages with these partials, if they came separately from the approval.
+    pub partial_envelopes: BTreeMap<MemberIndex, Vec<u8>>,
+    /// Its transaction, once m partials were combined.
+    pub assembled: Option<TransactionId>,
+    /// Members that refused it, and in which view.
+    pub refusals: BTreeMap<MemberIndex, u64>,
+    /// Whether a peer was asked for the body.
+    is_asked_for: bool,
+}
+
+/// The approval of another member.
+#[derive(Clone, Debug)]
+pub(crate) struct Promise {
+    pub envelope: Vec<u8>,
+    pub events: Vec<EventKey>,
+    /// The partial that came with it, until the body is here to check it.
+    signatures: Option<Vec<Signature>>,
+}
+
+impl HeardProposal {
+    /// The events of its body. None if the body is not here.
+    pub(crate) fn events(&self) -> &[EventKey] {
+        self.body.as_ref().map_or(&[], |body| &body.events)
+    }
+}
+
+impl Proposals {
+    /// Begins the round of an event, with the proposals that came before it.
+    pub(crate) fn open_round(&mut self, event: EventKey) {
+        let known = self.by_event.get(&event).cloned().unwrap_or_default();
+        self.rounds.insert(event, Round { known, ..Round::default() });
+    }
+
+    /// Ends the round of an event, and returns its proposals.
+    pub(crate) fn close_round(&mut self, event: &EventKey) -> Option<BTreeSet<ProposalId>> {
+        self.rounds.remove(event).map(|round| round.known)
+    }
+
+    /// The round that a key of a digest stands for.
+    pub(crate) fn round(&self, key: &EventKey) -> Option<&Round> {
+        if *key == INTERNAL { Some(&self.internal) } else { self.rounds.get(key) }
+    }
+
+    /// The rounds that a proposal with these events belongs to.
+    pub(crate) fn rounds_of(&self, events: &[EventKey]) -> impl Iterator<Item = &Round> {
+        events
+            .iter()
+            .filter_map(|event| self.rounds.get(event))
+            .chain(events.is_empty().then_some(&self.internal))
+    }
+
+    fn change_rounds(&mut self, events: &[EventKey], mut change: impl FnMut(&mut Round)) {
+        if events.is_empty() {
+            change(&mut self.internal);
+        }
+        for event in events {
+            self.rounds.get_mut(event).map(&mut change);
+        }
+    }
+
+    pub(crate) fn set_proposed(&mut self, events: &[EventKey], view: u64, id: ProposalId) {
+        self.change_rounds(events, |round| round.proposed = Some((view, id)));
+    }
+
+    /// Keeps a proposal for a later view that too few members report so far. `near` are the views that may come soon.
+    pub(crate) fn keep_early(
+        &mut self,
+        events: &[EventKey],
+        view: u64,
+        id: ProposalId,
+        near: RangeInclusive<u64>,
+    ) -> Result<(), Ignored> {
+        // A proposal for a distant view must not replace one for a nearer view.
+        let is_nearer = |(early, _): (u64, ProposalId)| near.contains(&early) && early < view;
+        if !near.contains(&view) || self.rounds_of(events).filter_map(|round| round.early).any(is_nearer) {
+            return Err(Ignored::TooMany);
+        }
+        self.change_rounds(events, |round| round.early = Some((view, id)));
+        Ok(())
+    }
+
+    pub(crate) fn set_view(&mut self, id: ProposalId, view: u64) {
+        self.by_id.entry(id).or_default().view = Some(view);
+    }
+
+    pub(crate) fn set_assembled(&mut self, id: ProposalId, transaction: TransactionId) {
+        self.by_id.entry(id).or_default().assembled = Some(transaction);
+    }
+
+    /// Adds the body of a proposal.
+    pub(crate) fn adopt(&mut self, id: ProposalId, proposal: Proposal) {
+        for outpoint in proposal.outpoints() {
+            self.by_coin.entry(outpoint).or_default().insert(id);
+        }
+        for event in &proposal.events {
+            self.by_event.entry(*event).or_default().insert(id);
+            self.rounds.get_mut(event).map(|round| round.known.insert(id));
+        }
+        match proposal.kind.names_events() {
+            true => self.internal.known.remove(&id),
+            false => self.internal.known.insert(id),
+        };
+        let heard = self.by_id.entry(id).or_default();
+        (heard.transaction, heard.body) = (Some(proposal.transaction_id()), Some(proposal));
+    }
+
+    pub(crate) fn forget(&mut self, id: &ProposalId) {
+        self.internal.known.remove(id);
+        let Some(body) = self.by_id.remove(id).and_then(|heard| heard.body) else { return };
+        for outpoint in body.outpoints() {
+            unlist(&mut self.by_coin, outpoint, id);
+        }
+        for event in body.events {
+            self.rounds.get_mut(&event).map(|round| round.known.remove(id));
+            unlist(&mut self.by_event, event, id);
+        }
+    }
+
+    /// Keeps a proposal until the verifier has answered for this event.
+    pub(crate) fn keep_unverified(&mut self, event: EventKey, from: MemberIndex, propose: &Propose) {
+        if self.unverified.len() < MAX_UNVERIFIED {
+            self.unverified.insert(event, (from, propose.clone()));
+        }
+    }
+
+    pub(crate) fn take_unverified(&mut self, event: &EventKey) -> Option<(MemberIndex, Propose)> {
+        self.unverified.remove(event)
+    }
+
+    pub(crate) fn forget_unverified(&mut self) {
+        self.unverified.clear();
+    }
+}
+
+fn unlist<K: Ord>(lists: &mut BTreeMap<K, BTreeSet<ProposalId>>, key: K, id: &ProposalId) {
+    if let Some(ids) = lists.get_mut(&key) {
+        ids.remove(id);
+        if ids.is_empty() {
+            lists.remove(&key);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+//! Halts a signer after some alarms or on an administrator's word. A halted signer promises nothing, even after a
+//! restart, until an administrator clears the halt.
+
+use std::collections::BTreeMap;
+
+use super::Readiness;
+use crate::{
+    records::{HaltOrders, Row},
+    step::{Ignored, Note, Out},
+    values::{Halt, HaltCause, UnixSeconds},
+};
+
+/// Maximum size of all orders in a halt's text in bytes. Somebody who may only halt a signer must not be able to fill
+/// its store.
+const LONGEST_TEXT: usize = 8_000;
+/// The same including alarms, so that orders cannot take the room that alarms need.
+pub(crate) const LONGEST_WITH_ALARMS: usize = 2 * LONGEST_TEXT;
+const BETWEEN_REASONS: &str = "; ";
+
+impl Halt {
+    /// The same halt with another reason added.
+    fn with(&self, reason: &str) -> Self {
+        let text = [self.text.as_str(), reason].join(BETWEEN_REASONS);
+        Self { text, ..self.clone() }
+    }
+
+    /// The same halt without one of its reasons.
+    fn without(&self, reason: &str) -> Self {
+        let text = between(&self.text).replacen(&between(reason), BETWEEN_REASONS, 1);
+        let text = text.strip_prefix(BETWEEN_REASONS).unwrap_or(&text);
+        let text = text.strip_suffix(BETWEEN_REASONS).unwrap_or(text).to_owned();
+        Self { text, ..self.clone() }
+    }
+
+    fn names(&self, reason: &str) -> bool {
+        between(&self.text).contains(&between(reason))
+    }
+}
+
+impl HaltOrders {
+    /// If the orders are too long together, removes one of them: the oldest one of the caller who has said the most. So
+    /// a caller cannot push out what others said. The newest order always stays.
+    pub(crate) fn make_room(&mut self) -> Option<String> {
+        let size = |order: &String| order.len() + BETWEEN_REASONS.len();
+        let (_, earlier) = self.0.split_last()?;
+        if self.0.iter().map(size).sum::<usize>() <= LONGEST_TEXT {
+            return None;
+        }
+        let mut said: BTreeMap<&str, usize> = BTreeMap::new();
+        earlier.iter().for_each(|order| *said.entry(caller(order)).or_default() += size(order));
+        let (most, _) = said.into_iter().max_by_key(|(_, size)| *size)?;
+        let oldest = earlier.iter().position(|order| caller(order) == most)?;
+        Some(self.0.remove(oldest))
+    }
+}
+
+impl Readiness {
+    pub(crate) fn is_halted(&self) -> bool {
+        self.halt.is_some()
+    }
+
+    /// Halts this signer for an alarm. The first alarm becomes the cause, even if an administrator ordered a halt
+    /// before. Later alarms are added to the text, so that whoever clears the halt knows of them.
+    pub(crate) fn halt_for(&mut self, cause: HaltCause, alarm: &str, now: UnixSeconds, out: &mut Out) {
+        let has_room = |halt: &Halt| halt.text.len() + alarm.len() <= LONGEST_WITH_ALARMS;
+        let new = Halt { cause, text: alarm.to_owned(), since: now };
+        let halt = match &self.halt {
+            None => new.clone(),
+            Some(halt) if halt.cause == HaltCause::Administrator => Halt { cause, ..halt.with(alarm) },
+            Some(halt) if !halt.names(alarm) && has_room(halt) => halt.with(alarm),
+            Some(_) => return,
+        };
+        self.keep_halt(halt, new, out);
+    }
+
+    /// Halts this signer on an administrator's word. If it is halted already, the cause stays and the reason is added,
+    /// so that whoever clears the halt knows of both. If there is no room for it, an older order makes room. The audit
+    /// log keeps all of them.
+    pub(crate) fn halt_on_order(
+        &mut self,
+        reason: String,
+        now: UnixSeconds,
+        out: &mut Out,
+    ) -> Result<(), Ignored> {
+        if self.halt_orders.0.contains(&reason) {
+            return Err(Ignored::Stopped);
+        }
+        let new = Halt { cause: HaltCause::Administrator, text: reason.clone(), since: now };
+        let mut halt = self.halt.as_ref().map_or(new.clone(), |halt| halt.with(&reason));
+        self.halt_orders.0.push(reason);
+        while let Some(order) = self.halt_orders.make_room() {
+            halt = halt.without(&order);
+        }
+        out.write(Row::halt_orders(&self.halt_orders));
+        self.keep_halt(halt, new, out);
+        Ok(())
+    }
+
+    /// Records the halt as it is now, and reports what is new in it.
+    fn keep_halt(&mut self, halt: Halt, new: Halt, out: &mut Out) {
+        out.write(Row::halt(&halt));
+        out.note(Note::Halted { halt: new });
+        self.halt = Some(halt);
+    }
+
+    /// Clears a halt. `read` is the text that the administrator has read. The halt stays if that is not its present
+    /// text.
+    pub(crate) fn clear_halt(&mut self, read: Option<&str>, out: &mut Out) -> Result<Halt, Ignored> {
+        self.halt.as_ref().ok_or(Ignored::NothingToClear)?;
+        let halt = self.halt.take_if(|halt| read == Some(&halt.text)).ok_or(Ignored::OtherHalt)?;
+        self.halt_orders = HaltOrders::default();
+        out.write_all([Row::halt_orders(&self.halt_orders), Row::clear_halt()]);
+        Ok(halt)
+    }
+}
+
+fn between(text: &str) -> String {
+    [BETWEEN_REASONS, text, BETWEEN_REASONS].concat()
+}
+
+/// The name with which an order begins.
+fn caller(order: &str) -> &str {
+    order.split(':').next().unwrap_or(order)
+}

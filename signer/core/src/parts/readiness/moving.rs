@@ -1,0 +1,100 @@
+//! Keeps the state of a move: from the predecessor to this group, and from this group to its successor.
+
+use igra_group::GroupId;
+use igra_tx::Script;
+
+use super::Readiness;
+use crate::{
+    records::{Row, Succession, Word},
+    step::{Ignored, Note, Out},
+    values::{InterventionKind, UnixSeconds},
+};
+
+impl Readiness {
+    /// The DAA score up to which only an administrator says that the predecessor's history is known or does not matter.
+    pub(crate) fn released_through(&self) -> Option<u64> {
+        let released = self.inheritance.filter(|inheritance| inheritance.word.is_some())?;
+        // `u64::MAX` means that it is not known how far.
+        Some(released.unseen.filter(|unseen| *unseen < u64::MAX).unwrap_or(0))
+    }
+
+    /// Whether this signer was released, and still does not know all that the predecessor paid.
+    pub(crate) fn lacks_predecessors_history(&self) -> bool {
+        self.inheritance.is_some_and(|inheritance| inheritance.word.is_some() && !inheritance.is_whole())
+    }
+
+    /// The DAA score up to which this member's node did not show what the predecessor paid, and others have not told it
+    /// either. After a release this signer no longer waits, but it still lacks that history.
+    pub(crate) fn unseen_history(&self) -> Result<(Succession, u64), Ignored> {
+        let unknown = self.inheritance.filter(|inheritance| !inheritance.is_whole());
+        let unseen = unknown.and_then(|inheritance| Some((inheritance, inheritance.unseen?)));
+        unseen.ok_or(Ignored::NothingToClear)
+    }
+
+    /// Restores the state of the move at a start. A store that ran before, but did not follow this predecessor, has not
+    /// seen what the predecessor paid.
+    pub(super) fn inherit(
+        &mut self,
+        from: GroupId,
+        recorded: Option<Succession>,
+        is_new: bool,
+        out: &mut Out,
+    ) {
+        let unseen = (!is_new).then_some(u64::MAX);
+        let recorded = recorded.filter(|inheritance| inheritance.from == from);
+        self.inheritance =
+            recorded.or(Some(Succession { from, unseen, known: None, begun: None, word: None }));
+        // Up to version 6, only the interventions recorded a release.
+        let is_released = self.has_had(InterventionKind::PredecessorReleased);
+        self.change_inheritance(out, |inheritance| {
+            inheritance.word = inheritance.word.filter(|_| is_released)
+        });
+    }
+
+    /// Records that this member's node does not show what the predecessor paid up to this DAA score.
+    pub(crate) fn note_unseen(&mut self, through: u64, out: &mut Out) {
+        if self.inheritance.is_some_and(|inheritance| inheritance.unseen < Some(through)) {
+            self.change_inheritance(out, |inheritance| inheritance.unseen = Some(through));
+        }
+    }
+
+    /// Records how far others have told what the predecessor paid, and for what an administrator still vouches.
+    pub(crate) fn note_known(&mut self, known: Option<u64>, word: Option<Word>, out: &mut Out) {
+        self.change_inheritance(out, |inheritance| (inheritance.known, inheritance.word) = (known, word));
+    }
+
+    /// Stops waiting for the predecessor.
+    pub(crate) fn begin(&mut self, word: Option<Word>, now: UnixSeconds, out: &mut Out) {
+        self.change_inheritance(out, |inheritance| (inheritance.begun, inheritance.word) = (Some(now), word));
+    }
+
+    fn change_inheritance(&mut self, out: &mut Out, change: impl FnOnce(&mut Succession)) {
+        if let Some(inheritance) = &mut self.inheritance {
+            change(inheritance);
+            out.write(Row::inheritance(inheritance));
+        }
+    }
+
+    pub(crate) fn confirm_successor(&mut self, successor: &Script, out: &mut Out) -> Result<(), Ignored> {
+        if self.confirmed_successor.replace(successor.clone()).as_ref() == Some(successor) {
+            return Err(Ignored::Duplicate);
+        }
+        out.write(Row::successor(successor));
+        Ok(())
+    }
+
+    /// Forgets the confirmed address if the policy does not name it any more. If a later policy names it again, the
+    /// administrator has to confirm it again. Otherwise he could not take back what he confirmed.
+    pub(crate) fn check_successor(&mut self, proposed: Option<&Script>, out: &mut Out) {
+        let forgotten = self.confirmed_successor.take_if(|confirmed| Some(&*confirmed) != proposed);
+        out.write_all(forgotten.map(|_| Row::forget_successor()));
+    }
+
+    /// The group moves to its successor, so this member pays nothing more from this group.
+    pub(crate) fn end_payments(&mut self, out: &mut Out) {
+        if !std::mem::replace(&mut self.past.moved, true) {
+            out.write(Row::past(&self.past));
+            out.note(Note::PaymentsEnded);
+        }
+    }
+}

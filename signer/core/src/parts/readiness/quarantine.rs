@@ -1,0 +1,115 @@
+//! Puts a signer into quarantine if its store may have lost promises, for example because an older copy of its disk was
+//! restored.
+//!
+//! In quarantine a signer promises only sweeps. It leaves once every coin that a lost promise could spend has moved
+//! under a tag that was drawn after the loss.
+
+use std::collections::BTreeSet;
+
+use igra_group::{MemberIndex, tagged_hash};
+use igra_tx::Tag;
+
+use super::Readiness;
+use crate::{
+    records::{FirstStart, Quarantine, Row},
+    rules::{Rule, Rules},
+    setup::Setup,
+    step::{Effect, Ignored, Note, Out},
+    values::{BlockId, QuarantineCause},
+};
+
+const TAG_TAG: &str = "igra.dev 2026 washing tag v1";
+
+impl Readiness {
+    pub(crate) fn own_tag(&self) -> Option<Tag> {
+        self.quarantine.as_ref().and_then(|quarantine| quarantine.tag)
+    }
+
+    /// The tags that the group's transactions carry, as far as this signer knows: its own, and one of each other member
+    /// in quarantine.
+    pub(crate) fn served_tags(&self) -> BTreeSet<Tag> {
+        self.active_tags.served().chain(self.own_tag()).collect()
+    }
+
+    pub(crate) fn assumed_through(&self) -> Option<u64> {
+        match self.first_start {
+            FirstStart::Assumed { unseen } => Some(unseen),
+            FirstStart::Undecided | FirstStart::Decided => None,
+        }
+    }
+
+    /// Enters quarantine, or starts it again with another tag.
+    pub(crate) fn suspect<R: Rules>(&mut self, cause: QuarantineCause, setup: &Setup<R>, out: &mut Out) {
+        let quarantine = self.quarantine.get_or_insert(Quarantine {
+            causes: BTreeSet::new(),
+            since: setup.now.utc,
+            tag: None,
+        });
+        quarantine.causes.insert(cause);
+        quarantine.tag.take_if(|_| R::holds(Rule::FreshTag));
+        out.write(Row::quarantine(quarantine));
+        out.note(Note::Quarantined { cause });
+    }
+
+    /// Asks for random bytes if a tag is needed.
+    pub(crate) fn draw_due(&mut self, out: &mut Out) {
+        if self.quarantine.as_ref().is_some_and(|quarantine| quarantine.tag.is_none()) && !self.drawing {
+            self.drawing = true;
+            out.perform(Effect::Draw);
+        }
+    }
+
+    /// Draws the tag from random bytes and the latest block. So it could not be known before, neither by guessing nor
+    /// from an older chain.
+    pub(crate) fn draw_tag(
+        &mut self,
+        random: [u8; 32],
+        sink: Option<BlockId>,
+        out: &mut Out,
+    ) -> Result<(), Ignored> {
+        self.drawing = false;
+        let needy = self.quarantine.as_mut().filter(|quarantine| quarantine.tag.is_none());
+        let (quarantine, sink) = needy.zip(sink).ok_or(Ignored::NothingToDraw)?;
+        let tag = Tag::from_bytes(tagged_hash(TAG_TAG, &[random.as_slice(), sink.as_bytes()].concat()));
+        quarantine.tag = Some(tag);
+        self.past.swept_from = out.epoch;
+        out.write_all([Row::quarantine(quarantine), Row::past(&self.past)]);
+        out.note(Note::TagDrawn { tag });
+        Ok(())
+    }
+
+    /// Ends the quarantine. After a release, promises of earlier epochs count as swept.
+    pub(crate) fn end_quarantine(&mut self, is_released: bool, out: &mut Out) {
+        if is_released {
+            self.past.swept_from = out.epoch;
+        }
+        self.quarantine = None;
+        out.write_all([Row::past(&self.past), Row::end_quarantine()]);
+    }
+
+    pub(crate) fn set_first_start(&mut self, first_start: FirstStart, out: &mut Out) {
+        self.first_start = first_start;
+        out.write(Row::first_start(first_start));
+    }
+
+    /// Records the highest promise of this signer that a peer showed and the store lacks.
+    pub(crate) fn note_lost_promise(&mut self, promise: u64, out: &mut Out) {
+        self.past.promise = promise;
+        out.write(Row::past(&self.past));
+    }
+
+    /// Notes the tag that a member asks for in its hello.
+    pub(crate) fn note_tag(&mut self, member: MemberIndex, tag: Option<Tag>) {
+        self.active_tags.ask(member, tag);
+    }
+
+    /// See [`ActiveTags::refresh`](super::tags::ActiveTags::refresh).
+    pub(crate) fn refresh_tags(
+        &mut self,
+        tip_daa: u64,
+        final_depth: u64,
+        is_up: impl Fn(&MemberIndex) -> bool,
+    ) -> bool {
+        self.active_tags.refresh(tip_daa, final_depth, is_up)
+    }
+}

@@ -1,0 +1,132 @@
+//! Knows whose turn it is to propose, and which events need a look.
+
+pub(crate) mod recheck;
+pub(crate) mod views;
+
+use std::collections::BTreeSet;
+
+use igra_tx::{EventKey, ProposalId};
+
+use self::{
+    recheck::{FEW, Times, ToRecheck},
+    views::Views,
+};
+use crate::{rules::Rules, setup::Setup, values::Millis};
+
+// If payments under way hold the group's coins, a draft for fresh events fails. It is tried again after this time, and
+// not with each new event.
+const COINS_AGAIN: Millis = Millis(100);
+
+/// The payment that this signer proposed last.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct UnderWay {
+    pub proposal: ProposalId,
+    /// No event waits for it longer than this.
+    pub until: Millis,
+}
+
+/// The views, and what this signer wants to propose in them.
+#[readonly::make]
+#[derive(Default)]
+pub(crate) struct Turns {
+    pub views: Views,
+    #[readonly]
+    pub to_recheck: ToRecheck,
+    /// The fresh events that are in no proposal of this view, by the time when they have waited long enough for company.
+    #[readonly]
+    pub unproposed: Times,
+    /// When the next fresh event has waited long enough for company.
+    #[readonly]
+    pub ripening: Option<Millis>,
+    /// Set if a draft for fresh events failed. They are tried again at this time, or as soon as the node shows
+    /// other coins.
+    #[readonly]
+    pub lacks_coins_until: Option<Millis>,
+    /// The payment behind which fresh events wait.
+    #[readonly]
+    pub under_way: Option<UnderWay>,
+    /// The events that needed a merge of coins, or the result of one, when they were last looked at.
+    #[readonly]
+    pub to_merge_for: BTreeSet<EventKey>,
+    /// When the last draft of a merge failed, and the obstacle with its remedy if it does not pass by itself.
+    #[readonly]
+    pub failed_merge: Option<(Millis, Option<String>)>,
+    /// Waiting events for which this signer could approve or propose something now, by the time since which they wait.
+    wanted: Times,
+    /// Since when this signer wants a proposal that names no event.
+    internal_since: Option<Millis>,
+}
+
+impl Turns {
+    /// Requests a look at all waiting events, after a change that may concern any of them.
+    pub(crate) fn recheck_all(&mut self) {
+        self.to_recheck.all();
+    }
+
+    /// Requests a look at one event after a change. If few events wait, all of them are looked at, because they may
+    /// share its coins.
+    pub(crate) fn recheck(&mut self, event: EventKey, waiting: usize) {
+        if waiting > FEW { self.to_recheck.one(event) } else { self.recheck_all() }
+    }
+
+    /// The events to look at now. Those that do not wait any more are left out.
+    pub(crate) fn next_slice(&mut self, waiting: &BTreeSet<EventKey>, goes_on: bool) -> Vec<EventKey> {
+        let slice = self.to_recheck.take(waiting, goes_on);
+        slice.difference(waiting).for_each(|event| self.forget(*event));
+        slice.into_iter().filter(|event| waiting.contains(event)).collect()
+    }
+
+    /// Forgets an event that was accepted, ended or closed.
+    pub(crate) fn forget(&mut self, event: EventKey) {
+        self.set_needs_merge(event, false);
+        self.set_wanted(event, None);
+        self.set_unproposed(event, None);
+    }
+
+    pub(crate) fn set_wanted(&mut self, event: EventKey, since: Option<Millis>) {
+        self.wanted.set(event, since);
+    }
+
+    pub(crate) fn set_unproposed(&mut self, event: EventKey, ready_at: Option<Millis>) {
+        self.unproposed.set(event, ready_at);
+    }
+
+    pub(crate) fn set_needs_merge(&mut self, event: EventKey, needs: bool) {
+        if needs {
+            self.to_merge_for.insert(event)
+        } else {
+            self.to_merge_for.remove(&event)
+        };
+    }
+
+    pub(crate) fn set_failed_merge(&mut self, failed: Option<(Millis, Option<String>)>) {
+        self.failed_merge = failed;
+    }
+
+    /// Starts or stops the timeout of the view, after a look at the events.
+    pub(crate) fn end_review(&mut self, wants_internal: bool, now: Millis) {
+        self.internal_since = wants_internal.then(|| self.internal_since.unwrap_or(now));
+        self.views.wait_since(self.wanted.first().into_iter().chain(self.internal_since).min());
+        self.ripening = self.unproposed.after(now);
+    }
+
+    /// Makes fresh events wait until this payment is signed.
+    pub(crate) fn wait_behind(&mut self, proposal: ProposalId, setup: &Setup<impl Rules>) {
+        // Half a view. The timeout of the other members is already running for the waiting events, and they must see a
+        // proposal for them before it ends.
+        self.under_way =
+            Some(UnderWay { proposal, until: setup.after(Millis(setup.timing.view_timeout.0 / 2)) });
+    }
+
+    pub(crate) fn stop_waiting_behind(&mut self) {
+        self.under_way = None;
+    }
+
+    pub(crate) fn wait_for_coins(&mut self, now: Millis) {
+        self.lacks_coins_until = Some(now.plus(COINS_AGAIN));
+    }
+
+    pub(crate) fn try_coins_again(&mut self) {
+        self.lacks_coins_until = None;
+    }
+}

@@ -1,0 +1,177 @@
+//! Chooses the waiting events to look at again: those that something changed for, and from time to time all of them.
+//!
+//! One input looks at a limited number of events, however many wait. The next inputs look at the others, and the
+//! coordinator asks for ticks until none is left. If a pass over all events is requested while one is running, another
+//! one follows it. So every event is looked at after the last change that may concern it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use igra_tx::EventKey;
+
+use crate::values::{FIRST_EVENT, Millis};
+
+/// The most events that one review covers. It is as many as one transaction can pay.
+pub(crate) const SLICE: usize = igra_tx::MAX_PAYMENTS;
+/// If no more events wait than these, each input looks at all of them.
+pub(crate) const FEW: usize = 8;
+/// The most events of a pass over all events that one tick looks at, if more than a few wait.
+const PASS_SLICE: usize = 16;
+
+/// The events that still have to be looked at.
+#[derive(Clone, Debug)]
+pub(crate) struct ToRecheck {
+    events: BTreeSet<EventKey>,
+    /// The next event of the pass over all waiting events, if one is running.
+    pass: Option<EventKey>,
+    again: bool,
+}
+
+/// A time for each event, sorted so that the earliest is found quickly.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Times {
+    of: BTreeMap<EventKey, Millis>,
+    order: BTreeSet<(Millis, EventKey)>,
+}
+
+impl Default for ToRecheck {
+    /// After a start, all waiting events have to be looked at.
+    fn default() -> Self {
+        Self { events: BTreeSet::new(), pass: Some(FIRST_EVENT), again: false }
+    }
+}
+
+impl ToRecheck {
+    pub(crate) fn is_idle(&self) -> bool {
+        self.events.is_empty() && self.pass.is_none()
+    }
+
+    pub(crate) fn names_events(&self) -> bool {
+        !self.events.is_empty()
+    }
+
+    pub(crate) fn all(&mut self) {
+        if self.pass.is_some() {
+            self.again = true;
+        } else {
+            self.pass = Some(FIRST_EVENT);
+        }
+    }
+
+    /// The next events to look at. Without `goes_on`, the pass over all events stays where it is.
+    pub(crate) fn take(&mut self, waiting: &BTreeSet<EventKey>, goes_on: bool) -> BTreeSet<EventKey> {
+        let mut slice = BTreeSet::new();
+        while slice.len() < SLICE
+            && let Some(event) = self.events.pop_first()
+        {
+            slice.insert(event);
+        }
+        let Some(from) = self.pass.filter(|_| goes_on) else { return slice };
+        let most = if waiting.len() > FEW { slice.len() + PASS_SLICE } else { SLICE };
+        let mut rest = waiting.range(from..);
+        while slice.len() < most
+            && let Some(event) = rest.next()
+        {
+            slice.insert(*event);
+        }
+        self.pass = rest.next().copied();
+        if self.pass.is_none() && std::mem::take(&mut self.again) {
+            self.pass = Some(FIRST_EVENT);
+        }
+        slice
+    }
+
+    pub(super) fn one(&mut self, event: EventKey) {
+        self.events.insert(event);
+    }
+}
+
+impl Times {
+    pub(crate) fn set(&mut self, event: EventKey, at: Option<Millis>) {
+        if let Some(before) = self.of.remove(&event) {
+            self.order.remove(&(before, event));
+        }
+        if let Some(at) = at {
+            self.of.insert(event, at);
+            self.order.insert((at, event));
+        }
+    }
+
+    pub(crate) fn first(&self) -> Option<Millis> {
+        self.order.first().map(|(at, _)| *at)
+    }
+
+    /// The first time that is later than `now`.
+    pub(crate) fn after(&self, now: Millis) -> Option<Millis> {
+        let next = Millis(now.0.saturating_add(1));
+        self.order.range((next, FIRST_EVENT)..).next().map(|(at, _)| *at)
+    }
+
+    pub(crate) fn len(&self) -> usize {
+        self.of.len()
+    }
+
+    /// The events, the one with the earliest time first.
+    pub(crate) fn in_order(&self) -> impl Iterator<Item = EventKey> + '_ {
+        self.order.iter().map(|(_, event)| *event)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn keys(numbers: std::ops::Range<u32>) -> BTreeSet<EventKey> {
+        let key = |number: u32| {
+            let mut bytes = [0; 32];
+            bytes[..4].copy_from_slice(&number.to_be_bytes());
+            EventKey::from_bytes(bytes)
+        };
+        numbers.map(key).collect()
+    }
+
+    #[test]
+    fn a_pass_covers_every_event_once_in_slices() {
+        let (waiting, mut to_recheck) = (keys(0..1_000), ToRecheck::default());
+        let mut seen = Vec::new();
+        while !to_recheck.is_idle() {
+            let slice = to_recheck.take(&waiting, true);
+            assert!(slice.len() <= SLICE);
+            seen.extend(slice);
+        }
+        assert_eq!((seen.len(), seen.into_iter().collect::<BTreeSet<_>>()), (1_000, waiting));
+    }
+
+    #[test]
+    fn events_that_were_looked_at_before_the_last_request_are_looked_at_again() {
+        let (waiting, mut to_recheck) = (keys(0..1_000), ToRecheck::default());
+        for _ in 0..5 {
+            to_recheck.take(&waiting, true);
+        }
+        to_recheck.all();
+        let mut seen = BTreeSet::new();
+        while !to_recheck.is_idle() {
+            seen.extend(to_recheck.take(&waiting, true));
+        }
+        assert_eq!(seen, waiting);
+    }
+
+    #[test]
+    fn an_event_that_was_requested_alone_does_not_wait_for_the_pass() {
+        let (waiting, mut to_recheck) = (keys(0..1_000), ToRecheck::default());
+        let last = *waiting.last().unwrap();
+        to_recheck.events.insert(last);
+        assert!(to_recheck.take(&waiting, true).contains(&last));
+    }
+
+    #[test]
+    fn the_earliest_time_is_that_of_an_event_that_still_waits() {
+        let (mut times, waiting) = (Times::default(), keys(0..3));
+        for (event, at) in waiting.iter().zip([30, 10, 20]) {
+            times.set(*event, Some(Millis(at)));
+        }
+        let order: Vec<EventKey> = times.in_order().collect();
+        times.set(order[0], None);
+        times.set(order[1], Some(Millis(40)));
+        assert_eq!(times.first(), Some(Millis(30)));
+    }
+}

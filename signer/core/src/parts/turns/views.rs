@@ -1,0 +1,229 @@
+//! Decides whose turn it is to propose. Views are only there for progress. Safety does not depend on them.
+
+use std::collections::BTreeMap;
+
+use igra_group::{Group, MemberIndex};
+
+use crate::values::{Millis, Timing};
+
+// A report of a view further ahead than this counts as this far ahead, so that no report can use up the numbers.
+const FAR: u64 = 1 << 32;
+
+/// The present view, and the views that others report.
+#[readonly::make]
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Views {
+    pub view: u64,
+    since: Millis,
+    /// How many views in a row ended without progress.
+    pub failures: u32,
+    reported: BTreeMap<MemberIndex, u64>,
+    /// Since when the oldest event that could be approved waits.
+    pub waiting: Option<Millis>,
+}
+
+impl Views {
+    pub(crate) fn proposer(&self, group: &Group) -> MemberIndex {
+        proposer(group, self.view)
+    }
+
+    pub(crate) fn report(&mut self, member: MemberIndex, view: u64) {
+        self.reported.insert(member, view.min(self.view.saturating_add(FAR)));
+    }
+
+    /// Takes a report from a message that may be old. It never lowers the reported view.
+    pub(crate) fn report_at_least(&mut self, member: MemberIndex, view: u64) {
+        self.report(member, view.max(self.reported(member)));
+    }
+
+    pub(crate) fn reported(&self, member: MemberIndex) -> u64 {
+        self.reported.get(&member).copied().unwrap_or(0)
+    }
+
+    /// Resets the timeout after progress.
+    pub(crate) fn progress(&mut self) {
+        self.failures = 0;
+    }
+
+    /// When the present view ends. None if no event waits, or if the others have to catch up first.
+    pub(crate) fn deadline(&self, group: &Group, timing: &Timing) -> Option<Millis> {
+        let start = self.waiting.filter(|_| !self.is_far_ahead(group))?.max(self.since);
+        Some(Millis(start.0.saturating_add(self.timeout(group, timing).0)))
+    }
+
+    /// The timeout grows by half with each view without progress. A member that is behind uses the shortest timeout.
+    /// Otherwise members in different views could miss each other forever once all timeouts have reached the cap.
+    fn timeout(&self, group: &Group, timing: &Timing) -> Millis {
+        if self.ahead(group) > self.view {
+            return timing.view_timeout;
+        }
+        let mut timeout = timing.view_timeout.0;
+        for _ in 0..self.failures {
+            if timeout >= timing.view_timeout_cap.0 {
+                break;
+            }
+            timeout += timeout / 2;
+        }
+        Millis(timeout.min(timing.view_timeout_cap.0))
+    }
+
+    /// Whether this signer is more than a round ahead of what q members, itself included, have reached. A member that
+    /// waits alone for an event would otherwise run away from the members that it needs later. The slowest of q honest
+    /// members is never held back.
+    fn is_far_ahead(&self, group: &Group) -> bool {
+        let mut views: Vec<u64> = self.reported.values().copied().chain([self.view]).collect();
+        views.sort_unstable_by(|a, b| b.cmp(a));
+        let reached = views.get(usize::from(group.quorum().get()) - 1).copied().unwrap_or(0);
+        self.view > reached.saturating_add(u64::from(group.threshold().members()))
+    }
+
+    /// The highest view that f + 1 members have reached, as they report. At least one of them does not lie.
+    fn ahead(&self, group: &Group) -> u64 {
+        self.reported_by_more_than(group.quorum().tolerates_lying(group.threshold())).unwrap_or(0)
+    }
+
+    /// The highest view that more than `members` members have reached, as they report.
+    fn reported_by_more_than(&self, members: u8) -> Option<u64> {
+        let mut views: Vec<u64> = self.reported.values().copied().collect();
+        views.sort_unstable_by(|a, b| b.cmp(a));
+        views.get(usize::from(members)).copied()
+    }
+
+    /// Leaves a view without progress. If others are whole rounds ahead, this signer skips whole rounds, but never the
+    /// turn of a single member.
+    pub(crate) fn time_out(&mut self, group: &Group, now: Millis) {
+        let next = self.view.saturating_add(1);
+        let round = u64::from(group.threshold().members());
+        let rounds = self.ahead(group).saturating_sub(next) / round;
+        self.failures = self.failures.saturating_add(1);
+        self.enter(next.saturating_add(rounds * round), now);
+    }
+
+    /// Jumps to the highest view that n − q + 1 members have reached, as they report. At least one of them is neither
+    /// stopped nor lying. Returns whether the view changed.
+    pub(crate) fn jump(&mut self, group: &Group, now: Millis) -> bool {
+        let spare = group.quorum().tolerates_stopped(group.threshold());
+        let Some(justified) = self.reported_by_more_than(spare).filter(|view| *view > self.view) else {
+            return false;
+        };
+        self.enter(justified, now);
+        true
+    }
+
+    fn enter(&mut self, view: u64, now: Millis) {
+        self.view = view;
+        self.since = now;
+    }
+
+    pub(super) fn wait_since(&mut self, since: Option<Millis>) {
+        self.waiting = since;
+    }
+
+    #[cfg(test)]
+    pub(crate) fn fail(&mut self, views: u32) {
+        self.failures = views;
+    }
+}
+
+pub(crate) fn proposer(group: &Group, view: u64) -> MemberIndex {
+    let members = u64::from(group.threshold().members());
+    MemberIndex(u8::try_from(view % members).expect("a group has at most 15 members"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tests::kit::{TIMING, group};
+
+    const NOW: Millis = Millis(5_000);
+
+    fn waiting() -> Views {
+        Views { waiting: Some(NOW), ..Views::default() }
+    }
+
+    #[test]
+    fn each_member_has_its_turn() {
+        let group = group(3, 2, None);
+        let turns: Vec<u8> = (0..6).map(|view| proposer(&group, view).0).collect();
+        assert_eq!(turns, [0, 1, 2, 0, 1, 2]);
+    }
+
+    #[test]
+    fn the_timeout_grows_by_half_up_to_the_cap_and_starts_anew_with_progress() {
+        let (group, mut views) = (group(3, 2, None), waiting());
+        let timeouts: Vec<u64> = (0..8)
+            .map(|failures| {
+                views.failures = failures;
+                views.timeout(&group, &TIMING).0
+            })
+            .collect();
+        assert_eq!(timeouts, [1_000, 1_500, 2_250, 3_375, 5_062, 7_593, 8_000, 8_000]);
+        views.progress();
+        assert_eq!(views.timeout(&group, &TIMING), TIMING.view_timeout);
+    }
+
+    #[test]
+    fn a_view_without_waiting_events_does_not_end() {
+        assert_eq!(Views::default().deadline(&group(3, 2, None), &TIMING), None);
+    }
+
+    #[test]
+    fn a_member_that_waits_alone_stays_within_a_round_of_the_others() {
+        let (group, mut views) = (group(4, 3, Some(3)), waiting());
+        for _ in 0..100 {
+            if views.deadline(&group, &TIMING).is_some() {
+                views.time_out(&group, NOW);
+            }
+        }
+        assert_eq!(views.view, 5);
+        views.report(MemberIndex(1), 9_000);
+        assert_eq!(views.deadline(&group, &TIMING), None, "one of them may lie");
+        views.report(MemberIndex(2), 3);
+        assert!(views.deadline(&group, &TIMING).is_some());
+    }
+
+    #[test]
+    fn a_member_that_is_behind_uses_the_shortest_timeout_and_skips_only_whole_rounds() {
+        let group = group(3, 2, None);
+        let mut views = Views { failures: 6, ..waiting() };
+        views.report(MemberIndex(2), 8);
+        assert_eq!(views.timeout(&group, &TIMING), TIMING.view_timeout);
+        views.time_out(&group, NOW);
+        assert_eq!(views.view, 7);
+        views.time_out(&group, NOW);
+        assert_eq!(views.view, 8);
+    }
+
+    #[test]
+    fn if_one_member_may_lie_one_report_does_not_end_the_back_off() {
+        let group = group(4, 3, Some(3));
+        let mut views = Views { failures: 2, ..waiting() };
+        views.report(MemberIndex(1), 9_000);
+        assert_eq!(views.timeout(&group, &TIMING), Millis(2_250));
+        views.time_out(&group, NOW);
+        assert_eq!(views.view, 1);
+    }
+
+    #[test]
+    fn one_report_does_not_change_the_view_and_the_lower_of_two_reports_does() {
+        let group = group(3, 2, Some(2));
+        let mut views = waiting();
+        views.report(MemberIndex(1), 9);
+        assert!(!views.jump(&group, NOW));
+        views.report(MemberIndex(2), 4);
+        assert!(views.jump(&group, NOW));
+        assert_eq!(views.view, 4);
+    }
+
+    #[test]
+    fn no_report_uses_up_the_numbers() {
+        let group = group(3, 2, None);
+        let mut views = waiting();
+        views.report(MemberIndex(1), u64::MAX);
+        for _ in 0..100 {
+            views.time_out(&group, NOW);
+            views.report(MemberIndex(1), u64::MAX);
+        }
+        assert!(views.view < u64::MAX / 2);
+    }
+}

@@ -1,0 +1,222 @@
+//! Looks up ended events and old transactions in the store, so that they take no memory.
+
+use std::{collections::BTreeMap, ops::Bound, sync::Arc};
+
+use igra_tx::{EventKey, Outpoint, ProposalId, TransactionId};
+
+use super::{
+    event::{Closed, EventRecord, MAX_REFUSED, RefusedEvent, Tombstone},
+    journal::Journal,
+    keys::{signed_key, spend_key},
+    promise::ApprovalRecord,
+    reading::decode,
+    row::{Family, Row},
+    versions::Recorded,
+};
+
+// The family `Ring` begins with the events that were refused at this signer's API, under numbers up to this one. The
+// closed events follow, under their event keys.
+const LAST_REFUSAL: [u8; 8] = 0xffff_u64.to_be_bytes();
+// How many rows are in memory while a whole family is read.
+const PAGE: usize = 1_000;
+
+/// The journal, and the rows that were written but may not be in the journal yet.
+#[derive(Clone, Debug)]
+pub(crate) struct Archive {
+    journal: Arc<dyn Journal>,
+    /// The written rows by family and key. None if the row was deleted.
+    fresh: BTreeMap<(Family, Vec<u8>), Option<Vec<u8>>>,
+}
+
+impl Default for Archive {
+    fn default() -> Self {
+        Self::of(Arc::new(BTreeMap::new()))
+    }
+}
+
+impl Archive {
+    pub(crate) fn of(journal: Arc<dyn Journal>) -> Self {
+        Self { journal, fresh: BTreeMap::new() }
+    }
+
+    pub(crate) fn value(&self, family: Family, key: &[u8]) -> Option<Vec<u8>> {
+        match self.fresh.get(&(family, key.to_vec())) {
+            Some(fresh) => fresh.clone(),
+            None => self.journal.get(family, key),
+        }
+    }
+
+    pub(crate) fn has(&self, family: Family, key: &[u8]) -> bool {
+        self.value(family, key).is_some()
+    }
+
+    pub(crate) fn get<T: Recorded>(&self, family: Family, key: &[u8]) -> Option<T> {
+        self.value(family, key).map(|value| read(&value))
+    }
+
+    /// Rows after a key, in ascending order.
+    pub(crate) fn after<T: Recorded>(
+        &self,
+        family: Family,
+        key: Option<&[u8]>,
+        limit: usize,
+    ) -> Vec<(Vec<u8>, T)> {
+        // The next possible key is the same one with a zero byte after it.
+        let from = key.map_or(Vec::new(), |key| [key, &[0]].concat());
+        let fresh = (Bound::Included((family, from.clone())), Bound::Unbounded);
+        let fresh = self.fresh.range(fresh).take_while(|((of, _), _)| *of == family);
+        let fresh: Vec<_> = fresh.map(|((_, key), value)| (key.clone(), value.clone())).collect();
+        // Each fresh row may delete a stored one, so that many more are read.
+        let stored = self.journal.rows_from(family, &from, limit + fresh.len());
+        let mut rows: BTreeMap<Vec<u8>, Option<Vec<u8>>> =
+            stored.into_iter().map(|(key, value)| (key, Some(value))).collect();
+        rows.extend(fresh);
+        let there = rows.into_iter().filter_map(|(key, value)| Some((key, read(&value?))));
+        there.take(limit).collect()
+    }
+
+    /// The last events that were refused at this signer's API, each with its place. They are only for people, so an
+    /// unreadable one is left out.
+    pub(crate) fn refused(&self) -> Vec<(u64, RefusedEvent)> {
+        let rows = self.journal.rows_from(Family::Ring, &[], MAX_REFUSED as usize).into_iter();
+        let places = rows.filter_map(|(key, value)| Some((u64::from_be_bytes(key.try_into().ok()?), value)));
+        places.filter_map(|(place, value)| Some((place, decode(&value)?))).collect()
+    }
+
+    pub(crate) fn count(&self, family: Family) -> u64 {
+        let fresh = self.fresh.iter().filter(|((of, _), value)| *of == family && value.is_some());
+        self.journal.count(family) + fresh.count() as u64
+    }
+
+    /// Remembers a row that is being written, so that it can be looked up before the journal has it.
+    #[must_use = "the row must be written"]
+    pub(crate) fn keep(&mut self, row: Row) -> Row {
+        self.fresh.insert((row.family, row.key.clone()), row.value.clone());
+        row
+    }
+
+    /// The same for a row that the next start has to read.
+    #[must_use = "the rows must be written"]
+    pub(crate) fn keep_live(&mut self, row: Row) -> [Row; 2] {
+        [Row::live(row.family, &row.key), self.keep(row)]
+    }
+
+    /// The journal has all rows now.
+    pub(crate) fn committed(&mut self) {
+        self.fresh.clear();
+    }
+
+    pub(crate) fn has_ended(&self, event: &EventKey) -> bool {
+        self.has(Family::Tombstone, event.as_bytes())
+    }
+
+    pub(crate) fn tombstone(&self, event: &EventKey) -> Option<Tombstone> {
+        self.get(Family::Tombstone, event.as_bytes())
+    }
+
+    /// The note of an event, if it is closed.
+    pub(crate) fn closed(&self, event: &EventKey) -> Option<Closed> {
+        self.get(Family::Ring, event.as_bytes())
+    }
+
+    pub(crate) fn read_event(&self, event: &EventKey) -> EventRecord {
+        self.get(Family::Event, event.as_bytes()).expect("an event is on disk until it ends")
+    }
+
+    /// The final transaction that spent a coin.
+    pub(crate) fn final_spender(&self, outpoint: &Outpoint) -> Option<TransactionId> {
+        self.get(Family::Spend, &spend_key(outpoint))
+    }
+
+    /// The proposal that this signer approved under a promise number.
+    pub(crate) fn promised(&self, number: u64) -> Option<ProposalId> {
+        let approval: Option<ApprovalRecord> = self.get(Family::Approval, &number.to_be_bytes());
+        approval.map(|approval| approval.proposal)
+    }
+
+    /// Whether the store knows that this signer signed a transaction.
+    pub(crate) fn has_signed(&self, transaction: &TransactionId) -> bool {
+        self.has(Family::Partial, &signed_key(transaction))
+    }
+
+    /// Events that ended, in ascending order, after the given one.
+    pub(crate) fn tombstones_after(
+        &self,
+        event: Option<EventKey>,
+        limit: usize,
+    ) -> Vec<(EventKey, Tombstone)> {
+        let after = event.as_ref().map(|event| event.as_bytes().as_slice());
+        let rows = self.after(Family::Tombstone, after, limit).into_iter();
+        rows.filter_map(|(key, stone)| Some((EventKey::from_bytes(key.try_into().ok()?), stone))).collect()
+    }
+
+    /// Closed events, in ascending order, after the given one.
+    pub(crate) fn closed_after(&self, event: Option<EventKey>, limit: usize) -> Vec<(EventKey, Closed)> {
+        let after = event.map_or(Vec::new(), |event| event.as_bytes().to_vec());
+        let rows = self.after::<Closed>(Family::Ring, Some(&after.max(LAST_REFUSAL.to_vec())), limit);
+        let rows = rows.into_iter();
+        rows.filter_map(|(key, note)| Some((EventKey::from_bytes(key.try_into().ok()?), note))).collect()
+    }
+
+    /// All rows after a key, read page by page.
+    pub(crate) fn all_after<T: Recorded>(
+        &self,
+        family: Family,
+        mut last: Option<Vec<u8>>,
+    ) -> impl Iterator<Item = (Vec<u8>, T)> {
+        let pages = std::iter::from_fn(move || {
+            let page = self.after(family, last.as_deref(), PAGE);
+            last = Some(page.last()?.0.clone());
+            Some(page)
+        });
+        pages.flatten()
+    }
+}
+
+/// Each start writes the epoch in the format of its version. So an older program refuses the store before it reads
+/// other rows.
+fn read<T: Recorded>(value: &[u8]) -> T {
+    decode(value).expect("a row has the shape of its version")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn row(key: u8, value: Option<u64>) -> Row {
+        let value = value.map(|value| [vec![1], value.to_le_bytes().to_vec()].concat());
+        Row { family: Family::Meta, key: vec![key], value, promise: true }
+    }
+
+    fn archive() -> Archive {
+        let stored =
+            [1, 2, 4].map(|key| ((Family::Meta, vec![key]), row(key, Some(key.into())).value.unwrap()));
+        let mut archive = Archive::of(Arc::new(BTreeMap::from(stored)));
+        for fresh in [row(2, None), row(3, Some(30)), row(4, Some(40))] {
+            drop(archive.keep(fresh));
+        }
+        archive
+    }
+
+    #[test]
+    fn the_last_write_counts_even_if_the_journal_does_not_have_it_yet() {
+        let archive = archive();
+        let value = |key: u8| archive.get::<u64>(Family::Meta, &[key]);
+        assert_eq!([1, 2, 3, 4, 5].map(value), [Some(1), None, Some(30), Some(40), None]);
+    }
+
+    #[test]
+    fn rows_from_memory_and_journal_come_in_order_up_to_the_limit() {
+        let archive = archive();
+        let after = |key: Option<u8>, limit| {
+            let key = key.map(|key| vec![key]);
+            let rows = archive.after::<u64>(Family::Meta, key.as_deref(), limit);
+            rows.into_iter().map(|(_, value)| value).collect::<Vec<_>>()
+        };
+        assert_eq!(after(None, 9), [1, 30, 40]);
+        assert_eq!(after(None, 2), [1, 30]);
+        assert_eq!(after(Some(1), 1), [30]);
+        assert_eq!(after(Some(3), 9), [40]);
+        assert_eq!(after(Some(4), 9), [] as [u64; 0]);
+    }
+}

@@ -1,0 +1,73 @@
+//! The records of what this member's node has shown.
+
+use std::collections::BTreeSet;
+
+use borsh::{BorshDeserialize, BorshSerialize};
+use igra_group::Sompi;
+use igra_tx::{EventKey, Outpoint, Tag, payload::Link};
+
+use crate::values::BlockId;
+
+static NO_TAGS: BTreeSet<Tag> = BTreeSet::new();
+
+/// The last block up to which this signer has followed its node's chain.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) struct Cursor {
+    pub block: BlockId,
+    /// None if an earlier version recorded the cursor.
+    pub daa_score: Option<u64>,
+}
+
+/// An accepted transaction that spends a coin of the group or of its predecessor, or pays one of them.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) struct ChainRecord {
+    pub block: BlockId,
+    pub daa_score: u64,
+    pub spends: Vec<Outpoint>,
+    pub pays: Vec<(u32, Sompi)>,
+    /// The content of its payload, if it spends a coin of the group or of its predecessor.
+    pub link: Option<Link>,
+    pub by_group: bool,
+    pub is_final: bool,
+    /// The whole transaction, to submit it again. Empty once it is final.
+    pub body: Vec<u8>,
+    /// It spends a coin of the predecessor.
+    pub by_predecessor: bool,
+    /// This member's node does not show any more how it ended. The row has a key of its own for that.
+    #[borsh(skip)]
+    pub unseen: bool,
+}
+
+/// A transaction that an approved proposal builds on, as it was before it became final.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) struct ParentRecord {
+    pub daa_score: u64,
+    pub spends: Vec<Outpoint>,
+    /// The whole transaction, to submit it again. Empty if this signer does not have it.
+    pub body: Vec<u8>,
+}
+
+impl ChainRecord {
+    /// Whether the group made the transaction or got coins from it. Then the group's coins may show how it ended. The
+    /// predecessor's transactions do not count, because a new group learns from others what its predecessor did.
+    pub(crate) fn concerns_coins_of_the_group(&self) -> bool {
+        !self.by_predecessor && (self.by_group || !self.pays.is_empty())
+    }
+}
+
+impl ParentRecord {
+    pub(crate) fn of(record: &ChainRecord) -> Self {
+        let ChainRecord { daa_score, spends, body, .. } = record;
+        Self { daa_score: *daa_score, spends: spends.clone(), body: body.clone() }
+    }
+}
+
+/// The events that a transaction of the group names.
+pub(crate) fn events_of(record: &ChainRecord) -> Vec<EventKey> {
+    record.link.iter().flat_map(|link| link.events.iter().copied()).collect()
+}
+
+/// The tags that a transaction of the group carries.
+pub(crate) fn tags_of(record: &ChainRecord) -> &BTreeSet<Tag> {
+    record.link.as_ref().map_or(&NO_TAGS, |link| &link.tags)
+}

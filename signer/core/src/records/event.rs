@@ -1,0 +1,146 @@
+//! The records of an event: while it is open, when it is closed, and when it has ended.
+
+use borsh::{BorshDeserialize, BorshSerialize};
+use igra_group::Sompi;
+use igra_tx::{EventKey, PayloadHash, Payment, ProposalKind, TransactionId};
+
+use crate::{
+    messages::{EndedEvent, KnownProposal},
+    values::{Cancelled, Denial, DenialCode, SessionState, UnixSeconds, VerifiedEvent},
+};
+
+// How long an event stays open after its deadline, for messages that are still on their way. Stored notes contain
+// it (`Closed::deadline`), so a change needs a new version of the records.
+pub(crate) const LINGER: UnixSeconds = UnixSeconds(60);
+/// Stands for the payload of an event that was forbidden before it came, or that only the chain showed.
+pub(crate) const UNKNOWN_PAYLOAD: PayloadHash = PayloadHash::from_bytes([0; 32]);
+// How many of them the store keeps, each under the number of its place.
+pub(crate) const MAX_REFUSED: u64 = 1_000;
+
+/// An event and when this signer first saw it.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) struct EventRecord {
+    pub event: VerifiedEvent,
+    pub seen: UnixSeconds,
+    /// The earliest deadline that any policy gave it.
+    pub deadline: Option<UnixSeconds>,
+}
+
+/// The record that an event has ended. It is kept forever, so that the event is never paid again.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) struct Tombstone {
+    pub transaction: TransactionId,
+    pub kind: ProposalKind,
+    pub daa_score: u64,
+    pub utc: UnixSeconds,
+    /// The payment, unless only a history told of the event.
+    pub payment: Option<Payment>,
+    /// The fee of the transaction, and the number of events that share it, if that is known.
+    pub fee: Option<(Sompi, u32)>,
+}
+
+/// This signer's own objections to paying an event. They are recorded.
+#[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) struct Objection {
+    pub cancelled: Option<Cancelled>,
+    /// The code with which the verifier refused the evidence.
+    pub unproven: Option<String>,
+    pub contradicted: bool,
+}
+
+/// The note of a closed event.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) struct Closed {
+    pub payload: PayloadHash,
+    /// When it was first seen: its deadline may count from then.
+    pub seen: UnixSeconds,
+    /// From this time on, new evidence does not open it again.
+    pub since: UnixSeconds,
+    pub denial: Denial,
+    pub objection: Objection,
+    /// The event itself, if its verifier refuses the proof now. New evidence could then not open the event again, not
+    /// even for a void. An event that may be paid already is kept too, so that it is found by its id.
+    pub event: Option<VerifiedEvent>,
+}
+
+/// An event that was refused when a client sent it, and why.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub struct RefusedEvent {
+    /// The event.
+    pub event: EventKey,
+    /// The reason for the refusal.
+    pub denial: Denial,
+    /// When it came.
+    pub utc: UnixSeconds,
+}
+
+/// The events of one transaction, with what is needed to find everything about them on disk.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Unloaded {
+    /// When the first of the events was seen.
+    pub first_seen: UnixSeconds,
+    /// The last round in which the verifier had judged all of them.
+    pub proof_round: u64,
+    /// The proposal of the transaction, with the members that approved and signed it as far as this signer knew.
+    pub proposal: Option<KnownProposal>,
+    /// The numbers of this signer's approvals for the events.
+    pub promises: Vec<u64>,
+    /// Other signed transactions for the events.
+    pub signed: Vec<TransactionId>,
+}
+
+impl Objection {
+    /// The objection that forbids a payment. Evidence for another payment does not, because the first one was good when
+    /// it came.
+    pub(crate) fn denial(&self) -> Option<Denial> {
+        if let Some(Cancelled { by, utc }) = &self.cancelled {
+            return Some(Denial::new(DenialCode::Cancelled, "cancel", format!("by {by}"), utc.0));
+        }
+        let code = self.unproven.as_ref()?;
+        Some(Denial::new(DenialCode::Unproven, "sources", code, "a proof that verifies"))
+    }
+}
+
+impl Closed {
+    pub(crate) fn known_payload(&self) -> Option<PayloadHash> {
+        Some(self.payload).filter(|payload| *payload != UNKNOWN_PAYLOAD)
+    }
+
+    /// The deadline that the event had when it was closed.
+    pub(crate) fn deadline(&self) -> UnixSeconds {
+        UnixSeconds(self.since.0.saturating_sub(LINGER.0))
+    }
+
+    pub(crate) fn state(&self) -> SessionState {
+        match self.denial.code {
+            DenialCode::HistoryMissing => SessionState::Held,
+            DenialCode::DeadlinePassed => SessionState::Expired,
+            DenialCode::SourceUnknown
+            | DenialCode::AmountZero
+            | DenialCode::AmountUnpayable
+            | DenialCode::AmountBelowMin
+            | DenialCode::AmountAboveMax
+            | DenialCode::DestinationNotAllowed
+            | DenialCode::DestinationDenied
+            | DenialCode::VolumeExceeded
+            | DenialCode::Cancelled
+            | DenialCode::Unproven
+            | DenialCode::IdOfOtherSource
+            | DenialCode::Disputed => SessionState::Denied,
+        }
+    }
+}
+
+impl Default for Unloaded {
+    fn default() -> Self {
+        let (first_seen, proof_round) = (UnixSeconds(u64::MAX), 0);
+        Self { first_seen, proof_round, proposal: None, promises: Vec::new(), signed: Vec::new() }
+    }
+}
+
+impl EndedEvent {
+    pub(crate) fn of(event: EventKey, stone: &Tombstone) -> Self {
+        let Tombstone { transaction, kind, daa_score, .. } = *stone;
+        Self { event, transaction, kind, daa_score }
+    }
+}

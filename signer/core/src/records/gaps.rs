@@ -1,0 +1,213 @@
+//! The records of the parts of the chain that this member's node did not show, by DAA score.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use borsh::{BorshDeserialize, BorshSerialize};
+use igra_group::MemberIndex;
+use igra_tx::EventKey;
+
+use crate::{
+    messages::FinalClaim,
+    values::{SourceName, VerifiedEvent},
+};
+
+// Maximum number of gaps. Beyond it, the two oldest ones are joined.
+const MAX_GAPS: usize = 16;
+/// An id that ends with this stands for all ids that begin like it.
+pub(crate) const ANY: &str = "*";
+
+/// A part of the chain that this member's node did not show at final depth. Both ends may belong to it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) struct Gap {
+    pub from: u64,
+    pub to: u64,
+    pub known: Known,
+}
+
+/// Whether others have told what became final in a gap. Until version 5 a record said only whether the gap was closed,
+/// with the same bytes as the first two variants.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, BorshDeserialize)]
+pub(crate) enum Known {
+    /// Not yet: the gap is open.
+    Not,
+    /// An administrator decided that the signer goes on without it.
+    OnWord,
+    /// Others have told all of it.
+    Told,
+}
+
+/// All gaps in the order of the chain. They neither overlap nor touch.
+#[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) struct GapList(pub Vec<Gap>);
+
+/// The state of the comparison after the last gap.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) enum Comparison {
+    /// There is nothing to compare, or the gap is dealt with.
+    #[default]
+    Over,
+    /// The node has shown no wallet yet that known transactions explain.
+    Open {
+        /// The DAA score at which the gap begins. Earlier gaps have been compared.
+        from: u64,
+        /// The chain showed a transaction of the group that spends an unknown coin. No wallet can explain that.
+        has_failed: bool,
+    },
+}
+
+/// What depends on the date of this member's key, and what speaks against it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) struct KeyDate {
+    /// The DAA score up to which only the key's date says that the group paid nothing.
+    pub unread: Option<u64>,
+    /// The DAA score of the group's first transaction with an event, as far as this member knows.
+    pub first_paid: Option<u64>,
+    /// The members who have said that the group paid in the unread part. They may be gone after the next restart.
+    pub contradicted_by: BTreeSet<MemberIndex>,
+}
+
+/// The record that this signer goes on without its history. An administrator released it, or its store is new beside an
+/// empty wallet whose keys are older than its node's memory.
+#[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) struct LostHistory {
+    /// The gaps that begin up to this DAA score are lost.
+    pub through: u64,
+    /// The ids that were not paid, by the administrator's word. Without a source they count for every source.
+    pub unpaid: BTreeSet<(Option<SourceName>, String)>,
+}
+
+/// A member's statement, with the signed message that proves it to others.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) struct Statement {
+    pub claim: FinalClaim,
+    pub envelope: Vec<u8>,
+}
+
+/// The last statement of each member about each live event.
+pub(crate) type Statements = BTreeMap<(EventKey, MemberIndex), Statement>;
+
+impl Gap {
+    fn with(&self, later: &Self) -> Self {
+        Self { from: self.from, to: self.to.max(later.to), known: self.known.min(later.known) }
+    }
+}
+
+impl GapList {
+    pub(crate) fn add(&mut self, gap: Gap) {
+        self.0.push(gap);
+        self.0.sort_by_key(|gap| (gap.from, gap.to));
+        let mut apart: Vec<Gap> = Vec::new();
+        for gap in std::mem::take(&mut self.0) {
+            match apart.last_mut().filter(|last| gap.from <= last.to) {
+                Some(last) => *last = last.with(&gap),
+                None => apart.push(gap),
+            }
+        }
+        if apart.len() > MAX_GAPS {
+            let second = apart.remove(1);
+            apart[0] = apart[0].with(&second);
+        }
+        self.0 = apart;
+    }
+
+    /// The first open gap.
+    pub(crate) fn open(&self) -> Option<Gap> {
+        self.0.iter().find(|gap| gap.known == Known::Not).copied()
+    }
+
+    /// The first gap of which others have not told everything.
+    pub(crate) fn first_untold(&self) -> Option<Gap> {
+        self.0.iter().find(|gap| gap.known < Known::Told).copied()
+    }
+
+    /// Closes the gaps within an interval, because all events that ended there are known.
+    pub(crate) fn close(&mut self, from: u64, to: u64) {
+        let within = |gap: &&mut Gap| from <= gap.from && gap.to <= to;
+        self.0.iter_mut().filter(within).for_each(|gap| gap.known = Known::Told);
+    }
+
+    /// Closes all open gaps on an administrator's word.
+    pub(crate) fn close_on_word(&mut self) {
+        self.0.iter_mut().for_each(|gap| gap.known = gap.known.max(Known::OnWord));
+    }
+
+    /// The end of the last gap of which others have not told everything.
+    pub(crate) fn untold(&self) -> Option<u64> {
+        self.0.iter().filter(|gap| gap.known < Known::Told).map(|gap| gap.to).max()
+    }
+
+    /// The end of the last gap.
+    pub(crate) fn end(&self) -> Option<u64> {
+        self.0.last().map(|gap| gap.to)
+    }
+
+    /// The state of the gap of which the least is known.
+    pub(crate) fn known(&self) -> Known {
+        self.0.iter().map(|gap| gap.known).min().unwrap_or(Known::Told)
+    }
+
+    /// Whether a DAA score lies in a gap, open or closed.
+    pub(crate) fn contains(&self, daa_score: u64) -> bool {
+        self.touch(daa_score, daa_score)
+    }
+
+    /// Whether a gap, open or closed, overlaps with an interval. Both ends of the interval are included.
+    pub(crate) fn touch(&self, from: u64, to: u64) -> bool {
+        self.0.iter().any(|gap| gap.from <= to && from <= gap.to)
+    }
+}
+
+impl LostHistory {
+    pub(crate) fn is_unpaid(&self, event: &VerifiedEvent) -> bool {
+        let id = event.evidence.request_id().unwrap_or_default();
+        let beginnings = (0..=id.len()).filter_map(|end| id.get(..end)).map(|start| [start, ANY].concat());
+        let mut names = beginnings.chain([id.clone(), event.payment.event.to_string()]);
+        names.any(|name| self.names(Some(&event.source), name.clone()) || self.names(None, name))
+    }
+
+    pub(crate) fn names(&self, source: Option<&SourceName>, id: String) -> bool {
+        self.unpaid.contains(&(source.cloned(), id))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn gaps(intervals: &[(u64, u64, bool)]) -> GapList {
+        let mut gaps = GapList::default();
+        for (from, to, closed) in intervals {
+            let known = if *closed { Known::Told } else { Known::Not };
+            gaps.add(Gap { from: *from, to: *to, known });
+        }
+        gaps
+    }
+
+    #[test]
+    fn gaps_that_meet_are_joined_and_open_if_one_of_them_was() {
+        assert_eq!(gaps(&[(50, 60, true), (10, 20, true), (15, 55, false)]), gaps(&[(10, 60, false)]));
+        assert_eq!(
+            gaps(&[(10, 20, true), (30, 40, false)]).open(),
+            Some(Gap { from: 30, to: 40, known: Known::Not })
+        );
+    }
+
+    #[test]
+    fn the_number_of_gaps_is_bounded_and_none_is_lost() {
+        let many: Vec<(u64, u64, bool)> = (0..100).map(|at| (at * 10, at * 10 + 5, at != 3)).collect();
+        let gaps = gaps(&many);
+        assert_eq!(gaps.0.len(), MAX_GAPS);
+        assert!(many.iter().all(|(from, to, _)| gaps.contains(*from) && gaps.contains(*to)));
+        assert!(gaps.open().is_some_and(|gap| gap.from <= 30 && gap.to >= 35));
+    }
+
+    #[test]
+    fn a_score_between_two_gaps_is_in_neither() {
+        let gaps = gaps(&[(10, 20, false), (30, 40, true)]);
+        assert_eq!(
+            [9, 10, 20, 21, 35, 41].map(|daa| gaps.contains(daa)),
+            [false, true, true, false, true, false]
+        );
+        assert!(gaps.touch(0, 10) && gaps.touch(15, 16) && !gaps.touch(21, 29) && !gaps.touch(41, 90));
+    }
+}

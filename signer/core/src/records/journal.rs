@@ -1,0 +1,44 @@
+//! The interface through which the core reads its store.
+
+use std::{collections::BTreeMap, fmt};
+
+use super::row::Family;
+
+/// Reads the rows of a signer's store.
+///
+/// If a read fails, the implementation must end the process. An empty answer would mean that the row does not exist,
+/// and an event could be paid twice.
+pub trait Journal: fmt::Debug + Send + Sync {
+    /// The value under a key.
+    fn get(&self, family: Family, key: &[u8]) -> Option<Vec<u8>>;
+    /// Keys and values in ascending order, from the given key on.
+    fn rows_from(&self, family: Family, key: &[u8], limit: usize) -> Vec<(Vec<u8>, Vec<u8>)>;
+    /// The highest key of a family.
+    fn last_key(&self, family: Family) -> Option<Vec<u8>>;
+    /// The approximate number of rows.
+    fn count(&self, family: Family) -> u64;
+}
+
+/// Rows in memory, by family and key.
+pub type Rows = BTreeMap<(Family, Vec<u8>), Vec<u8>>;
+
+/// A journal in memory that does not change.
+impl Journal for Rows {
+    fn get(&self, family: Family, key: &[u8]) -> Option<Vec<u8>> {
+        self.get(&(family, key.to_vec())).cloned()
+    }
+
+    fn rows_from(&self, family: Family, key: &[u8], limit: usize) -> Vec<(Vec<u8>, Vec<u8>)> {
+        let rows = self.range((family, key.to_vec())..).take_while(|((of, _), _)| *of == family);
+        rows.take(limit).map(|((_, key), value)| (key.clone(), value.clone())).collect()
+    }
+
+    fn last_key(&self, family: Family) -> Option<Vec<u8>> {
+        let mut keys = self.keys().filter(|(of, _)| *of == family);
+        keys.next_back().map(|(_, key)| key.clone())
+    }
+
+    fn count(&self, family: Family) -> u64 {
+        self.keys().filter(|(of, _)| *of == family).count() as u64
+    }
+}

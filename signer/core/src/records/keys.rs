@@ -1,0 +1,99 @@
+//! The keys of the rows. They are part of the store's format.
+
+use igra_group::MemberIndex;
+use igra_tx::{EventKey, Outpoint, ProposalId, TransactionId};
+
+use super::row::Family;
+
+pub(crate) const EPOCH: &[u8] = b"epoch";
+pub(crate) const QUARANTINE: &[u8] = b"quarantine";
+pub(crate) const PAST: &[u8] = b"past";
+pub(crate) const BIRTH: &[u8] = b"birth";
+pub(crate) const HALT: &[u8] = b"halt";
+pub(crate) const HALT_ORDERS: &[u8] = b"halt_orders";
+pub(crate) const INTERVENTIONS: &[u8] = b"interventions";
+pub(crate) const EQUIVOCATION: u8 = b'q';
+pub(crate) const INHERITANCE: &[u8] = b"inheritance";
+pub(crate) const SUCCESSOR: &[u8] = b"successor";
+pub(crate) const LIVE: &[u8] = b"live";
+pub(crate) const AUDIT: &[u8] = b"audit";
+pub(crate) const REFUSALS: &[u8] = b"refusals";
+pub(crate) const PEER_LOG: u8 = b'l';
+pub(crate) const COMPARISON: &[u8] = b"comparison";
+pub(crate) const LOST_HISTORY: &[u8] = b"lost_history";
+pub(crate) const SOURCE_NAMES: &[u8] = b"source_names";
+pub(crate) const KEY_DATE: &[u8] = b"beginning";
+pub(crate) const COIN: u8 = b'o';
+pub(crate) const CURSOR: &[u8] = b"cursor";
+pub(crate) const ACCEPTED: u8 = b't';
+pub(crate) const DEAD: u8 = b'd';
+pub(crate) const GAP: &[u8] = b"gap";
+pub(crate) const STATEMENT: u8 = b's';
+pub(crate) const DISPUTED: u8 = b'u';
+pub(crate) const UNSEEN: u8 = b'n';
+pub(crate) const PARENT: u8 = b'p';
+pub(crate) const SIGNED: u8 = b's';
+
+pub(crate) fn live_key(family: Family, key: &[u8]) -> Vec<u8> {
+    let place = Family::ALL.iter().position(|other| *other == family).expect("all families are in the list");
+    [&[place as u8], key].concat()
+}
+
+pub(crate) fn accepted_key(id: &TransactionId) -> Vec<u8> {
+    prefixed(ACCEPTED, id.as_bytes())
+}
+
+pub(crate) fn unseen_key(id: &TransactionId) -> Vec<u8> {
+    prefixed(UNSEEN, id.as_bytes())
+}
+
+pub(crate) fn parent_key(id: &TransactionId) -> Vec<u8> {
+    prefixed(PARENT, id.as_bytes())
+}
+
+pub(crate) fn signed_key(id: &TransactionId) -> Vec<u8> {
+    prefixed(SIGNED, id.as_bytes())
+}
+
+pub(crate) fn spend_key(outpoint: &Outpoint) -> Vec<u8> {
+    [outpoint.transaction.as_bytes().as_slice(), &outpoint.index.to_be_bytes()].concat()
+}
+
+/// The key begins with the DAA score at which the payment was accepted, so that the oldest one comes first.
+pub(crate) fn paid_key(accepted: u64, event: &EventKey) -> Vec<u8> {
+    [accepted.to_be_bytes().as_slice(), event.as_bytes()].concat()
+}
+
+pub(crate) fn paid_place(key: &[u8]) -> (u64, EventKey) {
+    let (accepted, event) = key.split_first_chunk().expect("the key of a payment begins with its DAA score");
+    let event = event.try_into().expect("the key of a payment ends with its event");
+    (u64::from_be_bytes(*accepted), EventKey::from_bytes(event))
+}
+
+pub(crate) fn coin_key(coin: &Outpoint) -> Vec<u8> {
+    [vec![COIN], spend_key(coin)].concat()
+}
+
+pub(crate) fn statement_key(event: &EventKey, from: MemberIndex) -> Vec<u8> {
+    [prefixed(STATEMENT, event.as_bytes()), vec![from.0]].concat()
+}
+
+pub(crate) fn prefixed(prefix: u8, key: &[u8; 32]) -> Vec<u8> {
+    [&[prefix], key.as_slice()].concat()
+}
+
+/// The transaction that a row of the chain family is about, if it is about an accepted one.
+pub(crate) fn accepted_id(key: &[u8]) -> Option<TransactionId> {
+    let (kind, id) = key.split_first()?;
+    (*kind == ACCEPTED).then(|| id.try_into().ok().map(TransactionId::from_bytes))?
+}
+
+/// The key of the record that a proposal is dead.
+pub(crate) fn dead_key(id: &ProposalId) -> Vec<u8> {
+    prefixed(DEAD, id.as_bytes())
+}
+
+/// The key of the record that an event is disputed.
+pub(crate) fn disputed_key(event: &EventKey) -> Vec<u8> {
+    prefixed(DISPUTED, event.as_bytes())
+}

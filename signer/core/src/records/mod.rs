@@ -1,0 +1,40 @@
+//! The durable records of a signer: its promises, and the facts that it must remember. They are rows in families, and
+//! each value begins with a version byte.
+
+mod accepted;
+mod archive;
+mod audit;
+mod chain;
+mod event;
+mod gaps;
+mod journal;
+mod keys;
+mod loading;
+mod open;
+mod policy;
+mod promise;
+mod readiness;
+mod reading;
+mod rewrite;
+mod row;
+mod rows;
+mod single;
+mod versions;
+
+pub(crate) use archive::*;
+pub use audit::*;
+pub(crate) use chain::*;
+pub use event::*;
+pub(crate) use gaps::*;
+pub use journal::*;
+pub(crate) use keys::*;
+pub(crate) use loading::*;
+pub use open::*;
+pub(crate) use policy::*;
+pub use promise::*;
+pub(crate) use readiness::*;
+pub use row::*;
+pub(crate) use single::*;
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,89 @@
+//! The records that a start reads: those of everything that is still open.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
+
+use igra_group::MemberIndex;
+use igra_tx::{EventKey, Outpoint, Partial, Proposal, ProposalId, Script, TransactionId};
+
+use super::{
+    audit::{AuditLog, PeerLog, Refusals},
+    chain::{ChainRecord, Cursor, ParentRecord},
+    event::{EventRecord, Objection, Unloaded},
+    gaps::{Comparison, GapList, KeyDate, LostHistory, Statements},
+    journal::Journal,
+    policy::{SourceNames, VolumeEntry},
+    promise::{ApprovalRecord, CertificateRecord, Equivocation, OutboxRecord},
+    readiness::{FirstStart, HaltOrders, Past, Quarantine, Succession},
+    row::Row,
+};
+use crate::values::{Halt, Intervention};
+
+/// The open records of a store, read and checked. Records of what has ended are looked up in the store.
+#[derive(Clone, Debug, Default)]
+pub struct Records {
+    pub(crate) epoch: u64,
+    pub(crate) halt: Option<Halt>,
+    pub(crate) halt_orders: HaltOrders,
+    pub(crate) quarantine: Option<Quarantine>,
+    pub(crate) past: Option<Past>,
+    pub(crate) first_start: Option<FirstStart>,
+    pub(crate) interventions: Vec<Intervention>,
+    pub(crate) events: BTreeMap<EventKey, EventRecord>,
+    /// By promise number.
+    pub(crate) approvals: BTreeMap<u64, ApprovalRecord>,
+    pub(crate) proposals: BTreeMap<ProposalId, Proposal>,
+    pub(crate) gaps: GapList,
+    /// The coins that the group had at last.
+    pub(crate) coins: BTreeSet<Outpoint>,
+    pub(crate) comparison: Comparison,
+    pub(crate) lost: Option<LostHistory>,
+    pub(crate) source_names: SourceNames,
+    pub(crate) key_date: KeyDate,
+    /// Whether the edge found that the store lacks writes that were synced.
+    pub(crate) is_behind: bool,
+    /// Whether an earlier version recorded that there is a gap, but perhaps not where.
+    pub(super) gap_somewhere: bool,
+    /// Events that some members, but too few, named as ended in a gap, each with one transaction that they named.
+    pub(crate) disputed: BTreeMap<EventKey, TransactionId>,
+    pub(crate) statements: Statements,
+    /// The transactions that approved proposals build on. The whole transactions are left on disk.
+    pub(crate) parents: BTreeMap<TransactionId, ParentRecord>,
+    pub(crate) certificates: BTreeMap<ProposalId, CertificateRecord>,
+    pub(crate) partials: BTreeMap<ProposalId, Partial>,
+    pub(crate) outbox: BTreeMap<TransactionId, OutboxRecord>,
+    pub(crate) volumes: BTreeMap<EventKey, VolumeEntry>,
+    pub(crate) cursor: Option<Cursor>,
+    /// Without the whole transactions.
+    pub(crate) chain: BTreeMap<TransactionId, ChainRecord>,
+    /// Accepted events that are left on disk.
+    pub(crate) accepted: AcceptedEvents,
+    pub(crate) dead: BTreeMap<ProposalId, TransactionId>,
+    pub(crate) objections: BTreeMap<EventKey, Objection>,
+    pub(crate) equivocations: BTreeMap<MemberIndex, Vec<Equivocation>>,
+    pub(crate) inheritance: Option<Succession>,
+    pub(crate) successor: Option<Script>,
+    pub(crate) audit: AuditLog,
+    pub(crate) refusals: Refusals,
+    pub(crate) peer_logs: BTreeMap<MemberIndex, PeerLog>,
+    /// The last promise number given.
+    pub(crate) last_promise: u64,
+    /// The rows of the `live` family, if the store did not have this family yet.
+    pub(crate) index: Vec<Row>,
+    /// The store, for everything that is looked up later.
+    pub(crate) journal: Option<Arc<dyn Journal>>,
+}
+
+/// The accepted events that stay on disk.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct AcceptedEvents {
+    /// Those whose evidence is there.
+    pub events: BTreeSet<EventKey>,
+    /// Their transactions. Who approved and signed a proposal is 1 if this signer did, because the records do not say
+    /// which member it is.
+    pub transactions: BTreeMap<TransactionId, Unloaded>,
+    /// All events of these transactions.
+    pub with: BTreeMap<EventKey, TransactionId>,
+}

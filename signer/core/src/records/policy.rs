@@ -1,0 +1,48 @@
+//! The records that the policy's rules need: the payments that volumes count, and the names of sources.
+
+use std::collections::BTreeMap;
+
+use borsh::{BorshDeserialize, BorshSerialize};
+use igra_group::{MemberIndex, Sompi};
+use igra_tx::{Output, Script};
+
+use crate::values::{SourceName, UnixSeconds, VerifiedEvent};
+
+/// The source of a payment whose event this signer never saw. No source of a policy has this name.
+pub(crate) const UNKNOWN_SOURCE: SourceName = SourceName(String::new());
+
+/// The names of all sources, each with the member from which this signer has it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) struct SourceNames(pub BTreeMap<SourceName, MemberIndex>);
+
+/// The payment of one event, as volumes count it.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) struct VolumeEntry {
+    pub amount: Sompi,
+    pub source: SourceName,
+    pub recipient: Script,
+    pub state: VolumeState,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) enum VolumeState {
+    Reserved,
+    Spent { at: UnixSeconds },
+}
+
+impl VolumeEntry {
+    pub(crate) fn of(event: &VerifiedEvent, state: VolumeState) -> Self {
+        let (amount, recipient) = (event.payment.amount, event.payment.recipient.clone());
+        Self { amount, source: event.source.clone(), recipient, state }
+    }
+
+    /// The entry for an event that was never seen here, from the payment that the chain shows.
+    pub(crate) fn of_unknown_event(paid: &Output) -> Self {
+        let (amount, recipient) = (paid.amount, paid.script.clone());
+        Self { amount, source: UNKNOWN_SOURCE, recipient, state: VolumeState::Reserved }
+    }
+
+    pub(crate) fn has_source(&self) -> bool {
+        self.source != UNKNOWN_SOURCE
+    }
+}

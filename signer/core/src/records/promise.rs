@@ -1,0 +1,69 @@
+//! The records of promises: this signer's own, and the proof that another member broke one.
+
+use borsh::{BorshDeserialize, BorshSerialize};
+use igra_group::ConfigDigest;
+use igra_tx::{EventKey, Outpoint, Proposal, ProposalId, SignedTransaction};
+use schemars::JsonSchema;
+use serde::{Serialize, Serializer};
+
+use crate::values::UnixSeconds;
+
+/// This signer's promise to sign a proposal.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) struct ApprovalRecord {
+    pub proposal: ProposalId,
+    pub events: Vec<EventKey>,
+    pub config: ConfigDigest,
+    pub promise: u64,
+    pub view: u64,
+    pub utc: UnixSeconds,
+}
+
+/// The signed approvals of other members that make q together with this signer's own approval.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) struct CertificateRecord {
+    pub approvals: Vec<Vec<u8>>,
+}
+
+/// A signed transaction to be submitted until it is accepted or dead.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) struct OutboxRecord {
+    pub proposal: ProposalId,
+    pub transaction: SignedTransaction,
+}
+
+/// Proof that a member gave one promise number to two proposals.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, BorshSerialize, BorshDeserialize, JsonSchema)]
+pub struct Equivocation {
+    /// The number that was given twice.
+    pub promise: u64,
+    /// The proposal that came first with this number.
+    pub first: ProposalId,
+    /// The proposal that came later with this number.
+    pub second: ProposalId,
+    /// When the second one came.
+    pub utc: UnixSeconds,
+    /// Both signed approvals in hex. The first one may be missing.
+    #[serde(flatten, serialize_with = "envelope_fields")]
+    #[schemars(with = "EnvelopeFields")]
+    pub envelope: [Option<String>; 2],
+}
+
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct EnvelopeFields {
+    /// Both signed approvals in hex. The first one may be missing.
+    envelope: [Option<String>; 2],
+    /// The same as `envelope`.
+    #[schemars(extend("deprecated" = true))]
+    sealed: [Option<String>; 2],
+}
+
+/// Whether a proposal spends one of these coins.
+pub(crate) fn spends_any(proposal: &Proposal, coins: &[Outpoint]) -> bool {
+    proposal.inputs.iter().any(|coin| coins.contains(&coin.outpoint))
+}
+
+/// Writes the JSON field `envelope` under both of its names.
+pub(crate) fn envelope_fields<S: Serializer>(both: &[Option<String>; 2], to: S) -> Result<S::Ok, S::Error> {
+    EnvelopeFields { envelope: both.clone(), sealed: both.clone() }.serialize(to)
+}

@@ -1,0 +1,138 @@
+//! A row is one change of the store. Rows are kept in families.
+
+use std::fmt;
+
+use borsh::BorshSerialize;
+
+/// The version in which records are written. Records of earlier versions can be read.
+pub(crate) const VERSION: u8 = 10;
+
+/// The kind of a row. Each kind has its own column family.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Family {
+    /// Records that exist once, for example the epoch, the halt and the quarantine.
+    Meta,
+    /// Events that are open, with their evidence.
+    Event,
+    /// This signer's approvals, by promise number.
+    Approval,
+    /// The proposals that this signer approved, and the transactions that they build on.
+    Proposal,
+    /// Approvals of enough members for a proposal.
+    Certificate,
+    /// This signer's partials, and the transactions that they sign.
+    Partial,
+    /// Signed transactions until they are final or dead.
+    Outbox,
+    /// Payments that are promised and count in volumes.
+    Volume,
+    /// Accepted transactions of the group, and how far the chain was followed.
+    Chain,
+    /// Events that ended; they are never paid again.
+    Tombstone,
+    /// Objections to paying an event, for example because an administrator cancelled it.
+    Held,
+    /// Notes of closed events, and the last events that were refused.
+    Ring,
+    /// The keys of the rows that the next start reads.
+    Live,
+    /// The final transaction that spent each coin.
+    Spend,
+    /// The payments of accepted transactions, in the order of the chain.
+    Paid,
+    /// The audit log, by number.
+    Audit,
+}
+
+/// One change of the store.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Row {
+    /// The family of the row.
+    pub family: Family,
+    /// The row's place in its family. Rows are read in the order of their keys.
+    pub key: Vec<u8>,
+    /// The value. None deletes the row.
+    pub value: Option<Vec<u8>>,
+    /// Whether the row must be synced to the disk before the step's effects.
+    pub promise: bool,
+}
+
+/// Why rows cannot be read as records.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum RecordError {
+    /// A newer version wrote the row. This version must not go on, because it could overlook promises.
+    #[error("a record in {family} under {key} was written by a newer version ({version})")]
+    Newer {
+        /// The family of the row.
+        family: Family,
+        /// Its key in hex.
+        key: String,
+        /// The version that wrote it.
+        version: u8,
+    },
+    /// The disk failed, or the store was changed from outside.
+    #[error("a record in {family} under {key} cannot be read")]
+    Damaged {
+        /// The family of the row.
+        family: Family,
+        /// Its key in hex.
+        key: String,
+    },
+}
+
+impl Family {
+    /// Every family. Their order is part of the store's format.
+    pub const ALL: [Self; 16] = [
+        Self::Meta,
+        Self::Event,
+        Self::Approval,
+        Self::Proposal,
+        Self::Certificate,
+        Self::Partial,
+        Self::Outbox,
+        Self::Volume,
+        Self::Chain,
+        Self::Tombstone,
+        Self::Held,
+        Self::Ring,
+        Self::Live,
+        Self::Spend,
+        Self::Paid,
+        Self::Audit,
+    ];
+
+    /// The name of its column family.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Meta => "meta",
+            Self::Event => "event",
+            Self::Approval => "approval",
+            Self::Proposal => "proposal",
+            Self::Certificate => "certificate",
+            Self::Partial => "partial",
+            Self::Outbox => "outbox",
+            Self::Volume => "volume",
+            Self::Chain => "chain",
+            Self::Tombstone => "tombstone",
+            Self::Held => "held",
+            Self::Ring => "ring",
+            Self::Live => "live",
+            Self::Spend => "spend",
+            Self::Paid => "paid",
+            Self::Audit => "audit",
+        }
+    }
+}
+
+impl fmt::Display for Family {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.name())
+    }
+}
+
+/// A value in the present version.
+pub(crate) fn encode(value: &impl BorshSerialize) -> Vec<u8> {
+    let mut bytes = vec![VERSION];
+    borsh::to_writer(&mut bytes, value).expect("a vector takes all bytes");
+    bytes
+}

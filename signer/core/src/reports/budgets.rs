@@ -1,0 +1,133 @@
+//! Shows how much of each volume is left, and when there will be more.
+
+use std::cmp::Reverse;
+
+use igra_group::Sompi;
+use igra_tx::Script;
+
+use crate::{
+    coordinator::Coordinator,
+    parts::policy::sums::Sums,
+    rules::Rules,
+    values::{SourceName, UnixSeconds, VerifiedEvent, Volume, VolumeScope, VolumeWindow},
+};
+
+/// Destinations that are shown for one rule: those that used most of it.
+const MAX_DESTINATIONS: usize = 100;
+/// The recipient does not matter to rules that do not count by destination.
+const NOBODY: Script = Script { version: 0, bytes: Vec::new() };
+
+/// One volume of the policy, as it is now.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct BudgetView {
+    /// The place of its rule in [`crate::Policy::volumes`].
+    pub rule: usize,
+    /// How far back payments count.
+    pub window: VolumeWindow,
+    /// The most that may be paid within the window.
+    pub limit: Sompi,
+    /// The payments that it adds up.
+    pub of: BudgetOf,
+    /// The sum that counts against the limit, promised payments included.
+    pub used: Sompi,
+    /// How much of that is promised, and not accepted by the chain yet.
+    pub promised: Sompi,
+    /// How much may still be paid now.
+    pub free: Sompi,
+    /// When the next payment stops counting. None if only promised payments count.
+    pub frees_at: Option<UnixSeconds>,
+}
+
+/// The payments that a volume adds up.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum BudgetOf {
+    /// All payments of the group.
+    Group,
+    /// The payments that this source asked for.
+    Source(SourceName),
+    /// The payments to this address, or to this script in hex if there is no address for it. None stands for all
+    /// destinations to which nothing was paid.
+    Destination(Option<String>),
+}
+
+/// A volume that has no room for a payment now.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct HeldBy {
+    /// The place of its rule in [`crate::Policy::volumes`].
+    pub rule: usize,
+    /// How much of the limit other payments use now.
+    pub used: Sompi,
+    /// The most that may be paid within the window of the rule.
+    pub limit: Sompi,
+    /// When it will have room, if nothing else is paid until then. None if that depends on payments that are only
+    /// promised.
+    pub until: Option<UnixSeconds>,
+}
+
+impl<R: Rules> Coordinator<R> {
+    /// The policy's volumes in their order. A volume per destination appears once for each destination that used it.
+    pub fn budgets(&self, now: UnixSeconds) -> Vec<BudgetView> {
+        let rules = self.policy.rules.volumes.iter().enumerate();
+        rules.flat_map(|(place, rule)| self.budgets_of(place, rule, now)).collect()
+    }
+
+    fn budgets_of(&self, place: usize, rule: &Volume, now: UnixSeconds) -> Vec<BudgetView> {
+        let sums =
+            |recipient: &Script| self.policy.volumes.counted(&rule.scope, recipient).collect::<Vec<_>>();
+        let view = |of, sums: &[&Sums]| budget((place, rule), of, sums, now);
+        match &rule.scope {
+            VolumeScope::Group => vec![view(BudgetOf::Group, &sums(&NOBODY))],
+            VolumeScope::Source(name) => vec![view(BudgetOf::Source(name.clone()), &sums(&NOBODY))],
+            VolumeScope::Destination => {
+                let start = rule.window.start(now);
+                let used = |recipient| sums(recipient).iter().map(|sums| sums.since(start)).sum::<u128>();
+                let each = self
+                    .policy
+                    .volumes
+                    .recipients()
+                    .into_iter()
+                    .map(|recipient| (used(recipient), recipient));
+                let mut used: Vec<_> = each.filter(|(used, _)| *used > 0).collect();
+                used.sort_by_key(|(used, _)| Reverse(*used));
+                if used.is_empty() {
+                    return vec![view(BudgetOf::Destination(None), &[])];
+                }
+                let most = used.into_iter().take(MAX_DESTINATIONS);
+                let shown = |recipient| BudgetOf::Destination(Some(self.setup.shown(recipient)));
+                most.map(|(_, recipient)| view(shown(recipient), &sums(recipient))).collect()
+            }
+        }
+    }
+
+    /// The volumes that have no room for the payment now, each with the time when it will have room.
+    pub(crate) fn held_by(&self, event: &VerifiedEvent, now: UnixSeconds) -> Vec<HeldBy> {
+        let rules = self.policy.rules.volumes.iter().enumerate().filter(|(_, rule)| rule.concerns(event));
+        let held = rules.filter_map(|(place, rule)| {
+            let used = self.policy.volumes.used(rule, event, &[], now);
+            let over = used.saturating_add(event.payment.amount).checked_sub(rule.limit)?;
+            let until = || self.policy.volumes.has_left(rule, event, over, now);
+            (over > Sompi::ZERO).then(|| HeldBy { rule: place, used, limit: rule.limit, until: until() })
+        });
+        held.collect()
+    }
+}
+
+fn budget((place, rule): (usize, &Volume), of: BudgetOf, sums: &[&Sums], now: UnixSeconds) -> BudgetView {
+    let start = rule.window.start(now);
+    let used = sompi(sums.iter().map(|sums| sums.since(start)).sum());
+    let next = sums.iter().filter_map(|sums| sums.by_second.range(start..).next()).map(|(at, _)| *at).min();
+    BudgetView {
+        rule: place,
+        window: rule.window,
+        limit: rule.limit,
+        of,
+        used,
+        promised: sompi(sums.iter().map(|sums| sums.reserved).sum()),
+        free: rule.limit.checked_sub(used).unwrap_or(Sompi::ZERO),
+        frees_at: next.map(|at| rule.window.leaves(at)),
+    }
+}
+
+fn sompi(sum: u128) -> Sompi {
+    Sompi(u64::try_from(sum).unwrap_or(u64::MAX))
+}

@@ -1,0 +1,71 @@
+//! Explains why the group's coins cannot pay an event now.
+
+use igra_group::Sompi;
+
+use super::case::{Case, Explanation, Reason, duration};
+use crate::{reports::group::GroupView, values::Shortage};
+
+const BLOCKS_A_SECOND: u64 = 10;
+
+impl Case<'_> {
+    pub(super) fn without_transaction(&self, blocked: &str) -> Explanation {
+        let GroupView { balance, address, .. } = self.group;
+        let amount = self.event.amount.unwrap_or(Sompi::ZERO);
+        let (reason, text) = match &self.event.shortage {
+            Some(Shortage::Missing { .. }) if amount > *balance => (
+                Reason::FundsMissing,
+                format!(
+                    "The group has {balance} and the payment needs {amount}: pay {} and a little for the fee to \
+                     {address}, and it goes on by itself.",
+                    less(amount, *balance)
+                ),
+            ),
+            Some(Shortage::Missing { usable, most }) => {
+                let dust = match less(*balance, *usable) {
+                    Sompi::ZERO => String::new(),
+                    dust => format!(" and {dust} in coins that are too small to spend"),
+                };
+                let text = format!(
+                    "The payment needs {amount} and fees on top, and the group has {usable}{dust}: pay {} or more to \
+                     {address}, or cancel it at every member and ask for at most {most} under a new id when it is void.",
+                    // A deposit must not be dust, and spending it costs a fee too.
+                    less(amount, *most).saturating_add(Sompi(igra_group::SOMPI_PER_KAS / 10))
+                );
+                (Reason::FundsMissing, text)
+            }
+            Some(Shortage::UnderWay) => (
+                Reason::FundsUnderWay,
+                format!(
+                    "The payment needs {amount}, and transactions under way hold too much of the group's {balance}: it goes on \
+                     by itself when they are deep enough in the chain."
+                ),
+            ),
+            Some(Shortage::Young { rewards, sum, blocks }) => (
+                Reason::FundsUnderWay,
+                format!(
+                    "The payment needs {amount}, and {sum} of the group's {balance} are {} that are too young to be spent: it \
+                     goes on by itself in at most {blocks} blocks, which is about {}.",
+                    if *rewards { "mining rewards" } else { "deposits" },
+                    duration(blocks.div_ceil(BLOCKS_A_SECOND).max(2))
+                ),
+            ),
+            Some(Shortage::SmallCoins { obstacle: None, .. }) => (
+                Reason::FundsUnderWay,
+                format!(
+                    "The group's coins are small, and {blocked}: the members merge coins first, and it goes on by itself."
+                ),
+            ),
+            Some(Shortage::SmallCoins { obstacle: Some(obstacle), .. }) => {
+                (Reason::NoTransaction, format!("The group's coins are small, {blocked}, and {obstacle}."))
+            }
+            None => {
+                (Reason::NoTransaction, format!("No transaction can be made for it now, because {blocked}."))
+            }
+        };
+        Explanation::new(reason, text)
+    }
+}
+
+fn less(amount: Sompi, other: Sompi) -> Sompi {
+    amount.checked_sub(other).unwrap_or(Sompi::ZERO)
+}

@@ -1,0 +1,234 @@
+//! Finds out which members a payment waits for, and what keeps each of them from approving or signing it.
+
+use igra_tx::ProposalKind;
+
+use super::case::{Case, Explanation, Reason, list};
+use crate::{reports::group::MemberView, values::RefusalCode};
+
+/// When a payment has waited for so long, members that have not answered are named even if no reason is known.
+const PATIENCE_SECONDS: u64 = 60;
+
+/// The reason why one member does not approve or sign a payment.
+enum Obstacle {
+    /// With the text of its halt, if it is known.
+    Halted(Option<String>),
+    Quarantined,
+    AwaitsPredecessor,
+    NodeDown,
+    SignerDown,
+    Away,
+    OtherConfiguration,
+    OtherPolicy,
+    OtherPayment,
+    /// With the cause in words.
+    Refuses(String),
+    /// It has not answered, and no reason is known.
+    Silent,
+}
+
+impl Case<'_> {
+    pub(super) fn lacks_approvals(&self) -> bool {
+        self.event.approvals.len() < usize::from(self.group.quorum)
+    }
+
+    pub(super) fn waits_for_members(&self) -> Explanation {
+        let (what, given, needed) = match self.lacks_approvals() {
+            true => ("approvals", &self.event.approvals, self.group.quorum),
+            false => ("signatures", &self.event.partials, self.group.threshold),
+        };
+        let known = format!("It has {} of the {needed} {what} that it needs", given.len());
+        let missing = usize::from(needed).saturating_sub(given.len());
+        let mut open: Vec<&MemberView> =
+            self.group.members.iter().filter(|member| !given.contains(&member.index)).collect();
+        // This member comes first: the reader is there and can do something about it.
+        open.sort_by_key(|member| member.index != self.group.me);
+        let (mut kept, mut free) = (Vec::new(), Vec::new());
+        for member in open {
+            match self.obstacle(member) {
+                Some(obstacle) => kept.push((member.name.clone(), obstacle)),
+                None => free.push(member.name.as_str()),
+            }
+        }
+        let Some(now) = self.now else { return self.stands_in_store(&known, &kept) };
+        let waits = self.event.first_seen.map_or(0, |seen| now.0.saturating_sub(seen.0));
+        if free.len() >= missing && waits < PATIENCE_SECONDS {
+            let text = format!(
+                "{known}, and nothing is known to stand in the way of the others, so they should follow within moments."
+            );
+            return Explanation::new(Reason::WaitsForMembers, text);
+        }
+        if !free.is_empty() {
+            kept.push((list(&free, "and"), Obstacle::Silent));
+        }
+        because(&known, &kept)
+    }
+
+    fn stands_in_store(&self, known: &str, kept: &[(String, Obstacle)]) -> Explanation {
+        if kept.is_empty() { self.signer_down(known) } else { because(known, kept) }
+    }
+
+    fn obstacle(&self, member: &MemberView) -> Option<Obstacle> {
+        let refusal = self.event.refusals.iter().find(|(of, _)| *of == member.index);
+        let refused = || refusal.and_then(|(_, code)| self.refused(member, *code));
+        if member.index == self.group.me {
+            return self.own_obstacle().or_else(refused);
+        }
+        self.now?;
+        if !member.up {
+            return Some(Obstacle::Away);
+        }
+        if member.config.is_some_and(|config| config != self.group.config) {
+            return Some(Obstacle::OtherConfiguration);
+        }
+        if self.event.told_otherwise.contains(&member.index) && self.event.kind != Some(ProposalKind::Void) {
+            return Some(Obstacle::OtherPayment);
+        }
+        if member.quarantined {
+            return Some(Obstacle::Quarantined);
+        }
+        let told = member.health.as_ref();
+        if told.is_some_and(|health| health.halted) {
+            return Some(Obstacle::Halted(None));
+        }
+        if told.is_some_and(|health| !health.node_synced) {
+            return Some(Obstacle::NodeDown);
+        }
+        refused()
+    }
+
+    fn own_obstacle(&self) -> Option<Obstacle> {
+        if let Some(halt) = &self.group.halt {
+            return Some(Obstacle::Halted(Some(halt.text.clone())));
+        }
+        if self.group.quarantine.is_some() {
+            return Some(Obstacle::Quarantined);
+        }
+        if self.group.predecessor.as_ref().is_some_and(|from| from.begun.is_none()) {
+            return Some(Obstacle::AwaitsPredecessor);
+        }
+        if self.now.is_none() {
+            return Some(Obstacle::SignerDown);
+        }
+        (!self.group.node_synced).then_some(Obstacle::NodeDown)
+    }
+
+    /// Reads the code of its last refusal. A refusal that passes by itself is not an obstacle.
+    fn refused(&self, member: &MemberView, code: RefusalCode) -> Option<Obstacle> {
+        match code {
+            RefusalCode::Stopped => Some(Obstacle::Halted(None)),
+            RefusalCode::Quarantined => Some(Obstacle::Quarantined),
+            RefusalCode::Predecessor => Some(Obstacle::AwaitsPredecessor),
+            RefusalCode::NodeNotSynced => Some(Obstacle::NodeDown),
+            RefusalCode::Policy | RefusalCode::Held | RefusalCode::Expired
+                if self.has_other_policy(member) =>
+            {
+                Some(Obstacle::OtherPolicy)
+            }
+            RefusalCode::Policy
+            | RefusalCode::Held
+            | RefusalCode::Expired
+            | RefusalCode::Check
+            | RefusalCode::Spent
+            | RefusalCode::Anchor
+            | RefusalCode::SameTransaction
+            | RefusalCode::Final
+            | RefusalCode::Accepted
+            | RefusalCode::NoVoidReason
+            | RefusalCode::Moved => {
+                let detail = self.event.refusal_details.iter().find(|(of, _)| *of == member.index);
+                Some(Obstacle::Refuses(cause(code, detail.map_or("", |(_, detail)| detail))))
+            }
+            RefusalCode::UnknownEvent | RefusalCode::Starting | RefusalCode::Tags | RefusalCode::Reserved => {
+                None
+            }
+        }
+    }
+
+    /// Members whose policy differs from this member's.
+    pub(super) fn with_other_policy(&self) -> Vec<&str> {
+        let others = self.group.members.iter().filter(|member| self.has_other_policy(member));
+        others.map(|member| member.name.as_str()).collect()
+    }
+
+    fn has_other_policy(&self, member: &MemberView) -> bool {
+        member.policy.is_some_and(|policy| policy != self.group.policy)
+    }
+}
+
+impl Obstacle {
+    fn reason(&self) -> Reason {
+        match self {
+            Self::Halted(_) => Reason::Halted,
+            Self::Quarantined => Reason::Quarantined,
+            Self::AwaitsPredecessor => Reason::AwaitsPredecessor,
+            Self::NodeDown => Reason::NodeDown,
+            Self::SignerDown => Reason::SignerDown,
+            Self::Away => Reason::MemberAway,
+            Self::OtherConfiguration => Reason::ConfigurationDiffers,
+            Self::OtherPolicy => Reason::PolicyDiffers,
+            Self::OtherPayment | Self::Refuses(_) => Reason::Refused,
+            Self::Silent => Reason::WaitsForMembers,
+        }
+    }
+
+    fn why(&self, name: &str) -> String {
+        match self {
+            Self::Halted(Some(text)) => format!("{name} is halted ({text})"),
+            Self::Halted(None) => format!("{name} is halted"),
+            Self::Quarantined => format!("{name} is in quarantine"),
+            Self::AwaitsPredecessor => format!("{name} waits for the coins of the group's predecessor"),
+            Self::NodeDown => format!("{name}'s Kaspa node is down or not synced"),
+            Self::SignerDown => format!("{name}'s signer does not answer"),
+            Self::Away => format!("{name} cannot be reached"),
+            Self::OtherConfiguration => format!("{name} has another configuration of the group"),
+            Self::OtherPolicy => format!("{name} has another policy and refuses"),
+            Self::OtherPayment => format!("{name} was told another payment under this id"),
+            Self::Refuses(cause) => format!("{name} refuses ({cause})"),
+            Self::Silent => format!("no answer has come from {name}"),
+        }
+    }
+
+    fn remedy(&self, name: &str) -> String {
+        match self {
+            Self::Halted(_) => format!("clear the halt at {name} once its cause is gone"),
+            Self::Quarantined => {
+                format!("wait until the group has moved its coins, which ends the quarantine of {name}")
+            }
+            Self::AwaitsPredecessor => {
+                format!("run `igra-signer predecessor status` at {name} to see which coins are missing")
+            }
+            Self::NodeDown => format!("bring {name}'s Kaspa node back"),
+            Self::SignerDown => format!("start {name}"),
+            Self::Away => format!("start {name} (or repair the network to it)"),
+            Self::OtherConfiguration => format!("give {name} the members, quorum and depths of the others"),
+            Self::OtherPolicy => format!("give {name} the policy of the others"),
+            Self::OtherPayment => {
+                format!("compare the request with the one at {name} and cancel it if it is wrong")
+            }
+            Self::Refuses(_) | Self::Silent => format!("look up the payment at {name}"),
+        }
+    }
+}
+
+/// The code of a refusal and its cause. The detail of a failed check is a code too, so the usual ones get words.
+fn cause(code: RefusalCode, detail: &str) -> String {
+    let words = match (code, detail) {
+        (_, "") => return code.as_str().to_owned(),
+        (RefusalCode::Check, "amount") => "it was told another amount under this id",
+        (RefusalCode::Check, "recipient") => "it was told another recipient under this id",
+        (RefusalCode::Check, "unknown-coin") => "its Kaspa node does not show a coin of the transaction",
+        (RefusalCode::Check, "coin-differs") => "its Kaspa node shows a coin of the transaction otherwise",
+        (RefusalCode::Check, "too-young") => "a coin of the transaction is too young on its Kaspa node",
+        (RefusalCode::Check, "fee-too-high") => "the fee is higher than its policy allows",
+        (RefusalCode::Check, "fee-too-low") => "the fee is lower than nodes relay",
+        (_, detail) => detail,
+    };
+    format!("{}: {words}", code.as_str())
+}
+
+fn because(known: &str, kept: &[(String, Obstacle)]) -> Explanation {
+    let reason = kept.first().map_or(Reason::WaitsForMembers, |(_, first)| first.reason());
+    let whys: Vec<String> = kept.iter().map(|(name, obstacle)| obstacle.why(name)).collect();
+    let remedies: Vec<String> = kept.iter().map(|(name, obstacle)| obstacle.remedy(name)).collect();
+    Explanation::new(reason, format!("{known}, because {}: {}.", list(&whys, "and"), list(&remedies, "or")))
+}

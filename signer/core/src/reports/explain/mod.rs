@@ -1,0 +1,362 @@
+//! Says in one sentence why a payment is where it is, and what would move it.
+//!
+//! The API, the commands and the web page show the same sentence. It says what one member knows. Another member may
+//! know more, and the sentence names it where that helps.
+
+pub(crate) mod case;
+pub(crate) mod funds;
+pub(crate) mod members;
+
+use igra_tx::{ProposalKind, TransactionId};
+
+use self::case::{Case, Explanation, Reason, duration, list};
+use super::{
+    group::{GroupView, MemberView},
+    sessions::SessionView,
+};
+use crate::values::{Denial, DenialCode, SessionState, UnixSeconds};
+
+impl Explanation {
+    /// Explains a payment as a running signer sees it.
+    pub fn of(event: &SessionView, group: &GroupView, now: UnixSeconds) -> Self {
+        Case { event, group, now: Some(now) }.explain()
+    }
+
+    /// Explains a payment from the store of a signer that does not answer. The views must come from a coordinator that
+    /// was restored only to be read.
+    pub fn from_store(event: &SessionView, group: &GroupView) -> Self {
+        Case { event, group, now: None }.explain()
+    }
+}
+
+impl Case<'_> {
+    fn explain(&self) -> Explanation {
+        if let Some(transaction) = self.event.maybe_paid_by {
+            return self.maybe_paid(transaction);
+        }
+        match self.event.state {
+            SessionState::Paid => Explanation::new(
+                Reason::Paid,
+                format!("It is paid for good: transaction {} is final.", self.transaction()),
+            ),
+            SessionState::Void => Explanation::new(
+                Reason::Void,
+                format!(
+                    "Transaction {} voided it, so it can never be paid: if the payment is still wanted, send a request with \
+                     a new id.",
+                    self.transaction()
+                ),
+            ),
+            SessionState::Accepted | SessionState::Settled => self.in_chain(),
+            SessionState::Submitted | SessionState::Assembled => self.signed(),
+            SessionState::Expired => self.expired(),
+            SessionState::Denied | SessionState::Held => self.ruled_out(),
+            SessionState::Verified | SessionState::Approved | SessionState::Signed => self.open(),
+        }
+    }
+
+    /// Nobody of the group saw how its transaction ended.
+    fn maybe_paid(&self, transaction: TransactionId) -> Explanation {
+        let me = self.me();
+        let next = match self.now.is_some() && self.group.node_synced {
+            true => {
+                "look for that transaction in a block explorer, and if it is there, say so at each member with \
+                 `igra-signer paid`, but if it is not, read the runbook before anybody asks for the payment again"
+                    .to_owned()
+            }
+            false => format!("{me} looks at the group's coins when it runs and its node is synced"),
+        };
+        Explanation::new(
+            Reason::MaybePaid,
+            format!(
+                "Transaction {transaction} may have paid it while {me}'s Kaspa node showed nothing: {next}."
+            ),
+        )
+    }
+
+    fn in_chain(&self) -> Explanation {
+        let (does, transaction) = (self.does(), self.transaction());
+        let depth = self.event.depth.unwrap_or(0);
+        let text = if self.now.is_none() || !self.group.node_synced {
+            format!(
+                "Transaction {transaction} {does} it and was {depth} blocks deep when {} last heard from its Kaspa node: {} \
+                 sees the rest when it runs and its node is synced.",
+                self.me(),
+                self.me()
+            )
+        } else {
+            let depths = self.group.depths;
+            let (name, wanted) = match self.event.state == SessionState::Settled
+                || self.event.kind == Some(ProposalKind::Void)
+            {
+                true => ("final", depths.final_),
+                false => ("settled", depths.settled),
+            };
+            format!(
+                "Transaction {transaction} {does} it and is {depth} blocks deep in the chain: {wanted} blocks make it \
+                 {name}, and there is nothing to do."
+            )
+        };
+        let is_cancelled =
+            self.event.denial.as_ref().is_some_and(|denial| denial.code == DenialCode::Cancelled);
+        let text = match is_cancelled && self.event.kind == Some(ProposalKind::Pay) {
+            true => format!("It was cancelled too late. {text}"),
+            false => text,
+        };
+        Explanation::new(Reason::WaitsForBlocks, text)
+    }
+
+    /// Its transaction is signed, and no block has accepted it yet.
+    fn signed(&self) -> Explanation {
+        if let Some(explanation) = self.without_coin() {
+            return explanation;
+        }
+        let (transaction, me) = (self.transaction(), self.me());
+        if self.now.is_none() {
+            return self.signer_down(&format!("Transaction {transaction} is signed"));
+        }
+        if !self.group.node_synced {
+            return Explanation::new(
+                Reason::NodeDown,
+                format!(
+                    "Transaction {transaction} is signed, but {me}'s Kaspa node is down or not synced: the transaction goes out \
+                     when the node is back, or through another member's node."
+                ),
+            );
+        }
+        match self.event.state == SessionState::Submitted {
+            true => Explanation::new(
+                Reason::Submitted,
+                format!(
+                    "{me}'s Kaspa node has transaction {transaction}, and one of the next blocks should accept it, unless the \
+                     network asks for a higher fee than the policy allows."
+                ),
+            ),
+            false => Explanation::new(
+                Reason::NotSubmitted,
+                format!(
+                    "Transaction {transaction} is signed, and {me} submits it to its Kaspa node until it is in the chain: if \
+                     that takes long, {me}'s log shows the node's answer."
+                ),
+            ),
+        }
+    }
+
+    fn without_coin(&self) -> Option<Explanation> {
+        let coin = self.event.missing_coins.first()?;
+        let (missing_for, enough) = (self.event.missing_for.unwrap_or(0), self.group.depths.final_);
+        let next = match enough.checked_sub(missing_for).filter(|left| *left > 0) {
+            Some(left) => {
+                format!("it usually comes back by itself, and if it does not, there is something to do in {left} blocks")
+            }
+            None => "if its sender has spent the money otherwise, give the coin up at each member with `igra-signer lost`, and \
+                     the group pays with other coins, but it may pay twice if the coin comes back"
+                .to_owned(),
+        };
+        let (transaction, me) = (self.transaction(), self.me());
+        let text = format!(
+            "Transaction {transaction} spends coin {coin}, which {me}'s Kaspa node does not show: {next}."
+        );
+        Some(Explanation::new(Reason::CoinsMissing, text))
+    }
+
+    fn expired(&self) -> Explanation {
+        let since = match (self.event.deadline, self.now) {
+            (Some(deadline), Some(now)) => format!(" {} ago", duration(now.0.saturating_sub(deadline.0))),
+            (_, _) => String::new(),
+        };
+        // Only a closed event has no source.
+        let next = match self.event.source.is_none() {
+            true => {
+                "it has no void, so send it again under the same id, and when the \
+                 members have voided it (not so for a bridge's message), a request with a new id can take its place"
+            }
+            false => {
+                "the members void it (a bridge's message only if you cancel it), for which the wallet needs coins for a fee, and when that is final, a \
+                 request with a new id can take its place"
+            }
+        };
+        Explanation::new(
+            Reason::DeadlinePassed,
+            format!("Its deadline passed{since}, before enough members had approved it: {next}."),
+        )
+    }
+
+    /// The policy stands against it, or something that this member knows about the event.
+    fn ruled_out(&self) -> Explanation {
+        let Some(denial) = &self.event.denial else { return self.open() };
+        let Denial { code, rule, actual, allowed } = denial;
+        let me = self.me();
+        let (reason, text) = match code {
+            DenialCode::Cancelled => return self.cancelled(actual),
+            DenialCode::DeadlinePassed => return self.expired(),
+            DenialCode::Unproven if actual == "unknown_source" => (
+                Reason::ApproversMissing,
+                "The policy no longer has its source: put the source back under the same name, or cancel the payment.".to_owned(),
+            ),
+            DenialCode::Unproven => (
+                Reason::ApproversMissing,
+                format!(
+                    "The request lacks signatures that the policy now asks for ({actual}): put the former approvers back into \
+                     the policy, or send it again with the same id and the signatures of the new ones."
+                ),
+            ),
+            DenialCode::Disputed => (
+                Reason::Disputed,
+                format!(
+                    "Some members say that it ended while {me} was away, but too few to be sure: {me} neither pays nor voids it \
+                     until more members say the same."
+                ),
+            ),
+            DenialCode::HistoryMissing => (Reason::MaybePaid, self.without_history()),
+            DenialCode::IdOfOtherSource => (
+                Reason::Denied,
+                format!(
+                    "The source {actual} has used the same id, and may have paid it: look it up with `igra-signer debug \
+                     inspect-request --source {actual} --id ID`, and give a second payment a new id."
+                ),
+            ),
+            DenialCode::VolumeExceeded if self.event.state == SessionState::Held => (
+                Reason::Held,
+                format!(
+                    "{me}'s policy holds it because it would bring its {rule} to {actual}, and the limit is {allowed}: it goes \
+                     on by itself when earlier payments have left the volume's window, or when the policy allows more."
+                ),
+            ),
+            DenialCode::DestinationNotAllowed | DenialCode::DestinationDenied => (
+                Reason::Denied,
+                format!(
+                    "{me}'s policy {} {} under `{rule}`: {}.",
+                    if *code == DenialCode::DestinationDenied { "lists" } else { "does not list" },
+                    self.event.recipient.as_deref().unwrap_or(actual),
+                    self.other_rule()
+                ),
+            ),
+            DenialCode::SourceUnknown
+            | DenialCode::AmountZero
+            | DenialCode::AmountUnpayable
+            | DenialCode::AmountBelowMin
+            | DenialCode::AmountAboveMax
+            | DenialCode::VolumeExceeded => (
+                Reason::Denied,
+                format!(
+                    "{me}'s policy denies it by its rule `{rule}`, which allows {allowed} and not {actual}: {}.",
+                    self.other_rule()
+                ),
+            ),
+        };
+        Explanation::new(reason, text)
+    }
+
+    fn without_history(&self) -> String {
+        let next = if !self.group.node_synced {
+            "its Kaspa node may show that once it is synced"
+        } else if self.group.lacks_history && self.group.quarantine.is_none() {
+            "if your books or a block explorer show that it was not, say so at each member with `igra-signer unpaid`"
+        } else {
+            "the other members may still tell that, and if they cannot, `igra-signer quarantine status` shows what to do"
+        };
+        format!(
+            "{} lacks a part of the group's history, and this id may have been paid in it: do not ask under a new id; {next}.",
+            self.me()
+        )
+    }
+
+    fn other_rule(&self) -> String {
+        let others = self.with_other_policy();
+        match others.is_empty() {
+            true => "change the policy, or cancel the payment".to_owned(),
+            false => format!(
+                "give {} the policy that {} now has, or cancel the payment",
+                self.me(),
+                list(&others, "or")
+            ),
+        }
+    }
+
+    fn cancelled(&self, by: &str) -> Explanation {
+        let (me, quorum) = (self.me(), self.group.quorum);
+        let next = match (quorum, self.event.approvals.is_empty()) {
+            (..=1, _) => "so it ends when a transaction that voids it is final".to_owned(),
+            (_, true) => {
+                format!("the other members can still pay it until {quorum} members in all have cancelled it")
+            }
+            (_, false) => format!(
+                "members had approved it before, so it ends when a transaction that voids it is final, for which {quorum} \
+                 members have to cancel it"
+            ),
+        };
+        let doubt = match self.group.lacks_history {
+            true => {
+                "; if its id was not called unpaid, it may have been paid in the history that is lost, and gets no void"
+            }
+            false => "",
+        };
+        Explanation::new(Reason::Cancelled, format!("It was cancelled at {me} {by}, and {next}{doubt}."))
+    }
+
+    /// Nothing stands against it, but money or members are missing.
+    fn open(&self) -> Explanation {
+        if self.event.contradicted {
+            return Explanation::new(
+                Reason::Contradicted,
+                "Members received different payments under its id, and too few of them the same one: cancel it at every member, and ask again \
+                 under a new id when it is void.",
+            );
+        }
+        if let Some(Denial { code: DenialCode::Cancelled, actual, .. }) = &self.event.denial {
+            return self.cancelled(actual);
+        }
+        if let Some(explanation) = self.without_coin() {
+            return explanation;
+        }
+        if self.lacks_approvals()
+            && self.may_draft()
+            && let Some(blocked) = &self.event.blocked
+        {
+            return self.without_transaction(blocked);
+        }
+        self.waits_for_members()
+    }
+
+    /// This member could make a transaction if there were coins for it.
+    fn may_draft(&self) -> bool {
+        let view = self.group;
+        let waits = view.predecessor.as_ref().is_some_and(|from| from.begun.is_none());
+        self.now.is_some() && view.node_synced && !view.stopped && view.quarantine.is_none() && !waits
+    }
+
+    fn signer_down(&self, known: &str) -> Explanation {
+        let me = self.me();
+        Explanation::new(
+            Reason::SignerDown,
+            format!(
+                "{known}, and {me}'s signer does not answer: start it, or ask another member, because the others may go on \
+                 without {me}."
+            ),
+        )
+    }
+
+    fn does(&self) -> &'static str {
+        match self.event.kind {
+            Some(ProposalKind::Void) => "voids",
+            Some(
+                ProposalKind::Pay | ProposalKind::Consolidate | ProposalKind::Sweep | ProposalKind::Migrate,
+            )
+            | None => "pays",
+        }
+    }
+
+    fn transaction(&self) -> String {
+        self.event.transaction.map_or_else(|| "(unknown)".to_owned(), |id| id.to_string())
+    }
+
+    /// The name of the member whose view it is.
+    fn me(&self) -> &str {
+        self.member().map_or("this member", |member| &member.name)
+    }
+
+    fn member(&self) -> Option<&MemberView> {
+        self.group.members.iter().find(|member| member.index == self.group.me)
+    }
+}

@@ -1,0 +1,239 @@
+//! Shows the group and its members, as plain values for the API.
+
+use std::collections::BTreeSet;
+
+use igra_group::{ConfigDigest, Depths, GroupId, MemberIndex, Sompi};
+use igra_tx::{EventKey, Tag};
+use serde::Serialize;
+
+use super::{
+    health::MemberHealth,
+    readiness::{PredecessorView, QuarantineView, SuccessorView},
+};
+use crate::{
+    coordinator::Coordinator,
+    records::{Equivocation, Family},
+    rules::Rules,
+    values::{AuditHead, Halt, Intervention, PolicyDigest, SessionState, SourceName, Trouble, UnixSeconds},
+};
+
+/// The group as this signer sees it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct GroupView {
+    /// The group's id.
+    pub group: GroupId,
+    /// The address of the group.
+    pub address: String,
+    /// The member that this signer is.
+    pub me: MemberIndex,
+    /// m, the signatures that a transaction needs.
+    pub threshold: u8,
+    /// q, the approvals that a proposal needs.
+    pub quorum: u8,
+    /// How many blocks deep a transaction has to be for each purpose.
+    pub depths: Depths,
+    /// All members in the order of the script, this signer included.
+    pub members: Vec<MemberView>,
+    /// The digest of the configuration. Approvals of members with another one do not count together with this member's.
+    pub config: ConfigDigest,
+    /// The digest of the policy. Members with equal ones have the same policy.
+    pub policy: PolicyDigest,
+    /// How often this signer has started on its store.
+    pub epoch: u64,
+    /// The last promise number given.
+    pub promise: u64,
+    /// The present view.
+    pub view: u64,
+    /// The member that proposes in this view.
+    pub proposer: MemberIndex,
+    /// Whether its node follows the network. If it does not, this signer approves nothing.
+    pub node_synced: bool,
+    /// DAA score of the tip of the chain, as its node shows it.
+    pub virtual_daa: u64,
+    /// The sum of the group's coins, in sompi.
+    pub balance: Sompi,
+    /// How many coins the group has.
+    pub coins: usize,
+    /// The sum of the coins that can be spent now, in sompi.
+    pub spendable: Sompi,
+    /// Events that have not ended.
+    pub live_sessions: usize,
+    /// Events that wait until a limit has room.
+    pub held_sessions: usize,
+    /// Events that have ended since the beginning.
+    pub final_events: u64,
+    /// Whether this signer is halted, so that it makes no promises.
+    pub stopped: bool,
+    /// The cause of the halt.
+    pub halt: Option<Halt>,
+    /// The interventions of administrators, the first one first.
+    pub interventions: Vec<Intervention>,
+    /// The quarantine, if this signer's store may have lost promises.
+    pub quarantine: Option<QuarantineView>,
+    /// Whether this signer goes on without its history, and holds the requests that nobody has called unpaid.
+    pub lacks_history: bool,
+    /// The sources that this signer or a peer has or had.
+    pub known_sources: Vec<SourceName>,
+    /// The tags that the group's transactions carry for members in quarantine.
+    pub tags: BTreeSet<Tag>,
+    /// The group whose coins move here.
+    pub predecessor: Option<PredecessorView>,
+    /// The successor to which the policy wants the group's coins to move.
+    pub successor: Option<SuccessorView>,
+}
+
+/// A member as this signer sees it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct MemberView {
+    /// Its place in the order of the script.
+    pub index: MemberIndex,
+    /// Its name in the configuration.
+    pub name: String,
+    /// Whether a stream to it is open. For this signer itself this is always true.
+    pub up: bool,
+    /// The view that it reported last.
+    pub view: u64,
+    /// How often it has started on its store.
+    pub epoch: u64,
+    /// The highest promise number that it has used.
+    pub promise: u64,
+    /// The configuration digest that it reported. None before its first hello.
+    pub config: Option<ConfigDigest>,
+    /// The policy digest that it reported.
+    pub policy: Option<PolicyDigest>,
+    /// The version that it runs.
+    pub software: Option<String>,
+    /// When it was last heard, since this signer started.
+    pub last_heard: Option<UnixSeconds>,
+    /// Its health, as it reports it while it is connected. None for a member of an earlier version.
+    pub health: Option<MemberHealth>,
+    /// Whether it says that it is in quarantine.
+    pub quarantined: bool,
+    /// The first reason why it would not sign a payment now, as far as this signer knows.
+    pub trouble: Option<Trouble>,
+    /// The end of its audit log, as it last reported it.
+    pub audit: Option<AuditHead>,
+    /// Proofs that it gave two promises the same number.
+    pub equivocations: Vec<Equivocation>,
+}
+
+impl<R: Rules> Coordinator<R> {
+    /// How many payments could be made now and are in no proposal yet.
+    pub fn backlog(&self) -> usize {
+        self.turns.unproposed.len()
+    }
+
+    /// The group as this signer sees it.
+    pub fn view(&self) -> GroupView {
+        let held = |event: &&EventKey| self.facts().state_of(event) == SessionState::Held;
+        GroupView {
+            group: self.setup.group.id(),
+            address: self.setup.group.wallet().address().to_string(),
+            me: self.setup.me,
+            threshold: self.setup.group.threshold().needed(),
+            quorum: self.setup.group.quorum().get(),
+            depths: self.setup.group.depths(),
+            members: self.setup.group.indices().map(|member| self.member_view(member)).collect(),
+            config: self.setup.config,
+            policy: self.policy.digest,
+            epoch: self.out.epoch,
+            promise: self.promises.last,
+            view: self.turns.views.view,
+            proposer: self.turns.views.proposer(&self.setup.group),
+            node_synced: self.chain.synced,
+            virtual_daa: self.chain.virtual_daa(),
+            balance: self.chain.balance,
+            coins: self.chain.view.coins.len(),
+            spendable: self.chain.spendable_sum(&self.setup.group),
+            live_sessions: self.open_count(),
+            held_sessions: self.events.held.iter().filter(held).count(),
+            final_events: self.archive.count(Family::Tombstone),
+            stopped: self.readiness.is_halted(),
+            halt: self.readiness.halt.clone(),
+            interventions: self.readiness.interventions.clone(),
+            quarantine: self.quarantine_view(),
+            lacks_history: self.facts().lacks_history(),
+            known_sources: self.policy.source_names.0.keys().cloned().collect(),
+            tags: self.readiness.served_tags(),
+            predecessor: self.predecessor_view(),
+            successor: self.successor_view(),
+        }
+    }
+
+    fn member_view(&self, index: MemberIndex) -> MemberView {
+        let name = self.setup.group.member(index).map(|member| member.name.clone()).unwrap_or_default();
+        if index == self.setup.me {
+            return MemberView {
+                index,
+                name,
+                up: true,
+                view: self.turns.views.view,
+                epoch: self.out.epoch,
+                promise: self.promises.last,
+                config: Some(self.setup.config),
+                policy: Some(self.policy.digest),
+                software: Some(env!("CARGO_PKG_VERSION").to_owned()),
+                last_heard: Some(self.setup.now.utc),
+                health: self.health_of(index),
+                quarantined: self.readiness.quarantine.is_some(),
+                trouble: self.trouble(index),
+                audit: Some(self.audit_head()),
+                equivocations: Vec::new(),
+            };
+        }
+        let peer = self.peers.known.get(&index);
+        let hello = peer.and_then(|peer| peer.hello.as_ref());
+        MemberView {
+            index,
+            name,
+            up: peer.is_some_and(|peer| peer.up),
+            view: self.turns.views.reported(index),
+            epoch: self.peers.duplicates.epoch(index),
+            promise: self.facts().promise_seen(index),
+            config: hello.map(|hello| hello.config),
+            policy: hello.map(|hello| hello.policy),
+            last_heard: peer.and_then(|peer| peer.told.last_heard),
+            health: self.health_of(index),
+            quarantined: hello.is_some_and(|hello| hello.tag.is_some()),
+            trouble: self.trouble(index),
+            software: hello.map(|hello| hello.software.clone()),
+            audit: self.audit.peers.get(&index).map(|log| log.head),
+            equivocations: self.peers.equivocations.get(&index).cloned().unwrap_or_default(),
+        }
+    }
+
+    /// The halt of this signer, if it is halted.
+    pub fn halted(&self) -> Option<&Halt> {
+        self.readiness.halt.as_ref()
+    }
+
+    /// The newest entry of this signer's audit log.
+    pub fn audit_head(&self) -> AuditHead {
+        self.audit.log.head
+    }
+
+    /// The newest entry that a power failure cannot remove, once the last step's writes are durable.
+    pub fn audit_on_disk(&self) -> AuditHead {
+        self.audit.durable
+    }
+}
+
+impl GroupView {
+    /// The first reason why a member cannot take part, as far as this signer knows.
+    pub fn trouble_of(&self, member: &MemberView) -> Option<Trouble> {
+        member.trouble
+    }
+
+    /// The number of members that say that they can approve and sign, this one included.
+    pub fn members_able(&self) -> usize {
+        self.able_names().count()
+    }
+
+    /// The names of the members that say that they can approve and sign.
+    pub fn able_names(&self) -> impl Iterator<Item = &str> {
+        self.members
+            .iter()
+            .filter(|member| self.trouble_of(member).is_none())
+            .map(|member| member.name.as_str())
+    }
+}

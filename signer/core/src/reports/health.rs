@@ -1,0 +1,77 @@
+//! Shows the health that members report.
+
+use igra_group::MemberIndex;
+use schemars::JsonSchema;
+use serde::Serialize;
+
+use crate::{
+    coordinator::Coordinator, facts::peers::health::first_trouble, messages::Health, rules::Rules,
+    values::Trouble,
+};
+
+/// The health of a member, as it reports it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct MemberHealth {
+    /// Its Kaspa node follows the network.
+    pub node_synced: bool,
+    /// How far that node is behind the furthest one of the group, in DAA score.
+    pub node_behind: u64,
+    /// It makes no promises until an administrator clears its halt.
+    pub halted: bool,
+}
+
+impl<R: Rules> Coordinator<R> {
+    /// Whether a peer may have a wrong picture of this member. The edge then gives
+    /// [`Input::TellHealth`](crate::Input::TellHealth) at once.
+    pub fn has_health_news(&self) -> bool {
+        self.peers.own_health.told != Some(self.facts().report())
+    }
+
+    /// For each member in the order of the script, the first reason why it would not sign now. This is much quicker than
+    /// [`Coordinator::view`].
+    pub fn troubles(&self) -> Vec<Option<Trouble>> {
+        self.setup.group.indices().map(|member| self.trouble(member)).collect()
+    }
+
+    pub(crate) fn trouble(&self, member: MemberIndex) -> Option<Trouble> {
+        if member == self.setup.me {
+            return self.facts().own_trouble();
+        }
+        let Some(peer) = self.peers.known.get(&member).filter(|peer| peer.up) else {
+            return Some(Trouble::Away);
+        };
+        let Some(hello) = &peer.hello else { return Some(Trouble::Starting) };
+        // After another start, the member may run a version that does not say it.
+        let ability = peer.told.ability.filter(|(at, _)| at.epoch >= self.peers.duplicates.epoch(member));
+        let said = match (ability, peer.told.health) {
+            (Some((_, ability)), _) => ability.trouble(),
+            (None, health) => first_trouble([
+                (health.is_some_and(|health| health.halted), Trouble::Halted),
+                (hello.tag.is_some(), Trouble::Quarantined),
+                (health.is_some_and(|health| !health.node_synced), Trouble::NodeDown),
+            ]),
+        };
+        said.into_iter()
+            .chain((hello.config != self.setup.config).then_some(Trouble::OtherConfiguration))
+            .min()
+    }
+
+    /// The health of a member. None if it is away or has not reported.
+    pub(crate) fn health_of(&self, member: MemberIndex) -> Option<MemberHealth> {
+        let (health, ahead) = self.heard_health(member)?;
+        let furthest = self.setup.group.indices().filter_map(|other| self.heard_health(other));
+        let furthest = furthest.map(|(_, ahead)| ahead).max().unwrap_or(ahead);
+        let Health { node_synced, virtual_daa: _, halted } = health;
+        Some(MemberHealth { node_synced, node_behind: furthest.abs_diff(ahead), halted })
+    }
+
+    /// The health of a member, and how far its node is ahead of this member's node.
+    fn heard_health(&self, member: MemberIndex) -> Option<(Health, i64)> {
+        if member == self.setup.me {
+            return Some((self.facts().own_health(), 0));
+        }
+        let peer = self.peers.known.get(&member).filter(|peer| peer.up)?;
+        Some((peer.told.health?, peer.told.node_ahead))
+    }
+}

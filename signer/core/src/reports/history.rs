@@ -1,0 +1,97 @@
+//! Hands the group's history on to other signers, and says whether it is complete.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::Bound,
+};
+
+use igra_tx::{EventKey, ProposalKind, TransactionId};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    coordinator::Coordinator,
+    messages::EndedEvent,
+    records::{Closed, FirstStart, Known},
+    rules::Rules,
+    values::ClosedEvent,
+};
+
+/// Why a signer does not know everything that ended in its group.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum Incomplete {
+    /// Its node did not show a part of the chain, and no other member has told it yet what ended there.
+    Gap,
+    /// An administrator released it, from quarantine or from waiting for a predecessor, before it knew.
+    Released,
+    /// Its store was new, and its node showed no coin and not the whole chain, so it assumed that the group was new.
+    Assumed,
+    /// It still waits for the coins of the group's predecessor, or has not seen that they moved.
+    Waits,
+    /// Other members say that the group paid before the date of its key, and it has not read that part of the chain.
+    KeyDate,
+}
+
+impl<R: Rules> Coordinator<R> {
+    /// All events that ended in this group, page by page in the order of their keys, for the successor.
+    pub fn ended_events(&self, after: Option<EventKey>, limit: usize) -> Vec<EndedEvent> {
+        let range = (after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded);
+        // The successor must not pay an event that may have ended, either.
+        let disputed = |(event, by): (&EventKey, &TransactionId)| EndedEvent {
+            event: *event,
+            transaction: *by,
+            kind: ProposalKind::Void,
+            daa_score: 0,
+        };
+        let sure = self.archive.tombstones_after(after, limit);
+        let sure = sure.iter().map(|(event, stone)| EndedEvent::of(*event, stone));
+        let all: BTreeSet<EndedEvent> =
+            sure.chain(self.events.disputed.range(range).take(limit).map(disputed)).collect();
+        all.into_iter().take(limit).collect()
+    }
+
+    /// The DAA score up to which this signer knows every event that ended.
+    ///
+    /// # Errors
+    /// The reason why it does not know all of them.
+    pub fn knows_ended_through(&self) -> Result<u64, Incomplete> {
+        match self.gaps.list.known() {
+            Known::Not => Err(Incomplete::Gap),
+            Known::OnWord => Err(Incomplete::Released),
+            Known::Told if self.facts().doubted_date().is_some() => Err(Incomplete::KeyDate),
+            Known::Told if self.facts().awaits_predecessor() => Err(Incomplete::Waits),
+            Known::Told if self.readiness.released_through().is_some() => Err(Incomplete::Released),
+            Known::Told => match self.readiness.first_start {
+                FirstStart::Assumed { .. } => Err(Incomplete::Assumed),
+                FirstStart::Undecided | FirstStart::Decided => Ok(self.facts().final_point()),
+            },
+        }
+    }
+
+    /// Closed and cancelled events in the order of their keys, after the given one.
+    pub fn closed_events(&self, after: Option<EventKey>, limit: usize) -> Vec<ClosedEvent> {
+        let range = (after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded);
+        let cancelled = self.events.sessions.range(range).filter_map(|(event, session)| {
+            let (payload, first_seen) = (session.event.payment.payload, session.seen);
+            let cancelled = Some(session.objection.cancelled.clone()?);
+            Some((*event, ClosedEvent { event: *event, payload, first_seen, cancelled }))
+        });
+        let mut events: BTreeMap<EventKey, ClosedEvent> = cancelled.take(limit).collect();
+        for (event, note) in self.archive.closed_after(after, limit) {
+            let Closed { payload, seen: first_seen, objection, .. } = note;
+            let closed = ClosedEvent { event, payload, first_seen, cancelled: objection.cancelled };
+            events.entry(event).or_insert(closed);
+        }
+        events.into_values().take(limit).collect()
+    }
+
+    /// Whether an event that is unknown or closed here may have been paid or approved all the same, as far as this member
+    /// can tell. Other members may still know of approvals that this one has not heard of.
+    pub fn may_have_missed(&self, event: &EventKey) -> bool {
+        let lacks_chain = !self.chain.synced || self.readiness.first_start == FirstStart::Undecided;
+        let lacks_past = self.readiness.quarantine.is_some() || self.knows_ended_through().is_err();
+        let has_signs = self.events.doubt(event).is_some() || self.facts().maybe_paid(event).is_some();
+        lacks_chain || lacks_past || has_signs || self.facts().may_still_end(event)
+    }
+}

@@ -1,0 +1,236 @@
+//! Checks a store for faults that its data alone can show. Each record must be readable and in its place, no promise
+//! may be missing, each index must be right, and no two promises may contradict each other.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use igra_group::{Group, MemberIndex};
+use igra_tx::{EventKey, Outpoint, Partial, Proposal, ProposalId, TransactionId, verify_partial};
+use serde::Serialize;
+
+use crate::{
+    gate::anchor::{Earlier, anchor_rule},
+    records::{
+        ApprovalRecord, ChainRecord, Family, Journal, OutboxRecord, RecordError, Tombstone, accepted_id,
+        check_row, dead_key, each_row, events_of, has_live_index, is_live, past_promise, read_all, read_row,
+        signed_key, spend_key,
+    },
+};
+
+/// Maximum number of faults that are reported.
+const MAX_FAULTS: usize = 1_000;
+
+/// A fault in a store.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Fault {
+    /// The family of the record.
+    pub family: &'static str,
+    /// The key of the record in hex.
+    pub key: String,
+    /// The fault in words.
+    pub text: String,
+}
+
+/// The check of one store.
+struct Check<'a> {
+    group: &'a Group,
+    me: MemberIndex,
+    journal: &'a dyn Journal,
+    faults: Vec<Fault>,
+    /// Whether the store has indexes. A store of an older program gets them at the next start.
+    indexed: bool,
+    /// This signer's approvals for events that have not ended. They must not contradict each other.
+    open: BTreeMap<EventKey, Vec<ProposalId>>,
+}
+
+/// Looks through all records of a member's store. Signatures are verified, so it takes about a second for 10 000
+/// promises.
+pub fn check(group: &Group, me: MemberIndex, journal: &dyn Journal) -> Vec<Fault> {
+    let indexed = has_live_index(journal);
+    let mut check = Check { group, me, journal, faults: Vec::new(), indexed, open: BTreeMap::new() };
+    check.rows();
+    // An unreadable record would be reported again at each place that needs it.
+    if check.faults.is_empty() {
+        check.promises();
+        check.signatures();
+        check.chain();
+        check.outbox();
+        check.contradictions();
+    }
+    check.faults
+}
+
+impl Check<'_> {
+    fn fault(&mut self, family: Family, key: &[u8], text: impl Into<String>) {
+        if self.faults.len() < MAX_FAULTS {
+            self.faults.push(Fault { family: family.name(), key: hex::encode(key), text: text.into() });
+        }
+    }
+
+    fn rows(&mut self) {
+        for family in Family::ALL {
+            self.each(family, &[], |check, key, value| {
+                if let Err(error) = check_row(check.journal, family, key, value) {
+                    check.fault(family, key, error.to_string());
+                }
+                Ok(())
+            });
+        }
+    }
+
+    /// Goes through some rows; one that cannot be read is a fault.
+    fn each(
+        &mut self,
+        family: Family,
+        prefix: &[u8],
+        mut look: impl FnMut(&mut Self, &[u8], &[u8]) -> Result<(), RecordError>,
+    ) {
+        let journal = self.journal;
+        let _ = each_row(journal, family, prefix, |key, value| {
+            if let Err(error) = look(self, key, value) {
+                self.fault(family, key, error.to_string());
+            }
+            Ok(())
+        });
+    }
+
+    /// The promise numbers have no gaps, except for promises that the signer knows it lost. Each promise has its
+    /// proposal, and is in the index for the next start while it binds.
+    fn promises(&mut self) {
+        let forgotten = past_promise(self.journal);
+        let mut last = 0;
+        self.each(Family::Approval, &[], |check, key, value| {
+            let approval: ApprovalRecord = read_all(Family::Approval, key, value)?;
+            let missing = last + 1..approval.promise;
+            if !missing.is_empty() && missing.end - 1 > forgotten {
+                let text = format!("promises {} to {} are missing before it", missing.start, missing.end - 1);
+                check.fault(Family::Approval, key, text);
+            }
+            last = approval.promise;
+            let body: Option<Proposal> =
+                read_row(check.journal, Family::Proposal, approval.proposal.as_bytes())?;
+            match body {
+                None => check.fault(Family::Approval, key, "its proposal is missing"),
+                Some(body) if body.events != approval.events => {
+                    check.fault(Family::Approval, key, "its proposal names other events");
+                }
+                Some(_) => {}
+            }
+            let open: Vec<EventKey> =
+                approval.events.iter().filter(|event| !check.has_ended(event)).copied().collect();
+            if check.indexed && !open.is_empty() && !is_live(check.journal, Family::Approval, key) {
+                check.fault(Family::Approval, key, "it still binds, and the next start would not read it");
+            }
+            for event in open {
+                check.open.entry(event).or_default().push(approval.proposal);
+            }
+            Ok(())
+        });
+    }
+
+    fn has_ended(&self, event: &EventKey) -> bool {
+        self.journal.get(Family::Tombstone, event.as_bytes()).is_some()
+    }
+
+    /// Each signature of this signer is valid and in the index by transaction. Otherwise the signer would think that
+    /// its store has lost it.
+    fn signatures(&mut self) {
+        self.each(Family::Partial, &[], |check, key, value| {
+            if key.len() != 32 {
+                return Ok(());
+            }
+            let partial: Partial = read_all(Family::Partial, key, value)?;
+            let Some(body): Option<Proposal> = read_row(check.journal, Family::Proposal, key)? else {
+                check.fault(Family::Partial, key, "the proposal that it signs is missing");
+                return Ok(());
+            };
+            if partial.member != check.me {
+                check.fault(Family::Partial, key, "it is another member's");
+            } else if let Err(error) = verify_partial(check.group, &body, &partial) {
+                check.fault(Family::Partial, key, error.to_string());
+            }
+            let by: Option<ProposalId> =
+                read_row(check.journal, Family::Partial, &signed_key(&body.transaction_id()))?;
+            if check.indexed && by.is_none() {
+                check.fault(Family::Partial, key, "it is not found by its transaction");
+            }
+            Ok(())
+        });
+    }
+
+    /// The coins that a final transaction spent and the events that it ended are recorded.
+    fn chain(&mut self) {
+        self.each(Family::Chain, &[], |check, key, value| {
+            let Some(id) = accepted_id(key) else { return Ok(()) };
+            let record: ChainRecord = read_all(Family::Chain, key, value)?;
+            if !record.is_final {
+                return Ok(());
+            }
+            for outpoint in &record.spends {
+                check.spent(key, outpoint, &id)?;
+            }
+            for event in events_of(&record) {
+                check.ended(key, &event, &id)?;
+            }
+            Ok(())
+        });
+    }
+
+    fn spent(&mut self, key: &[u8], outpoint: &Outpoint, by: &TransactionId) -> Result<(), RecordError> {
+        let found: Option<TransactionId> = read_row(self.journal, Family::Spend, &spend_key(outpoint))?;
+        if self.indexed && found != Some(*by) {
+            let text = format!("it is final, and coin {outpoint} is not known as spent by it");
+            self.fault(Family::Chain, key, text);
+        }
+        Ok(())
+    }
+
+    fn ended(&mut self, key: &[u8], event: &EventKey, by: &TransactionId) -> Result<(), RecordError> {
+        let found: Option<Tombstone> = read_row(self.journal, Family::Tombstone, event.as_bytes())?;
+        match found {
+            None => self.fault(Family::Chain, key, format!("it is final, and event {event} is still open")),
+            Some(other) if other.transaction != *by => {
+                let text = format!("event {event} is ended twice: by it and by {}", other.transaction);
+                self.fault(Family::Chain, key, text);
+            }
+            Some(_) => {}
+        }
+        Ok(())
+    }
+
+    /// Each transaction in the outbox is valid.
+    fn outbox(&mut self) {
+        self.each(Family::Outbox, &[], |check, key, value| {
+            let record: OutboxRecord = read_all(Family::Outbox, key, value)?;
+            if let Err(error) = record.transaction.verify(check.group) {
+                check.fault(Family::Outbox, key, error.to_string());
+            }
+            Ok(())
+        });
+    }
+
+    /// The promises for each open event follow the anchor rule.
+    fn contradictions(&mut self) {
+        for (event, proposals) in std::mem::take(&mut self.open) {
+            let distinct: BTreeSet<ProposalId> = proposals.iter().copied().collect();
+            if distinct.len() < 2 {
+                continue;
+            }
+            let known: Vec<(ProposalId, Proposal, bool)> =
+                distinct.iter().filter_map(|id| self.proposal(id)).collect();
+            for (id, body, dead) in known.iter().filter(|(_, body, _)| body.kind.names_events()) {
+                let others = known.iter().filter(|(other, _, _)| other != id);
+                let earlier = others.map(|(id, proposal, dead)| Earlier { id: *id, proposal, dead: *dead });
+                if !dead && let Err(conflict) = anchor_rule(body, earlier) {
+                    let text =
+                        format!("for event {event} it stands beside {}, and both may be paid", conflict.with);
+                    self.fault(Family::Proposal, id.as_bytes(), text);
+                }
+            }
+        }
+    }
+
+    fn proposal(&self, id: &ProposalId) -> Option<(ProposalId, Proposal, bool)> {
+        let body = read_row(self.journal, Family::Proposal, id.as_bytes()).ok()??;
+        Some((*id, body, self.journal.get(Family::Chain, &dead_key(id)).is_some()))
+    }
+}

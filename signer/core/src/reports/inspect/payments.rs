@@ -1,0 +1,71 @@
+//! Adds up the group's payments of each day, from the store of this signer.
+
+use std::collections::BTreeMap;
+
+use igra_group::Sompi;
+use igra_tx::{EventKey, ProposalKind};
+use serde::Serialize;
+
+use crate::{
+    records::{
+        Family, Journal, RecordError, Tombstone, VolumeEntry, VolumeState, each_row, paid_place, read_all,
+    },
+    values::UnixSeconds,
+};
+
+const SECONDS_PER_DAY: u64 = 86_400;
+
+/// The payments of one day in UTC.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct DayOfPayments {
+    /// The first second of the day.
+    pub day: UnixSeconds,
+    /// How many events were paid, those of unknown amount included.
+    pub payments: u64,
+    /// The sum of the known amounts, without fees.
+    #[serde(rename = "amountSompi", serialize_with = "super::promises::in_quotes")]
+    pub amount: Sompi,
+    /// Payments whose amount this signer does not know. It was away, and other members told it of them.
+    pub unknown: u64,
+}
+
+/// The days with payments from a point in time on, the oldest first.
+///
+/// A payment belongs to the day on which the chain accepted it. If the store no longer knows that day, it is the day on
+/// which this signer saw that the payment was final, usually an hour later.
+///
+/// # Errors
+/// A record that cannot be read.
+pub fn payments_by_day(journal: &dyn Journal, since: UnixSeconds) -> Result<Vec<DayOfPayments>, RecordError> {
+    let mut payments: BTreeMap<EventKey, (UnixSeconds, Option<Sompi>)> = BTreeMap::new();
+    each_row(journal, Family::Paid, &[], |key, value| {
+        let entry: VolumeEntry = read_all(Family::Paid, key, value)?;
+        if let VolumeState::Spent { at } = entry.state {
+            payments.insert(paid_place(key).1, (at, Some(entry.amount)));
+        }
+        Ok(())
+    })?;
+    let mut days = BTreeMap::new();
+    each_row(journal, Family::Tombstone, &[], |key, value| {
+        let tombstone: Tombstone = read_all(Family::Tombstone, key, value)?;
+        let counted = key.try_into().is_ok_and(|key| payments.contains_key(&EventKey::from_bytes(key)));
+        if tombstone.kind == ProposalKind::Pay && !counted {
+            add(&mut days, tombstone.utc, tombstone.payment.map(|payment| payment.amount));
+        }
+        Ok(())
+    })?;
+    payments.into_values().for_each(|(at, amount)| add(&mut days, at, amount));
+    let first = since.0 / SECONDS_PER_DAY * SECONDS_PER_DAY;
+    Ok(days.into_values().filter(|day| day.day.0 >= first).collect())
+}
+
+fn add(days: &mut BTreeMap<u64, DayOfPayments>, at: UnixSeconds, amount: Option<Sompi>) {
+    let day = at.0 / SECONDS_PER_DAY * SECONDS_PER_DAY;
+    let day = days.entry(day).or_insert(DayOfPayments { day: UnixSeconds(day), ..DayOfPayments::default() });
+    day.payments += 1;
+    match amount {
+        Some(amount) => day.amount = day.amount.saturating_add(amount),
+        None => day.unknown += 1,
+    }
+}

@@ -1,0 +1,14 @@
+//! Shows the state of a coordinator to people and programs. No decision depends on anything here.
+
+pub(crate) mod audit_check;
+pub(crate) mod budgets;
+pub(crate) mod explain;
+pub(crate) mod forecast;
+pub(crate) mod group;
+pub(crate) mod health;
+pub(crate) mod history;
+pub mod inspect;
+pub(crate) mod open;
+pub(crate) mod overview;
+pub(crate) mod readiness;
+pub(crate) mod sessions;

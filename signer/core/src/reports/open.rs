@@ -1,0 +1,154 @@
+//! Counts the open events by what they wait for. Alerts use these numbers.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use igra_tx::{EventKey, TransactionId};
+
+use crate::{
+    coordinator::Coordinator,
+    parts::events::session::Session,
+    rules::Rules,
+    values::{UnixSeconds, Verdict},
+};
+
+/// In seconds since the event became payable. A payment without an obstacle takes only a few seconds.
+const STUCK_AFTER: u64 = 600;
+// How much memory events need at most, in bytes: one with its evidence and its proposals, one that is only on disk, and
+// a transaction until it is final. The test in `tests/unloading.rs` measures them.
+const LOADED: usize = 10 << 10;
+const UNLOADED: usize = 256;
+const TRANSACTION: usize = 1_536;
+
+/// The reason why an event is still open.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum OpenState {
+    /// It waits only for the members, or for this member's Kaspa node to show its transaction.
+    InProgress,
+    /// It waits for room in a volume, or may have been paid in a history that this member lacks.
+    Held,
+    /// It asks for more than the group has.
+    LacksFunds,
+    /// The group has the money, and waits until it can spend it.
+    FundsUnderWay,
+    /// This signer would not pay it; others may.
+    Refused,
+    /// It has been payable for too long, and the reason is not known.
+    Stuck,
+    /// Its transaction is accepted and not final yet.
+    Accepted,
+}
+
+/// Open events in one state.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct OpenEvents {
+    /// How many events are in this state.
+    pub count: usize,
+    /// When the oldest of them was first seen.
+    pub oldest: UnixSeconds,
+}
+
+impl OpenState {
+    /// Metrics go through all states, and show 0 for one without events.
+    pub const ALL: [Self; 7] = [
+        Self::InProgress,
+        Self::Held,
+        Self::LacksFunds,
+        Self::FundsUnderWay,
+        Self::Refused,
+        Self::Stuck,
+        Self::Accepted,
+    ];
+
+    /// The stable name: a label for metrics.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::InProgress => "in_progress",
+            Self::Held => "held",
+            Self::LacksFunds => "lacks_funds",
+            Self::FundsUnderWay => "funds_under_way",
+            Self::Refused => "refused",
+            Self::Stuck => "stuck",
+            Self::Accepted => "accepted",
+        }
+    }
+}
+
+impl<R: Rules> Coordinator<R> {
+    /// Counts the events that are neither final nor closed. Each one counts in the state that it had when it was last
+    /// checked. This reads only memory, so it can be called often.
+    pub fn open_events(&self, now: UnixSeconds) -> BTreeMap<OpenState, OpenEvents> {
+        let mut states: BTreeMap<OpenState, OpenEvents> = BTreeMap::new();
+        // Both are in the order of their keys.
+        let mut waiting = self.events.waiting.iter().peekable();
+        let unseen: BTreeSet<EventKey> = self.chain.unseen_events().collect();
+        let mut add = |state: OpenState, count: usize, seen: UnixSeconds| {
+            let events = states.entry(state).or_insert(OpenEvents { count: 0, oldest: seen });
+            events.count += count;
+            events.oldest = events.oldest.min(seen);
+        };
+        for (event, session) in &self.events.sessions {
+            while waiting.next_if(|next| *next < event).is_some() {}
+            let state = match waiting.next_if_eq(&event) {
+                Some(_) => self.waits_for(session, now),
+                // Nothing moves an event that may have been paid unseen, but its coins may still show its end.
+                None if unseen.contains(event) && now.0 >= session.seen.0.saturating_add(STUCK_AFTER) => {
+                    OpenState::Stuck
+                }
+                None if unseen.contains(event) => OpenState::InProgress,
+                None => OpenState::Accepted,
+            };
+            add(state, 1, session.seen);
+        }
+        let unseen: Vec<&EventKey> = unseen.intersection(&self.events.unloaded.events).collect();
+        for event in &unseen {
+            let seen = self.facts().first_seen(event).unwrap_or(now);
+            let is_stuck = self.chain.synced && is_late(seen, now);
+            add(if is_stuck { OpenState::Stuck } else { OpenState::InProgress }, 1, seen);
+        }
+        let accepted = self.events.unloaded.events.len() - unseen.len();
+        if accepted > 0 {
+            let is_seen =
+                |id: &TransactionId| self.chain.accepted.get(id).is_some_and(|record| !record.unseen);
+            let seen = self.events.unloaded.transactions.iter().filter(|(id, _)| is_seen(id));
+            let oldest = seen.map(|(_, unloaded)| unloaded.first_seen).min();
+            add(OpenState::Accepted, accepted, oldest.unwrap_or(now));
+        }
+        states
+    }
+
+    /// What an event without an accepted transaction waits for.
+    pub(crate) fn waits_for(&self, session: &Session, now: UnixSeconds) -> OpenState {
+        match (&session.verdict, &session.shortage) {
+            (Some(Verdict::Hold { .. }), _) => OpenState::Held,
+            (Some(Verdict::Deny { .. }), _) => OpenState::Refused,
+            (Some(Verdict::Allow) | None, Some(shortage)) if shortage.passes() => OpenState::FundsUnderWay,
+            (Some(Verdict::Allow) | None, Some(_)) => OpenState::LacksFunds,
+            // Without its node, this signer does not see which events the others have paid.
+            (Some(Verdict::Allow) | None, None) if self.chain.synced && session.is_overdue(now) => {
+                OpenState::Stuck
+            }
+            (Some(Verdict::Allow) | None, None) => OpenState::InProgress,
+        }
+    }
+
+    /// How many events have not ended and are not closed.
+    pub fn open_count(&self) -> usize {
+        self.events.open_len()
+    }
+
+    /// How much memory the open events need at most, in bytes, with everything that belongs to them.
+    pub fn memory_of_events(&self) -> usize {
+        let events = self.events.sessions.len() * LOADED + self.events.unloaded.events.len() * UNLOADED;
+        events + self.chain.accepted.len() * TRANSACTION + self.policy.volumes.memory()
+    }
+}
+
+impl Session {
+    fn is_overdue(&self, now: UnixSeconds) -> bool {
+        self.payable_since.is_some_and(|since| is_late(since, now))
+    }
+}
+
+fn is_late(since: UnixSeconds, now: UnixSeconds) -> bool {
+    now.0 >= since.0.saturating_add(STUCK_AFTER)
+}

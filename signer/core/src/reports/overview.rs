@@ -1,0 +1,108 @@
+//! Collects what people want to see first: the group and its latest payments.
+
+use std::cmp::Reverse;
+
+use igra_tx::EventKey;
+
+use super::{group::GroupView, open::OpenState, sessions::SessionView};
+use crate::{
+    coordinator::Coordinator,
+    records::{RefusedEvent, events_of},
+    rules::Rules,
+    values::UnixSeconds,
+};
+
+// Maximum number of events in each list.
+const MOST: usize = 50;
+
+/// The group and its payments at a glance.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Overview {
+    /// The group's coins and members, as this signer sees them.
+    pub group: GroupView,
+    /// Events that wait for a transaction, by [`OpenState`]: those that are stuck, lack funds, are held, and are in
+    /// progress. In each list the oldest ones come first.
+    pub waiting: [Excerpt; 4],
+    /// Events whose transaction is accepted and not final, the latest ones first.
+    pub accepted: Excerpt,
+    /// The last events that a final transaction paid or voided, the latest ones first, each with the time when this
+    /// signer saw it.
+    pub ended: Vec<(UnixSeconds, SessionView)>,
+    /// Events that came from other members and that this one's policy denies, the latest ones first.
+    pub denied: Vec<SessionView>,
+    /// Events that this signer refused when a client sent them, the latest ones first.
+    pub refused: Vec<RefusedEvent>,
+}
+
+/// The first events of a list.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Excerpt {
+    /// At most 50 of them.
+    pub events: Vec<SessionView>,
+    /// How many there are, with those that are left out.
+    pub total: usize,
+}
+
+impl<R: Rules> Coordinator<R> {
+    /// See [`Overview`].
+    pub fn overview(&self) -> Overview {
+        let mut waiting: [Vec<(UnixSeconds, EventKey)>; 4] = Default::default();
+        let [stuck, lacking, held, in_progress] = &mut waiting;
+        let mut denied = Vec::new();
+        for event in self.events.waiting.iter() {
+            let Some(session) = self.events.sessions.get(event) else { continue };
+            let place = (session.seen, *event);
+            match self.waits_for(session, self.setup.now.utc) {
+                OpenState::Stuck => stuck.push(place),
+                OpenState::LacksFunds => lacking.push(place),
+                OpenState::Held => held.push(place),
+                OpenState::InProgress | OpenState::FundsUnderWay | OpenState::Accepted => {
+                    in_progress.push(place)
+                }
+                OpenState::Refused => denied.push(Reverse(place)),
+            }
+        }
+        // Nothing moves an event that may have been paid unseen, so it comes with the stuck ones.
+        let unseen = self.chain.unseen_events().filter(|event| !self.archive.has_ended(event));
+        let unseen = unseen.filter_map(|event| Some((self.facts().first_seen(&event)?, event)));
+        waiting[0].extend(unseen);
+        let newest = || self.chain.open.iter().rev().filter_map(|(_, id)| self.chain.accepted.get(id));
+        let accepted = newest().take(MOST).flat_map(events_of).take(MOST);
+        Overview {
+            group: self.view(),
+            waiting: waiting.map(|places| Excerpt {
+                total: places.len(),
+                events: self.shown_all(first(places).map(|(_, event)| event)),
+            }),
+            accepted: Excerpt {
+                total: newest().flat_map(events_of).count(),
+                events: self.shown_all(accepted),
+            },
+            ended: self
+                .events
+                .recent
+                .ended
+                .iter()
+                .filter_map(|(at, event, id)| {
+                    Some((*at, SessionView { id: id.clone(), ..self.session(event)? }))
+                })
+                .collect(),
+            denied: self.shown_all(first(denied).map(|Reverse((_, event))| event)),
+            refused: self.events.recent.refused.iter().cloned().collect(),
+        }
+    }
+
+    fn shown_all(&self, events: impl Iterator<Item = EventKey>) -> Vec<SessionView> {
+        events.filter_map(|event| self.session(&event)).collect()
+    }
+}
+
+/// The first ones in their order.
+fn first<P: Ord>(mut places: Vec<P>) -> impl Iterator<Item = P> {
+    if places.len() > MOST {
+        places.select_nth_unstable(MOST);
+        places.truncate(MOST);
+    }
+    places.sort_unstable();
+    places.into_iter()
+}

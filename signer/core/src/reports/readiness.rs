@@ -1,0 +1,78 @@
+//! Shows a quarantine, and the move between two groups.
+
+use std::collections::BTreeSet;
+
+use igra_group::GroupId;
+use igra_tx::Tag;
+use schemars::JsonSchema;
+use serde::Serialize;
+
+use crate::{
+    coordinator::Coordinator,
+    facts::{predecessor::Awaited, recovery::quarantine::Missing},
+    records::Quarantine,
+    rules::Rules,
+    values::{QuarantineCause, UnixSeconds},
+};
+
+/// The quarantine, as the API shows it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+pub struct QuarantineView {
+    /// All causes that were noticed.
+    pub causes: BTreeSet<QuarantineCause>,
+    /// When the first one was noticed.
+    pub since: UnixSeconds,
+    /// The tag under which the group's coins have to move. None until it is drawn.
+    pub tag: Option<Tag>,
+    /// Everything that the signer still waits for. If the list is empty, it leaves quarantine with the next update from
+    /// its node.
+    pub missing: Vec<Missing>,
+}
+
+/// The state of the predecessor's move, as the API shows it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+pub struct PredecessorView {
+    /// The predecessor's id.
+    pub group: GroupId,
+    /// The address that the coins come from.
+    pub address: String,
+    /// When this signer was first allowed to make promises.
+    pub begun: Option<UnixSeconds>,
+    /// Everything that it still waits for. If the list is empty, it begins with the next update from its node.
+    pub awaited: Vec<Awaited>,
+}
+
+/// The successor that the policy names, as the API shows it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+pub struct SuccessorView {
+    /// The address that the policy names.
+    pub address: String,
+    /// Whether this member's administrator has confirmed it.
+    pub confirmed: bool,
+}
+
+impl<R: Rules> Coordinator<R> {
+    pub(crate) fn quarantine_view(&self) -> Option<QuarantineView> {
+        let Quarantine { causes, since, tag } = self.readiness.quarantine.clone()?;
+        Some(QuarantineView { causes, since, tag, missing: self.facts().missing() })
+    }
+
+    pub(crate) fn predecessor_view(&self) -> Option<PredecessorView> {
+        let (predecessor, inheritance) = (self.setup.group.predecessor()?, self.readiness.inheritance?);
+        let awaited = if inheritance.begun.is_some() { Vec::new() } else { self.facts().awaited() };
+        Some(PredecessorView {
+            group: inheritance.from,
+            address: predecessor.wallet.address().to_string(),
+            begun: inheritance.begun,
+            awaited,
+        })
+    }
+
+    pub(crate) fn successor_view(&self) -> Option<SuccessorView> {
+        let proposed = self.policy.rules.internal.successor.as_ref()?;
+        Some(SuccessorView {
+            address: self.setup.shown(proposed),
+            confirmed: self.facts().successor().is_some(),
+        })
+    }
+}

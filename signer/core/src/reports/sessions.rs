@@ -1,0 +1,297 @@
+//! Shows the state of events, as plain values for the API.
+
+use std::{collections::BTreeSet, ops::Bound};
+
+use igra_group::{MemberIndex, Sompi};
+use igra_tx::{EventKey, Outpoint, PayloadHash, ProposalId, ProposalKind, TransactionId};
+use serde::Serialize;
+
+use crate::{
+    coordinator::Coordinator,
+    facts::{chain::paid::TransactionFee, tracked::Tracked},
+    messages::bit,
+    parts::events::{Stage, session::Session},
+    records::{Closed, Tombstone, UNKNOWN_PAYLOAD},
+    rules::Rules,
+    values::{Denial, RefusalCode, SessionState, Shortage, SourceName, UnixSeconds, Verdict},
+};
+
+/// The state of one event, as this signer sees it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct SessionView {
+    /// The event's key. Clients get it when they send the event.
+    pub event: EventKey,
+    /// How far it is.
+    pub state: SessionState,
+    /// The source that asked for it. None for an event that has ended or was closed, and for one that only the chain
+    /// shows.
+    pub source: Option<SourceName>,
+    /// The id that the client gave a request. None for a bridge's message, and once the evidence is gone.
+    pub id: Option<String>,
+    /// The amount in sompi.
+    pub amount: Option<Sompi>,
+    /// The recipient's address, or the script in hex if there is no address for it.
+    pub recipient: Option<String>,
+    /// The client's note.
+    pub memo: Option<String>,
+    /// The hash of all that it asks for. None if only the chain showed the event.
+    pub payload: Option<PayloadHash>,
+    /// When this signer first saw it.
+    pub first_seen: Option<UnixSeconds>,
+    /// Until when it may get its first approval.
+    pub deadline: Option<UnixSeconds>,
+    /// The rule that holds or denies it now.
+    pub denial: Option<Denial>,
+    /// The reason why it is not paid yet.
+    pub blocked: Option<String>,
+    /// Whether the group has the money for it, and waits until it can spend it.
+    pub funds_under_way: bool,
+    /// Why the group's coins cannot pay it now.
+    pub shortage: Option<Shortage>,
+    /// Members that are known to hold another payment under its id.
+    pub told_otherwise: Vec<MemberIndex>,
+    /// Whether members hold different payments of it, and none of these can get a quorum.
+    pub contradicted: bool,
+    /// Whether the transaction pays the event or makes sure that it is never paid.
+    pub kind: Option<ProposalKind>,
+    /// The proposal that is furthest.
+    pub proposal: Option<ProposalId>,
+    /// The transaction of that proposal, or the one in the chain.
+    pub transaction: Option<TransactionId>,
+    /// The fee of that transaction, if this signer approved it or saw it signed.
+    pub fee: Option<TransactionFee>,
+    /// Members known to have approved the proposal.
+    pub approvals: Vec<MemberIndex>,
+    /// Members whose partials this signer has.
+    pub partials: Vec<MemberIndex>,
+    /// The proposals that this signer approved and that are not dead, in the order of their ids.
+    pub own_approvals: Vec<ProposalId>,
+    /// The code of each member's last refusal.
+    pub refusals: Vec<(MemberIndex, RefusalCode)>,
+    /// The cause that each of these members gave, in at most 100 printable ASCII characters.
+    pub refusal_details: Vec<(MemberIndex, String)>,
+    /// Coins that live approvals need and that this member's node does not show. No accepted transaction is known to
+    /// have spent them.
+    pub missing_coins: Vec<Outpoint>,
+    /// For how many blocks the node has shown none of the coins that may be lost, in DAA score. None if none may be lost.
+    pub missing_for: Option<u64>,
+    /// A transaction that may have paid the event while this member's node showed nothing.
+    pub maybe_paid_by: Option<TransactionId>,
+    /// DAA score of the block that accepted the transaction.
+    pub accepted_daa: Option<u64>,
+    /// How deep that block is now, in DAA score. None if the node does not show whether it stayed in the chain.
+    pub depth: Option<u64>,
+}
+
+impl<R: Rules> Coordinator<R> {
+    /// The state of one event. Events that have ended are found too.
+    pub fn session(&self, event: &EventKey) -> Option<SessionView> {
+        match self.facts().stage(event) {
+            Stage::Ended(tombstone) => Some(self.finished(event, &tombstone)),
+            Stage::Open(session) => Some(self.live(event, session)),
+            Stage::Unloaded => self.unloaded_view(event),
+            // Only the chain shows the event. The others paid it while this signer was away.
+            Stage::Closed(_) | Stage::Unknown if self.chain.link(event).is_some() => {
+                Some(self.with_chain(self.blank(event)))
+            }
+            Stage::Closed(_) | Stage::Unknown => {
+                self.facts().closed_as_shown(event).map(|note| self.noted(event, &note))
+            }
+        }
+    }
+
+    /// The events of a proposal that is still in memory, and its transaction if this signer has the body.
+    pub fn proposal(&self, id: &igra_tx::ProposalId) -> Option<(Vec<EventKey>, Option<TransactionId>)> {
+        self.facts().tracked(id).map(|tracked| (tracked.events().to_vec(), tracked.transaction))
+    }
+
+    /// Sessions in ascending order of their event keys, after the given one, at most `limit`.
+    pub fn sessions(&self, after: Option<EventKey>, limit: usize) -> Vec<SessionView> {
+        let range = (after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded);
+        let live = self.events.open_keys(range, limit).into_iter();
+        let finished = self.archive.tombstones_after(after, limit).into_iter().map(|(event, _)| event);
+        let closed = self.archive.closed_after(after, limit).into_iter().map(|(event, _)| event);
+        let events: BTreeSet<EventKey> = live.chain(finished).chain(closed).collect();
+        events.iter().take(limit).filter_map(|event| self.session(event)).collect()
+    }
+
+    /// The same as [`Coordinator::sessions`], but without events that have ended or were closed.
+    pub fn open_sessions(&self, after: Option<EventKey>, limit: usize) -> Vec<SessionView> {
+        let range = (after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded);
+        self.events.open_keys(range, limit).iter().filter_map(|event| self.session(event)).collect()
+    }
+
+    fn blank(&self, event: &EventKey) -> SessionView {
+        let unseen = self.facts().maybe_paid(event);
+        SessionView {
+            event: *event,
+            state: self.facts().state_of(event),
+            source: None,
+            id: None,
+            amount: None,
+            recipient: None,
+            memo: None,
+            payload: None,
+            first_seen: None,
+            deadline: None,
+            denial: None,
+            blocked: None,
+            funds_under_way: false,
+            shortage: None,
+            told_otherwise: Vec::new(),
+            fee: None,
+            contradicted: false,
+            kind: None,
+            proposal: None,
+            transaction: None,
+            approvals: Vec::new(),
+            partials: Vec::new(),
+            own_approvals: Vec::new(),
+            refusals: Vec::new(),
+            refusal_details: Vec::new(),
+            missing_for: None,
+            maybe_paid_by: unseen.as_ref().map(|unseen| unseen.transaction),
+            missing_coins: unseen.map_or(Vec::new(), |unseen| unseen.coins),
+            accepted_daa: None,
+            depth: None,
+        }
+    }
+
+    fn finished(&self, event: &EventKey, tombstone: &Tombstone) -> SessionView {
+        let payment = tombstone.payment.as_ref();
+        let kept = tombstone.fee.map(|(amount, events)| TransactionFee { amount, events });
+        SessionView {
+            amount: payment.map(|payment| payment.amount),
+            recipient: payment.map(|payment| self.setup.shown(&payment.recipient)),
+            payload: payment.map(|payment| payment.payload).filter(|payload| *payload != UNKNOWN_PAYLOAD),
+            kind: Some(tombstone.kind),
+            transaction: Some(tombstone.transaction),
+            fee: kept.or_else(|| self.facts().fee_of(event, &tombstone.transaction)),
+            accepted_daa: Some(tombstone.daa_score),
+            depth: Some(self.chain.tip_daa.saturating_sub(tombstone.daa_score)),
+            maybe_paid_by: None,
+            missing_coins: Vec::new(),
+            ..self.blank(event)
+        }
+    }
+
+    fn noted(&self, event: &EventKey, note: &Closed) -> SessionView {
+        SessionView {
+            id: note.event.as_ref().and_then(|kept| kept.evidence.request_id()),
+            payload: note.known_payload(),
+            first_seen: Some(note.seen),
+            denial: Some(note.denial.clone()),
+            ..self.blank(event)
+        }
+    }
+
+    pub(crate) fn live(&self, event: &EventKey, session: &Session) -> SessionView {
+        let (told, blank) = (&session.event, self.blank(event));
+        let refusals = || self.proposals.rounds.get(event).into_iter().flat_map(|round| &round.refusals);
+        let lost = self.facts().missing_coins(event);
+        let missing = lost.iter().chain(&blank.missing_coins).copied();
+        let view = SessionView {
+            source: Some(told.source.clone()),
+            id: told.evidence.request_id(),
+            amount: Some(told.payment.amount),
+            recipient: Some(self.setup.shown(&told.payment.recipient)),
+            memo: Some(told.memo.clone()),
+            payload: Some(told.payment.payload),
+            first_seen: Some(session.seen),
+            deadline: self.facts().deadline_of(told, session.dates()),
+            denial: self.denial_of(event),
+            blocked: session.shortage.as_ref().map(Shortage::to_string).or_else(|| session.blocked.clone()),
+            funds_under_way: session.shortage.as_ref().is_some_and(Shortage::passes),
+            shortage: session.shortage.clone(),
+            told_otherwise: self.facts().told_otherwise(event).collect(),
+            contradicted: self.facts().is_split(event),
+            own_approvals: self
+                .facts()
+                .own_approvals(event)
+                .filter(Tracked::is_live)
+                .map(|tracked| tracked.id)
+                .collect(),
+            refusals: refusals().map(|(member, (code, _))| (*member, *code)).collect(),
+            refusal_details: refusals().map(|(member, (_, why))| (*member, why.clone())).collect(),
+            missing_coins: missing.collect::<BTreeSet<Outpoint>>().into_iter().collect(),
+            missing_for: self.facts().missing_for(&lost),
+            ..blank
+        };
+        self.with_chain(self.with_proposal(view))
+    }
+
+    fn denial_of(&self, event: &EventKey) -> Option<Denial> {
+        match self.facts().verdict_on(event)? {
+            Verdict::Allow => None,
+            Verdict::Hold { denial, .. } | Verdict::Deny { denial } => Some(denial),
+        }
+    }
+
+    /// Adds the proposal that has got furthest. If several are signed, it is the one with the highest fee.
+    fn with_proposal(&self, view: SessionView) -> SessionView {
+        let fee = |tracked: &Tracked| tracked.body().filter(|_| tracked.assembled.is_some())?.fee();
+        let rank = |tracked: &Tracked| {
+            (
+                tracked.assembled.is_some(),
+                fee(tracked),
+                tracked.signers().len(),
+                tracked.approvers().len(),
+                tracked.id,
+            )
+        };
+        let Some(tracked) = self.facts().listed(&view.event).filter(Tracked::is_live).max_by_key(rank) else {
+            return view;
+        };
+        SessionView {
+            proposal: Some(tracked.id),
+            kind: tracked.body().map(|body| body.kind),
+            transaction: tracked.transaction,
+            fee: tracked.transaction.and_then(|transaction| self.facts().fee_of(&view.event, &transaction)),
+            approvals: tracked.approvers().into_iter().collect(),
+            partials: tracked.signers().into_iter().collect(),
+            ..view
+        }
+    }
+
+    fn with_chain(&self, view: SessionView) -> SessionView {
+        let Some((transaction, record)) = self.chain.link(&view.event) else { return view };
+        let view = self.with_payment(view);
+        SessionView {
+            kind: record.link.as_ref().map(|link| link.kind),
+            transaction: Some(transaction),
+            fee: self.facts().fee_of(&view.event, &transaction),
+            accepted_daa: Some(record.daa_score),
+            depth: (!record.unseen).then(|| self.chain.depth(record)),
+            ..view
+        }
+    }
+
+    /// Shows what the chain pays for the event, if this signer holds no request for it or another one.
+    fn with_payment(&self, view: SessionView) -> SessionView {
+        let Some(paid) = self.facts().accepted_payment(&view.event) else { return view };
+        let (amount, recipient) = (Some(paid.amount), Some(self.setup.shown(&paid.recipient)));
+        if (view.amount, &view.recipient) == (amount, &recipient) {
+            return view;
+        }
+        let payload = view.payload.map(|_| PayloadHash::derive(&paid.recipient, paid.amount, &[]));
+        SessionView { amount, recipient, memo: None, payload, ..view }
+    }
+
+    fn unloaded_view(&self, event: &EventKey) -> Option<SessionView> {
+        let session = Session::new(self.facts().unloaded_event(event)?, self.setup.now.monotonic);
+        let (_, unloaded) = self.facts().unloaded_with(event)?;
+        let known = unloaded.proposal.as_ref();
+        let members = |bits: Option<u16>| -> Vec<MemberIndex> {
+            self.setup.group.indices().filter(|member| bits.unwrap_or(0) & bit(*member) != 0).collect()
+        };
+        let own: BTreeSet<ProposalId> =
+            unloaded.promises.iter().filter_map(|promise| self.archive.promised(*promise)).collect();
+        Some(SessionView {
+            proposal: known.map(|known| known.proposal),
+            approvals: members(known.map(|known| known.approvals)),
+            partials: members(known.map(|known| known.partials)),
+            own_approvals: own.into_iter().collect(),
+            ..self.live(event, &session)
+        })
+    }
+}

@@ -1,0 +1,93 @@
+//! The things that every part may read: the group, this member's place in it, the waiting times and the clocks.
+
+use std::marker::PhantomData;
+
+use igra_group::{ConfigDigest, Group, MemberIndex, SOMPI_PER_KAS, Sompi};
+use igra_tx::Script;
+
+use crate::{
+    rules::{Rule, Rules},
+    values::{Millis, Now, Timing},
+};
+
+// Far more than the fee for one input.
+const AMPLE_FEE: Sompi = Sompi(SOMPI_PER_KAS / 10);
+// After this many attempts, the wait between them does not double any more.
+const MAX_DOUBLINGS: u32 = 16;
+
+/// Only `now` changes, with each input.
+pub(crate) struct Setup<R> {
+    pub group: Group,
+    pub me: MemberIndex,
+    pub config: ConfigDigest,
+    pub timing: Timing,
+    pub now: Now,
+    rules: PhantomData<R>,
+}
+
+impl<R: Rules> Setup<R> {
+    pub(crate) fn new(group: Group, me: MemberIndex, timing: Timing, now: Now) -> Self {
+        Self { config: group.config_digest(), group, me, timing, now, rules: PhantomData }
+    }
+
+    /// n, the number of members.
+    pub(crate) fn members(&self) -> usize {
+        self.group.threshold().members().into()
+    }
+
+    /// The number of views in which each member has one turn.
+    pub(crate) fn round(&self) -> u64 {
+        self.group.threshold().members().into()
+    }
+
+    /// q, the approvals that a proposal needs.
+    pub(crate) fn quorum(&self) -> usize {
+        self.group.quorum().get().into()
+    }
+
+    /// n − q, the members that the group can do without.
+    pub(crate) fn spare(&self) -> usize {
+        self.group.quorum().tolerates_stopped(self.group.threshold()).into()
+    }
+
+    /// f, the members that may lie.
+    pub(crate) fn may_lie(&self) -> usize {
+        self.group.quorum().tolerates_lying(self.group.threshold()).into()
+    }
+
+    /// How many members must say the same to be believed: one more than may lie.
+    pub(crate) fn believed_from(&self) -> usize {
+        if R::holds(Rule::Statements) { self.may_lie() + 1 } else { 1 }
+    }
+
+    /// Whether q = m, so that the approval carries the partial.
+    pub(crate) fn signs_at_once(&self) -> bool {
+        self.group.quorum().get() == self.group.threshold().needed()
+    }
+
+    pub(crate) fn final_depth(&self) -> u64 {
+        if R::holds(Rule::FinalDepth) { self.group.depths().final_ } else { 0 }
+    }
+
+    /// The amount that surely pays a fee and leaves change.
+    pub(crate) fn least_with_change(&self) -> Sompi {
+        self.group.dust().saturating_add(AMPLE_FEE)
+    }
+
+    /// When to submit a transaction again, after so many attempts.
+    pub(crate) fn retry_at(&self, attempts: u32) -> Millis {
+        let first = self.timing.view_timeout.0.saturating_mul(2);
+        let doubled = first.saturating_mul(1 << attempts.min(MAX_DOUBLINGS));
+        self.after(Millis(doubled.min(self.timing.view_timeout_cap.0.max(first))))
+    }
+
+    /// The time on the monotonic clock at which a wait that begins now is over.
+    pub(crate) fn after(&self, wait: Millis) -> Millis {
+        self.now.monotonic.plus(wait)
+    }
+
+    /// The address of a script, or the script in hex if there is no address for it.
+    pub(crate) fn shown(&self, script: &Script) -> String {
+        script.to_address(self.group.network()).unwrap_or_else(|| hex::encode(&script.bytes))
+    }
+}

@@ -1,0 +1,151 @@
+//! Alarms tell an administrator that an invariant is broken.
+
+use igra_group::MemberIndex;
+use igra_tx::{EventKey, ProposalId, TransactionId};
+
+use crate::values::HaltCause;
+
+/// A broken invariant, or the proof that a member broke one.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Alarm {
+    /// One member gave two promises the same number.
+    #[error("member {} gave promise {promise} to {first} and to {second}", member.0)]
+    Equivocation {
+        /// The member.
+        member: MemberIndex,
+        /// The number of the promises.
+        promise: u64,
+        /// The proposal that had the number first.
+        first: ProposalId,
+        /// The proposal that had it later.
+        second: ProposalId,
+    },
+    /// A message signed by this member proves a promise that the store does not have.
+    #[error(
+        "a message under this member's signature proves promise {promise}, which the store does not have"
+    )]
+    OwnPromiseUnknown {
+        /// The number of the promise.
+        promise: u64,
+    },
+    /// A message signed by this member has an epoch that this signer did not use. So a second copy of this member is
+    /// running.
+    #[error("a message under this member's signature has epoch {epoch}, which this signer did not use")]
+    OwnEpochUnknown {
+        /// The epoch of the message.
+        epoch: u64,
+    },
+    /// The signing key made a partial that does not verify.
+    #[error("this member's partial for {proposal} does not verify: {reason}")]
+    OwnPartialBad {
+        /// The proposal that was signed.
+        proposal: ProposalId,
+        /// The reason why it does not verify.
+        reason: String,
+    },
+    /// The signing key could not sign. It is not the member's key, or the proposal cannot be signed at all.
+    #[error("this member's key could not sign {proposal}: {reason}")]
+    SignFailed {
+        /// The proposal that should have been signed.
+        proposal: ProposalId,
+        /// The error, for people.
+        reason: String,
+    },
+    /// Verified partials did not make a valid transaction.
+    #[error("verified partials for {proposal} do not make a valid transaction: {reason}")]
+    CombineFailed {
+        /// The proposal that was signed.
+        proposal: ProposalId,
+        /// The answer of the script engine.
+        reason: String,
+    },
+    /// A second final transaction names the event.
+    #[error("{first} and {second} are both final for event {event}")]
+    PaidTwice {
+        /// The event that was paid twice.
+        event: EventKey,
+        /// The transaction that was final first.
+        first: TransactionId,
+        /// The other one.
+        second: TransactionId,
+    },
+    /// Another member's audit log lacks entries that it had before.
+    #[error("the audit log of member {} had entry {had} and now ends, or differs, at entry {has}", member.0)]
+    LogCut {
+        /// The member whose log it is.
+        member: MemberIndex,
+        /// The newest entry that it had.
+        had: u64,
+        /// The newest entry that it has.
+        has: u64,
+    },
+    /// This member's audit log lacks entries that it had before.
+    #[error("this member's audit log had another entry {had}, as others show; its newest one is {has}")]
+    OwnLogCut {
+        /// The newest entry that it had.
+        had: u64,
+        /// The newest entry that it has.
+        has: u64,
+    },
+    /// The group paid before the date of this member's key, if the other members are right.
+    #[error(
+        "the date of this member's key is too late: the members {:?} say that the group paid before DAA score {unread}",
+        Vec::from_iter(members.iter().map(|member| member.0))
+    )]
+    KeyDateTooLate {
+        /// The members who say so.
+        members: Vec<MemberIndex>,
+        /// The DAA score up to which this member has not read the chain.
+        unread: u64,
+    },
+}
+
+impl Alarm {
+    /// All labels. Their counters start at zero.
+    pub const KINDS: [&'static str; 10] = [
+        "equivocation",
+        "own_promise_unknown",
+        "own_epoch_unknown",
+        "own_partial_bad",
+        "sign_failed",
+        "combine_failed",
+        "paid_twice",
+        "log_cut",
+        "own_log_cut",
+        "key_date_too_late",
+    ];
+
+    /// A label for metrics.
+    pub fn as_str(&self) -> &'static str {
+        match self {
+            Self::Equivocation { .. } => "equivocation",
+            Self::OwnPromiseUnknown { .. } => "own_promise_unknown",
+            Self::OwnEpochUnknown { .. } => "own_epoch_unknown",
+            Self::OwnPartialBad { .. } => "own_partial_bad",
+            Self::SignFailed { .. } => "sign_failed",
+            Self::CombineFailed { .. } => "combine_failed",
+            Self::PaidTwice { .. } => "paid_twice",
+            Self::LogCut { .. } => "log_cut",
+            Self::OwnLogCut { .. } => "own_log_cut",
+            Self::KeyDateTooLate { .. } => "key_date_too_late",
+        }
+    }
+
+    /// The cause of the halt that follows from this alarm. None if the signer goes on.
+    pub fn halts(&self) -> Option<HaltCause> {
+        match self {
+            Self::OwnPartialBad { .. } | Self::SignFailed { .. } => Some(HaltCause::OwnKey),
+            Self::OwnEpochUnknown { .. } => Some(HaltCause::SecondCopy),
+            Self::PaidTwice { .. } => Some(HaltCause::PaidTwice),
+            Self::CombineFailed { .. } => Some(HaltCause::Combine),
+            // The signer goes into quarantine instead.
+            Self::OwnPromiseUnknown { .. } => None,
+            // This is the fault of another member. The group tolerates f such members.
+            Self::Equivocation { .. } => None,
+            // The signer stops vouching for that part of the chain, or learns it.
+            Self::KeyDateTooLate { .. } => None,
+            // No promise depends on an audit log.
+            Self::LogCut { .. } | Self::OwnLogCut { .. } => None,
+        }
+    }
+}

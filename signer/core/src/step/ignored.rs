@@ -1,0 +1,131 @@
+//! The reasons why an input had no effect.
+
+use crate::messages::{MessageKind, OpenError};
+
+/// Why an input had no effect. This is not an error. It is counted, logged at debug level, and forgotten.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Ignored {
+    /// The signed message could not be opened.
+    Unopened(OpenError),
+    /// The body does not have the form of its kind.
+    Malformed(MessageKind),
+    /// A newer version of this program wrote the body.
+    NewerVersion(MessageKind),
+    /// This signer knows it already.
+    Duplicate,
+    /// The sender has restarted since it sent the message.
+    OldEpoch,
+    /// This signer signed the message itself.
+    OwnMessage,
+    /// The event was not proven to this signer, or not yet.
+    UnknownEvent,
+    /// This signer does not have the proposal, or not yet.
+    UnknownProposal,
+    /// The event is known already.
+    KnownEvent,
+    /// The event has ended.
+    FinalEvent,
+    /// The event is closed here, and no member is known to have approved anything for it.
+    ClosedEvent,
+    /// The event key is known with another payload.
+    Replayed,
+    /// The policy forbids what it asks for.
+    Denied,
+    /// Another member proposes in that view.
+    NotTheProposer,
+    /// It was proposed in a view that is over.
+    StaleView,
+    /// The proposal is for a later view that too few members report. It is kept until they do.
+    EarlyView,
+    /// An approval under another configuration digest.
+    OtherConfig,
+    /// The approval or partial does not match its proposal.
+    Mismatch,
+    /// The signatures do not verify.
+    BadPartial,
+    /// The sender, or the source of the event, has reached a limit.
+    TooMany,
+    /// The evidence proves nothing.
+    VerifyFailed,
+    /// The group has no such member.
+    UnknownMember,
+    /// This signer does not wait for the transaction.
+    UnknownTransaction,
+    /// The signature is not needed, or not any more.
+    NothingToSign,
+    /// This signer is halted.
+    Stopped,
+    /// The evidence does not fit into a message to the other members.
+    TooLarge,
+    /// There is nothing that this order could clear or release.
+    NothingToClear,
+    /// The administrator did not name the halt's present text.
+    OtherHalt,
+    /// No tag is needed.
+    NothingToDraw,
+    /// This part of the chain is not covered: this member's node did not show it, the given records do not reach far
+    /// enough, or this signer must not answer for it now.
+    NotFollowed,
+    /// The history was not asked for.
+    NotAsked,
+    /// This member's node shows all coins that the event's transactions spend, or it is behind.
+    NothingLost,
+    /// A coin may still come back, because it has been missing for less than the final depth.
+    MissingTooShort,
+    /// A transaction may have paid the event while this member's node showed nothing.
+    MaybePaid,
+    /// Nothing suggests that the event was paid unseen.
+    NotInDoubt,
+    /// The order counts only after a release, because the history may still come.
+    AwaitsHistory,
+    /// The policy names another successor, or none.
+    OtherSuccessor,
+    /// The sender caused too many answers lately. The next regular exchange asks again.
+    AskedTooMuch,
+}
+
+impl Ignored {
+    /// A label for metrics.
+    pub fn as_str(&self) -> &'static str {
+        match self {
+            Self::Unopened(error) => error.as_str(),
+            Self::Malformed(_) => "malformed",
+            Self::NewerVersion(_) => "newer_version",
+            Self::Duplicate => "duplicate",
+            Self::OldEpoch => "old_epoch",
+            Self::OwnMessage => "own_message",
+            Self::UnknownEvent => "unknown_event",
+            Self::UnknownProposal => "unknown_proposal",
+            Self::KnownEvent => "known_event",
+            Self::FinalEvent => "final_event",
+            Self::ClosedEvent => "closed_event",
+            Self::Replayed => "replayed",
+            Self::Denied => "denied",
+            Self::NotTheProposer => "not_the_proposer",
+            Self::StaleView => "stale_view",
+            Self::EarlyView => "early_view",
+            Self::OtherConfig => "other_config",
+            Self::Mismatch => "mismatch",
+            Self::BadPartial => "bad_partial",
+            Self::TooMany => "too_many",
+            Self::VerifyFailed => "verify_failed",
+            Self::UnknownMember => "unknown_member",
+            Self::UnknownTransaction => "unknown_transaction",
+            Self::NothingToSign => "nothing_to_sign",
+            Self::Stopped => "stopped",
+            Self::TooLarge => "too_large",
+            Self::NothingToClear => "nothing_to_clear",
+            Self::NothingToDraw => "nothing_to_draw",
+            Self::NotFollowed => "not_followed",
+            Self::NotAsked => "not_asked",
+            Self::NothingLost => "nothing_lost",
+            Self::MissingTooShort => "missing_too_short",
+            Self::MaybePaid => "maybe_paid",
+            Self::NotInDoubt => "not_in_doubt",
+            Self::AwaitsHistory => "awaits_history",
+            Self::OtherSuccessor => "other_successor",
+            Self::OtherHalt => "other_halt",
+            Self::AskedTooMuch => "asked_too_much",
+        }
+    }
+}

@@ -1,0 +1,555 @@
+//! Tests what makes the new group wait, and that the two groups never pay the same event.
+
+use igra_group::{Group, MemberIndex, Sompi};
+use igra_tx::{Coin, EventKey, FeeRate, Outpoint, ProposalKind, Script, TransactionId, payload};
+
+use crate::{
+    AcceptedBlock, AcceptedTransaction, Awaited, BlockId, ChainUpdate, Effect, EndedEvent, Family, Handover,
+    Ignored, Incomplete, Input, Intake, InterventionKind, MessageKind, Note, OldCoin, RefusalCode,
+    SessionState, Step, StoreWarnings, VerifiedEvent, Waits, WalletUpdate, may_begin,
+    messages::{AskHistory, History, Message, Propose},
+    tests::kit::{Signer, coin, draft, ended_there, event, group, policy, predecessor, tip_at},
+};
+use std::collections::{BTreeMap, BTreeSet};
+
+const DUST: Sompi = Sompi(1_000);
+
+fn outpoint(number: u8) -> Outpoint {
+    Outpoint { transaction: id(number), index: 0 }
+}
+
+fn id(number: u8) -> TransactionId {
+    TransactionId::from_bytes([number; 32])
+}
+
+/// Whether the new group may begin if these coins are left. Each has a number, an amount in sompi, and the DAA score of
+/// its deposit.
+fn begins(migrations: &[(u64, bool)], coins: &[(u8, u64, Option<u64>)]) -> Result<(), Waits> {
+    let coin = |(number, sompi, deposited): &(u8, u64, Option<u64>)| {
+        (outpoint(*number), OldCoin { amount: Sompi(*sompi), deposited: *deposited })
+    };
+    let coins = coins.iter().map(coin).collect();
+    may_begin(&Handover { migrations, coins: &coins, gapless: true }, DUST)
+}
+
+#[test]
+fn the_new_group_begins_when_no_coin_from_before_the_first_migration_is_left() {
+    assert_eq!(begins(&[], &[]), Err(Waits::NotBegun));
+    assert_eq!(begins(&[(100, true)], &[]), Ok(()));
+    let before = (1, 5_000, Some(99));
+    assert_eq!(begins(&[(100, true)], &[before]), Err(Waits::Unmoved([outpoint(1)].into())));
+    assert_eq!(begins(&[(120, true), (100, true)], &[(1, 5_000, Some(110))]), Ok(()), "the first one counts");
+}
+
+#[test]
+fn a_coin_from_the_block_of_the_first_migration_counts_and_a_later_deposit_and_dust_do_not() {
+    let with = |coin| begins(&[(100, true)], &[coin]);
+    assert_eq!(with((1, 5_000, Some(100))), Err(Waits::Unmoved([outpoint(1)].into())));
+    assert_eq!(with((1, 5_000, Some(101))), Ok(()));
+    assert_eq!(with((1, 999, Some(5))), Ok(()));
+    assert_eq!(with((1, 1_000, Some(5))), Err(Waits::Unmoved([outpoint(1)].into())));
+}
+
+#[test]
+fn change_from_after_the_first_migration_counts() {
+    assert_eq!(begins(&[(100, true)], &[(1, 5_000, None)]), Err(Waits::Unmoved([outpoint(1)].into())));
+}
+
+#[test]
+fn a_gap_or_a_migration_to_another_group_makes_the_new_group_wait() {
+    let coins = BTreeMap::new();
+    let handover = Handover { migrations: &[(100, true)], coins: &coins, gapless: false };
+    assert_eq!(may_begin(&handover, DUST), Err(Waits::Gap));
+    assert_eq!(begins(&[(100, true), (105, false)], &[]), Err(Waits::Elsewhere));
+}
+
+/// Member 1 of a group of three with a predecessor. It has seen the predecessor's whole history.
+fn successor() -> Signer {
+    Signer::of(successor_group(), 1, policy())
+}
+
+fn successor_group() -> Group {
+    group(3, 2, Some(2)).after(predecessor()).unwrap()
+}
+
+/// A coin of the predecessor.
+fn old_coin(number: u8, daa_score: u64) -> Coin {
+    let script = Script::of_wallet(&predecessor().wallet);
+    Coin { outpoint: outpoint(number), amount: Sompi(900_000_000), script, daa_score, coinbase: false }
+}
+
+/// A transaction of the predecessor, as the edge reports it.
+fn old(number: u8, spends: &[u8], kind: ProposalKind, events: &[EventKey]) -> AcceptedTransaction {
+    let here = kind == ProposalKind::Migrate;
+    AcceptedTransaction {
+        id: id(number),
+        spends: spends.iter().map(|number| outpoint(*number)).collect(),
+        pays: here.then_some((0, Sompi(800_000_000))).into_iter().collect(),
+        outputs: Vec::new(),
+        payload: payload::encode(kind, events, &BTreeSet::new()),
+        by_group: false,
+        by_predecessor: true,
+        signers: Vec::new(),
+        body: Vec::new(),
+    }
+}
+
+/// A deposit to the predecessor.
+fn old_deposit(number: u8) -> AcceptedTransaction {
+    AcceptedTransaction {
+        spends: vec![outpoint(200 - number)],
+        by_predecessor: false,
+        ..old(number, &[], ProposalKind::Pay, &[])
+    }
+}
+
+fn chain(signer: &mut Signer, daa_score: u64, tip: u64, transactions: Vec<AcceptedTransaction>) -> Step {
+    let block = BlockId::from_bytes([daa_score as u8; 32]);
+    let block = AcceptedBlock { block, daa_score, transactions };
+    signer.take_and_sign(Input::Chain(ChainUpdate { added: vec![block], ..tip_at(tip) }))
+}
+
+/// Shows the wallets as of one block before the tip of the chain.
+fn shows(signer: &mut Signer, tip: u64, old: Vec<Coin>) -> Step {
+    let coins = [10, 20, 30].map(|kas| coin(&signer.group, kas as u8, kas)).to_vec();
+    let (virtual_daa, fee_rate) = (tip - 1, FeeRate::new(100));
+    let update = WalletUpdate { virtual_daa, coins, predecessor: old, fee_rate, synced: true };
+    signer.take_and_sign(Input::Wallet(update))
+}
+
+fn awaited(signer: &Signer) -> Vec<Awaited> {
+    signer.coordinator.predecessor_view().unwrap().awaited
+}
+
+fn begun(signer: &Signer) -> bool {
+    signer.coordinator.predecessor_view().unwrap().begun.is_some()
+}
+
+fn key(event: &VerifiedEvent) -> EventKey {
+    event.payment.event
+}
+
+/// Another member of the new group proposes a payment of an event.
+fn proposed(signer: &mut Signer, event: &VerifiedEvent) -> Step {
+    let view = signer.coordinator.chain.view.clone();
+    let proposal = draft(&signer.group, &view, std::slice::from_ref(&event.payment)).unwrap();
+    let number = signer.coordinator.turns.views.view.next_multiple_of(3);
+    for other in [0, 2] {
+        signer.hear(other, &Message::Status(crate::messages::Status { view: number }));
+    }
+    signer.hear(0, &Message::Propose(Propose { view: number, proposal: borsh::to_vec(&proposal).unwrap() }))
+}
+
+fn approves(step: &Step) -> bool {
+    step.sent_kinds().contains(&MessageKind::Approve)
+}
+
+#[test]
+fn the_new_group_promises_nothing_until_the_move_is_final() {
+    let (mut signer, event) = (successor(), event(1));
+    signer.take(Input::Event(event.clone()));
+    shows(&mut signer, 100, vec![old_coin(1, 50)]);
+    assert_eq!(proposed(&mut signer, &event).refusals(), [RefusalCode::Predecessor]);
+    for kind in ProposalKind::ALL {
+        assert_eq!(
+            signer.coordinator.facts().may_promise(kind).unwrap_err().code,
+            RefusalCode::Predecessor,
+            "{kind:?}"
+        );
+    }
+    chain(&mut signer, 110, 139, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
+    shows(&mut signer, 139, vec![]);
+    assert_eq!(
+        (awaited(&signer), begun(&signer)),
+        (vec![Awaited::Migration], false),
+        "accepted is not final"
+    );
+    assert!(!approves(&proposed(&mut signer, &event)));
+
+    let step = signer.take_and_sign(Input::Chain(tip_at(140)));
+
+    assert!(step.effects.contains(&Effect::Note(Note::PredecessorMoved)));
+    assert!(begun(&signer));
+    let step = signer.take_and_sign(Input::Tick);
+    let step = if approves(&step) { step } else { proposed(&mut signer, &event) };
+    assert!(
+        approves(&step) || signer.coordinator.facts().own_approvals(&key(&event)).count() == 1,
+        "{step:?}"
+    );
+}
+
+#[test]
+fn a_coin_from_before_the_move_makes_the_new_group_wait_and_a_later_deposit_does_not() {
+    let mut signer = successor();
+    chain(&mut signer, 110, 150, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
+    shows(&mut signer, 150, vec![old_coin(2, 60), old_coin(3, 111)]);
+    assert_eq!(awaited(&signer), [Awaited::Coins { unmoved: 1 }]);
+
+    shows(&mut signer, 150, vec![old_coin(3, 111)]);
+
+    assert!(begun(&signer), "{:?}", awaited(&signer));
+}
+
+/// A stranger who pays the old address again and again does not make the new group wait, although the old group moves
+/// these coins too.
+#[test]
+fn a_migration_of_a_later_deposit_does_not_make_the_new_group_wait() {
+    let mut signer = successor();
+    chain(&mut signer, 110, 112, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
+    chain(&mut signer, 120, 122, vec![old_deposit(3)]);
+    chain(&mut signer, 130, 145, vec![old(10, &[3], ProposalKind::Migrate, &[])]);
+    shows(&mut signer, 145, vec![]);
+    assert!(begun(&signer), "{:?}", awaited(&signer));
+}
+
+#[test]
+fn a_coin_from_before_the_move_counts_until_the_transaction_that_spends_it_is_final() {
+    let mut signer = successor();
+    chain(&mut signer, 50, 60, vec![old_deposit(2)]);
+    chain(&mut signer, 110, 112, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
+    chain(&mut signer, 130, 145, vec![old(10, &[2], ProposalKind::Migrate, &[])]);
+    shows(&mut signer, 145, vec![]);
+    assert_eq!(awaited(&signer), [Awaited::Coins { unmoved: 1 }]);
+    signer.take(Input::Chain(tip_at(160)));
+    assert!(begun(&signer), "{:?}", awaited(&signer));
+}
+
+/// A payment that was signed before the move and accepted after it makes change that another such payment may spend.
+#[test]
+fn change_that_the_predecessor_made_after_the_move_makes_the_new_group_wait() {
+    let mut signer = successor();
+    chain(&mut signer, 110, 112, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
+    chain(&mut signer, 115, 160, vec![old(10, &[2], ProposalKind::Pay, &[key(&event(7))])]);
+    shows(&mut signer, 160, vec![old_coin(10, 115)]);
+    assert_eq!(awaited(&signer), [Awaited::Coins { unmoved: 1 }]);
+}
+
+#[test]
+fn invariant_12_what_the_predecessor_paid_or_voided_is_refused_as_final_also_after_a_restart() {
+    let (mut signer, paid, void) = (successor(), event(1), event(2));
+    signer.take(Input::Event(paid.clone()));
+    chain(&mut signer, 60, 65, vec![old(7, &[4], ProposalKind::Pay, &[key(&paid)])]);
+    chain(&mut signer, 61, 65, vec![old(8, &[5], ProposalKind::Void, &[key(&void)])]);
+    assert_eq!(signer.coordinator.session(&key(&paid)).unwrap().state, SessionState::Accepted);
+    chain(&mut signer, 110, 150, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
+    shows(&mut signer, 150, vec![]);
+    assert!(begun(&signer), "{:?}", awaited(&signer));
+    for restarted in [false, true] {
+        if restarted {
+            signer.restart();
+            shows(&mut signer, 150, vec![]);
+        }
+        for (event, number, state) in [(&paid, 7, SessionState::Paid), (&void, 8, SessionState::Void)] {
+            assert_eq!(signer.coordinator.intake(event, signer.now), Intake::Final(id(number)));
+            assert_eq!(signer.coordinator.session(&key(event)).unwrap().state, state);
+            assert!(!approves(&proposed(&mut signer, event)));
+        }
+    }
+}
+
+#[test]
+fn an_event_that_the_predecessor_pays_after_the_new_group_began_is_not_paid_again() {
+    let (mut signer, event) = (successor(), event(1));
+    chain(&mut signer, 110, 150, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
+    shows(&mut signer, 150, vec![]);
+    assert!(begun(&signer));
+    chain(&mut signer, 151, 152, vec![old(7, &[4], ProposalKind::Pay, &[key(&event)])]);
+    signer.take(Input::Event(event.clone()));
+    assert_eq!(proposed(&mut signer, &event).refusals(), [RefusalCode::Accepted]);
+}
+
+#[test]
+fn the_predecessors_migration_does_not_end_the_payments_of_the_new_group() {
+    let mut signer = successor();
+    chain(&mut signer, 110, 150, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
+    shows(&mut signer, 150, vec![]);
+    assert!(!signer.coordinator.readiness.past.moved);
+    assert!(signer.coordinator.facts().may_promise(ProposalKind::Pay).is_ok());
+}
+
+#[test]
+fn a_group_that_has_begun_stays_begun_after_a_restart_and_a_reorganisation() {
+    let mut signer = successor();
+    chain(&mut signer, 110, 140, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
+    shows(&mut signer, 140, vec![]);
+    assert!(begun(&signer), "{:?}", awaited(&signer));
+    let removed = vec![BlockId::from_bytes([110; 32])];
+    signer.take(Input::Chain(ChainUpdate { removed, ..tip_at(141) }));
+    shows(&mut signer, 141, vec![old_coin(1, 50)]);
+    assert!(begun(&signer));
+    signer.restart();
+    assert!(begun(&signer));
+}
+
+#[test]
+fn a_reorganisation_of_the_migration_before_it_is_final_keeps_the_group_waiting() {
+    let mut signer = successor();
+    chain(&mut signer, 110, 120, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
+    shows(&mut signer, 120, vec![]);
+    let removed = vec![BlockId::from_bytes([110; 32])];
+    signer.take(Input::Chain(ChainUpdate { removed, ..tip_at(160) }));
+    assert_eq!(awaited(&signer), [Awaited::Node, Awaited::Migration], "the wallet was shown before");
+    shows(&mut signer, 160, vec![old_coin(1, 50)]);
+    assert_eq!(awaited(&signer), [Awaited::Migration]);
+}
+
+/// If a wallet lacks a coin because of a transaction that was removed later, it says nothing about that coin.
+#[test]
+fn after_a_reorganisation_the_signer_waits_for_a_new_wallet() {
+    let mut signer = successor();
+    chain(&mut signer, 110, 138, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
+    chain(&mut signer, 139, 139, vec![old(10, &[2], ProposalKind::Migrate, &[])]);
+    shows(&mut signer, 139, vec![]);
+    let removed = vec![BlockId::from_bytes([139; 32])];
+    signer.take(Input::Chain(ChainUpdate { removed, ..tip_at(141) }));
+    assert!(!begun(&signer));
+    shows(&mut signer, 141, vec![old_coin(2, 50)]);
+    assert_eq!(awaited(&signer), [Awaited::Coins { unmoved: 1 }]);
+}
+
+#[test]
+fn a_gap_in_the_predecessors_history_needs_an_administrator_whose_word_is_kept() {
+    let mut signer = successor();
+    signer.take(Input::Chain(ChainUpdate { gapless: false, since_birthday: false, ..tip_at(105) }));
+    chain(&mut signer, 110, 150, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
+    shows(&mut signer, 150, vec![]);
+    assert_eq!(awaited(&signer), [Awaited::History]);
+    signer.restart();
+    shows(&mut signer, 150, vec![]);
+    assert!(!begun(&signer), "it is remembered");
+
+    signer.take(release());
+
+    assert!(begun(&signer));
+    let [intervention] = signer.coordinator.view().interventions.try_into().unwrap();
+    assert_eq!(intervention.kind, InterventionKind::PredecessorReleased);
+    assert_eq!(signer.take(release()).ignored(), Some(Ignored::NothingToClear));
+    signer.restart();
+    assert!(begun(&signer));
+}
+
+#[test]
+fn the_records_of_an_old_member_fill_the_gap_and_what_they_name_is_never_paid_again() {
+    let mut signer = successor();
+    let unseen = ChainUpdate { gapless: false, since_birthday: true, ..tip_at(105) };
+    signer.take(Input::Chain(unseen));
+    signer.take(Input::Event(event(1)));
+    chain(&mut signer, 110, 150, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
+    shows(&mut signer, 150, vec![]);
+    assert_eq!(awaited(&signer), [Awaited::History], "the own key is new, the predecessor is not");
+    let paid = |id: u64| EndedEvent {
+        event: event(id).payment.event,
+        transaction: TransactionId::from_bytes([7; 32]),
+        kind: ProposalKind::Pay,
+        daa_score: 50,
+    };
+    let known = |through| Input::PredecessorKnown { through, reason: "from alpha's store".to_owned() };
+
+    signer.take(ended_there(vec![paid(1), paid(2)]));
+    assert_eq!(
+        signer.take(known(104)).ignored(),
+        Some(Ignored::NotFollowed),
+        "it ends before the node's memory"
+    );
+    assert!(!begun(&signer));
+    signer.take(known(105));
+
+    assert!(begun(&signer));
+    signer.restart();
+    for id in [1, 2] {
+        assert!(matches!(signer.coordinator.intake(&event(id), signer.now), Intake::Final(_)));
+    }
+    assert_eq!(signer.take(known(200)).ignored(), Some(Ignored::NothingToClear));
+}
+
+const HERE: u64 = 90_000;
+
+/// A member of the new group with a new volume, whose node has forgotten the move.
+fn latecomer() -> Signer {
+    let group = group(3, 2, Some(3)).after(predecessor()).unwrap();
+    let mut signer = Signer::of(group, 1, policy());
+    signer.rows.clear();
+    signer.restart_alone(StoreWarnings::default());
+    for other in [0, 2] {
+        signer.take(Input::PeerUp(MemberIndex(other)));
+    }
+    signer.greeted();
+    signer.take(Input::Chain(ChainUpdate { gapless: false, since_birthday: false, ..tip_at(HERE) }));
+    shows(&mut signer, HERE + 1, vec![]);
+    signer.take(Input::Chain(tip_at(HERE + 1)));
+    signer
+}
+
+/// Another member tells everything that ended before this signer's node remembers.
+fn tells(signer: &mut Signer, from: u8, ended: Vec<EndedEvent>) {
+    let asked = AskHistory { from: 0, to: HERE, after: None };
+    let history = History { asked, upto: None, moved: false, ended };
+    assert_eq!(signer.hear(from, &Message::History(history)).ignored(), None);
+}
+
+#[test]
+fn a_member_whose_node_has_forgotten_the_move_learns_from_the_others_that_it_is_over() {
+    let mut signer = latecomer();
+    let paid =
+        EndedEvent { event: key(&event(1)), transaction: id(7), kind: ProposalKind::Pay, daa_score: 50 };
+    assert_eq!(awaited(&signer), [Awaited::Migration]);
+
+    tells(&mut signer, 0, vec![paid]);
+    assert!(!begun(&signer), "one of them may lie");
+    tells(&mut signer, 2, vec![paid]);
+
+    assert!(begun(&signer), "{:?}", awaited(&signer));
+    assert_eq!(signer.coordinator.intake(&event(1), signer.now), Intake::Final(id(7)));
+    assert!(signer.coordinator.facts().may_promise(ProposalKind::Sweep).is_ok(), "it can leave quarantine");
+    signer.restart();
+    assert!(begun(&signer));
+}
+
+#[test]
+fn a_member_that_lost_its_volume_just_after_the_move_learns_from_the_others_what_the_predecessor_paid() {
+    let mut signer = latecomer();
+    let tip = HERE + 50;
+    chain(&mut signer, HERE + 10, tip, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
+    shows(&mut signer, tip, vec![]);
+    signer.take(Input::Chain(tip_at(tip)));
+    assert_eq!(awaited(&signer), [Awaited::History]);
+    tells(&mut signer, 0, vec![]);
+    tells(&mut signer, 2, vec![]);
+    assert!(begun(&signer), "{:?}", awaited(&signer));
+}
+
+#[test]
+fn a_member_that_still_waits_for_the_move_does_not_tell_others_what_ended() {
+    let mut signer = successor();
+    signer.take(Input::Chain(tip_at(150)));
+    let ask = Message::AskHistory(AskHistory { from: 0, to: 100, after: None });
+    assert_eq!(signer.hear(0, &ask).ignored(), Some(Ignored::NotFollowed));
+    chain(&mut signer, 160, 200, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
+    shows(&mut signer, 200, vec![]);
+    assert!(begun(&signer));
+    assert_eq!(signer.hear(0, &ask).ignored(), None);
+}
+
+fn release() -> Input {
+    Input::ReleasePredecessor { reason: "all that was paid is in the ledger".to_owned() }
+}
+
+fn asks(from: u64) -> Message {
+    Message::AskHistory(AskHistory { from, to: 100, after: None })
+}
+
+#[test]
+fn a_member_that_an_administrator_released_does_not_tell_others_that_the_move_is_over() {
+    let mut signer = successor();
+    signer.take(Input::Chain(tip_at(150)));
+    signer.take(release());
+    assert!(begun(&signer));
+    for _ in 0..2 {
+        assert_eq!(signer.hear(0, &asks(0)).ignored(), Some(Ignored::NotFollowed));
+        assert_eq!(signer.coordinator.knows_ended_through(), Err(Incomplete::Released));
+        assert_eq!(signer.hear(0, &asks(50)).ignored(), None, "what it followed itself it tells");
+        signer.restart();
+    }
+}
+
+/// The record is as version 6 wrote it: without the claim that the administrator vouched for.
+#[test]
+fn a_release_that_version_6_recorded_is_known_from_the_interventions() {
+    let to_version_6 = |signer: &mut Signer| {
+        let record = signer.coordinator.readiness.inheritance.unwrap();
+        let (key, value) = signer.rows.iter_mut().find(|(key, _)| key.1 == b"inheritance").unwrap();
+        assert_eq!(key.0, Family::Meta);
+        *value = [6].into_iter().chain(borsh::to_vec(&record).unwrap()).collect();
+        value.truncate(value.len() - borsh::to_vec(&record.word).unwrap().len());
+        signer.restart();
+    };
+    let mut released = successor();
+    released.take(release());
+    to_version_6(&mut released);
+    assert!(begun(&released));
+    assert_eq!(released.coordinator.knows_ended_through(), Err(Incomplete::Released));
+
+    let mut saw = successor();
+    chain(&mut saw, 110, 150, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
+    shows(&mut saw, 150, vec![]);
+    to_version_6(&mut saw);
+    assert!(begun(&saw));
+    assert_eq!(saw.coordinator.knows_ended_through(), Ok(120));
+}
+
+#[test]
+fn a_history_file_of_this_group_confirms_a_release() {
+    let mut signer = successor();
+    signer.take(Input::Chain(tip_at(150)));
+    signer.take(release());
+    assert_eq!(signer.coordinator.knows_ended_through(), Err(Incomplete::Released));
+    signer.take(Input::HistoryKnown { through: 100, reason: "from alpha".to_owned() });
+    assert_eq!(signer.coordinator.knows_ended_through(), Ok(120));
+}
+
+#[test]
+fn what_the_predecessor_paid_can_be_given_after_a_release_too() {
+    let mut signer = successor();
+    signer.take(Input::Chain(ChainUpdate { gapless: false, since_birthday: true, ..tip_at(105) }));
+    chain(&mut signer, 110, 150, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
+    shows(&mut signer, 150, vec![]);
+    assert_eq!(awaited(&signer), [Awaited::History]);
+    signer.take(release());
+    let (event, transaction) = (key(&event(1)), id(7));
+    let paid = EndedEvent { event, transaction, kind: ProposalKind::Pay, daa_score: 50 };
+    let known = |through| Input::PredecessorKnown { through, reason: "from alpha's store".to_owned() };
+
+    let told = signer.take(ended_there(vec![paid]));
+    assert_eq!(told.ignored(), None);
+    assert!(!told.sent_kinds().contains(&MessageKind::FirstPaid), "it says nothing about this group's keys");
+    assert_eq!(signer.take(known(104)).ignored(), Some(Ignored::NotFollowed));
+    assert_eq!(signer.take(known(105)).ignored(), None);
+
+    assert_eq!(signer.coordinator.intake(&self::event(1), signer.now), Intake::Final(transaction));
+    assert_eq!(signer.take(known(105)).ignored(), Some(Ignored::NothingToClear));
+    assert_eq!(signer.coordinator.knows_ended_through(), Ok(120));
+    assert_eq!(signer.hear(0, &asks(0)).ignored(), None, "it knows now, and tells");
+}
+
+#[test]
+fn a_store_that_ran_without_the_predecessor_has_not_seen_what_it_paid() {
+    let mut signer = Signer::of(group(3, 2, Some(2)), 1, policy());
+    signer.group = successor_group();
+    signer.restart();
+    chain(&mut signer, 110, 150, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
+    shows(&mut signer, 150, vec![]);
+    assert_eq!(awaited(&signer), [Awaited::History]);
+}
+
+#[test]
+fn transactions_of_the_predecessor_do_not_make_an_empty_store_suspicious() {
+    let mut signer = successor();
+    assert!(signer.coordinator.readiness.quarantine.is_none());
+    signer.rows.clear();
+    signer.restart_alone(StoreWarnings::default());
+    chain(&mut signer, 60, 65, vec![old(7, &[4], ProposalKind::Pay, &[key(&event(1))])]);
+    let update = WalletUpdate {
+        virtual_daa: 64,
+        coins: Vec::new(),
+        predecessor: vec![old_coin(1, 50)],
+        fee_rate: FeeRate::new(100),
+        synced: true,
+    };
+    signer.take(Input::Wallet(update));
+    assert!(signer.coordinator.readiness.quarantine.is_none());
+}
+
+#[test]
+fn accepted_transactions_that_version_3_recorded_can_be_read_and_are_not_the_predecessors() {
+    let mut signer = successor();
+    chain(&mut signer, 110, 150, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
+    let accepted = |key: &(Family, Vec<u8>)| key.0 == Family::Chain && key.1.first() == Some(&b't');
+    let rows = signer.rows.iter_mut().filter(|(key, _)| accepted(key));
+    for (_, value) in rows {
+        value[0] = 3;
+        assert_eq!(value.pop(), Some(1));
+    }
+    signer.restart();
+    let record = signer.coordinator.chain.accepted.get(&id(9)).unwrap();
+    assert_eq!((record.is_final, record.by_predecessor), (true, false));
+}

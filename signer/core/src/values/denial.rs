@@ -1,0 +1,146 @@
+//! The policy's verdict on a payment, and the stable codes with which it denies or holds one.
+
+use borsh::{BorshDeserialize, BorshSerialize};
+use schemars::JsonSchema;
+use serde::Serialize;
+
+use super::time::UnixSeconds;
+
+/// The policy's answer to the question whether an event may be paid now.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, BorshSerialize, BorshDeserialize)]
+#[serde(rename_all = "snake_case", tag = "verdict")]
+pub enum Verdict {
+    /// The group may pay it.
+    Allow,
+    /// The group may not pay it now, but perhaps later.
+    Hold {
+        /// The rule that has no room for it.
+        denial: Denial,
+        /// When there will be room, if that is known.
+        until: Option<UnixSeconds>,
+    },
+    /// The group may not pay it under this policy.
+    Deny {
+        /// The rule that forbids it.
+        denial: Denial,
+    },
+}
+
+/// The rule that forbids a payment, with the actual and the allowed value.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, BorshSerialize, BorshDeserialize, JsonSchema)]
+pub struct Denial {
+    /// The reason, for programs.
+    pub code: DenialCode,
+    /// The rule's place in the policy, for example `amount.max`.
+    pub rule: String,
+    /// The value that the event asks for.
+    pub actual: String,
+    /// The value that the rule allows.
+    pub allowed: String,
+}
+
+/// The stable codes of denials. `docs/reference/api.md` lists them. A new one goes last, because records store its position.
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Serialize,
+    BorshSerialize,
+    BorshDeserialize,
+    JsonSchema,
+)]
+#[serde(rename_all = "snake_case")]
+pub enum DenialCode {
+    /// The policy has no source of that name.
+    SourceUnknown,
+    /// The amount is zero.
+    AmountZero,
+    /// No transaction can pay the amount. It is too small for the network, or larger than the total supply.
+    AmountUnpayable,
+    /// The amount is less than the policy's smallest payment.
+    AmountBelowMin,
+    /// The amount is more than the policy's largest payment.
+    AmountAboveMax,
+    /// The recipient is not in the policy's list.
+    DestinationNotAllowed,
+    /// The payment does not fit into the rule's limit, together with what was paid and promised in its window.
+    VolumeExceeded,
+    /// The deadline passed before this member approved a payment of the event.
+    DeadlinePassed,
+    /// An administrator asked that the event is never paid.
+    Cancelled,
+    /// The verifier does not accept the event's evidence any more.
+    Unproven,
+    /// Some members say that the event ended in a gap of this member's history, but they are too few to be believed.
+    Disputed,
+    /// The recipient is in the policy's deny list.
+    DestinationDenied,
+    /// This member lacks a part of the group's history, and the event may have been paid in it.
+    HistoryMissing,
+    /// The id was used for the same invoice under another source, which may be this one under its former name.
+    IdOfOtherSource,
+}
+
+impl Verdict {
+    /// The reason against the payment, without its numbers.
+    pub(crate) fn code(&self) -> Option<DenialCode> {
+        match self {
+            Self::Allow => None,
+            Self::Hold { denial, .. } | Self::Deny { denial } => Some(denial.code),
+        }
+    }
+}
+
+impl Denial {
+    pub(crate) fn new(code: DenialCode, rule: &str, actual: impl ToString, allowed: impl ToString) -> Self {
+        Self { code, rule: rule.to_owned(), actual: actual.to_string(), allowed: allowed.to_string() }
+    }
+
+    pub(crate) fn deadline_passed(now: UnixSeconds, deadline: UnixSeconds) -> Self {
+        Self::new(DenialCode::DeadlinePassed, "deadline", now.0, deadline.0)
+    }
+}
+
+impl DenialCode {
+    /// Every code.
+    pub const ALL: [Self; 14] = [
+        Self::SourceUnknown,
+        Self::AmountZero,
+        Self::AmountUnpayable,
+        Self::AmountBelowMin,
+        Self::AmountAboveMax,
+        Self::DestinationNotAllowed,
+        Self::VolumeExceeded,
+        Self::DeadlinePassed,
+        Self::Cancelled,
+        Self::Unproven,
+        Self::Disputed,
+        Self::DestinationDenied,
+        Self::HistoryMissing,
+        Self::IdOfOtherSource,
+    ];
+
+    /// The stable name in answers, metrics and the reference.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::SourceUnknown => "source_unknown",
+            Self::AmountZero => "amount_zero",
+            Self::AmountUnpayable => "amount_unpayable",
+            Self::AmountBelowMin => "amount_below_min",
+            Self::AmountAboveMax => "amount_above_max",
+            Self::DestinationNotAllowed => "destination_not_allowed",
+            Self::VolumeExceeded => "volume_exceeded",
+            Self::DeadlinePassed => "deadline_passed",
+            Self::Cancelled => "cancelled",
+            Self::Unproven => "unproven",
+            Self::Disputed => "disputed",
+            Self::DestinationDenied => "destination_denied",
+            Self::HistoryMissing => "history_missing",
+            Self::IdOfOtherSource => "id_of_other_source",
+        }
+    }
+}

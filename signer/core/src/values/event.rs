@@ -1,0 +1,132 @@
+//! An event is a request for one payment. This module has its evidence and its states.
+
+use borsh::{BorshDeserialize, BorshSerialize};
+use igra_group::tagged_hash;
+use igra_tx::{EventKey, PayloadHash, Payment};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::time::UnixSeconds;
+
+const EVIDENCE_TAG: &str = "igra.dev 2026 evidence v1";
+/// Maximum size of evidence. A signed message must have room for it.
+pub const MAX_EVIDENCE_BYTES: usize = 32 * 1024;
+
+/// The name of an event source as the policy lists it.
+#[derive(
+    Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, BorshSerialize, BorshDeserialize, JsonSchema,
+)]
+#[serde(transparent)]
+pub struct SourceName(pub String);
+
+/// The proof of an event. The core looks only at its beginning. The source's verifier on each member reads it.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, BorshDeserialize)]
+pub struct Evidence {
+    /// The source whose verifier can read the bytes.
+    pub source: SourceName,
+    /// The proof itself. For a signed request it is the request as the client sent it.
+    pub bytes: Vec<u8>,
+}
+
+/// The reason why evidence proves no event.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub enum EvidenceFault {
+    /// The bytes prove nothing under any policy.
+    Malformed,
+    /// The present policy does not accept it: an approver was removed, for example.
+    RefusedByPolicy,
+}
+
+/// The data of an event that this signer has verified. A running signer gets it only inside an `igra_events::ProvenEvent`
+/// (decision 29).
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub struct VerifiedEvent {
+    /// The recipient, the amount and the event key.
+    pub payment: Payment,
+    /// The source of the event. The policy's rules for it apply.
+    pub source: SourceName,
+    /// The latest time for a first approval. Without one, the policy's deadline counts from when the event was first
+    /// seen.
+    pub deadline: Option<UnixSeconds>,
+    /// The client's note for people. Nothing is decided by it.
+    pub memo: String,
+    /// The evidence, with which the other members verify the event themselves.
+    pub evidence: Evidence,
+}
+
+/// How far an event is, as the records and this member's node show.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum SessionState {
+    /// Verified here, no proposal approved yet.
+    Verified,
+    /// A rule does not allow the payment now.
+    Held,
+    /// A rule forbids the payment.
+    Denied,
+    /// The deadline passed before this signer approved anything.
+    Expired,
+    /// This signer has promised to sign a transaction for it.
+    Approved,
+    /// This signer has sent its partial.
+    Signed,
+    /// m partials were combined into a valid transaction.
+    Assembled,
+    /// This member's Kaspa node has taken the transaction.
+    Submitted,
+    /// The transaction is in the chain, but could still be undone.
+    Accepted,
+    /// The transaction pays the event, and lies deep enough to be reported to the client.
+    Settled,
+    /// A final transaction pays the event.
+    Paid,
+    /// A final transaction voids the event, so it can never be paid.
+    Void,
+}
+
+/// The order of an administrator that an event is never paid.
+#[derive(
+    Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema,
+)]
+pub struct Cancelled {
+    /// The name of the administrator who asked for it.
+    pub by: String,
+    /// When that was, by this signer's clock.
+    pub utc: UnixSeconds,
+}
+
+/// An event that was cancelled, or closed before anybody approved it.
+#[derive(
+    Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema,
+)]
+#[serde(rename_all = "camelCase")]
+pub struct ClosedEvent {
+    /// The event.
+    pub event: EventKey,
+    /// The hash of the payment that it asked for.
+    pub payload: PayloadHash,
+    /// When it was first seen. Its deadline may count from then.
+    pub first_seen: UnixSeconds,
+    /// The cancellation, if an administrator cancelled it.
+    pub cancelled: Option<Cancelled>,
+}
+
+impl Evidence {
+    /// The beginning of a bridge's evidence. Nobody can ask for such an event again under a new id.
+    pub const OF_BRIDGE: &[u8] = b"bridge";
+
+    pub(crate) fn is_of_bridge(&self) -> bool {
+        self.bytes.starts_with(Self::OF_BRIDGE)
+    }
+
+    /// The client's own id, if this is the evidence of a request. That begins with the byte 1, the source and the id.
+    pub fn request_id(&self) -> Option<String> {
+        let mut rest = self.bytes.strip_prefix(&[1])?;
+        let (_source, id): (String, String) = BorshDeserialize::deserialize(&mut rest).ok()?;
+        Some(id)
+    }
+}
+
+pub(crate) fn evidence_hash(evidence: &Evidence) -> [u8; 32] {
+    tagged_hash(EVIDENCE_TAG, &borsh::to_vec(evidence).expect("a vector takes all bytes"))
+}

@@ -1,0 +1,162 @@
+//! The reasons why a signer stops making promises, and the orders with which an administrator lets it go on.
+
+use borsh::{BorshDeserialize, BorshSerialize};
+use schemars::JsonSchema;
+use serde::Serialize;
+
+use super::time::UnixSeconds;
+
+/// The reason why a signer promises nothing. It is on disk until it is cleared.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, BorshSerialize, BorshDeserialize, JsonSchema)]
+pub struct Halt {
+    /// The first alarm, or an administrator if there was none.
+    pub cause: HaltCause,
+    /// The alarm in words, or the administrator's reason. Later alarms and orders are added to it.
+    pub text: String,
+    /// When the signer stopped. Later reasons do not change it.
+    pub since: UnixSeconds,
+}
+
+/// The reason why a signer stops: a kind of alarm, or a person.
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Serialize,
+    BorshSerialize,
+    BorshDeserialize,
+    JsonSchema,
+)]
+#[serde(rename_all = "snake_case")]
+pub enum HaltCause {
+    /// This member's key cannot sign, or its signatures do not verify.
+    OwnKey,
+    /// A second copy of this signer is running.
+    SecondCopy,
+    /// Two final transactions name one event.
+    PaidTwice,
+    /// Verified partials did not make a valid transaction.
+    Combine,
+    /// An administrator asked for it.
+    Administrator,
+}
+
+/// An order of an administrator that removed a protection. It is never deleted.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, BorshSerialize, BorshDeserialize, JsonSchema)]
+pub struct Intervention {
+    /// When the order came.
+    pub utc: UnixSeconds,
+    /// The kind of order.
+    pub kind: InterventionKind,
+    /// The subject of the order in words, for example the text of the halt.
+    pub about: String,
+    /// The administrator's reason.
+    pub reason: String,
+}
+
+/// An order that removes a protection. It is recorded, because somebody may ask later who gave it.
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Serialize,
+    BorshSerialize,
+    BorshDeserialize,
+    JsonSchema,
+)]
+#[serde(rename_all = "snake_case")]
+pub enum InterventionKind {
+    /// The signer promises again after a halt.
+    HaltCleared,
+    /// The signer promises again, although its store may have lost promises.
+    QuarantineReleased,
+    /// The group pays, although its predecessor may still pay the same events.
+    PredecessorReleased,
+    /// Coins that are gone from the chain were given up, so that their event can be paid from others.
+    CoinsLost,
+    /// This member moves the group's coins to another address.
+    SuccessorConfirmed,
+    /// The events that were told are all that ended in the predecessor.
+    PredecessorKnown,
+    /// The events that were told are all that ended while this signer's node did not show the chain.
+    HistoryKnown,
+    /// The event was paid while this signer's node did not show the chain.
+    EventPaid,
+    /// Events ended elsewhere, so this signer does not pay them.
+    EndedElsewhere,
+    /// Events were cancelled or closed elsewhere, so this signer does not pay them.
+    ClosedElsewhere,
+    /// These ids were not paid in the history that this signer lacks, so it may pay them.
+    Unpaid,
+}
+
+/// The reason why a signer thinks that its store lost promises.
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Serialize,
+    BorshSerialize,
+    BorshDeserialize,
+    JsonSchema,
+)]
+#[serde(rename_all = "snake_case")]
+pub enum QuarantineCause {
+    /// A peer showed a promise of this signer that the store lacks, or has with another content.
+    PromiseUnknown,
+    /// A peer showed a message of this signer from an epoch that the store had not reached.
+    EpochUnknown,
+    /// The store is empty, and the node shows coins or transactions of the group.
+    StoreEmpty,
+    /// The node shows a transaction with this signer's signature that the store does not know.
+    SignatureUnknown,
+    /// The store is a checkpoint that was made as a backup.
+    Backup,
+    /// The volume is not the one on which the store was made.
+    OtherVolume,
+    /// The store lacks writes that were synced.
+    StoreBehind,
+    /// The group's coins changed in a gap, no known transaction is the reason, and no other member can tell it.
+    CoinsUnexplained,
+}
+
+impl HaltCause {
+    /// The stable name: a label for metrics.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::OwnKey => "own_key",
+            Self::SecondCopy => "second_copy",
+            Self::PaidTwice => "paid_twice",
+            Self::Combine => "combine",
+            Self::Administrator => "administrator",
+        }
+    }
+}
+
+impl QuarantineCause {
+    /// The stable name: a label for metrics.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::PromiseUnknown => "promise_unknown",
+            Self::EpochUnknown => "epoch_unknown",
+            Self::StoreEmpty => "store_empty",
+            Self::SignatureUnknown => "signature_unknown",
+            Self::Backup => "backup",
+            Self::OtherVolume => "other_volume",
+            Self::StoreBehind => "store_behind",
+            Self::CoinsUnexplained => "coins_unexplained",
+        }
+    }
+}

@@ -1,0 +1,27 @@
+//! Plain values that every other module may use. They hold no state and import nothing from the rest of the crate.
+
+mod audit_head;
+mod denial;
+mod event;
+mod halt;
+mod node;
+mod policy;
+mod ranges;
+mod refusal;
+mod requests;
+mod shortage;
+mod time;
+mod trouble;
+
+pub use audit_head::*;
+pub use denial::*;
+pub use event::*;
+pub use halt::*;
+pub use node::*;
+pub use policy::*;
+pub(crate) use ranges::*;
+pub use refusal::*;
+pub use requests::*;
+pub use shortage::*;
+pub use time::*;
+pub use trouble::*;

@@ -1,0 +1,237 @@
+//! Decides whether the policy lets the group pay an event. The verdict is a pure function of event, policy, volumes and
+//! time.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt,
+};
+
+use borsh::{BorshDeserialize, BorshSerialize};
+use igra_group::{Sompi, digest_type, tagged_hash};
+use igra_tx::{FeeLimits, Script, exit::IdPrefix};
+
+use super::{
+    event::{SourceName, VerifiedEvent},
+    requests::{RequestRules, SourceSettings},
+    time::{Millis, UnixSeconds},
+};
+
+const POLICY_DIGEST_TAG: &str = "igra.dev 2026 policy digest v1";
+/// The stored form of `requests` if it is empty. Policies up to version 7 of the records end before it.
+pub(crate) const EMPTY_SINCE_8: [u8; 4] = [0; 4];
+/// The same for the fields from `anyone` on, and policies up to version 8.
+pub(crate) const EMPTY_SINCE_9: [u8; 13] = [0; 13];
+
+digest_type!(
+    /// The hash of a policy. Members with equal digests enforce the same rules.
+    PolicyDigest
+);
+
+/// The rules of one signer.
+///
+/// The audit log stores them. So a new field goes last, and needs a new version of the records: see
+/// `records/versions.rs`.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub struct Policy {
+    /// The smallest payment.
+    pub amount_min: Sompi,
+    /// The largest payment. If it is none, only the volumes limit payments.
+    pub amount_max: Option<Sompi>,
+    /// Limits on the sum of payments within a time. A payment must fit into all of them.
+    pub volumes: Vec<Volume>,
+    /// The recipients that the group may pay.
+    pub allow: BTreeSet<Script>,
+    /// The sources whose events may be paid. Events from any other source are denied.
+    pub sources: BTreeMap<SourceName, SourceRules>,
+    /// Limits on the fee of a transaction.
+    pub fee: FeeLimits,
+    /// How payments share transactions.
+    pub batch: BatchRules,
+    /// How long the node must ask for a higher fee rate than a submitted transaction pays before the fee is raised.
+    pub replace_after: Millis,
+    /// Rules for the group's own transactions.
+    pub internal: InternalRules,
+    /// Who may ask for payments, for each source. It is empty in policies that an earlier version recorded.
+    pub requests: BTreeMap<SourceName, RequestRules>,
+    /// Whether the group may pay every recipient, and not only those in `allow`.
+    pub anyone: bool,
+    /// The recipients that the group never pays.
+    pub deny: BTreeSet<Script>,
+    /// The sources whose events are paid by exit transactions.
+    pub exits: BTreeMap<SourceName, ExitRules>,
+    /// More settings of sources. The verifier enforces them.
+    pub settings: BTreeMap<SourceName, SourceSettings>,
+}
+
+impl Default for Policy {
+    /// A policy that allows no payment. Its fees and waiting times suit mainnet.
+    fn default() -> Self {
+        Self {
+            amount_min: Sompi::ZERO,
+            amount_max: None,
+            volumes: Vec::new(),
+            allow: BTreeSet::new(),
+            sources: BTreeMap::new(),
+            fee: FeeLimits::default(),
+            batch: BatchRules::default(),
+            replace_after: Millis(60_000),
+            internal: InternalRules::default(),
+            requests: BTreeMap::new(),
+            anyone: false,
+            deny: BTreeSet::new(),
+            exits: BTreeMap::new(),
+            settings: BTreeMap::new(),
+        }
+    }
+}
+
+/// Rules for transactions that name no event and only move the group's own coins.
+#[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub struct InternalRules {
+    /// When coins are consolidated. If it is none, they never are.
+    pub consolidate: Option<Consolidate>,
+    /// The script of the group that takes over all coins, if there is one.
+    pub successor: Option<Script>,
+    /// The limit on the fees of consolidations and repeated sweeps.
+    pub fees: FeeWindow,
+}
+
+/// The conditions for a consolidation.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub struct Consolidate {
+    /// The least number of spendable coins for a consolidation.
+    pub coins: u32,
+    /// The highest fee rate of the node at which coins are consolidated.
+    pub max_sompi_per_gram: u64,
+}
+
+/// The limit on the fees of consolidations, and of sweeps of coins that a sweep already made.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub struct FeeWindow {
+    /// The highest sum of these fees within the window.
+    pub max: Sompi,
+    /// The length of the window in seconds.
+    pub seconds: u64,
+}
+
+impl Default for FeeWindow {
+    /// 10 KAS a day.
+    fn default() -> Self {
+        Self { max: Sompi(1_000_000_000), seconds: 86_400 }
+    }
+}
+
+/// How many payments one transaction makes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub struct BatchRules {
+    /// The highest number of payments in one transaction, from 1 to 64.
+    pub most: u8,
+    /// How long a payment waits for others to share a transaction with, even if no other payment is under way.
+    pub wait: Millis,
+}
+
+impl Default for BatchRules {
+    /// As many payments as one transaction can hold, and no extra wait.
+    fn default() -> Self {
+        Self { most: 64, wait: Millis(0) }
+    }
+}
+
+/// How the exits of one source are paid.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub struct ExitRules {
+    /// The first bytes of each transaction id.
+    pub prefix: IdPrefix,
+    /// Replaces the wait of [`BatchRules`].
+    pub wait: Millis,
+}
+
+/// Rules for the events of one source.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub struct SourceRules {
+    /// How long after an event was first seen it may still get its first approval, in seconds.
+    pub deadline_seconds: u64,
+    /// How many of its events may wait at one time.
+    pub most_waiting: u32,
+}
+
+/// How much may be paid within a window.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub struct Volume {
+    /// The time within which payments are added up.
+    pub window: VolumeWindow,
+    /// The highest sum of these payments.
+    pub limit: Sompi,
+    /// Which payments are added up.
+    pub scope: VolumeScope,
+}
+
+/// How far back a [`Volume`] adds up payments.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub enum VolumeWindow {
+    /// A time that ends now.
+    Rolling {
+        /// The length of that time in seconds.
+        seconds: u64,
+    },
+    /// Since midnight, UTC.
+    UtcDay,
+}
+
+/// Which payments a [`Volume`] adds up.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub enum VolumeScope {
+    /// All payments of the group.
+    Group,
+    /// The payments that this source asked for.
+    Source(SourceName),
+    /// The payments to each destination separately.
+    Destination,
+}
+
+impl Policy {
+    /// See [`PolicyDigest`].
+    pub fn digest(&self) -> PolicyDigest {
+        let mut bytes = borsh::to_vec(self).expect("a vector takes all bytes");
+        // A policy that uses no newer field keeps its digest, for old audit entries and for members of an older version.
+        if !self.anyone && self.deny.is_empty() && self.exits.is_empty() && self.settings.is_empty() {
+            bytes.truncate(bytes.len() - EMPTY_SINCE_9.len());
+            if self.requests.is_empty() {
+                bytes.truncate(bytes.len() - EMPTY_SINCE_8.len());
+            }
+        }
+        PolicyDigest::from_bytes(tagged_hash(POLICY_DIGEST_TAG, &bytes))
+    }
+
+    /// The time until which an event that was first seen at `seen` may get its first approval. It is the event's own
+    /// deadline or that of its source, whichever comes first.
+    pub fn deadline(&self, event: &VerifiedEvent, seen: UnixSeconds) -> Option<UnixSeconds> {
+        let of_source = |rules: &SourceRules| UnixSeconds(seen.0.saturating_add(rules.deadline_seconds));
+        event.deadline.into_iter().chain(self.sources.get(&event.source).map(of_source)).min()
+    }
+}
+
+/// Names it by its window and by what it adds up, for example `volume (UTC day, each destination)`.
+impl fmt::Display for Volume {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let window = match self.window {
+            VolumeWindow::UtcDay => "UTC day".to_owned(),
+            VolumeWindow::Rolling { seconds } => format!("{seconds} seconds"),
+        };
+        match &self.scope {
+            VolumeScope::Group => write!(f, "volume ({window})"),
+            VolumeScope::Destination => write!(f, "volume ({window}, each destination)"),
+            VolumeScope::Source(name) => write!(f, "volume ({window}, source {})", name.0),
+        }
+    }
+}
+
+impl Volume {
+    /// Whether it limits payments for this event.
+    pub(crate) fn concerns(&self, event: &VerifiedEvent) -> bool {
+        match &self.scope {
+            VolumeScope::Group | VolumeScope::Destination => true,
+            VolumeScope::Source(name) => *name == event.source,
+        }
+    }
+}

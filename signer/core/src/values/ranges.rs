@@ -1,0 +1,23 @@
+//! The lowest and highest keys, and other help for searching ordered maps.
+
+use std::{collections::BTreeMap, ops::RangeInclusive};
+
+use igra_tx::{EventKey, Outpoint, TransactionId};
+
+pub(crate) const FIRST_EVENT: EventKey = EventKey::from_bytes([0; 32]);
+pub(crate) const LAST_EVENT: EventKey = EventKey::from_bytes([0xff; 32]);
+pub(crate) const FIRST_TRANSACTION: TransactionId = TransactionId::from_bytes([0; 32]);
+pub(crate) const LAST_TRANSACTION: TransactionId = TransactionId::from_bytes([0xff; 32]);
+
+/// All outpoints that a transaction can have made.
+pub(crate) fn outputs_of(id: &TransactionId) -> RangeInclusive<Outpoint> {
+    Outpoint { transaction: *id, index: 0 }..=Outpoint { transaction: *id, index: u32::MAX }
+}
+
+/// The keys that are in both maps. It goes through the smaller map.
+pub(crate) fn keys_of_both<K: Ord + Copy, A, B>(one: &BTreeMap<K, A>, other: &BTreeMap<K, B>) -> Vec<K> {
+    match one.len() <= other.len() {
+        true => one.keys().filter(|key| other.contains_key(key)).copied().collect(),
+        false => other.keys().filter(|key| one.contains_key(key)).copied().collect(),
+    }
+}

@@ -1,0 +1,65 @@
+//! The reasons why the group's coins cannot pay an event now.
+
+use std::fmt;
+
+use igra_group::Sompi;
+use serde::Serialize;
+
+/// Why the group's coins cannot pay an event now.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case", tag = "cause")]
+#[non_exhaustive]
+pub enum Shortage {
+    /// All its coins together are not enough for the payment and the fees.
+    Missing {
+        /// The sum of its coins, without dust.
+        usable: Sompi,
+        /// The amount that they can pay.
+        most: Sompi,
+    },
+    /// Transactions of the group hold coins that the payment needs, or their change is not deep enough.
+    UnderWay,
+    /// The payment needs coins from outside that are not deep enough.
+    Young {
+        /// Whether they are mining rewards. Otherwise they are deposits.
+        rewards: bool,
+        /// Their sum.
+        sum: Sompi,
+        /// After so many blocks all of them can be spent.
+        blocks: u64,
+    },
+    /// The payment needs more coins than one transaction can spend, so the group merges some.
+    SmallCoins {
+        /// The number of coins that a transaction can spend.
+        at_once: usize,
+        /// Why this member cannot merge coins now, with the remedy.
+        obstacle: Option<String>,
+    },
+}
+
+impl Shortage {
+    /// Whether it ends by itself.
+    pub(crate) fn passes(&self) -> bool {
+        match self {
+            Self::Missing { .. } => false,
+            Self::UnderWay | Self::Young { .. } => true,
+            Self::SmallCoins { obstacle, .. } => obstacle.is_none(),
+        }
+    }
+}
+
+impl fmt::Display for Shortage {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Missing { usable, most } => {
+                write!(f, "the group has {usable}, and can pay {most} after fees")
+            }
+            Self::UnderWay => f.write_str("transactions under way hold coins that the payment needs"),
+            Self::Young { rewards: true, sum, .. } => write!(f, "mining rewards of {sum} are too young"),
+            Self::Young { rewards: false, sum, .. } => write!(f, "deposits of {sum} are too young"),
+            Self::SmallCoins { at_once, .. } => {
+                write!(f, "the payment needs more than the {at_once} coins that a transaction can spend")
+            }
+        }
+    }
+}

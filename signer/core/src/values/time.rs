@@ -1,0 +1,59 @@
+//! The two clocks of the core, and the times that it waits.
+
+use borsh::{BorshDeserialize, BorshSerialize};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// Monotonic time in milliseconds since some moment of this process; for timeouts only.
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, BorshSerialize, BorshDeserialize,
+)]
+#[serde(transparent)]
+pub struct Millis(pub u64);
+
+/// Wall-clock time in seconds since 1970; for deadlines and volume windows only.
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    Default,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Serialize,
+    Deserialize,
+    BorshSerialize,
+    BorshDeserialize,
+    JsonSchema,
+)]
+#[serde(transparent)]
+pub struct UnixSeconds(pub u64);
+
+/// The two clocks at the moment of an input.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub struct Now {
+    /// Never goes back while the process runs.
+    pub monotonic: Millis,
+    /// The time of the computer's clock, which may be wrong.
+    pub utc: UnixSeconds,
+}
+
+/// The times that a coordinator waits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Timing {
+    /// How long an event may wait in its first view.
+    pub view_timeout: Millis,
+    /// The longest time that a view lasts, even after many failed ones.
+    pub view_timeout_cap: Millis,
+    /// How long each member waits for the one before it to submit. The proposer is the first.
+    pub rank_delay: Millis,
+    /// How often peers compare what they have.
+    pub catch_up: Millis,
+}
+
+impl Millis {
+    pub(crate) fn plus(self, wait: Self) -> Self {
+        Self(self.0.saturating_add(wait.0))
+    }
+}
