@@ -3595,7 +3595,7 @@ spec:
     reason: Forbidden
     message: >-
       this definition is older than the installed one, so the API server would erase the fields that it lacks, limits
-      among them. Read "Go back" in docs/reference/changes.md. To accept the loss, first run: kubectl delete validatingadmissionpolicybinding older-definition.igra-operator.igra-system
+      among them. Read "Go back" in docs/guides/changes.md. To accept the loss, first run: kubectl delete validatingadmissionpolicybinding older-definition.igra-operator.igra-system
 ---
 # Source: igra-operator/templates/admission-rollback.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -3630,7 +3630,7 @@ spec:
     reason: Forbidden
     message: >-
       this older operator ignores the fields of a policy that it does not know, so limits would stop working.
-      Read "Go back" in docs/reference/changes.md. To accept the loss, first run: kubectl delete validatingadmissionpolicybinding older-operator.igra-operator.igra-system
+      Read "Go back" in docs/guides/changes.md. To accept the loss, first run: kubectl delete validatingadmissionpolicybinding older-operator.igra-operator.igra-system
 ---
 # Source: igra-operator/templates/admission-bounds.yaml
 apiVersion: admissionregistration.k8s.io/v1

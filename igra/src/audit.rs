@@ -12,7 +12,7 @@ use serde::Deserialize;
 use serde_json::{Value, value::RawValue};
 
 use crate::{
-    Output,
+    output::Output,
     progress::Progress,
     reach::Reach,
     signer::{Refused, first_answer},

@@ -9,7 +9,7 @@ use igra_group::Sompi;
 use serde::Deserialize;
 use serde_json::Value;
 
-use crate::{Output, reach::Reach, signer::first_answer};
+use crate::{output::Output, reach::Reach, signer::first_answer};
 
 pub const EXAMPLES: &str = "Examples:
   igra budget

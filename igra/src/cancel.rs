@@ -7,7 +7,8 @@ use igra_core::SessionState;
 use serde_json::{Value, json};
 
 use crate::{
-    Output, confirm, in_words,
+    confirm,
+    output::{Output, in_words},
     progress::Progress,
     reach::Reach,
     signer::Refused,

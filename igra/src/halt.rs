@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use crate::{
     cluster::{GroupName, Target},
-    in_words,
+    output::in_words,
     progress::Progress,
     reach::Reached,
     signer::Signer,

@@ -15,18 +15,21 @@ use kube::{Api, Resource, ResourceExt, api::PostParams};
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::json;
 
-use self::objects::{FIRST_DAY_KAS, FIRST_MAX_KAS};
 use crate::{
-    Output,
     access::Access,
     card::person,
     cluster::{Cluster, GroupName, Target},
     keys::{self, KeyPlaces},
     members::{self, Joined, KeysAre},
+    output::Output,
     passphrase::Passphrase,
     progress::Progress,
     ready,
 };
+
+/// The limits of a new policy.
+const FIRST_MAX_KAS: &str = "100";
+const FIRST_DAY_KAS: &str = "1000";
 
 pub const EXAMPLES: &str = "Examples:
   igra init treasury --network testnet-10 --threshold 2 --members alpha,beta,gamma --node grpc://kaspad:16210

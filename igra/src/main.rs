@@ -26,6 +26,7 @@ mod join;
 mod keys;
 mod manifest;
 mod members;
+mod output;
 mod passphrase;
 mod pay;
 mod payouts;
@@ -41,13 +42,11 @@ mod status;
 mod token;
 mod why;
 
+use clap::{CommandFactory, Parser, Subcommand};
+use clap_complete::{Shell, generate};
 use std::process::ExitCode;
 
-use clap::{CommandFactory, Parser, Subcommand, ValueEnum};
-use clap_complete::{Shell, generate};
-
-/// The end of an error about a missing right in Kubernetes.
-const RIGHTS: &str = "docs/reference/people.md lists the rights of each role";
+use crate::output::in_words;
 
 /// Make groups of signers on Kubernetes, look at them, and pay from them.
 #[derive(Debug, Parser)]
@@ -105,16 +104,6 @@ enum Command {
     Completions { shell: Shell },
 }
 
-/// How results are printed.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
-enum Output {
-    /// For people.
-    #[default]
-    Text,
-    /// For programs.
-    Json,
-}
-
 fn main() -> ExitCode {
     igra_keys::forbid_core_dumps();
     let done = match Cli::parse().command {
@@ -146,24 +135,6 @@ fn main() -> ExitCode {
             ExitCode::FAILURE
         }
     }
-}
-
-/// The error and its causes. Only the message is taken from an answer of the API server.
-fn in_words(error: &anyhow::Error) -> String {
-    let mut words = Vec::new();
-    for cause in error.chain() {
-        if let Some(kube::Error::Api(status)) = cause.downcast_ref() {
-            let is_about_rights = status.is_forbidden() && status.message.contains(" cannot ");
-            words.push(if is_about_rights {
-                format!("{} ({RIGHTS})", status.message)
-            } else {
-                status.message.clone()
-            });
-            break;
-        }
-        words.push(cause.to_string());
-    }
-    words.join(": ")
 }
 
 fn block_on(work: impl Future<Output = anyhow::Result<()>>) -> anyhow::Result<()> {

@@ -10,11 +10,12 @@ use igra_group::Sompi;
 use serde_json::json;
 
 use crate::{
-    Output,
     desk::{Desk, From},
     earlier, fees,
     follow::{self, Event, Likeness, SAME_ID, is_done},
-    manifest, payouts,
+    manifest,
+    output::Output,
+    payouts,
     progress::Progress,
     request::Source,
     signer::{Refused, Signer},

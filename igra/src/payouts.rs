@@ -27,9 +27,10 @@ use tokio::time::sleep;
 
 use self::{list::Payment, lock::Lock, report::Report, results::Results};
 use crate::{
-    Output, confirm,
+    confirm,
     desk::Desk,
     follow::{Event, SAME_ID},
+    output::Output,
     progress::{Bar, Progress},
     signer::{Refused, first_answer},
 };

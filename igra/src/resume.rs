@@ -5,7 +5,7 @@ use clap::Args;
 use futures::future::join_all;
 use serde_json::{Value, json};
 
-use crate::{confirm, in_words, progress::Progress, reach::Reach};
+use crate::{confirm, output::in_words, progress::Progress, reach::Reach};
 
 pub const EXAMPLES: &str = "Examples:
   igra resume --reason \"the desk has a new key\"

@@ -10,9 +10,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::{
-    Output,
     cluster::{Cluster, GroupName, Target},
     follow::{Event, open_events},
+    output::Output,
     reach::Reached,
     ready::condition,
     signer::first_answer,
@@ -87,7 +87,9 @@ impl Status {
                 print_members(&group, &status, inside.as_ref().ok());
                 match &inside {
                     Ok(inside) => print_payments(inside),
-                    Err(error) => println!("\nMoney and payments are not shown: {}", crate::in_words(error)),
+                    Err(error) => {
+                        println!("\nMoney and payments are not shown: {}", crate::output::in_words(error))
+                    }
                 }
             }
         }
@@ -215,7 +217,7 @@ fn as_json(cluster: &Cluster, group: &SignerGroup, inside: &Result<Inside>) -> V
             all["peers"] = json!(seen.members);
             all["waiting"] = json!(waiting);
         }
-        Err(error) => all["unknown"] = crate::in_words(error).into(),
+        Err(error) => all["unknown"] = crate::output::in_words(error).into(),
     }
     all
 }

@@ -15,8 +15,8 @@ use serde_json::json;
 
 use self::secret::Tokens;
 use crate::{
-    Output,
     card::{Card, checked},
+    output::Output,
     progress::Progress,
     reach::Reach,
     request::Wallet,

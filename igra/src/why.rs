@@ -12,8 +12,8 @@ use igra_tx::EventKey;
 use serde_json::{Value, json};
 
 use crate::{
-    Output,
     follow::Event,
+    output::Output,
     reach::Reach,
     signer::{Refused, Signer},
 };
@@ -188,7 +188,7 @@ impl Payment {
                     format!("{}. {}", json!(event.state).as_str().unwrap_or_default(), event.why())
                 }
                 Ok(None) => "does not know it".to_owned(),
-                Err(error) => crate::in_words(error),
+                Err(error) => crate::output::in_words(error),
             };
             println!("\n{member}: {}", visible(&text));
         }
@@ -197,7 +197,7 @@ impl Payment {
     fn as_json(&self) -> Value {
         let answer = |(member, answer): &(String, Result<Option<Event>>)| match answer {
             Ok(event) => json!({"member": member, "event": event}),
-            Err(error) => json!({"member": member, "error": crate::in_words(error)}),
+            Err(error) => json!({"member": member, "error": crate::output::in_words(error)}),
         };
         json!({"event": self.key, "source": self.source, "members": Vec::from_iter(self.answers.iter().map(answer))})
     }

@@ -1,4 +1,4 @@
-# The rights that people need for `igra`, in the namespace of a group (docs/reference/people.md). None of the first two
+# The rights that people need for `igra`, in the namespace of a group (docs/guides/people.md). None of the first two
 # can read a member's keys.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

@@ -15,11 +15,11 @@ use serde_json::Value;
 
 use crate::{
     Class, Error, FIELD_MANAGER,
-    build::{ADOPT, GROUP_LABEL, Intent, Kind, MANAGED_BY, MANAGED_BY_LABEL},
+    build::{ADOPT, GROUP_LABEL, Intent, MANAGED_BY, MANAGED_BY_LABEL, kind::Kind},
+    context::Operator,
     differ,
-    fetch::{Cache, Key, catch_up},
+    fetch::{Cache, catch_up, found::Key},
     metrics::Metrics,
-    reconcile::Operator,
     restored,
     validate::ValidGroup,
 };

@@ -11,12 +11,12 @@ use serde_json::json;
 use crate::{
     Class, Error,
     apply::{Applier, as_json, change_fields, is_controlled_by},
-    build::{self, Intent, Kind, Observed, POLICY_FILE, TEMPLATE},
+    build::{self, Intent, POLICY_FILE, TEMPLATE, kind::Kind, object::Observed},
+    context::Operator,
     differ::foreign_pod_field,
-    fetch::Key,
+    fetch::found::Key,
     members::template_hash,
-    reconcile::Operator,
-    status::Sync,
+    status::facts::Sync,
     storage::{self, Claim, Volume},
 };
 

@@ -2,7 +2,9 @@
 
 use std::time::Duration;
 
-use crate::build::Kind;
+use strum::{IntoStaticStr, VariantArray};
+
+use crate::build::kind::Kind;
 
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
@@ -16,6 +18,8 @@ pub enum Error {
 
 /// The kind of an error, which decides how long the operator waits before it tries again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case")]
 pub enum Class {
     /// Somebody else wrote at the same time.
     Conflict,
@@ -52,18 +56,10 @@ impl Error {
 }
 
 impl Class {
-    pub const ALL: [Self; 6] =
-        [Self::Conflict, Self::Transient, Self::Forbidden, Self::Quota, Self::Invalid, Self::Foreign];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.first_chunk().unwrap();
 
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Conflict => "conflict",
-            Self::Transient => "transient",
-            Self::Forbidden => "forbidden",
-            Self::Quota => "quota",
-            Self::Invalid => "invalid",
-            Self::Foreign => "foreign",
-        }
+        self.into()
     }
 
     /// How long to wait after this many failures in a row. The wait doubles each time, up to the longest one.

@@ -12,8 +12,8 @@ use igra_crds::{ConditionStatus, ConditionType, SignerGroup};
 use kube::{Resource, ResourceExt};
 
 use crate::{
-    fetch::{FoundGroup, Key},
-    suspend::is_suspended,
+    fetch::found::{FoundGroup, Key},
+    suspended::is_suspended,
 };
 
 /// A number for each group, by its namespace and name.

@@ -2,12 +2,14 @@
 //!
 //! [`validate`] and [`build`] are pure functions that use no client. The operator needs no right to read Secrets,
 //! because only the signers' pods mount the keys.
+#![warn(missing_docs)]
 
 pub mod admin;
 pub mod apply;
 pub mod build;
 mod check;
 pub mod cli;
+mod context;
 mod converge;
 mod crd_files;
 pub mod differ;
@@ -23,6 +25,7 @@ mod metrics;
 mod old_names;
 mod payments;
 mod plan;
+mod pod;
 pub mod quantity;
 mod reconcile;
 mod report;
@@ -36,6 +39,7 @@ mod signers;
 pub mod status;
 pub mod storage;
 mod suspend;
+mod suspended;
 pub mod validate;
 mod wallets;
 

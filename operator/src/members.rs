@@ -3,28 +3,20 @@
 
 mod not_ready;
 
-use std::time::Duration;
-
-use igra_config::health::{ALARM, QUARANTINE};
-use igra_crds::{LocalMember, MemberSpec, MemberStatus};
-use k8s_openapi::{
-    api::core::v1::{ContainerStatus, Pod, PodCondition},
-    jiff::Timestamp,
-};
-use kube::{Resource, ResourceExt, api::DynamicObject};
-use serde_json::Value;
-
 use self::not_ready::{is_creating, why_not_ready};
 use crate::{
     FIELD_MANAGER,
     build::{SIGNER_CONTAINER, TEMPLATE},
     health::Health,
-    rollout::PodFacts,
-    suspend,
+    pod::{PATIENCE_SECONDS, PodFacts, is_ready, is_running, signer},
 };
+use igra_config::health::{ALARM, QUARANTINE};
+use igra_crds::{LocalMember, MemberSpec, MemberStatus};
+use k8s_openapi::{api::core::v1::Pod, jiff::Timestamp};
+use kube::{Resource, ResourceExt, api::DynamicObject};
+use serde_json::Value;
+use std::time::Duration;
 
-/// If a StatefulSet has no pod, or a pod has no volumes, after this many seconds, somebody probably has to help.
-const PATIENCE_SECONDS: i64 = 8;
 /// How often the Events of a claim without a volume are read.
 const CLAIM_EVENTS_EVERY: Duration = Duration::from_secs(30);
 /// The longest message, in characters.
@@ -77,7 +69,7 @@ pub fn line(
 ) -> Line {
     let Seen { pod, set, service, health, claim_event, waits_for_turn, ready_since } = seen;
     let set = set.as_ref();
-    let may_start = set.is_some_and(|set| !suspend::is_stopped(set));
+    let may_start = set.is_some_and(|set| !crate::suspended::is_stopped(set));
     let suspension = match (suspended, pod, may_start) {
         (false, _, _) => Suspension::NotAsked,
         (true, None, false) => Suspension::Suspended,
@@ -206,21 +198,6 @@ fn stopping(pod: Option<&Pod>) -> String {
     format!("stopping: {left}")
 }
 
-pub(crate) fn is_ready(pod: &Pod) -> bool {
-    pod.metadata.deletion_timestamp.is_none()
-        && condition(pod, "Ready").is_some_and(|ready| ready.status == "True")
-}
-
-fn condition<'a>(pod: &'a Pod, type_: &str) -> Option<&'a PodCondition> {
-    pod.status.as_ref()?.conditions.as_ref()?.iter().find(|condition| condition.type_ == type_)
-}
-
-/// The status of the signer's container, if the kubelet has reported one.
-pub(crate) fn signer(pod: &Pod) -> Option<&ContainerStatus> {
-    let containers = pod.status.as_ref()?.container_statuses.as_ref()?;
-    containers.iter().find(|container| container.name == SIGNER_CONTAINER)
-}
-
 /// Whether the StatefulSet has newer settings than those from which it made the pod. An admission webhook may have
 /// changed the pod, so nothing else is compared.
 fn is_outdated(pod: &Pod, set: &DynamicObject) -> bool {
@@ -254,12 +231,6 @@ fn difference(pod: &Pod, set: &DynamicObject) -> Option<&'static str> {
     let image = containers.iter().find(|container| container.name == SIGNER_CONTAINER)?.image.as_deref();
     let wanted = set.data.pointer("/spec/template/spec/containers/0/image").and_then(Value::as_str);
     (image != wanted).then_some("runs another image than its StatefulSet names, until its pod is deleted")
-}
-
-/// Whether the signer's container runs.
-pub(crate) fn is_running(pod: &Pod) -> bool {
-    let running = signer(pod).and_then(|signer| signer.state.as_ref()?.running.as_ref());
-    running.is_some() && pod.metadata.deletion_timestamp.is_none()
 }
 
 #[cfg(test)]
@@ -331,6 +302,7 @@ mod tests {
         let wrong_key = "the key in signing.key is not the key of member beta\n";
         let as_json = r#"{"level":"INFO","fields":{"message":"starting"}}
 {"level":"ERROR","fields":{"message":"could not start","error":"disk is full"}}"#;
+
         for (pod, words) in [
             (None, "no pod yet"),
             (

@@ -8,7 +8,7 @@ use prometheus::{
 
 use crate::{
     Class,
-    build::Kind,
+    build::kind::Kind,
     fleet::{ByGroup, Facts},
 };
 

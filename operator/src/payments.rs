@@ -14,9 +14,9 @@ use serde_json::Value;
 use self::ask::{Answer, Question, ask};
 use crate::{
     Error,
-    fetch::{FoundPayment, Key},
-    members::is_ready,
-    reconcile::Operator,
+    context::Operator,
+    fetch::found::{FoundPayment, Key},
+    pod::is_ready,
     status::{
         self,
         payment::{self, Heard},

@@ -7,24 +7,27 @@ use igra_config::health::POLICY;
 use igra_crds::{MemberSpec, RECONCILE, Reason, SignerGroup};
 use k8s_openapi::{api::core::v1::Pod, jiff::Timestamp};
 use kube::{
-    Api, Client, ResourceExt,
+    Api, ResourceExt,
     api::{ApiResource, DynamicObject},
     core::error_boundary::InvalidObject,
     runtime::controller::Action,
 };
 
 use crate::{
-    Error, SignerImages,
+    Error,
     apply::{Applier, request},
-    build::{self, KASPA_PORTS, Kind, Observed},
+    build::{self, KASPA_PORTS, kind::Kind, object::Observed},
+    context::Operator,
     converge::{self, Outcome},
-    fetch::{Cache, FoundGroup, FoundPolicy, Key, Scopes},
+    fetch::found::{FoundGroup, FoundPolicy, Key},
     members::{self, Line},
-    metrics::Metrics,
     rollout::{self, Step, Terms},
-    status::{self, Facts, Sync},
+    status::{
+        self,
+        facts::{Facts, Sync},
+    },
     suspend,
-    validate::{self, Problem, ValidGroup},
+    validate::{self, ValidGroup, problems::Problem},
     wallets::wallet_of,
 };
 
@@ -32,14 +35,6 @@ use crate::{
 const LOOK_AGAIN: Duration = Duration::from_secs(3);
 /// When to reconcile again if an object has fields of somebody else.
 const FOREIGN_AGAIN: Duration = Duration::from_secs(300);
-
-pub(crate) struct Operator {
-    pub client: Client,
-    pub cache: Arc<Cache>,
-    pub metrics: Arc<Metrics>,
-    pub images: SignerImages,
-    pub watches: Scopes,
-}
 
 pub(crate) async fn reconcile_group(
     found: Arc<FoundGroup>,
@@ -54,7 +49,7 @@ pub(crate) async fn reconcile_group(
     };
     // This comes before everything that can fail or take long: an administrator may be stopping a theft.
     let stopped =
-        suspend::stop(&found, &operator, |member| suspend::is_suspended(&object.spec, member)).await;
+        suspend::stop(&found, &operator, |member| crate::suspended::is_suspended(&object.spec, member)).await;
     if object.metadata.deletion_timestamp.is_some() {
         return stopped.map(|()| Action::await_change());
     }
@@ -171,7 +166,8 @@ async fn reconcile_unreadable(
         &ApiResource::erase::<SignerGroup>(&()),
     );
     let raw = request(format!("could not read SignerGroup {key}"), api.get(&key.name)).await?.data;
-    suspend::stop(found, operator, |member| suspend::is_suspended_in_json(&raw["spec"], member)).await?;
+    suspend::stop(found, operator, |member| crate::suspended::is_suspended_in_json(&raw["spec"], member))
+        .await?;
     operator
         .write_status(&operator.cache.groups, found, &status::unreadable_group(why, &raw["status"]))
         .await?;
@@ -244,8 +240,8 @@ impl Operator {
     fn observe(&self, object: &SignerGroup, pods: &BTreeMap<String, Pod>) -> Observed {
         let ports = pods.values().filter_map(|pod| pod.annotations().get(KASPA_PORTS));
         // A member that is not ready may be the one that is cut off, so it counts only if none is ready.
-        let is_any_ready = pods.values().any(members::is_ready);
-        let asked = pods.values().filter(|pod| members::is_ready(pod) || !is_any_ready);
+        let is_any_ready = pods.values().any(crate::pod::is_ready);
+        let asked = pods.values().filter(|pod| crate::pod::is_ready(pod) || !is_any_ready);
         let reports: Vec<Vec<String>> =
             asked.filter_map(|pod| self.cache.signers.health(pod)?.able).collect();
         let is_able = |member: &&MemberSpec| {

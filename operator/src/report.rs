@@ -19,11 +19,14 @@ use serde_json::json;
 use crate::{
     Class, Error, FIELD_MANAGER,
     apply::request,
-    build::{self, Kind},
+    build::{self, kind::Kind},
+    context::Operator,
     converge::Outcome,
-    fetch::{FoundGroup, Key, Resources, catch_up},
+    fetch::{
+        Resources, catch_up,
+        found::{FoundGroup, Key},
+    },
     members::{self, Line, Seen},
-    reconcile::Operator,
     status,
     storage::Volume,
 };

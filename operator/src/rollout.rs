@@ -1,9 +1,9 @@
 //! Decides how new settings reach the pods of a group: one member after another, while enough of them stay ready
 //! (`ValidGroup::needed_here`). A change that does not work stops at the first member. These are pure functions.
 
-use k8s_openapi::jiff::Timestamp;
-
 use crate::members::Line;
+pub use crate::pod::PodFacts;
+use k8s_openapi::jiff::Timestamp;
 
 /// A new pod has to stay ready for this many seconds before the next one is replaced.
 const MIN_READY_SECONDS: i64 = 10;
@@ -18,24 +18,6 @@ pub struct Terms<'a> {
     pub deadline_seconds: i64,
     /// The member that has the turn. The group's status remembers it from the step before.
     pub updating: Option<&'a str>,
-}
-
-/// The facts about a member's pod. If it has none, they describe the pod that its StatefulSet will make.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct PodFacts {
-    /// Whether it has other settings than the group has now.
-    pub outdated: bool,
-    /// Without a pod, this is when the StatefulSet got its template.
-    pub created_at: Option<Timestamp>,
-    pub ready_since: Option<Timestamp>,
-    /// Whether its signer's container runs.
-    pub runs: bool,
-    /// Whether its signer reaches too few other members to be ready.
-    pub lacks_peers: bool,
-    /// Whether its signer can use its Kaspa node, if it has reported that.
-    pub has_node: Option<bool>,
-    /// Whether its signer is in quarantine, as far as is known. A restart would begin the quarantine again.
-    pub maybe_quarantined: bool,
 }
 
 /// The next step of a rollout. Members are given by name.

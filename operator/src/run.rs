@@ -24,12 +24,13 @@ use serde::de::DeserializeOwned;
 use crate::{
     Error, SignerImages,
     admin::Admin,
+    context::Operator,
     election::{Candidate, Election},
-    fetch::{Key, Resources, Watches},
+    fetch::{Resources, Watches, found::Key},
     locked,
     metrics::Metrics,
     payments::reconcile_payment,
-    reconcile::{Operator, reconcile_group, reconcile_policy},
+    reconcile::{reconcile_group, reconcile_policy},
     rights::{self, Right},
 };
 

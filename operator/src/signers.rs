@@ -19,10 +19,13 @@ use tokio::{
 
 use crate::{
     build::{ADMIN_PORT, GROUP_LABEL, MEMBER_LABEL, WALLET},
-    fetch::{FoundGroup, Key, Resources},
+    fetch::{
+        Resources,
+        found::{FoundGroup, Key},
+    },
     health::Health,
     locked,
-    members::{is_ready, is_running, signer},
+    pod::{is_ready, is_running, signer},
 };
 
 /// How often a signer is asked while all its checks pass.

@@ -7,7 +7,7 @@ use igra_crds::{ConditionStatus, ConditionType, SignerGroup, SignerGroupSpec};
 use igra_group::{Digest, Group};
 
 use crate::{
-    fetch::{FoundGroup, Key},
+    fetch::found::{FoundGroup, Key},
     locked, validate,
 };
 

@@ -1,7 +1,6 @@
 //! Prints the file `messages.txt` of a release: the name of each sample, and its signed message in hex.
 
-#[path = "../tests/released/messages/samples.rs"]
-mod samples;
+use igra_releases::samples;
 
 fn main() {
     for (name, message) in samples::all() {

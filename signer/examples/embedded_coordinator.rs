@@ -11,7 +11,6 @@
 //! ```
 
 #[allow(dead_code, reason = "the files are the same as there")]
-#[path = "standalone_service.rs"]
 mod standalone_service;
 
 use anyhow::{Context, bail};

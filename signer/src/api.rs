@@ -26,7 +26,6 @@ pub mod socket;
 mod store;
 #[cfg(test)]
 pub(crate) mod tests;
-mod time;
 mod unpaid;
 mod without_token;
 

@@ -2,7 +2,7 @@
 //!
 //! Audit lines contain these texts. If you change their form, raise `FORMAT` in `audit/line.rs`.
 
-use std::time::{Duration, UNIX_EPOCH};
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use igra_core::UnixSeconds;
 
@@ -12,6 +12,12 @@ const LATEST: u64 = 253_402_300_799;
 /// A time in the form of RFC 3339, as in the logs: `2026-11-22T15:04:05Z`.
 pub fn time(at: UnixSeconds) -> String {
     humantime::format_rfc3339_seconds(UNIX_EPOCH + Duration::from_secs(at.0.min(LATEST))).to_string()
+}
+
+/// The present time with microseconds, as in the logs.
+pub fn now() -> String {
+    let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
+    humantime::format_rfc3339_micros(UNIX_EPOCH + since.min(Duration::from_secs(LATEST))).to_string()
 }
 
 /// The day alone.

@@ -17,6 +17,7 @@ use std::{
 
 use igra_core::{Alarm, DenialCode, Ignored, Note};
 use prometheus::{Histogram, IntCounter, IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry, TextEncoder};
+use strum::{IntoStaticStr, VariantArray};
 
 use self::{
     build::{counter, counters, gauge, gauges, histogram, now_seconds},
@@ -63,6 +64,8 @@ pub struct Metrics {
 
 /// The kinds of errors. Calls to Kaspa nodes have counters of their own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case")]
 pub enum ErrorKind {
     Storage,
     Gossip,
@@ -77,6 +80,8 @@ pub enum ErrorKind {
 
 /// The fate of an event from this signer's API or from a peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case")]
 pub enum EventOutcome {
     Taken,
     /// Known already, with the same payload.
@@ -92,6 +97,8 @@ pub enum EventOutcome {
 
 /// The edge at which a caller was told to slow down.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case")]
 pub enum LimitedAt {
     Api,
     Gossip,
@@ -271,48 +278,27 @@ impl Default for Metrics {
 }
 
 impl ErrorKind {
-    pub const ALL: [Self; 7] =
-        [Self::Storage, Self::Gossip, Self::Api, Self::Keys, Self::Config, Self::Fault, Self::Audit];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.first_chunk().unwrap();
 
     /// The stable name: a label for metrics.
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Storage => "storage",
-            Self::Gossip => "gossip",
-            Self::Api => "api",
-            Self::Keys => "keys",
-            Self::Config => "config",
-            Self::Fault => "fault",
-            Self::Audit => "audit",
-        }
+        self.into()
     }
 }
 
 impl EventOutcome {
-    const ALL: [Self; 7] =
-        [Self::Taken, Self::Same, Self::Replayed, Self::Denied, Self::Held, Self::Invalid, Self::Expired];
+    const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.first_chunk().unwrap();
 
     fn as_str(self) -> &'static str {
-        match self {
-            Self::Taken => "taken",
-            Self::Same => "same",
-            Self::Replayed => "replayed",
-            Self::Denied => "denied",
-            Self::Held => "held",
-            Self::Invalid => "invalid",
-            Self::Expired => "expired",
-        }
+        self.into()
     }
 }
 
 impl LimitedAt {
-    const ALL: [Self; 2] = [Self::Api, Self::Gossip];
+    const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.first_chunk().unwrap();
 
     fn as_str(self) -> &'static str {
-        match self {
-            Self::Api => "api",
-            Self::Gossip => "gossip",
-        }
+        self.into()
     }
 }
 

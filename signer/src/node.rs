@@ -38,8 +38,11 @@ use std::{collections::VecDeque, path::PathBuf, pin::pin, sync::Arc, time::Durat
 
 use igra_config::Config;
 use igra_core::{
-    BudgetView, Coordinator, Effect, Explanation, GroupView, Ignored, Input, Millis, Note, Row, Step, Trouble,
+    BudgetView, Coordinator, Effect, Explanation, GroupView, Ignored, Input, Millis, Note, Row, Step,
+    Trouble,
+    messages::{MessageKind, claimed},
 };
+use igra_group::{Group, MemberIndex};
 use tokio::time::{Instant, interval};
 
 #[allow(deprecated, reason = "the old name is exported")]
@@ -238,7 +241,11 @@ impl Signer {
     /// Hands an input to the core. If it had no effect, returns why.
     fn input(&mut self, input: Input, turn: &mut Turn) -> Option<Ignored> {
         let start = Instant::now();
+        let message = if let Input::Received(envelope) = &input { claimed(envelope) } else { None };
         let step = self.coordinator.handle(self.clock.now(), input);
+        if let Some(reason) = &step.ignored {
+            log_ignored(reason, message, &self.performer.group);
+        }
         if step.effects.iter().any(is_verdict) {
             self.metrics.proposal_validation.observe(start.elapsed().as_secs_f64());
         }
@@ -416,7 +423,6 @@ impl Turn {
         self.effects.extend(effects);
         if let Some(reason) = &ignored {
             metrics.ignored(reason);
-            tracing::debug!(reason = reason.as_str(), "an input had no effect");
         }
         for alarm in alarms {
             metrics.alarm(&alarm);
@@ -429,4 +435,12 @@ impl Turn {
         // The caller may be gone.
         self.answers.push(Box::new(move || drop(answer.send(value))));
     }
+}
+
+/// Says why an input had no effect. A message is named by the sender and the kind in its envelope.
+fn log_ignored(reason: &Ignored, message: Option<(MemberIndex, MessageKind)>, group: &Group) {
+    let reason = reason.as_str();
+    let Some((sender, kind)) = message else { return tracing::debug!(reason, "an input had no effect") };
+    let from = group.member(sender).map(|member| member.name.as_str());
+    tracing::debug!(reason, from, kind = kind.as_str(), "a message had no effect");
 }

@@ -12,7 +12,7 @@ use crate::setup::{self, Scope};
 use crate::workspace;
 
 /// Crates that only developers run.
-const NOT_SHIPPED: &str = "/(e2e|fuzz|ports|xtask|signer/(bench|devnet|netwatch|prove|sim))/";
+const NOT_SHIPPED: &str = "/(patches|releases|testing|xtask)/";
 
 /// Show which lines the tests run, as a table and as HTML pages. The first run builds everything again.
 #[derive(Args, Debug)]

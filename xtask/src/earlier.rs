@@ -26,13 +26,10 @@ pub fn load(places: &Places, commit: &str, cluster: &Cluster) -> Result<Earlier>
     output(command("git", &["archive", commit, "--output"]).arg(&archive).current_dir(&places.root))?;
     // Cargo knows a crate by its name and version, and a change by the time of its files. So the files get the present
     // time, and the crates get a version that the present code never has.
-    output(
-        command("tar", &["--extract", "--touch", "--exclude=signer/netwatch", "--file"])
-            .arg(&archive)
-            .current_dir(&root),
-    )?;
+    output(command("tar", &["--extract", "--touch", "--file"]).arg(&archive).current_dir(&root))?;
     // This crate has a version of its own. With new times, all of iroh would be compiled again.
-    output(command("tar", &["--extract", "signer/netwatch", "--file"]).arg(&archive).current_dir(&root))?;
+    let patch = ["--extract", "--wildcards", "*/netwatch/*", "--file"];
+    output(command("tar", &patch).arg(&archive).current_dir(&root))?;
     let manifest = root.join("Cargo.toml");
     places::write(
         &manifest,

@@ -13,6 +13,8 @@ use crate::programs::{command, last_lines, logged};
 use crate::progress::{say, shown};
 use crate::setup::{self, Scope};
 
+/// The entry points for libFuzzer. They are a workspace of their own.
+const TARGETS: &str = "testing/fuzz/targets";
 // The time that one input may take, and the memory that one process may use.
 const TIMEOUT_SECONDS: u32 = 20;
 const MOST_MIB: u32 = 2_048;
@@ -22,7 +24,7 @@ const MOST_BYTES: u32 = 61_000;
 /// Search for bytes that break a decoder or the coordinator. Needs a nightly compiler, and the first build takes long.
 #[derive(Args, Debug)]
 pub struct Fuzz {
-    /// Run only this target. The targets are the folders of fuzz/corpus.
+    /// Run only this target. The targets are the folders of testing/fuzz/corpus.
     target: Option<String>,
     /// How long each target runs.
     #[arg(long, default_value_t = 10)]
@@ -49,7 +51,7 @@ impl Fuzz {
     }
 
     fn targets(&self, places: &Places) -> Result<Vec<String>> {
-        let all = folders(&places.root.join("fuzz/corpus"))?;
+        let all = folders(&places.root.join("testing/fuzz/corpus"))?;
         match &self.target {
             None => Ok(all),
             Some(target) if all.contains(target) => Ok(vec![target.clone()]),
@@ -77,7 +79,8 @@ fn build(places: &Places, cargo_fuzz: &Path) -> Result<()> {
     say("building the fuzz targets (a quarter of an hour on two cores the first time)");
     // The crates under test have no unsafe code, so no sanitizer is needed. Without one, twice as many inputs are
     // tried.
-    let mut build = command(cargo_fuzz, &["build", "--sanitizer", "none", "--target-dir"]);
+    let mut build =
+        command(cargo_fuzz, &["build", "--fuzz-dir", TARGETS, "--sanitizer", "none", "--target-dir"]);
     build.arg(built(places)).current_dir(&places.root);
     // Only the nightly compiler can count branches, so it is used here, even if another one runs xtask.
     build.env("RUSTUP_TOOLCHAIN", setup::NIGHTLY).env_remove("CARGO").env_remove("CARGO_TARGET_DIR");
@@ -111,19 +114,21 @@ fn run_one(places: &Places, target: &str, minutes: u32) -> Result<u32> {
     for input in new {
         say(format!("{target}: found {}", found.join(input).display()));
     }
-    say(format!("when it is fixed, keep the input in fuzz/regressions/{target}: the ordinary tests run it"));
+    say(format!(
+        "when it is fixed, keep the input in testing/fuzz/regressions/{target}: the ordinary tests run it"
+    ));
     Ok(1)
 }
 
 fn fuzzer(places: &Places, target: &str, minutes: u32, grown: &Path, found: &Path) -> Result<Command> {
     let program = built(places).join("x86_64-unknown-linux-gnu/release").join(target);
     if !program.is_file() {
-        bail!("{} is not there: has {target} an entry in fuzz/Cargo.toml?", program.display());
+        bail!("{} is not there: has {target} an entry in {TARGETS}/Cargo.toml?", program.display());
     }
     let mut fuzzer = command(program, &[]);
     // New inputs are written to the first folder. The others are only read.
-    fuzzer.arg(grown).arg(places.root.join("fuzz/corpus").join(target));
-    let kept = places.root.join("fuzz/regressions").join(target);
+    fuzzer.arg(grown).arg(places.root.join("testing/fuzz/corpus").join(target));
+    let kept = places.root.join("testing/fuzz/regressions").join(target);
     fuzzer.args(kept.is_dir().then_some(kept));
     fuzzer.arg(format!("-artifact_prefix={}/", found.display()));
     fuzzer.arg(format!("-max_total_time={}", u64::from(minutes) * 60));

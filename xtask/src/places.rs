@@ -133,7 +133,7 @@ pub fn lock_taking_over(file: &Path, what: &str) -> Result<File> {
         && let Ok(holder) = read(file)?.trim().parse()
     {
         say(format!("{what} is in use by process {holder}: asking it to stop"));
-        signals::send_to_process(holder, Signal::Terminate);
+        signals::send_to_process(holder, Signal::TERM);
     }
     lock_waiting(file)
 }

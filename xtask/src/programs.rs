@@ -173,11 +173,11 @@ fn spawn(command: &mut Command) -> Result<Child> {
         bail!(Interrupted);
     }
     command.process_group(0).stdin(Stdio::null());
-    signals::end_with_us(command);
     command.spawn().with_context(|| format!("could not start {}", shown_command(command)))
 }
 
 fn follow(child: &mut Child, mut tick: impl FnMut(Duration)) -> Result<ExitStatus> {
+    let _guard = signals::Guard::over(child.id()).context("could not start sh")?;
     let started = Instant::now();
     loop {
         if let Some(status) = child.try_wait()? {
@@ -195,14 +195,14 @@ fn follow(child: &mut Child, mut tick: impl FnMut(Duration)) -> Result<ExitStatu
 /// Asks the child's whole process group to stop, waits, and then kills it.
 fn end(child: &mut Child) {
     let asked = Instant::now();
-    signals::send_to_group(child.id(), Signal::Interrupt);
+    signals::send_to_group(child.id(), Signal::INT);
     while asked.elapsed() < GRACE {
         if matches!(child.try_wait(), Ok(Some(_))) {
             break;
         }
         std::thread::sleep(Duration::from_millis(20));
     }
-    signals::send_to_group(child.id(), Signal::Kill);
+    signals::send_to_group(child.id(), Signal::KILL);
     let _reaped = child.wait();
 }
 

@@ -20,7 +20,7 @@ use crate::workspace;
 /// Another name of the signer's image, so that a scenario can change a group's image.
 const NEXT_SIGNER: &str = "igra.dev/signer:next";
 
-/// The name of the scenario in `e2e/src/scenarios.rs` that needs a second cluster.
+/// The name of the scenario in `testing/e2e/src/scenarios.rs` that needs a second cluster.
 const TWO_CLUSTERS: &str = "members in two clusters pay together";
 
 /// The name of the one that needs the Prometheus operator.

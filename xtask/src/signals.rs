@@ -1,34 +1,25 @@
-//! Catches Ctrl-C, and sends signals to other processes. This module has the only calls to libc, and so the only unsafe
-//! code, in xtask.
-#![allow(
-    unsafe_code,
-    reason = "the standard library can neither catch nor send signals; the calls below do not touch our memory"
-)]
+//! Catches Ctrl-C, and sends signals to other processes.
 
+use std::io;
 use std::os::unix::process::CommandExt;
-use std::process::Command;
+use std::process::{Child, Command, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, LazyLock};
+
+pub use rustix::process::Signal;
+use rustix::process::{self, Pid};
+use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
 
 /// Set by the first Ctrl-C, by SIGTERM, or when the terminal is closed.
-static INTERRUPTED: AtomicBool = AtomicBool::new(false);
+static INTERRUPTED: LazyLock<Arc<AtomicBool>> = LazyLock::new(Arc::default);
 
-/// The signals that xtask sends.
-#[derive(Clone, Copy, Debug)]
-pub enum Signal {
-    Interrupt,
-    Terminate,
-    Kill,
-}
+/// Ends a group of processes if xtask ends first, in any way. Without it, `kill -9` of xtask would leave a build running.
+pub struct Guard(Child);
 
 /// After this call, Ctrl-C only sets a flag, so that xtask can end in order everything that it has started.
 pub fn catch_interrupts() {
-    extern "C" fn note(_signal: libc::c_int) {
-        INTERRUPTED.store(true, Ordering::SeqCst);
-    }
-    let handler = note as extern "C" fn(libc::c_int) as libc::sighandler_t;
-    for signal in [libc::SIGINT, libc::SIGTERM, libc::SIGHUP] {
-        // SAFETY: the handler only stores to an atomic, which is allowed in a signal handler.
-        unsafe { libc::signal(signal, handler) };
+    for signal in [SIGINT, SIGTERM, SIGHUP] {
+        signal_hook::flag::register(signal, INTERRUPTED.clone()).expect("these signals can be caught");
     }
 }
 
@@ -39,46 +30,59 @@ pub fn interrupted() -> bool {
 
 /// Sends a signal to every process of a group. It is not an error if the group is gone already.
 pub fn send_to_group(group: u32, signal: Signal) {
-    send(-(group as libc::pid_t), signal);
+    let _gone = other_than_init(group).map(|group| process::kill_process_group(group, signal));
 }
 
 /// Sends a signal to one process. It is not an error if the process is gone already.
 pub fn send_to_process(pid: u32, signal: Signal) {
-    send(pid as libc::pid_t, signal);
-}
-
-/// Lets a child process end when xtask ends, in any way. Without this, `kill -9` of xtask would leave a build running.
-pub fn end_with_us(command: &mut Command) {
-    // SAFETY: between fork and exec only `prctl` is called, which is async-signal-safe and allocates nothing.
-    unsafe {
-        command.pre_exec(|| {
-            libc::prctl(libc::PR_SET_PDEATHSIG, libc::SIGTERM);
-            Ok(())
-        });
-    }
+    let _gone = other_than_init(pid).map(|pid| process::kill_process(pid, signal));
 }
 
 /// Gives the lowest priority to this thread, and to the programs that it starts. Other threads keep theirs.
 pub fn use_only_spare_time() {
-    // SAFETY: sets a number. On Linux, 0 is the calling thread.
-    unsafe { libc::setpriority(libc::PRIO_PROCESS, 0, 19) };
+    let _kept = process::setpriority_process(None, 19);
 }
 
 /// Whether this user is root.
 pub fn is_root() -> bool {
-    // SAFETY: reads a number.
-    unsafe { libc::geteuid() == 0 }
+    process::geteuid().is_root()
 }
 
-fn send(target: libc::pid_t, signal: Signal) {
-    let number = match signal {
-        Signal::Interrupt => libc::SIGINT,
-        Signal::Terminate => libc::SIGTERM,
-        Signal::Kill => libc::SIGKILL,
-    };
-    // 0 would reach our own group, 1 the init process, and -1 all processes.
-    if !(-1..=1).contains(&target) {
-        // SAFETY: sends a signal; touches no memory.
-        unsafe { libc::kill(target, number) };
+impl Guard {
+    /// Starts a shell that waits for the end of its input. Only xtask holds the other end of that pipe.
+    pub fn over(group: u32) -> io::Result<Self> {
+        let mut shell = Command::new("sh");
+        shell.args(["-c", &format!("read -r _; kill -TERM -{group}")]).process_group(0);
+        shell.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null()).spawn().map(Self)
+    }
+}
+
+impl Drop for Guard {
+    fn drop(&mut self) {
+        let _gone = self.0.kill().and_then(|()| self.0.wait());
+    }
+}
+
+/// As a group, 1 would mean all processes.
+fn other_than_init(pid: u32) -> Option<Pid> {
+    Pid::from_raw(pid.try_into().ok()?).filter(|pid| !pid.is_init())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::os::unix::process::ExitStatusExt;
+
+    use super::*;
+
+    #[test]
+    fn a_guarded_program_ends_when_xtask_ends_and_not_when_its_guard_is_dropped() {
+        let mut program = Command::new("sleep").arg("60").process_group(0).spawn().unwrap();
+        drop(Guard::over(program.id()).unwrap());
+        assert_eq!(program.try_wait().unwrap(), None);
+
+        let mut guard = Guard::over(program.id()).unwrap();
+        drop(guard.0.stdin.take());
+
+        assert_eq!(program.wait().unwrap().signal(), Some(SIGTERM));
     }
 }

@@ -11,17 +11,13 @@ use k8s_openapi::api::core::v1::Secret;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-use super::Init;
+use super::{FIRST_DAY_KAS, FIRST_MAX_KAS, Init};
 use crate::{
     access::Access,
     card::Card,
     keys::secret_name,
     members::{self, Joined, KeysAre},
 };
-
-/// The limits of a new policy.
-pub const FIRST_MAX_KAS: &str = "100";
-pub const FIRST_DAY_KAS: &str = "1000";
 
 impl Init {
     /// The Secret with the hashes of this person's tokens.

@@ -7,7 +7,7 @@ use igra_group::Sompi;
 use serde_json::json;
 
 use super::list::Payment;
-use crate::Output;
+use crate::output::Output;
 
 /// The numbers of lines by their ends.
 #[derive(Debug, Default, PartialEq, Eq)]

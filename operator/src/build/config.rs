@@ -6,7 +6,10 @@ use igra_config::{Auth, Config, GroupConfig, MemberConfig, PredecessorConfig, SO
 pub(super) use igra_crds::{PASSWORD_FILE, TOKENS_FILE};
 use k8s_openapi::api::core::v1::ConfigMap;
 
-use super::{Observed, names, owned};
+use super::{
+    names,
+    object::{Observed, owned},
+};
 use crate::{
     differ,
     validate::{Local, Place, RateLimit, ValidGroup, ValidMember},

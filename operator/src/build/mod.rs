@@ -1,56 +1,36 @@
 //! Builds the Kubernetes objects of a [`ValidGroup`]. These are pure functions: they use no client and no clock.
 
 mod config;
+pub(crate) mod kind;
+pub(crate) mod labels;
 mod names;
 mod network;
 mod network_policy;
+pub(crate) mod object;
 #[cfg(test)]
 mod older_signers;
 mod set;
 mod storage;
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use k8s_openapi::{
-    api::{
-        apps::v1::StatefulSet,
-        core::v1::{ConfigMap, PersistentVolumeClaim, Service, ServiceAccount},
-        networking::v1::NetworkPolicy,
-        policy::v1::PodDisruptionBudget,
-    },
-    apimachinery::pkg::apis::meta::v1::ObjectMeta,
-};
-use kube::{Api, Client, Resource, api::DynamicObject, core::ApiResource};
-use serde::Serialize;
-use serde_json::Value;
-
 use self::config::Maps;
+pub use crate::build::kind::Kind;
+pub use crate::build::object::Observed;
+#[allow(deprecated, reason = "the old names are exported")]
+pub use crate::old_names::{CONFIG_HASH, claims, config_name};
 use crate::{
     differ,
     validate::{Storage, ValidGroup, ValidMember},
 };
-
-#[allow(deprecated, reason = "the old names are exported")]
-pub use crate::old_names::{CONFIG_HASH, claims, config_name};
 pub use config::POLICY_FILE;
+use kube::Resource;
 pub use names::{
     ADMIN_PORT, ADOPT, API_PORT_NAME, GROUP_LABEL, KASPA_PORTS, MANAGED_BY, MANAGED_BY_LABEL, MEMBER_LABEL,
     NAME_LABEL, SIGNER_CONTAINER, START_CONFIG, TEMPLATE, WALLET, claim_name, group_labels, live_config_name,
     member_labels, pod_dns_name, set_name,
 };
-
-/// The kinds of objects that a group consists of, in the order in which they are written. Objects that pods need come
-/// first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Kind {
-    PersistentVolumeClaim,
-    ServiceAccount,
-    ConfigMap,
-    Service,
-    NetworkPolicy,
-    PodDisruptionBudget,
-    StatefulSet,
-}
+use serde::Serialize;
+use serde_json::Value;
+use std::collections::BTreeMap;
 
 /// An object as it should be in the cluster.
 #[derive(Clone, Debug, PartialEq)]
@@ -61,75 +41,10 @@ pub struct Intent {
     pub object: Value,
 }
 
-/// The facts about the cluster and the running signers on which a group's objects depend.
-#[derive(Clone, Debug, Default)]
-pub struct Observed {
-    /// The ports of the Kaspa nodes that the pods use. During a change, they may differ from those of the group.
-    pub kaspa_ports: BTreeSet<u16>,
-    /// How many members in other clusters can approve payments. `None` if no local signer has reported that.
-    pub remote_able: Option<usize>,
-    /// Whether IPv6 is the first family of the cluster. Probes and DNS then use only the IPv6 address of a pod.
-    pub is_ipv6: bool,
-}
-
 impl Intent {
     /// The member to which the object belongs. `None` if it belongs to the whole group.
     pub fn member(&self) -> Option<&str> {
         self.object["metadata"]["labels"][MEMBER_LABEL].as_str()
-    }
-}
-
-impl Kind {
-    pub const ALL: [Self; 7] = [
-        Self::PersistentVolumeClaim,
-        Self::ServiceAccount,
-        Self::ConfigMap,
-        Self::Service,
-        Self::NetworkPolicy,
-        Self::PodDisruptionBudget,
-        Self::StatefulSet,
-    ];
-
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Self::PersistentVolumeClaim => "PersistentVolumeClaim",
-            Self::ServiceAccount => "ServiceAccount",
-            Self::ConfigMap => "ConfigMap",
-            Self::Service => "Service",
-            Self::NetworkPolicy => "NetworkPolicy",
-            Self::PodDisruptionBudget => "PodDisruptionBudget",
-            Self::StatefulSet => "StatefulSet",
-        }
-    }
-
-    pub fn api_resource(self) -> ApiResource {
-        match self {
-            Self::PersistentVolumeClaim => ApiResource::erase::<PersistentVolumeClaim>(&()),
-            Self::ServiceAccount => ApiResource::erase::<ServiceAccount>(&()),
-            Self::ConfigMap => ApiResource::erase::<ConfigMap>(&()),
-            Self::Service => ApiResource::erase::<Service>(&()),
-            Self::NetworkPolicy => ApiResource::erase::<NetworkPolicy>(&()),
-            Self::PodDisruptionBudget => ApiResource::erase::<PodDisruptionBudget>(&()),
-            Self::StatefulSet => ApiResource::erase::<StatefulSet>(&()),
-        }
-    }
-
-    pub fn api(self, client: &Client, namespace: &str) -> Api<DynamicObject> {
-        Api::namespaced_with(client.clone(), namespace, &self.api_resource())
-    }
-
-    /// Whether the group owns objects of this kind, so that they are deleted with it. A claim holds a signer's
-    /// promises, so the operator never deletes one.
-    pub fn is_owned(self) -> bool {
-        match self {
-            Self::PersistentVolumeClaim => false,
-            Self::ServiceAccount
-            | Self::ConfigMap
-            | Self::Service
-            | Self::NetworkPolicy
-            | Self::PodDisruptionBudget
-            | Self::StatefulSet => true,
-        }
     }
 }
 
@@ -177,20 +92,6 @@ fn intent<K: Resource<DynamicType = ()> + Serialize>(kind: Kind, object: K) -> I
     let mut value = serde_json::to_value(&object).expect("a Kubernetes object is JSON");
     differ::sign(&mut value);
     Intent { kind, name, object: value }
-}
-
-/// Metadata of an object that is deleted with the group.
-fn owned(group: &ValidGroup, name: String, labels: BTreeMap<String, String>) -> ObjectMeta {
-    ObjectMeta { owner_references: Some(vec![group.owner.clone()]), ..unowned(group, name, labels) }
-}
-
-fn unowned(group: &ValidGroup, name: String, labels: BTreeMap<String, String>) -> ObjectMeta {
-    ObjectMeta {
-        name: Some(name),
-        namespace: Some(group.namespace.clone()),
-        labels: Some(labels),
-        ..ObjectMeta::default()
-    }
 }
 
 #[cfg(test)]

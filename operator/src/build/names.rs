@@ -1,16 +1,10 @@
 //! Names, labels and ports of a group's objects.
 
+pub use crate::build::labels::{GROUP_LABEL, MANAGED_BY, MANAGED_BY_LABEL, MEMBER_LABEL, NAME_LABEL};
+use crate::validate::ValidGroup;
+use igra_config::HostPort;
 use std::collections::BTreeMap;
 
-use igra_config::HostPort;
-
-use crate::validate::ValidGroup;
-
-pub const NAME_LABEL: &str = "app.kubernetes.io/name";
-pub const MANAGED_BY_LABEL: &str = "app.kubernetes.io/managed-by";
-pub const MANAGED_BY: &str = "igra-operator";
-pub const GROUP_LABEL: &str = "igra.dev/group";
-pub const MEMBER_LABEL: &str = "igra.dev/member";
 /// Annotation of pod templates and pods: a hash of everything that the operator wants a pod to be.
 pub const TEMPLATE: &str = "igra.dev/template";
 /// Annotation of pod templates and pods: the name of the ConfigMap from which the signer starts.
@@ -25,7 +19,6 @@ pub const SIGNER_CONTAINER: &str = "signer";
 /// The port for health and metrics.
 pub const ADMIN_PORT: u16 = igra_config::defaults::ADMIN_PORT;
 pub const API_PORT_NAME: &str = "api";
-
 pub(super) const GOSSIP_PORT_NAME: &str = "gossip";
 pub(super) const ADMIN_PORT_NAME: &str = "admin";
 

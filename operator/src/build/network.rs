@@ -9,7 +9,10 @@ use k8s_openapi::{
     apimachinery::pkg::{apis::meta::v1::LabelSelector, util::intstr::IntOrString},
 };
 
-use super::{Observed, names, owned};
+use super::{
+    names,
+    object::{Observed, owned},
+};
 use crate::validate::{Local, ValidGroup, ValidMember};
 
 /// A headless Service, which gives each pod a DNS name. Pods that are not ready have one too, because signers must find

@@ -14,7 +14,11 @@ use k8s_openapi::{
     apimachinery::pkg::{apis::meta::v1::LabelSelector, util::intstr::IntOrString},
 };
 
-use super::{Observed, names, owned, set::selector};
+use super::{
+    names,
+    object::{Observed, owned},
+    set::selector,
+};
 use crate::validate::ValidGroup;
 
 /// The port of DNS, and the one behind it on OpenShift.

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
 
-use super::{Kind, first_objects};
+use super::{first_objects, kind::Kind};
 use crate::{SignerImages, samples, validate::validate};
 
 /// All keys that signers of commit 8ba3da8 know in `policy.yaml`. A key that is newer must be left out while nobody uses

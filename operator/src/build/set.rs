@@ -26,7 +26,7 @@ use k8s_openapi::{
     },
 };
 
-use super::{config, names, owned};
+use super::{config, names, object::owned};
 use crate::{
     differ,
     validate::{Local, Resources, ValidGroup, ValidMember},

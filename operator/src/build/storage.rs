@@ -8,7 +8,7 @@ use k8s_openapi::{
     apimachinery::pkg::api::resource::Quantity,
 };
 
-use super::{names, unowned};
+use super::{names, object::unowned};
 use crate::validate::{Storage, ValidGroup, ValidMember};
 
 pub(super) fn claim(group: &ValidGroup, member: &ValidMember, storage: &Storage) -> PersistentVolumeClaim {

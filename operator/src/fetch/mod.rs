@@ -1,6 +1,7 @@
 //! Caches groups, policies, and the objects that groups consist of. When an object changes, its group is queued for a
 //! reconcile. A standby fills its caches too, so it can take over at once.
 
+pub(crate) mod found;
 mod packed;
 mod resources;
 mod scopes;
@@ -8,9 +9,19 @@ mod slim;
 pub(crate) mod strict;
 mod watch;
 
-use std::{collections::BTreeMap, fmt, sync::Arc, time::Duration};
-
-use igra_crds::{GroupPolicy, PaymentRequest, SignerGroup};
+use self::{
+    found::{FoundGroup, FoundPayment, FoundPolicy, Key},
+    packed::Packed,
+};
+pub(crate) use self::{resources::Resources, scopes::Scopes, watch::Watch};
+use crate::{
+    build::{GROUP_LABEL, MANAGED_BY, MANAGED_BY_LABEL, MEMBER_LABEL, START_CONFIG, kind::Kind},
+    members::is_seen,
+    metrics::Metrics,
+    signers::Signers,
+    status::payment::{has_ended, unreadable_has_ended},
+    wallets::Wallets,
+};
 use k8s_openapi::api::core::v1::Pod;
 use kube::{
     Api, Client, Resource, ResourceExt,
@@ -18,38 +29,14 @@ use kube::{
     core::{DeserializeGuard, NamespaceResourceScope},
 };
 use serde::de::DeserializeOwned;
+use std::{collections::BTreeMap, fmt, sync::Arc, time::Duration};
 use tokio::{
     task::JoinSet,
     time::{sleep, timeout},
 };
 
-use self::packed::Packed;
-pub(crate) use self::{resources::Resources, scopes::Scopes, watch::Watch};
-use crate::{
-    build::{GROUP_LABEL, Kind, MANAGED_BY, MANAGED_BY_LABEL, MEMBER_LABEL, START_CONFIG},
-    members::is_seen,
-    metrics::Metrics,
-    signers::Signers,
-    status::payment::{has_ended, unreadable_has_ended},
-    wallets::Wallets,
-};
-
 /// How long a reconcile waits for its own write to arrive in the cache.
 const CATCH_UP: Duration = Duration::from_millis(500);
-
-/// A SignerGroup in the cluster. This version of the operator may be unable to read it.
-pub(crate) type FoundGroup = DeserializeGuard<SignerGroup>;
-/// A GroupPolicy in the cluster. This version of the operator may be unable to read it.
-pub(crate) type FoundPolicy = DeserializeGuard<GroupPolicy>;
-/// The same for a PaymentRequest.
-pub(crate) type FoundPayment = DeserializeGuard<PaymentRequest>;
-
-/// The namespace and name of an object.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Key {
-    pub namespace: String,
-    pub name: String,
-}
 
 /// The objects that the watches have seen.
 pub(crate) struct Cache {
@@ -69,27 +56,6 @@ pub(crate) struct Watches {
     pub all: Scopes,
     pub tasks: JoinSet<()>,
     metrics: Arc<Metrics>,
-}
-
-impl Key {
-    pub fn new(namespace: &str, name: &str) -> Self {
-        Self { namespace: namespace.to_owned(), name: name.to_owned() }
-    }
-
-    pub fn of(object: &impl Resource) -> Self {
-        Self { namespace: object.namespace().unwrap_or_default(), name: object.name_any() }
-    }
-
-    /// Another object in the same namespace.
-    pub fn sibling(&self, name: &str) -> Self {
-        Self::new(&self.namespace, name)
-    }
-}
-
-impl fmt::Display for Key {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/{}", self.namespace, self.name)
-    }
 }
 
 impl Watches {

@@ -11,7 +11,7 @@ use kube::{Resource, ResourceExt};
 use miniz_oxide::{deflate::compress_to_vec, inflate::decompress_to_vec};
 use serde::{Serialize, de::DeserializeOwned};
 
-use super::Key;
+use super::found::Key;
 use crate::{build::GROUP_LABEL, locked};
 
 const COMPRESSION_LEVEL: u8 = 6;

@@ -15,7 +15,7 @@ use kube::{
     },
 };
 
-use super::Key;
+use super::found::Key;
 use crate::locked;
 
 /// In this annotation `kubectl apply` keeps a copy of the whole object.

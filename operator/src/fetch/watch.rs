@@ -19,7 +19,7 @@ use kube::{
 };
 use serde::de::DeserializeOwned;
 
-use super::Key;
+use super::found::Key;
 use crate::{locked, metrics::Metrics};
 
 /// Load balancers often close connections that are silent for 240 s, so a watch ends before that. kube starts a watch

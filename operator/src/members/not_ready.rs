@@ -6,7 +6,7 @@ use k8s_openapi::{
 };
 use serde_json::Value;
 
-use super::{PATIENCE_SECONDS, condition, signer};
+use crate::pod::{PATIENCE_SECONDS, condition, signer};
 
 pub(super) fn is_creating(pod: &Pod) -> bool {
     signer(pod)

@@ -1,16 +1,18 @@
 //! Decides the conditions of a group. Those about its policy are in `policy.rs`.
 
-use igra_config::health::{HISTORY, PREDECESSOR};
-use igra_crds::{ConditionStatus, ConditionType, RECONCILE, Reason};
-
-use super::{Facts, Sync, Verdict, paused, policy};
+use super::{
+    facts::{Facts, Sync, Verdict},
+    paused, policy,
+    words::{described, names, said_of, words},
+};
 use crate::{
     health::Health,
     members::{Line, Suspension},
     rollout::Step,
     storage::Volume,
-    validate::Problem,
 };
+use igra_config::health::{HISTORY, PREDECESSOR};
+use igra_crds::{ConditionStatus, ConditionType, RECONCILE, Reason};
 
 pub(super) fn all(facts: &Facts<'_>) -> Vec<(ConditionType, Verdict)> {
     vec![
@@ -32,11 +34,6 @@ fn valid(facts: &Facts<'_>) -> Verdict {
         None => (ConditionStatus::True, Reason::Valid, "the group can be run".to_owned()),
         Some(first) => (ConditionStatus::False, first.reason, words(facts.problems)),
     }
-}
-
-pub(super) fn words(problems: &[Problem]) -> String {
-    let each = problems.iter().map(|problem| format!("{}: {}", problem.field, problem.what));
-    each.collect::<Vec<_>>().join("; ")
 }
 
 fn synced(sync: &Sync) -> Verdict {
@@ -180,10 +177,6 @@ fn members_not_ready(facts: &Facts<'_>) -> Verdict {
     (ConditionStatus::False, reason, each.join("; "))
 }
 
-fn said_of(line: &Line) -> String {
-    format!("{}: {}", line.status.name, line.status.message.as_deref().unwrap_or("not ready"))
-}
-
 fn trust_distributed(facts: &Facts<'_>) -> Verdict {
     let (local, needed) = (facts.lines.len(), usize::from(facts.spec.threshold));
     let counted =
@@ -272,14 +265,4 @@ fn storage_resizing(facts: &Facts<'_>) -> Verdict {
         Some(worst) => ((worst == Reason::Resizing).into(), worst, messages.join("; ")),
         None => (ConditionStatus::False, Reason::SizeReached, "no volume has to grow".to_owned()),
     }
-}
-
-/// The names of these members, if there are any.
-pub(super) fn names<'a>(lines: impl Iterator<Item = &'a Line>) -> Option<String> {
-    lines.map(|line| line.status.name.clone()).reduce(|all, next| format!("{all}, {next}"))
-}
-
-/// The names and messages of these members, if there are any.
-pub(super) fn described<'a>(lines: impl Iterator<Item = &'a Line>) -> Option<String> {
-    lines.map(said_of).reduce(|all, next| format!("{all}; {next}"))
 }

@@ -2,18 +2,29 @@
 
 mod conditions;
 mod events;
+pub(crate) mod facts;
 mod paused;
 pub mod payment;
 mod policy;
+pub(crate) mod stamp;
 mod summary;
 #[cfg(test)]
 mod tests;
+pub(crate) mod words;
 
-use std::collections::BTreeMap;
-
+pub(crate) use self::policy::policy_status_beside;
+pub use self::{
+    events::{events, payment_events},
+    policy::{policy_status, revision},
+};
+use self::{stamp::stamped, summary::summarised};
+#[allow(deprecated, reason = "the old name is exported")]
+pub use crate::old_names::transitions;
+pub use crate::status::facts::{Facts, Sync};
+use crate::{members::Line, rollout::Step};
 use igra_crds::{
-    ConditionStatus, ConditionType, GroupPolicy, GroupPolicyStatus, MemberStatus, Reason, SettingsState,
-    SignerGroupSpec, SignerGroupStatus, Tolerates, condition,
+    ConditionStatus, ConditionType, GroupPolicyStatus, MemberStatus, Reason, SettingsState,
+    SignerGroupStatus, Tolerates, condition,
 };
 use igra_group::Group;
 use k8s_openapi::{
@@ -22,64 +33,6 @@ use k8s_openapi::{
 };
 use kube::core::error_boundary::InvalidObject;
 use serde_json::Value;
-
-pub(crate) use self::policy::policy_status_beside;
-use self::summary::summarised;
-pub use self::{
-    events::{events, payment_events},
-    policy::{policy_status, revision},
-};
-#[allow(deprecated, reason = "the old name is exported")]
-pub use crate::old_names::transitions;
-use crate::{members::Line, rollout::Step, storage::Volume, validate::Problem};
-
-/// The status, the reason and the message of a condition.
-type Verdict = (ConditionStatus, Reason, String);
-
-/// Everything that the status of a group depends on.
-pub struct Facts<'a> {
-    pub spec: &'a SignerGroupSpec,
-    /// `None` if the policy does not exist.
-    pub policy: Option<&'a GroupPolicy>,
-    /// The hash of the policy file that the signers should have. `None` if the policy is missing or invalid.
-    pub policy_hash: Option<String>,
-    pub generation: Option<i64>,
-    /// The wallet and its terms, if the specification describes valid ones.
-    pub group: Option<Group>,
-    /// The problems of the group. Empty if it is valid.
-    pub problems: &'a [Problem],
-    pub sync: Sync,
-    /// One for each local member.
-    pub lines: &'a [Line],
-    /// Members that have a pod in this cluster although the specification does not want one here.
-    pub strays: Vec<&'a str>,
-    /// How many members in other clusters can approve payments, if a local signer has reported that.
-    pub remote_able: Option<usize>,
-    /// By the name of the member.
-    pub volumes: BTreeMap<String, Volume>,
-    /// How new settings reach the pods. `None` if the operator changes nothing now.
-    pub rollout: Option<Step>,
-    pub old: Option<&'a SignerGroupStatus>,
-    pub now: Timestamp,
-}
-
-/// Whether the objects in the cluster are as they should be.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Sync {
-    UpToDate,
-    /// An annotation has disabled reconciling, so nothing was compared.
-    Disabled,
-    /// The deprecated `spec.paused` has done the same.
-    Paused,
-    /// The group is invalid, so nothing was written.
-    Nothing,
-    /// Somebody else has added fields to one of our objects, and an apply does not remove them.
-    ForeignFields(String),
-    ForeignOwner(String),
-    /// These claims are deleted as soon as their pods end.
-    ClaimDeleted(String),
-    Failed(String),
-}
 
 /// Builds the whole status. A condition whose status has not changed keeps its time.
 pub fn status(facts: &Facts<'_>) -> SignerGroupStatus {
@@ -126,24 +79,6 @@ pub fn updating(status: Option<&SignerGroupStatus>) -> Option<&str> {
     Some(&member.name)
 }
 
-impl Facts<'_> {
-    /// The members whose signers report another policy than the newest valid one.
-    pub fn with_older_policy(&self) -> impl Iterator<Item = &Line> {
-        let differs = |line: &&Line| {
-            line.status
-                .policy_hash
-                .as_ref()
-                .zip(self.policy_hash.as_ref())
-                .is_some_and(|(own, newest)| own != newest)
-        };
-        self.lines.iter().filter(differs)
-    }
-
-    fn ready_count(&self) -> usize {
-        self.lines.iter().filter(|line| line.status.ready).count()
-    }
-}
-
 /// `Updating` is not only for display: the next reconcile reads from it which member has the turn.
 fn settings(line: &Line, rollout: Option<&Step>, old: Option<&SignerGroupStatus>) -> Option<SettingsState> {
     let changing = match rollout {
@@ -188,30 +123,4 @@ fn unreadable(type_: ConditionType, InvalidObject { error, metadata }: &InvalidO
     // The old status cannot be read either. With the present time, each reconcile would change it.
     let since = metadata.creation_timestamp.clone().unwrap_or(Time(Timestamp::UNIX_EPOCH));
     condition(type_, ConditionStatus::False, Reason::Unreadable, message, metadata.generation, since)
-}
-
-fn stamped(
-    type_: ConditionType,
-    verdict: Verdict,
-    generation: Option<i64>,
-    old: &[Condition],
-    now: Timestamp,
-) -> Condition {
-    let (status, reason, message) = verdict;
-    since_when(old, condition(type_, status, reason, message, generation, Time(whole_seconds(now))))
-}
-
-/// If the condition has the same status as before, keeps the time of its last change.
-fn since_when(old: &[Condition], new: Condition) -> Condition {
-    match old.iter().find(|old| old.type_ == new.type_) {
-        Some(before) if before.status == new.status => {
-            Condition { last_transition_time: before.last_transition_time.clone(), ..new }
-        }
-        Some(_) | None => new,
-    }
-}
-
-/// The API server keeps only whole seconds. With a finer time, the status would always seem to have changed.
-fn whole_seconds(now: Timestamp) -> Timestamp {
-    Timestamp::from_second(now.as_second()).expect("a timestamp's seconds make a timestamp")
 }

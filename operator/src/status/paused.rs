@@ -2,7 +2,7 @@
 
 use igra_crds::{ConditionStatus, ConditionType, Reason};
 
-use super::{Facts, Verdict};
+use super::facts::{Facts, Verdict};
 
 pub(super) const MESSAGE: &str = "no change of the group or its policy is applied until you remove spec.paused. That field \
                                   is deprecated: the annotation igra.dev/reconcile=disabled does the same";

@@ -7,7 +7,7 @@ use k8s_openapi::jiff::Timestamp;
 use kube::core::error_boundary::InvalidObject;
 use serde::Deserialize;
 
-use super::{stamped, summarised};
+use super::{stamp::stamped, summary::summarised};
 use crate::fetch::strict;
 
 // Five states of the operator, and six of `SessionState` in the core, whose names are stable.

@@ -8,11 +8,12 @@ use k8s_openapi::jiff::Timestamp;
 use kube::ResourceExt;
 
 use super::{
-    Facts, Sync, Verdict,
-    conditions::{described, names, words},
-    stamped, summarised,
+    facts::{Facts, Sync, Verdict},
+    stamp::stamped,
+    summary::summarised,
+    words::{described, names, words},
 };
-use crate::validate::{self, Problem};
+use crate::validate::{self, problems::Problem};
 
 const UNLIMITED: &str = "anyone may be paid and nothing limits the total, so whoever can ask for a payment can empty the \
                          wallet. Add a volume with `scope: group`";

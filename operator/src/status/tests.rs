@@ -1,9 +1,13 @@
 //! Tests the status of groups and policies.
 
+use std::collections::BTreeMap;
+
+use igra_crds::GroupPolicy;
 use std::sync::LazyLock;
 
 use super::*;
-use crate::{health::Health, members::Suspension, rollout::PodFacts, samples, validate};
+use crate::validate::Problem;
+use crate::{health::Health, members::Suspension, pod::PodFacts, samples, validate};
 use igra_config::health::TOKENS_REFUSED;
 use igra_crds::SignerGroup;
 use kube::runtime::events::EventType;

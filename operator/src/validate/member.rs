@@ -7,7 +7,7 @@ use igra_crds::{
 };
 use igra_group::TransportId;
 
-use super::{Problems, host_port, transport_id};
+use super::problems::{Problems, host_port, transport_id};
 use crate::{
     build::{MANAGED_BY_LABEL, NAME_LABEL},
     quantity,

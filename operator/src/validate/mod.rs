@@ -4,39 +4,31 @@
 mod duration;
 mod member;
 mod policy;
+pub(crate) mod problems;
 mod wallet;
 
-use std::{collections::BTreeMap, num::NonZeroU32};
-
-use igra_config::{AuditConfig, Cidr, HostPort, LogConfig, LogFormat, PolicyFile};
+use self::{
+    problems::Problems,
+    wallet::{network, wallet_and_terms},
+};
+use crate::SignerImages;
+pub use crate::validate::problems::Problem;
+use igra_config::{AuditConfig, Cidr, LogConfig, LogFormat, PolicyFile};
 use igra_crds::{
     ApiAuth, AuditSpec, ExposeSpec, GROUP_NAME_MAX, GroupPolicy, ImagePullPolicy, LogLevel, LogSpec,
     NetworkName, NetworkPolicySpec, RateLimitSpec, Reason, Scheme, SignerGroup, SignerGroupSpec,
 };
-use igra_group::{Group, TransportId};
+use igra_group::Group;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
 use kube::{Resource, ResourceExt, core::error_boundary::InvalidObject};
-
-use self::wallet::{network, wallet_and_terms};
-use crate::SignerImages;
-
 pub use member::{Local, Place, Resources, Storage, ValidMember};
 pub use policy::{is_unlimited, pays_nothing};
+use std::{collections::BTreeMap, num::NonZeroU32};
 
 /// The same maximum as that of `RateLimitSpec` in `crds/src/group.rs`.
 const MAX_RATE: u32 = 1_000_000;
 /// The folder of the daily audit files, on a member's volume.
 const AUDIT_DIR: &str = "/var/lib/igra/audit";
-
-/// One thing that is wrong with a group, and the field where it is.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Problem {
-    /// The path from the resource's root, for example `spec.members[1].publicKey`. A field of the GroupPolicy begins
-    /// with `policy.spec`.
-    pub field: String,
-    pub what: String,
-    pub reason: Reason,
-}
 
 /// A checked group. Its objects can be built.
 #[derive(Clone, Debug)]
@@ -200,24 +192,6 @@ pub fn policy_problems(policy: &GroupPolicy) -> Vec<Problem> {
     problems.0
 }
 
-/// Collects all problems, so that a user sees them together.
-#[derive(Default)]
-struct Problems(Vec<Problem>);
-
-impl Problems {
-    fn spec(&mut self, field: impl Into<String>, what: impl Into<String>) {
-        let problem = Problem { field: field.into(), what: what.into(), reason: Reason::InvalidSpec };
-        // Each member without settings of its own looks at those of the group.
-        if !self.0.contains(&problem) {
-            self.0.push(problem);
-        }
-    }
-
-    fn policy(&mut self, field: impl Into<String>, what: impl Into<String>) {
-        self.0.push(Problem { field: field.into(), what: what.into(), reason: Reason::InvalidPolicy });
-    }
-}
-
 fn check_name(object: &SignerGroup, problems: &mut Problems) {
     let name = object.name_any();
     let inner = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
@@ -373,15 +347,6 @@ fn owner_of(object: &SignerGroup) -> OwnerReference {
         // Some clusters require an extra right for this, and it would only make deletions slower.
         block_owner_deletion: None,
     }
-}
-
-fn transport_id(text: &str) -> Option<TransportId> {
-    let lower = !text.bytes().any(|b| b.is_ascii_uppercase());
-    text.parse().ok().filter(|_| lower)
-}
-
-fn host_port(text: &str) -> Option<HostPort> {
-    text.parse().ok()
 }
 
 #[cfg(test)]

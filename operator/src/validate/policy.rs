@@ -15,7 +15,7 @@ use igra_group::{Group, Network, Sompi};
 use kaspa_addresses::Address;
 use serde::{Serialize, de::DeserializeOwned};
 
-use super::{Problems, duration::seconds};
+use super::{duration::seconds, problems::Problems};
 
 /// The same limits as in the custom resource definition.
 const WINDOW: RangeInclusive<u32> = 60..=31_536_000;

@@ -6,7 +6,7 @@ use igra_group::{
     Depths, Group, GroupError, MemberKey, Network, Predecessor, SignatureScheme, ThresholdError, WalletError,
 };
 
-use super::{Problems, ValidMember};
+use super::{ValidMember, problems::Problems};
 
 /// The wallet, members in script order, quorum, depths and predecessor, if all of them are valid.
 pub(super) fn wallet_and_terms(

@@ -7,6 +7,7 @@ mod items;
 mod keygen;
 mod keys;
 mod kubernetes;
+mod labels;
 mod lists;
 mod logs;
 mod member;

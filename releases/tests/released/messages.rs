@@ -1,6 +1,6 @@
 //! Tests that today's members and those of each release read each other's messages.
 
-mod samples;
+use igra_releases::samples;
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -5,6 +5,7 @@ use std::{fmt, path::Path, str::FromStr};
 
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
+use strum::{IntoStaticStr, VariantNames};
 
 use crate::{ConfigError, Problem, load};
 
@@ -45,6 +46,8 @@ pub struct TokenHashError;
 /// A right of the owner of a token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
+#[derive(IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case")]
 pub enum Role {
     /// May send events.
     Submit,
@@ -59,12 +62,7 @@ pub enum Role {
 impl Role {
     /// The name of the role in the file.
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Submit => "submit",
-            Self::Read => "read",
-            Self::Halt => "halt",
-            Self::Admin => "admin",
-        }
+        self.into()
     }
 }
 

@@ -1,7 +1,5 @@
 //! The state machine of one signer. Each input returns one step.
 
-use igra_tx::Outpoint;
-
 use crate::{
     facts::Facts,
     parts::{
@@ -17,11 +15,8 @@ use crate::{
         readiness::Readiness,
         turns::{Turns, recheck::FEW},
     },
-    records::Archive,
-    rules::{Rules, Strict},
+    prelude::*,
     setup::Setup,
-    step::{Ignored, Input, Out, Step},
-    values::{Millis, Now},
 };
 
 /// The state machine of one signer. Every signer runs a `Coordinator<Strict>`. The simulator can also use other rules.

@@ -64,6 +64,7 @@ mod gate;
 pub mod messages;
 mod old_names;
 mod parts;
+mod prelude;
 mod records;
 mod reports;
 mod restore;

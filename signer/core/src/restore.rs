@@ -1,10 +1,7 @@
 //! Restores a coordinator from its records. It knows all earlier promises again, and asks again for every effect that
 //! is still wanted.
 
-use std::{collections::BTreeSet, mem::take};
-
-use igra_group::{Group, MemberIndex};
-use igra_tx::{EventKey, ProposalId, TransactionId};
+use std::mem::take;
 
 use crate::{
     coordinator::Coordinator,
@@ -21,11 +18,8 @@ use crate::{
         readiness::Readiness,
         turns::Turns,
     },
-    records::{ApprovalRecord, Archive, OutboxRecord, Records, Row, events_of},
-    rules::Rules,
+    prelude::*,
     setup::Setup,
-    step::{Out, Step, StoreWarnings},
-    values::{Now, Policy, Timing},
 };
 
 impl Coordinator {

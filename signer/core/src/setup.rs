@@ -2,13 +2,10 @@
 
 use std::marker::PhantomData;
 
-use igra_group::{ConfigDigest, Group, MemberIndex, SOMPI_PER_KAS, Sompi};
+use igra_group::{ConfigDigest, SOMPI_PER_KAS};
 use igra_tx::Script;
 
-use crate::{
-    rules::{Rule, Rules},
-    values::{Millis, Now, Timing},
-};
+use crate::prelude::*;
 
 // Far more than the fee for one input.
 const AMPLE_FEE: Sompi = Sompi(SOMPI_PER_KAS / 10);

@@ -2,6 +2,7 @@
 
 use igra_config::HexBytes;
 use igra_core::EvidenceFault;
+use strum::{IntoStaticStr, VariantArray};
 
 /// An error in a request, and the field that has it.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -15,6 +16,8 @@ pub struct VerifyError {
 
 /// Stable names of what can be wrong.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case")]
 pub enum VerifyCode {
     /// The body is not JSON.
     MalformedJson,
@@ -52,59 +55,11 @@ pub enum VerifyCode {
 }
 
 impl VerifyCode {
-    pub const ALL: [Self; 23] = [
-        Self::MalformedJson,
-        Self::MalformedRequest,
-        Self::MalformedEvidence,
-        Self::EvidenceTooLarge,
-        Self::WrongNetwork,
-        Self::WrongGroup,
-        Self::UnknownSource,
-        Self::InvalidId,
-        Self::InvalidMemo,
-        Self::AmountZero,
-        Self::AmountInvalid,
-        Self::InvalidRecipient,
-        Self::UnknownApprover,
-        Self::DuplicateApprover,
-        Self::InvalidSignature,
-        Self::TooFewApprovals,
-        Self::MalformedMessage,
-        Self::UnknownRoute,
-        Self::NonceTooLow,
-        Self::DuplicateSigner,
-        Self::TooFewSignatures,
-        Self::AttestationExpired,
-        Self::UndecodableBody,
-    ];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.first_chunk().unwrap();
 
     /// The name in answers, logs and metrics.
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::MalformedJson => "malformed_json",
-            Self::MalformedRequest => "malformed_request",
-            Self::MalformedEvidence => "malformed_evidence",
-            Self::EvidenceTooLarge => "evidence_too_large",
-            Self::WrongNetwork => "wrong_network",
-            Self::WrongGroup => "wrong_group",
-            Self::UnknownSource => "unknown_source",
-            Self::InvalidId => "invalid_id",
-            Self::InvalidMemo => "invalid_memo",
-            Self::AmountZero => "amount_zero",
-            Self::AmountInvalid => "amount_invalid",
-            Self::InvalidRecipient => "invalid_recipient",
-            Self::UnknownApprover => "unknown_approver",
-            Self::DuplicateApprover => "duplicate_approver",
-            Self::InvalidSignature => "invalid_signature",
-            Self::TooFewApprovals => "too_few_approvals",
-            Self::MalformedMessage => "malformed_message",
-            Self::UnknownRoute => "unknown_route",
-            Self::NonceTooLow => "nonce_too_low",
-            Self::DuplicateSigner => "duplicate_signer",
-            Self::TooFewSignatures => "too_few_signatures",
-            Self::AttestationExpired => "attestation_expired",
-            Self::UndecodableBody => "undecodable_body",
-        }
+        self.into()
     }
 
     /// Whether the evidence is refused under any policy, or under the present one.

@@ -22,9 +22,7 @@ use crate::{
 const VERSION: u8 = 3;
 
 /// A message with its proof: the two arguments of `Mailbox.process`.
-#[derive(
-    Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema,
-)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Delivery {
     pub message: Bytes,

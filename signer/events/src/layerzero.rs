@@ -25,9 +25,7 @@ const VERSION: u8 = 1;
 const HEADER_BYTES: usize = 81;
 
 /// A packet with its proof.
-#[derive(
-    Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema,
-)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Delivery {
     /// Header, guid and message, as the origin's event `PacketSent` has them.
@@ -36,9 +34,7 @@ pub struct Delivery {
 }
 
 /// One verifier's statement that the packet was sent.
-#[derive(
-    Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema,
-)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Attestation {
     /// The verifier's name in the policy.

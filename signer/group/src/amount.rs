@@ -22,7 +22,7 @@ pub const SOMPI_PER_KAS: u64 = 100_000_000;
     Serialize,
     Deserialize,
     BorshSerialize,
-    BorshDeserialize,
+    BorshDeserialize
 )]
 #[serde(transparent)]
 pub struct Sompi(pub u64);

@@ -28,7 +28,7 @@ const CONFIG_DIGEST_TAG: &str = "igra.dev 2026 config digest v1";
     Deserialize,
     BorshSerialize,
     BorshDeserialize,
-    JsonSchema,
+    JsonSchema
 )]
 #[serde(transparent)]
 pub struct MemberIndex(pub u8);
@@ -46,7 +46,7 @@ pub struct MemberIndex(pub u8);
     Deserialize,
     BorshSerialize,
     BorshDeserialize,
-    JsonSchema,
+    JsonSchema
 )]
 #[serde(transparent)]
 pub struct TransportId(pub Digest);
@@ -64,7 +64,16 @@ pub struct Member {
 
 /// How deep coins and payments must lie, in DAA score.
 #[derive(
-    Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema,
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    Serialize,
+    Deserialize,
+    BorshSerialize,
+    BorshDeserialize,
+    JsonSchema
 )]
 #[serde(deny_unknown_fields, default)]
 pub struct Depths {

@@ -18,7 +18,7 @@ use serde::{Deserialize, Serialize};
     Serialize,
     Deserialize,
     BorshSerialize,
-    BorshDeserialize,
+    BorshDeserialize
 )]
 #[serde(rename_all = "lowercase")]
 pub enum SignatureScheme {

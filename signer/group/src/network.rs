@@ -6,6 +6,7 @@ use borsh::{BorshDeserialize, BorshSerialize};
 use kaspa_addresses::Prefix;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use strum::{IntoStaticStr, VariantArray};
 
 /// A Kaspa network, by the name its nodes use.
 #[derive(
@@ -21,14 +22,17 @@ use serde::{Deserialize, Serialize};
     Deserialize,
     BorshSerialize,
     BorshDeserialize,
-    JsonSchema,
+    JsonSchema
 )]
 #[serde(rename_all = "kebab-case")]
+#[derive(IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case")]
 pub enum Network {
     /// The main network. Groups there need at least two signatures.
     Mainnet,
     /// The public test network.
     #[serde(rename = "testnet-10")]
+    #[strum(serialize = "testnet-10")]
     Testnet10,
     /// A private network of several nodes.
     Devnet,
@@ -43,16 +47,11 @@ pub struct UnknownNetwork(String);
 
 impl Network {
     /// Every network.
-    pub const ALL: [Self; 4] = [Self::Mainnet, Self::Testnet10, Self::Devnet, Self::Simnet];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.first_chunk().unwrap();
 
     /// The network id as a Kaspa node reports it.
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Mainnet => "mainnet",
-            Self::Testnet10 => "testnet-10",
-            Self::Devnet => "devnet",
-            Self::Simnet => "simnet",
-        }
+        self.into()
     }
 
     /// The prefix of addresses on the network.

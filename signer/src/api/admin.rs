@@ -10,7 +10,7 @@ use axum::{
 use serde_json::{Value, json};
 
 use crate::{
-    api::time::timestamp,
+    date,
     metrics::Metrics,
     node::{Check, CheckStatus, Health},
 };
@@ -57,7 +57,7 @@ async fn all(State(health): State<Health>) -> Response {
     };
     let checks: Vec<Value> = checks.iter().map(shown).collect();
     let version = env!("CARGO_PKG_VERSION");
-    (code, Json(json!({"status": status, "version": version, "checks": checks, "timestamp": timestamp()})))
+    (code, Json(json!({"status": status, "version": version, "checks": checks, "timestamp": date::now()})))
         .into_response()
 }
 

@@ -16,7 +16,8 @@ use rand::{Rng, distributions::Alphanumeric, thread_rng};
 use tracing::Instrument;
 
 use crate::{
-    api::{error::ApiError, time::timestamp},
+    api::error::ApiError,
+    date,
     metrics::{ErrorKind, Metrics},
 };
 
@@ -82,7 +83,7 @@ fn shaped(mut response: Response, id: &str) -> Response {
     let (mut parts, _) = response.into_parts();
     parts.headers.remove(CONTENT_LENGTH);
     parts.headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
-    Response::from_parts(parts, Body::from(error.body(timestamp(), id).to_string()))
+    Response::from_parts(parts, Body::from(error.body(date::now(), id).to_string()))
 }
 
 #[cfg(test)]

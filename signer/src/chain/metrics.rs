@@ -8,6 +8,7 @@ use std::{
 use igra_config::health::{BEING_READ, ChainRead};
 use igra_core::UnixSeconds;
 use prometheus::{HistogramOpts, HistogramVec, IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry};
+use strum::IntoStaticStr;
 use tokio::sync::watch;
 
 use super::{BreakerState, NodeError, rpc::Purpose};
@@ -65,6 +66,8 @@ pub struct HealthReader {
 
 /// How a call went, as a label.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub(super) enum CallOutcome {
     Ok,
     Refused,
@@ -215,12 +218,7 @@ impl CallOutcome {
     }
 
     fn label(self) -> &'static str {
-        match self {
-            Self::Ok => "ok",
-            Self::Refused => "refused",
-            Self::Unreachable => "unreachable",
-            Self::Silent => "silent",
-        }
+        self.into()
     }
 }
 

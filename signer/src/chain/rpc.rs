@@ -14,6 +14,7 @@ use std::{
 
 use kaspa_grpc_client::GrpcClient;
 use kaspa_rpc_core::{RpcResult, notify::mode::NotificationMode};
+use strum::{IntoStaticStr, VariantArray};
 use tokio::time::timeout;
 
 use super::{Breaker, BreakerSettings, ChainMetrics, NodeError, error::Refusal, metrics::CallOutcome};
@@ -37,6 +38,8 @@ pub struct Node {
 
 /// The purpose of a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case")]
 pub(super) enum Purpose {
     /// Following the virtual chain.
     Chain,
@@ -126,15 +129,11 @@ impl Node {
 }
 
 impl Purpose {
-    pub(super) const ALL: [Self; 3] = [Self::Chain, Self::Coins, Self::Submissions];
+    pub(super) const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.first_chunk().unwrap();
 
     /// The name in logs and metrics.
     pub(super) fn as_str(self) -> &'static str {
-        match self {
-            Self::Chain => "chain",
-            Self::Coins => "coins",
-            Self::Submissions => "submissions",
-        }
+        self.into()
     }
 }
 

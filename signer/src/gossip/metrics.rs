@@ -1,6 +1,7 @@
 //! The metrics of the gossip edge.
 
 use prometheus::{IntCounterVec, Opts};
+use strum::IntoStaticStr;
 
 use crate::metrics::{LimitedAt, Metrics};
 
@@ -14,6 +15,8 @@ pub struct GossipMetrics {
 
 /// The way by which a message came.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub(super) enum Path {
     Gossip,
     Stream,
@@ -21,6 +24,8 @@ pub(super) enum Path {
 
 /// Why a message, a connection or a datagram was dropped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub(super) enum Dropped {
     /// More bytes than a message may have.
     Oversized,
@@ -92,25 +97,12 @@ impl Default for GossipMetrics {
 
 impl Path {
     fn label(self) -> &'static str {
-        match self {
-            Self::Gossip => "gossip",
-            Self::Stream => "stream",
-        }
+        self.into()
     }
 }
 
 impl Dropped {
     fn label(self) -> &'static str {
-        match self {
-            Self::Oversized => "oversized",
-            Self::Repeated => "repeated",
-            Self::RateLimited => "rate_limited",
-            Self::QueueFull => "queue_full",
-            Self::Unsent => "unsent",
-            Self::Stranger => "stranger",
-            Self::ForeignDatagram => "foreign_datagram",
-            Self::Broken => "broken",
-            Self::Lagged => "lagged",
-        }
+        self.into()
     }
 }

@@ -8,6 +8,7 @@ use std::{
 use igra_core::Note;
 use igra_tx::{EventKey, TransactionId};
 use prometheus::{Histogram, HistogramVec, Registry};
+use strum::IntoStaticStr;
 
 use crate::metrics::build::{histogram, long_histogram, long_histograms};
 
@@ -25,6 +26,8 @@ pub struct Phases {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 enum Phase {
     Proposed,
     Approved,
@@ -137,15 +140,7 @@ impl Phases {
 
 impl Phase {
     fn as_str(self) -> &'static str {
-        match self {
-            Self::Proposed => "proposed",
-            Self::Approved => "approved",
-            Self::Assembled => "assembled",
-            Self::Submitted => "submitted",
-            Self::Accepted => "accepted",
-            Self::Settled => "settled",
-            Self::Final => "final",
-        }
+        self.into()
     }
 }
 

@@ -1,6 +1,7 @@
 //! Gauges for the process's memory and disk, and for files that it could not take.
 
 use prometheus::{IntGauge, IntGaugeVec, Opts, Registry};
+use strum::{IntoStaticStr, VariantArray};
 
 use super::{
     build::{gauge, gauges, number},
@@ -19,6 +20,8 @@ pub struct ProcessGauges {
 
 /// A file that is read again while the signer runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case")]
 pub enum WatchedFile {
     Policy,
     Tokens,
@@ -64,13 +67,9 @@ impl ProcessGauges {
 }
 
 impl WatchedFile {
-    const ALL: [Self; 3] = [Self::Policy, Self::Tokens, Self::Config];
+    const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.first_chunk().unwrap();
 
     fn as_str(self) -> &'static str {
-        match self {
-            Self::Policy => "policy",
-            Self::Tokens => "tokens",
-            Self::Config => "config",
-        }
+        self.into()
     }
 }

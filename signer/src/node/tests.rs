@@ -460,3 +460,19 @@ async fn a_second_signer_on_one_store_does_not_start() {
     assert!(error.to_string().contains("in use by another process"), "{error}");
     first.stop().await;
 }
+
+#[test]
+fn an_ignored_message_is_logged_with_its_sender_and_its_kind() {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    let log = tracing_subscriber::fmt().json().with_max_level(tracing::Level::DEBUG);
+    let group = group();
+
+    tracing::subscriber::with_default(log.with_writer(file.reopen().unwrap()).finish(), || {
+        log_ignored(&Ignored::StaleView, Some((MemberIndex(1), MessageKind::Propose)), &group);
+    });
+
+    let line: Value = fs::read_to_string(file.path()).unwrap().parse().unwrap();
+    let from = &group.member(MemberIndex(1)).unwrap().name;
+    let fields = json!({ "message": "a message had no effect", "reason": "stale_view", "from": from, "kind": "propose" });
+    assert_eq!(line["fields"], fields);
+}

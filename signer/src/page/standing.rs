@@ -2,11 +2,14 @@
 
 use igra_core::{GroupView, MemberView};
 use maud::{Markup, html};
+use strum::IntoStaticStr;
 
 use super::{budgets::Budgets, members, payments::Payments, words};
 
 /// How the group is, all in all.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub(super) enum Level {
     Well,
     /// It pays, but something needs attention.
@@ -32,11 +35,7 @@ impl Level {
 
     /// For the styles.
     pub(super) fn as_str(self) -> &'static str {
-        match self {
-            Self::Well => "well",
-            Self::Attention => "attention",
-            Self::Down => "down",
-        }
+        self.into()
     }
 
     /// An icon in the level's colour. The shape differs too, for people who cannot tell the colours apart.

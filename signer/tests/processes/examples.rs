@@ -1,6 +1,6 @@
 //! Tests the examples in `signer/examples` that need no Kaspa node. `igra-devnet` tests the other one.
 
-use crate::run::prints_what_its_head_says;
+use igra_test_kit::examples::prints_what_its_head_says;
 
 #[test]
 fn every_example_prints_what_its_head_says() {

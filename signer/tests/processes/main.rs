@@ -7,6 +7,4 @@ mod crowds;
 mod examples;
 mod log;
 mod memory;
-#[path = "../../core/tests/examples/run.rs"]
-mod run;
 mod running;

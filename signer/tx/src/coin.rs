@@ -25,7 +25,7 @@ use crate::{MINIMUM_SOMPI_PER_GRAM, Script, TransactionId};
     Serialize,
     Deserialize,
     BorshSerialize,
-    BorshDeserialize,
+    BorshDeserialize
 )]
 pub struct Outpoint {
     /// The transaction that made the coin.

@@ -58,7 +58,7 @@ pub struct Output {
     Deserialize,
     BorshSerialize,
     BorshDeserialize,
-    JsonSchema,
+    JsonSchema
 )]
 #[serde(rename_all = "snake_case")]
 pub enum ProposalKind {

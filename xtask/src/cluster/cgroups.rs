@@ -31,7 +31,7 @@ pub fn remove(plan: &Plan) {
     while started.elapsed() < PATIENCE {
         let processes: Vec<u32> = groups.iter().flat_map(|group| processes(group)).collect();
         for pid in &processes {
-            signals::send_to_process(*pid, Signal::Kill);
+            signals::send_to_process(*pid, Signal::KILL);
         }
         for group in &groups {
             remove_tree(group);

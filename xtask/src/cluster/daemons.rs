@@ -101,7 +101,7 @@ pub fn recorded(plan: &Plan) -> Vec<Recorded> {
 pub fn ask_to_stop(plan: &Plan, wanted: impl Fn(&str) -> bool) {
     let ours = ours(plan, wanted);
     for one in &ours {
-        signals::send_to_group(one.pid, Signal::Terminate);
+        signals::send_to_group(one.pid, Signal::TERM);
     }
     let asked = Instant::now();
     while asked.elapsed() < GRACE && ours.iter().any(|one| one.runs() && !is_zombie(one.pid)) {
@@ -112,7 +112,7 @@ pub fn ask_to_stop(plan: &Plan, wanted: impl Fn(&str) -> bool) {
 /// Kills recorded processes and their process groups.
 pub fn end(plan: &Plan, wanted: impl Fn(&str) -> bool) {
     for one in ours(plan, wanted) {
-        signals::send_to_group(one.pid, Signal::Kill);
+        signals::send_to_group(one.pid, Signal::KILL);
     }
 }
 

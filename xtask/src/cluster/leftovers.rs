@@ -60,7 +60,7 @@ fn end_shims(plan: &Plan) {
             return;
         }
         for pid in left {
-            signals::send_to_process(pid, Signal::Kill);
+            signals::send_to_process(pid, Signal::KILL);
         }
         std::thread::sleep(Duration::from_millis(20));
     }

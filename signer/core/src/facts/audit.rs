@@ -2,15 +2,8 @@
 
 use std::borrow::Cow;
 
-use igra_group::MemberIndex;
-use igra_tx::{EventKey, ProposalKind, TransactionId};
-
 use super::Facts;
-use crate::{
-    records::AuditFact,
-    rules::Rules,
-    step::{Alarm, Note},
-};
+use crate::prelude::*;
 
 impl<R: Rules> Facts<'_, R> {
     pub(crate) fn fact<'a>(&'a self, note: &'a Note) -> Option<AuditFact<'a>> {

@@ -12,8 +12,6 @@ pub(crate) mod tracked;
 
 use std::borrow::Cow;
 
-use igra_tx::{EventKey, TransactionId};
-
 use crate::{
     parts::{
         chain::Chain,
@@ -27,10 +25,8 @@ use crate::{
         readiness::Readiness,
         turns::Turns,
     },
-    records::{Archive, ChainRecord, Family, accepted_key},
-    rules::Rules,
+    prelude::*,
     setup::Setup,
-    step::Out,
 };
 
 /// Everything that a coordinator knows, to be read.

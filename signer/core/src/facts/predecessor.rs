@@ -6,18 +6,13 @@
 //! transactions have spent all these coins, each such payment is either final itself, and has its tombstone here, or it
 //! is dead. Later deposits do not count. Otherwise a stranger could make the new group wait.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use igra_group::Sompi;
-use igra_tx::{Outpoint, ProposalKind, Script};
+use igra_tx::Script;
 use schemars::JsonSchema;
 use serde::Serialize;
+use strum::{IntoStaticStr, VariantNames};
 
 use super::Facts;
-use crate::{
-    records::ChainRecord,
-    rules::{Rule, Rules},
-};
+use crate::prelude::*;
 
 /// A coin of the predecessor that no final transaction spends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -61,6 +56,8 @@ pub enum Waits {
 /// Something that a signer of the new group waits for before it makes promises.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case", tag = "awaited")]
+#[derive(IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case")]
 pub enum Awaited {
     /// A synced node that shows the wallets and the chain up to the same moment.
     Node,
@@ -152,13 +149,7 @@ impl<'a, R: Rules> Facts<'a, R> {
 impl Awaited {
     /// The stable name.
     pub fn as_str(&self) -> &'static str {
-        match self {
-            Self::Node => "node",
-            Self::Migration => "migration",
-            Self::Elsewhere => "elsewhere",
-            Self::Coins { .. } => "coins",
-            Self::History => "history",
-        }
+        self.into()
     }
 }
 

@@ -4,13 +4,12 @@
 //! stay known, because the chain may still accept any of them. If the node has asked for a higher fee for a while, a
 //! new transaction with the same inputs and payments pays more.
 
-use igra_tx::{DraftError, EventKey, Proposal, ProposalKind, TransactionId, raise_fee};
+use igra_tx::{DraftError, raise_fee};
 
 use super::{Facts, tracked::Tracked};
 use crate::{
     parts::outbox::{Answer, Submission},
-    rules::Rules,
-    values::Millis,
+    prelude::*,
 };
 
 impl<R: Rules> Facts<'_, R> {

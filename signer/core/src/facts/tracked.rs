@@ -1,18 +1,14 @@
 //! Joins what others said about a proposal with what this signer promised for it.
 
-use std::{
-    collections::BTreeSet,
-    ops::{Deref, RangeInclusive},
-};
+use std::ops::{Deref, RangeInclusive};
 
-use igra_group::{ConfigDigest, MemberIndex};
-use igra_tx::{EventKey, Outpoint, Partial, Proposal, ProposalId, ProposalKind, TransactionId};
+use igra_group::ConfigDigest;
+use igra_tx::Partial;
 
 use super::Facts;
 use crate::{
     parts::{promises::own::Own, proposals::HeardProposal},
-    records::ApprovalRecord,
-    rules::Rules,
+    prelude::*,
 };
 
 /// A proposal, with everything that this signer knows about it. It can be read as what was heard of it.

@@ -2,10 +2,7 @@
 
 use std::borrow::Cow;
 
-use crate::{
-    coordinator::Coordinator, facts::audit::fact_of_alarm, records::AuditFact, rules::Rules, step::Effect,
-    values::AuditHead,
-};
+use crate::{coordinator::Coordinator, facts::audit::fact_of_alarm, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
     /// Begins the audit log of a store that has none yet, with an entry for each open event.

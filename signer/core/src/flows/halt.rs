@@ -1,11 +1,6 @@
 //! Raises alarms, and takes the orders to halt and to go on.
 
-use crate::{
-    coordinator::Coordinator,
-    rules::Rules,
-    step::{Alarm, Ignored},
-    values::{Intervention, InterventionKind},
-};
+use crate::{coordinator::Coordinator, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
     /// Raises an alarm, and halts the signer if the alarm requires it.

@@ -6,15 +6,7 @@
 
 use igra_tx::Script;
 
-use crate::{
-    coordinator::Coordinator,
-    facts::predecessor::Awaited,
-    messages::EndedEvent,
-    records::Word,
-    rules::Rules,
-    step::{Ignored, Note},
-    values::InterventionKind,
-};
+use crate::{coordinator::Coordinator, facts::predecessor::Awaited, messages::EndedEvent, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
     /// Ends the events that ended in the predecessor. The records come in pages from one of its members. They may also

@@ -1,14 +1,6 @@
 //! Takes a new policy, and keeps what must outlast it: the deadlines of events and the names of sources.
 
-use std::collections::BTreeSet;
-
-use crate::{
-    coordinator::Coordinator,
-    records::{Family, VolumeEntry},
-    rules::Rules,
-    step::Note,
-    values::{Policy, SourceName},
-};
+use crate::{coordinator::Coordinator, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
     pub(crate) fn on_policy(&mut self, policy: Policy) {

@@ -1,13 +1,6 @@
 //! Submits signed transactions to this member's node, again and again until they are accepted or dead.
 
-use igra_tx::TransactionId;
-
-use crate::{
-    coordinator::Coordinator,
-    rules::Rules,
-    step::{Ignored, Note},
-    values::{Millis, SubmitOutcome},
-};
+use crate::{coordinator::Coordinator, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
     pub(crate) fn submit_due(&mut self) {

@@ -1,14 +1,8 @@
 //! Counts accepted and final payments against the policy's volumes.
 
-use igra_tx::{EventKey, Output, TransactionId};
+use igra_tx::Output;
 
-use crate::{
-    coordinator::Coordinator,
-    parts::policy::spending::DAA_PER_SECOND,
-    records::{Family, Row, VolumeEntry, VolumeState, paid_key},
-    rules::{Rule, Rules},
-    values::{UnixSeconds, VerifiedEvent},
-};
+use crate::{coordinator::Coordinator, parts::policy::spending::DAA_PER_SECOND, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
     /// Counts the payments of an accepted transaction as spent. The first outputs pay the events, in the same order.

@@ -1,10 +1,8 @@
 //! The anchor rule decides whether a signer may approve another proposal for the same event.
 
-use igra_tx::{Proposal, ProposalId};
-
 use crate::{
     facts::{Facts, tracked::Tracked},
-    rules::{Rule, Rules},
+    prelude::*,
 };
 
 /// A proposal that this signer approved for the same event, or is about to approve.

@@ -1,15 +1,11 @@
 //! Checks the proposals that name no event: sweeps, consolidations and migrations.
 
-use std::collections::BTreeSet;
-
-use igra_group::Sompi;
-use igra_tx::{Coin, EventKey, Proposal, ProposalKind, Tag};
+use igra_tx::{Coin, Tag};
 
 use crate::{
     facts::{Facts, recovery::sweep_rule::may_sweep},
     parts::promises::Cost,
-    rules::{Rule, Rules},
-    values::{Refusal, RefusalCode},
+    prelude::*,
 };
 
 impl<R: Rules> Facts<'_, R> {

@@ -7,15 +7,8 @@ pub(crate) mod permit;
 pub(crate) mod purpose;
 pub(crate) mod transaction;
 
-use igra_tx::{Proposal, ProposalKind};
-
 use self::permit::{Moment, Permit};
-use crate::{
-    facts::Facts,
-    records::FirstStart,
-    rules::{Rule, Rules},
-    values::{Refusal, RefusalCode},
-};
+use crate::{facts::Facts, prelude::*};
 
 impl<R: Rules> Facts<'_, R> {
     /// The permit for a proposal, if it passes every check of this moment.

@@ -1,6 +1,6 @@
 //! The proof that a proposal has passed the gate.
 
-use igra_tx::{Proposal, ProposalId};
+use crate::prelude::*;
 
 /// When the gate is asked about a proposal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

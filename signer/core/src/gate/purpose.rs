@@ -1,14 +1,6 @@
 //! Checks what a proposal is for: that the policy allows its payments, or that there is a reason for its void.
 
-use igra_tx::{EventKey, Proposal, ProposalKind};
-
-use crate::{
-    facts::Facts,
-    parts::events::session::Session,
-    records::{VolumeEntry, VolumeState},
-    rules::{Rule, Rules},
-    values::{DenialCode, Refusal, RefusalCode, Verdict},
-};
+use crate::{facts::Facts, parts::events::session::Session, prelude::*};
 
 impl<R: Rules> Facts<'_, R> {
     /// Checks the purpose of a proposal: all its events together, or what the group does with its own coins.

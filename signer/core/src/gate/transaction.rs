@@ -1,11 +1,10 @@
 //! Checks the transaction of a proposal: its form, its fee, and its coins.
 
-use igra_tx::{CheckError, EventKey, Outpoint, Payment, Proposal, Terms, check, check_again};
+use igra_tx::{CheckError, Payment, Terms, check, check_again};
 
 use crate::{
     facts::{Facts, tracked::Tracked},
-    rules::Rules,
-    values::{Refusal, RefusalCode},
+    prelude::*,
 };
 
 impl<R: Rules> Facts<'_, R> {

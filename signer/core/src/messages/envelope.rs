@@ -3,6 +3,7 @@
 use borsh::{BorshDeserialize, BorshSerialize};
 use ed25519_dalek::{Signature, VerifyingKey};
 use igra_group::{Group, GroupId, MemberIndex, Network};
+use strum::{IntoStaticStr, VariantNames};
 
 use super::kind::MessageKind;
 
@@ -50,6 +51,8 @@ pub struct TooLarge(pub usize);
 
 /// The reason why bytes are not a message to this group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case")]
 pub enum OpenError {
     /// They are too short for a header and a signature, or longer than a message may be.
     #[error("{0} bytes are too few or too many for a signed message")]
@@ -85,14 +88,7 @@ struct Envelope<'a> {
 impl OpenError {
     /// A label for metrics.
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Size(_) => "size",
-            Self::Version(_) => "version",
-            Self::OtherGroup => "other_group",
-            Self::UnknownMember(_) => "unknown_member",
-            Self::Signature => "signature",
-            Self::UnknownKind(_) => "unknown_kind",
-        }
+        self.into()
     }
 }
 
@@ -149,6 +145,13 @@ pub fn open(group: &Group, bytes: &[u8]) -> Result<Opened, OpenError> {
     let Envelope { epoch, sequence, body, .. } = envelope;
     let header = Header { network: group.network(), group: group.id(), member, epoch, sequence, kind };
     Ok(Opened { header, body: body.to_vec() })
+}
+
+/// The sender and the kind that a message claims to have. Nothing is verified, so this is only for logs.
+pub fn claimed(bytes: &[u8]) -> Option<(MemberIndex, MessageKind)> {
+    let message = &bytes[..bytes.len().checked_sub(SIGNATURE_BYTES).filter(|length| *length > 0)?];
+    let Envelope { member, kind, .. } = Envelope::read(message).ok()?;
+    Some((MemberIndex(member), borsh::from_slice(&[kind]).ok()?))
 }
 
 fn verify(transport: &[u8; 32], message: &[u8], signature: &[u8]) -> Result<(), OpenError> {

@@ -1,9 +1,12 @@
 //! The kinds of messages. Their numbers are part of the wire format.
 
 use borsh::{BorshDeserialize, BorshSerialize};
+use strum::{IntoStaticStr, VariantArray};
 
 /// The kind of a message, which decides how its body is read. The numbers are part of the wire format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, BorshDeserialize)]
+#[derive(IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case")]
 pub enum MessageKind {
     /// Sent to a member that comes up, and again when the policy changes.
     Hello,
@@ -51,54 +54,10 @@ pub enum MessageKind {
 
 impl MessageKind {
     /// Every kind, in the order of their numbers in the wire format.
-    pub const ALL: [Self; 21] = [
-        Self::Hello,
-        Self::Status,
-        Self::Announce,
-        Self::Propose,
-        Self::Approve,
-        Self::Refuse,
-        Self::Certificate,
-        Self::Partial,
-        Self::Final,
-        Self::Hint,
-        Self::Digest,
-        Self::Body,
-        Self::AskHistory,
-        Self::History,
-        Self::Health,
-        Self::Audit,
-        Self::Ability,
-        Self::Lapsed,
-        Self::FormerSources,
-        Self::Reopen,
-        Self::FirstPaid,
-    ];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.first_chunk().unwrap();
 
     /// A label for metrics.
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Hello => "hello",
-            Self::Status => "status",
-            Self::Announce => "announce",
-            Self::Propose => "propose",
-            Self::Approve => "approve",
-            Self::Refuse => "refuse",
-            Self::Certificate => "certificate",
-            Self::Partial => "partial",
-            Self::Final => "final",
-            Self::Hint => "hint",
-            Self::Digest => "digest",
-            Self::Body => "body",
-            Self::AskHistory => "ask_history",
-            Self::History => "history",
-            Self::Health => "health",
-            Self::Audit => "audit",
-            Self::Ability => "ability",
-            Self::Lapsed => "lapsed",
-            Self::FormerSources => "former_sources",
-            Self::Reopen => "reopen",
-            Self::FirstPaid => "first_paid",
-        }
+        self.into()
     }
 }

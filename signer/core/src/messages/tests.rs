@@ -128,3 +128,12 @@ proptest! {
         prop_assert_eq!(Message::decode(MessageKind::Digest, &bytes[..bytes.len() - cut]), None);
     }
 }
+
+#[test]
+fn a_whole_message_claims_its_sender_and_kind_and_a_part_of_one_claims_nothing() {
+    let group = group(3, 2, None);
+    let envelope = sign_as(&header(&group, MessageKind::Status), b"body");
+
+    assert_eq!(claimed(&envelope), Some((MemberIndex(1), MessageKind::Status)));
+    assert!((0..envelope.len()).all(|length| claimed(&envelope[..length]).is_none()));
+}

@@ -10,6 +10,7 @@ use std::{borrow::Cow, collections::BTreeMap};
 use borsh::{BorshDeserialize, BorshSerialize};
 use igra_group::{MemberIndex, Network, Sompi};
 use igra_tx::{EventKey, ProposalId, ProposalKind, TransactionId};
+use strum::{IntoStaticStr, VariantNames};
 
 use super::row::encode;
 use crate::{
@@ -35,6 +36,8 @@ pub struct AuditEntry<'a> {
 
 /// The content of an audit entry. New facts are added at the end, because their position is part of the format.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+#[derive(IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case")]
 pub enum AuditFact<'a> {
     /// These rules are in force from now on.
     Policy {
@@ -228,29 +231,7 @@ impl AuditEntry<'_> {
 impl AuditFact<'_> {
     /// The stable name of the fact.
     pub fn as_str(&self) -> &'static str {
-        match self {
-            Self::Policy { .. } => "policy",
-            Self::Taken { .. } => "taken",
-            Self::Refused { .. } => "refused",
-            Self::Approved { .. } => "approved",
-            Self::Signed { .. } => "signed",
-            Self::Assembled { .. } => "assembled",
-            Self::Accepted { .. } => "accepted",
-            Self::TakenBack { .. } => "taken_back",
-            Self::Final { .. } => "final",
-            Self::Closed { .. } => "closed",
-            Self::Deposited { .. } => "deposited",
-            Self::Cancelled { .. } => "cancelled",
-            Self::Halted { .. } => "halted",
-            Self::Intervened { .. } => "intervened",
-            Self::Quarantined { .. } => "quarantined",
-            Self::QuarantineLeft => "quarantine_left",
-            Self::PaymentsEnded => "payments_ended",
-            Self::PredecessorMoved => "predecessor_moved",
-            Self::LogCut { .. } => "log_cut",
-            Self::OwnLogCut { .. } => "own_log_cut",
-            Self::RefusedMore { .. } => "refused_more",
-        }
+        self.into()
     }
 
     /// The events that the entry names.

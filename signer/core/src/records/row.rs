@@ -3,12 +3,15 @@
 use std::fmt;
 
 use borsh::BorshSerialize;
+use strum::{IntoStaticStr, VariantArray};
 
 /// The version in which records are written. Records of earlier versions can be read.
 pub(crate) const VERSION: u8 = 10;
 
 /// The kind of a row. Each kind has its own column family.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case")]
 pub enum Family {
     /// Records that exist once, for example the epoch, the halt and the quarantine.
     Meta,
@@ -82,45 +85,11 @@ pub enum RecordError {
 
 impl Family {
     /// Every family. Their order is part of the store's format.
-    pub const ALL: [Self; 16] = [
-        Self::Meta,
-        Self::Event,
-        Self::Approval,
-        Self::Proposal,
-        Self::Certificate,
-        Self::Partial,
-        Self::Outbox,
-        Self::Volume,
-        Self::Chain,
-        Self::Tombstone,
-        Self::Held,
-        Self::Ring,
-        Self::Live,
-        Self::Spend,
-        Self::Paid,
-        Self::Audit,
-    ];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.first_chunk().unwrap();
 
     /// The name of its column family.
     pub fn name(self) -> &'static str {
-        match self {
-            Self::Meta => "meta",
-            Self::Event => "event",
-            Self::Approval => "approval",
-            Self::Proposal => "proposal",
-            Self::Certificate => "certificate",
-            Self::Partial => "partial",
-            Self::Outbox => "outbox",
-            Self::Volume => "volume",
-            Self::Chain => "chain",
-            Self::Tombstone => "tombstone",
-            Self::Held => "held",
-            Self::Ring => "ring",
-            Self::Live => "live",
-            Self::Spend => "spend",
-            Self::Paid => "paid",
-            Self::Audit => "audit",
-        }
+        self.into()
     }
 }
 

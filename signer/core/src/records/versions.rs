@@ -29,61 +29,16 @@ pub(crate) trait Recorded: BorshDeserialize {
     }
 }
 
-impl Recorded for u64 {}
+macro_rules! unchanged {
+    ($($value:ty),*) => { $(impl Recorded for $value {})* };
+}
 
-impl Recorded for Halt {}
-
-impl Recorded for HaltOrders {}
-
-impl Recorded for Quarantine {}
-
-impl Recorded for FirstStart {}
-
-impl Recorded for Vec<Intervention> {}
-
-impl Recorded for Vec<Equivocation> {}
-
-impl Recorded for TransactionId {}
-
-impl Recorded for ProposalId {}
-
-impl Recorded for Partial {}
-
-impl Recorded for Proposal {}
-
-impl Recorded for Outpoint {}
-
-impl Recorded for Comparison {}
-
-impl Recorded for LostHistory {}
-
-impl Recorded for SourceNames {}
-
-impl Recorded for KeyDate {}
-
-impl Recorded for ApprovalRecord {}
-
-impl Recorded for CertificateRecord {}
-
-impl Recorded for OutboxRecord {}
-
-impl Recorded for Statement {}
-
-impl Recorded for ParentRecord {}
-
-impl Recorded for VolumeEntry {}
-
-impl Recorded for Objection {}
-
-impl Recorded for Script {}
-
-impl Recorded for RefusedEvent {}
-
-impl Recorded for AuditLog {}
-
-impl Recorded for Refusals {}
-
-impl Recorded for PeerLog {}
+unchanged! {
+    u64, Halt, HaltOrders, Quarantine, FirstStart, Vec<Intervention>, Vec<Equivocation>, TransactionId,
+    ProposalId, Partial, Proposal, Outpoint, Comparison, LostHistory, SourceNames, KeyDate, ApprovalRecord,
+    CertificateRecord, OutboxRecord, Statement, ParentRecord, VolumeEntry, Objection, Script, RefusedEvent,
+    AuditLog, Refusals, PeerLog
+}
 
 /// Up to version 9, the record had no deadline. It gets that of the policy at the next start.
 impl Recorded for EventRecord {

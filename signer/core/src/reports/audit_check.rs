@@ -1,9 +1,6 @@
 //! Checks an audit log entry by entry, and reports what is wrong with it.
 
-use crate::{
-    records::{AuditEntry, AuditFact},
-    values::{AuditHash, AuditHead},
-};
+use crate::prelude::*;
 
 /// A flaw in an audit log.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

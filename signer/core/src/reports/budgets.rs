@@ -2,15 +2,9 @@
 
 use std::cmp::Reverse;
 
-use igra_group::Sompi;
 use igra_tx::Script;
 
-use crate::{
-    coordinator::Coordinator,
-    parts::policy::sums::Sums,
-    rules::Rules,
-    values::{SourceName, UnixSeconds, VerifiedEvent, Volume, VolumeScope, VolumeWindow},
-};
+use crate::{coordinator::Coordinator, parts::policy::sums::Sums, prelude::*};
 
 /// Destinations that are shown for one rule: those that used most of it.
 const MAX_DESTINATIONS: usize = 100;

@@ -1,17 +1,10 @@
 //! Predicts what would happen to an event that came in now, without changing anything.
 
-use std::collections::BTreeSet;
-
-use igra_group::Sompi;
-use igra_tx::{DraftError, PayloadHash, ProposalKind, Purpose};
+use igra_tx::{DraftError, PayloadHash, Purpose};
 
 use super::budgets::HeldBy;
 use crate::{
-    coordinator::Coordinator,
-    facts::events::intake::Intake,
-    parts::events::session::Dates,
-    rules::Rules,
-    values::{Denial, Now, RefusalCode, SessionState, Verdict, VerifiedEvent},
+    coordinator::Coordinator, facts::events::intake::Intake, parts::events::session::Dates, prelude::*,
 };
 
 /// The prediction for an event that came in now, as far as this signer can tell.

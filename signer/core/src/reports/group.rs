@@ -1,21 +1,14 @@
 //! Shows the group and its members, as plain values for the API.
 
-use std::collections::BTreeSet;
-
-use igra_group::{ConfigDigest, Depths, GroupId, MemberIndex, Sompi};
-use igra_tx::{EventKey, Tag};
+use igra_group::{ConfigDigest, Depths, GroupId};
+use igra_tx::Tag;
 use serde::Serialize;
 
 use super::{
     health::MemberHealth,
     readiness::{PredecessorView, QuarantineView, SuccessorView},
 };
-use crate::{
-    coordinator::Coordinator,
-    records::{Equivocation, Family},
-    rules::Rules,
-    values::{AuditHead, Halt, Intervention, PolicyDigest, SessionState, SourceName, Trouble, UnixSeconds},
-};
+use crate::{coordinator::Coordinator, prelude::*};
 
 /// The group as this signer sees it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

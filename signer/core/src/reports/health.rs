@@ -1,13 +1,9 @@
 //! Shows the health that members report.
 
-use igra_group::MemberIndex;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use crate::{
-    coordinator::Coordinator, facts::peers::health::first_trouble, messages::Health, rules::Rules,
-    values::Trouble,
-};
+use crate::{coordinator::Coordinator, facts::peers::health::first_trouble, messages::Health, prelude::*};
 
 /// The health of a member, as it reports it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]

@@ -1,21 +1,11 @@
 //! Hands the group's history on to other signers, and says whether it is complete.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    ops::Bound,
-};
+use std::ops::Bound;
 
-use igra_tx::{EventKey, ProposalKind, TransactionId};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{
-    coordinator::Coordinator,
-    messages::EndedEvent,
-    records::{Closed, FirstStart, Known},
-    rules::Rules,
-    values::ClosedEvent,
-};
+use crate::{coordinator::Coordinator, messages::EndedEvent, prelude::*};
 
 /// Why a signer does not know everything that ended in its group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

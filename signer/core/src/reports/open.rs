@@ -1,15 +1,8 @@
 //! Counts the open events by what they wait for. Alerts use these numbers.
 
-use std::collections::{BTreeMap, BTreeSet};
+use strum::{IntoStaticStr, VariantArray};
 
-use igra_tx::{EventKey, TransactionId};
-
-use crate::{
-    coordinator::Coordinator,
-    parts::events::session::Session,
-    rules::Rules,
-    values::{UnixSeconds, Verdict},
-};
+use crate::{coordinator::Coordinator, parts::events::session::Session, prelude::*};
 
 /// In seconds since the event became payable. A payment without an obstacle takes only a few seconds.
 const STUCK_AFTER: u64 = 600;
@@ -21,6 +14,8 @@ const TRANSACTION: usize = 1_536;
 
 /// The reason why an event is still open.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case")]
 pub enum OpenState {
     /// It waits only for the members, or for this member's Kaspa node to show its transaction.
     InProgress,
@@ -49,27 +44,11 @@ pub struct OpenEvents {
 
 impl OpenState {
     /// Metrics go through all states, and show 0 for one without events.
-    pub const ALL: [Self; 7] = [
-        Self::InProgress,
-        Self::Held,
-        Self::LacksFunds,
-        Self::FundsUnderWay,
-        Self::Refused,
-        Self::Stuck,
-        Self::Accepted,
-    ];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.first_chunk().unwrap();
 
     /// The stable name: a label for metrics.
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::InProgress => "in_progress",
-            Self::Held => "held",
-            Self::LacksFunds => "lacks_funds",
-            Self::FundsUnderWay => "funds_under_way",
-            Self::Refused => "refused",
-            Self::Stuck => "stuck",
-            Self::Accepted => "accepted",
-        }
+        self.into()
     }
 }
 

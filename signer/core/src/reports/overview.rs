@@ -2,15 +2,8 @@
 
 use std::cmp::Reverse;
 
-use igra_tx::EventKey;
-
 use super::{group::GroupView, open::OpenState, sessions::SessionView};
-use crate::{
-    coordinator::Coordinator,
-    records::{RefusedEvent, events_of},
-    rules::Rules,
-    values::UnixSeconds,
-};
+use crate::{coordinator::Coordinator, prelude::*};
 
 // Maximum number of events in each list.
 const MOST: usize = 50;

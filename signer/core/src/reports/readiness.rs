@@ -1,7 +1,5 @@
 //! Shows a quarantine, and the move between two groups.
 
-use std::collections::BTreeSet;
-
 use igra_group::GroupId;
 use igra_tx::Tag;
 use schemars::JsonSchema;
@@ -10,9 +8,7 @@ use serde::Serialize;
 use crate::{
     coordinator::Coordinator,
     facts::{predecessor::Awaited, recovery::quarantine::Missing},
-    records::Quarantine,
-    rules::Rules,
-    values::{QuarantineCause, UnixSeconds},
+    prelude::*,
 };
 
 /// The quarantine, as the API shows it.

@@ -1,9 +1,8 @@
 //! Shows the state of events, as plain values for the API.
 
-use std::{collections::BTreeSet, ops::Bound};
+use std::ops::Bound;
 
-use igra_group::{MemberIndex, Sompi};
-use igra_tx::{EventKey, Outpoint, PayloadHash, ProposalId, ProposalKind, TransactionId};
+use igra_tx::PayloadHash;
 use serde::Serialize;
 
 use crate::{
@@ -11,9 +10,7 @@ use crate::{
     facts::{chain::paid::TransactionFee, tracked::Tracked},
     messages::bit,
     parts::events::{Stage, session::Session},
-    records::{Closed, Tombstone, UNKNOWN_PAYLOAD},
-    rules::Rules,
-    values::{Denial, RefusalCode, SessionState, Shortage, SourceName, UnixSeconds, Verdict},
+    prelude::*,
 };
 
 /// The state of one event, as this signer sees it.

@@ -2,11 +2,14 @@
 
 use igra_group::MemberIndex;
 use igra_tx::{EventKey, ProposalId, TransactionId};
+use strum::{IntoStaticStr, VariantNames};
 
 use crate::values::HaltCause;
 
 /// A broken invariant, or the proof that a member broke one.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case")]
 pub enum Alarm {
     /// One member gave two promises the same number.
     #[error("member {} gave promise {promise} to {first} and to {second}", member.0)]
@@ -102,33 +105,11 @@ pub enum Alarm {
 
 impl Alarm {
     /// All labels. Their counters start at zero.
-    pub const KINDS: [&'static str; 10] = [
-        "equivocation",
-        "own_promise_unknown",
-        "own_epoch_unknown",
-        "own_partial_bad",
-        "sign_failed",
-        "combine_failed",
-        "paid_twice",
-        "log_cut",
-        "own_log_cut",
-        "key_date_too_late",
-    ];
+    pub const KINDS: [&'static str; Self::VARIANTS.len()] = *Self::VARIANTS.first_chunk().unwrap();
 
     /// A label for metrics.
     pub fn as_str(&self) -> &'static str {
-        match self {
-            Self::Equivocation { .. } => "equivocation",
-            Self::OwnPromiseUnknown { .. } => "own_promise_unknown",
-            Self::OwnEpochUnknown { .. } => "own_epoch_unknown",
-            Self::OwnPartialBad { .. } => "own_partial_bad",
-            Self::SignFailed { .. } => "sign_failed",
-            Self::CombineFailed { .. } => "combine_failed",
-            Self::PaidTwice { .. } => "paid_twice",
-            Self::LogCut { .. } => "log_cut",
-            Self::OwnLogCut { .. } => "own_log_cut",
-            Self::KeyDateTooLate { .. } => "key_date_too_late",
-        }
+        self.into()
     }
 
     /// The cause of the halt that follows from this alarm. None if the signer goes on.

@@ -1,9 +1,13 @@
 //! The reasons why an input had no effect.
 
+use strum::{IntoStaticStr, VariantNames};
+
 use crate::messages::{MessageKind, OpenError};
 
 /// Why an input had no effect. This is not an error. It is counted, logged at debug level, and forgotten.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case")]
 pub enum Ignored {
     /// The signed message could not be opened.
     Unopened(OpenError),
@@ -87,45 +91,6 @@ pub enum Ignored {
 impl Ignored {
     /// A label for metrics.
     pub fn as_str(&self) -> &'static str {
-        match self {
-            Self::Unopened(error) => error.as_str(),
-            Self::Malformed(_) => "malformed",
-            Self::NewerVersion(_) => "newer_version",
-            Self::Duplicate => "duplicate",
-            Self::OldEpoch => "old_epoch",
-            Self::OwnMessage => "own_message",
-            Self::UnknownEvent => "unknown_event",
-            Self::UnknownProposal => "unknown_proposal",
-            Self::KnownEvent => "known_event",
-            Self::FinalEvent => "final_event",
-            Self::ClosedEvent => "closed_event",
-            Self::Replayed => "replayed",
-            Self::Denied => "denied",
-            Self::NotTheProposer => "not_the_proposer",
-            Self::StaleView => "stale_view",
-            Self::EarlyView => "early_view",
-            Self::OtherConfig => "other_config",
-            Self::Mismatch => "mismatch",
-            Self::BadPartial => "bad_partial",
-            Self::TooMany => "too_many",
-            Self::VerifyFailed => "verify_failed",
-            Self::UnknownMember => "unknown_member",
-            Self::UnknownTransaction => "unknown_transaction",
-            Self::NothingToSign => "nothing_to_sign",
-            Self::Stopped => "stopped",
-            Self::TooLarge => "too_large",
-            Self::NothingToClear => "nothing_to_clear",
-            Self::NothingToDraw => "nothing_to_draw",
-            Self::NotFollowed => "not_followed",
-            Self::NotAsked => "not_asked",
-            Self::NothingLost => "nothing_lost",
-            Self::MissingTooShort => "missing_too_short",
-            Self::MaybePaid => "maybe_paid",
-            Self::NotInDoubt => "not_in_doubt",
-            Self::AwaitsHistory => "awaits_history",
-            Self::OtherSuccessor => "other_successor",
-            Self::OtherHalt => "other_halt",
-            Self::AskedTooMuch => "asked_too_much",
-        }
+        if let Self::Unopened(error) = self { error.as_str() } else { self.into() }
     }
 }

@@ -1,9 +1,6 @@
 //! Tests of accepted events that leave memory: they are known at every door, and come back whole.
 
-#[path = "../../../../fuzz/src/bounds.rs"]
-#[allow(dead_code, reason = "only the memory is measured here")]
-mod bounds;
-
+use igra_test_kit::memory::{Counting, peak_of};
 use igra_tx::{Coin, TransactionId};
 
 use super::*;
@@ -11,6 +8,9 @@ use crate::{
     AcceptedBlock, AcceptedTransaction, BlockId, OpenState, SessionView, Step,
     messages::{Announce, Body},
 };
+
+#[global_allocator]
+static ALLOCATOR: Counting = Counting;
 
 /// A signer whose payment was accepted and is only on disk.
 fn unloaded() -> (Signer, VerifiedEvent, Proposal) {
@@ -308,7 +308,7 @@ fn taken(signer: &Signer) -> usize {
         let signing = (core.proposals.clone(), core.promises.clone(), core.outbox.clone());
         (events, signing, core.chain.clone(), core.policy.volumes.clone())
     };
-    bounds::peak_of(copy).1
+    peak_of(copy).1
 }
 
 #[test]

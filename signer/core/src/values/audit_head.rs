@@ -13,9 +13,8 @@ digest_type!(
 );
 
 /// The newest entry of an audit log. An empty log has number 0.
-#[derive(
-    Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema,
-)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 pub struct AuditHead {
     /// Entries are counted from 1.
     pub number: u64,

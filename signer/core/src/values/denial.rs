@@ -3,6 +3,7 @@
 use borsh::{BorshDeserialize, BorshSerialize};
 use schemars::JsonSchema;
 use serde::Serialize;
+use strum::{IntoStaticStr, VariantArray};
 
 use super::time::UnixSeconds;
 
@@ -40,20 +41,11 @@ pub struct Denial {
 }
 
 /// The stable codes of denials. `docs/reference/api.md` lists them. A new one goes last, because records store its position.
-#[derive(
-    Clone,
-    Copy,
-    Debug,
-    PartialEq,
-    Eq,
-    PartialOrd,
-    Ord,
-    Serialize,
-    BorshSerialize,
-    BorshDeserialize,
-    JsonSchema,
-)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Serialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
+#[derive(IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case")]
 pub enum DenialCode {
     /// The policy has no source of that name.
     SourceUnknown,
@@ -107,40 +99,10 @@ impl Denial {
 
 impl DenialCode {
     /// Every code.
-    pub const ALL: [Self; 14] = [
-        Self::SourceUnknown,
-        Self::AmountZero,
-        Self::AmountUnpayable,
-        Self::AmountBelowMin,
-        Self::AmountAboveMax,
-        Self::DestinationNotAllowed,
-        Self::VolumeExceeded,
-        Self::DeadlinePassed,
-        Self::Cancelled,
-        Self::Unproven,
-        Self::Disputed,
-        Self::DestinationDenied,
-        Self::HistoryMissing,
-        Self::IdOfOtherSource,
-    ];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.first_chunk().unwrap();
 
     /// The stable name in answers, metrics and the reference.
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::SourceUnknown => "source_unknown",
-            Self::AmountZero => "amount_zero",
-            Self::AmountUnpayable => "amount_unpayable",
-            Self::AmountBelowMin => "amount_below_min",
-            Self::AmountAboveMax => "amount_above_max",
-            Self::DestinationNotAllowed => "destination_not_allowed",
-            Self::VolumeExceeded => "volume_exceeded",
-            Self::DeadlinePassed => "deadline_passed",
-            Self::Cancelled => "cancelled",
-            Self::Unproven => "unproven",
-            Self::Disputed => "disputed",
-            Self::DestinationDenied => "destination_denied",
-            Self::HistoryMissing => "history_missing",
-            Self::IdOfOtherSource => "id_of_other_source",
-        }
+        self.into()
     }
 }

@@ -13,9 +13,8 @@ const EVIDENCE_TAG: &str = "igra.dev 2026 evidence v1";
 pub const MAX_EVIDENCE_BYTES: usize = 32 * 1024;
 
 /// The name of an event source as the policy lists it.
-#[derive(
-    Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, BorshSerialize, BorshDeserialize, JsonSchema,
-)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Serialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(transparent)]
 pub struct SourceName(pub String);
 
@@ -85,9 +84,8 @@ pub enum SessionState {
 }
 
 /// The order of an administrator that an event is never paid.
-#[derive(
-    Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema,
-)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 pub struct Cancelled {
     /// The name of the administrator who asked for it.
     pub by: String,
@@ -96,9 +94,8 @@ pub struct Cancelled {
 }
 
 /// An event that was cancelled, or closed before anybody approved it.
-#[derive(
-    Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema,
-)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct ClosedEvent {
     /// The event.

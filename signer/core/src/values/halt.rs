@@ -3,6 +3,7 @@
 use borsh::{BorshDeserialize, BorshSerialize};
 use schemars::JsonSchema;
 use serde::Serialize;
+use strum::{IntoStaticStr, VariantNames};
 
 use super::time::UnixSeconds;
 
@@ -18,20 +19,11 @@ pub struct Halt {
 }
 
 /// The reason why a signer stops: a kind of alarm, or a person.
-#[derive(
-    Clone,
-    Copy,
-    Debug,
-    PartialEq,
-    Eq,
-    PartialOrd,
-    Ord,
-    Serialize,
-    BorshSerialize,
-    BorshDeserialize,
-    JsonSchema,
-)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Serialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
+#[derive(IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case")]
 pub enum HaltCause {
     /// This member's key cannot sign, or its signatures do not verify.
     OwnKey,
@@ -59,19 +51,8 @@ pub struct Intervention {
 }
 
 /// An order that removes a protection. It is recorded, because somebody may ask later who gave it.
-#[derive(
-    Clone,
-    Copy,
-    Debug,
-    PartialEq,
-    Eq,
-    PartialOrd,
-    Ord,
-    Serialize,
-    BorshSerialize,
-    BorshDeserialize,
-    JsonSchema,
-)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Serialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum InterventionKind {
     /// The signer promises again after a halt.
@@ -99,20 +80,11 @@ pub enum InterventionKind {
 }
 
 /// The reason why a signer thinks that its store lost promises.
-#[derive(
-    Clone,
-    Copy,
-    Debug,
-    PartialEq,
-    Eq,
-    PartialOrd,
-    Ord,
-    Serialize,
-    BorshSerialize,
-    BorshDeserialize,
-    JsonSchema,
-)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Serialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
+#[derive(IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case")]
 pub enum QuarantineCause {
     /// A peer showed a promise of this signer that the store lacks, or has with another content.
     PromiseUnknown,
@@ -135,28 +107,13 @@ pub enum QuarantineCause {
 impl HaltCause {
     /// The stable name: a label for metrics.
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::OwnKey => "own_key",
-            Self::SecondCopy => "second_copy",
-            Self::PaidTwice => "paid_twice",
-            Self::Combine => "combine",
-            Self::Administrator => "administrator",
-        }
+        self.into()
     }
 }
 
 impl QuarantineCause {
     /// The stable name: a label for metrics.
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::PromiseUnknown => "promise_unknown",
-            Self::EpochUnknown => "epoch_unknown",
-            Self::StoreEmpty => "store_empty",
-            Self::SignatureUnknown => "signature_unknown",
-            Self::Backup => "backup",
-            Self::OtherVolume => "other_volume",
-            Self::StoreBehind => "store_behind",
-            Self::CoinsUnexplained => "coins_unexplained",
-        }
+        self.into()
     }
 }

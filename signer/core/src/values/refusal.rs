@@ -1,22 +1,14 @@
 //! The reasons why a member does not approve a proposal.
 
 use igra_tx::{EventKey, Outpoint};
+use strum::{IntoStaticStr, VariantNames};
 
 /// Why a proposal was refused. The code is sent to peers, so names and order must not change.
-#[derive(
-    Clone,
-    Copy,
-    Debug,
-    PartialEq,
-    Eq,
-    PartialOrd,
-    Ord,
-    schemars::JsonSchema,
-    serde::Serialize,
-    borsh::BorshSerialize,
-    borsh::BorshDeserialize,
-)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(schemars::JsonSchema, serde::Serialize, borsh::BorshSerialize, borsh::BorshDeserialize)]
 #[serde(rename_all = "snake_case")]
+#[derive(IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case")]
 pub enum RefusalCode {
     /// The event was not proven to this signer, or not yet.
     UnknownEvent,
@@ -72,27 +64,7 @@ pub(crate) struct Refusal {
 impl RefusalCode {
     /// The stable name: a label for metrics.
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::UnknownEvent => "unknown_event",
-            Self::Final => "final",
-            Self::Accepted => "accepted",
-            Self::Expired => "expired",
-            Self::Policy => "policy",
-            Self::Held => "held",
-            Self::Check => "check",
-            Self::Spent => "spent",
-            Self::Anchor => "anchor",
-            Self::SameTransaction => "same_transaction",
-            Self::NodeNotSynced => "node_not_synced",
-            Self::Stopped => "stopped",
-            Self::NoVoidReason => "no_void_reason",
-            Self::Starting => "starting",
-            Self::Quarantined => "quarantined",
-            Self::Tags => "tags",
-            Self::Moved => "moved",
-            Self::Reserved => "reserved",
-            Self::Predecessor => "predecessor",
-        }
+        self.into()
     }
 }
 

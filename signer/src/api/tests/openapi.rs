@@ -105,10 +105,10 @@ fn every_part_that_the_description_refers_to_is_in_it() {
 fn an_answer_that_the_description_does_not_allow_is_noticed() {
     let document = document();
     let schema = json!({ "$ref": "#/components/schemas/Receipt" });
-    let misfits = |answer: Value| schema::misfits(&document, &schema, &answer, "");
+    let fits = |answer: Value| igra_test_kit::schema::misfit(&document, &schema, &answer).is_none();
     let key = "00".repeat(32);
-    assert_eq!(misfits(json!({ "event": key, "state": "paid" })), [""; 0]);
-    assert_eq!(misfits(json!({ "event": key, "state": "rich" })).len(), 1);
-    assert_eq!(misfits(json!({ "state": "paid" })).len(), 1);
-    assert_eq!(misfits(json!({ "event": "00", "state": "paid" })).len(), 1);
+    assert!(fits(json!({ "event": key, "state": "paid" })));
+    assert!(!fits(json!({ "event": key, "state": "rich" })));
+    assert!(!fits(json!({ "state": "paid" })));
+    assert!(!fits(json!({ "event": "00", "state": "paid" })));
 }

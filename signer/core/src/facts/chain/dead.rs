@@ -2,13 +2,7 @@
 //!
 //! A dead proposal stays dead. This is recorded at once, because nodes forget old transactions.
 
-use igra_tx::{Outpoint, Proposal, ProposalId, TransactionId};
-
-use crate::{
-    facts::Facts,
-    parts::promises::parents::Parents,
-    rules::{Rule, Rules},
-};
+use crate::{facts::Facts, parts::promises::parents::Parents, prelude::*};
 
 impl<R: Rules> Facts<'_, R> {
     pub(crate) fn killed_by(

@@ -1,12 +1,8 @@
 //! Finds coins that approvals need and that this member's node does not show.
 
-use std::collections::BTreeSet;
-
-use igra_tx::{EventKey, Outpoint, Proposal, TransactionId};
-
 use crate::{
     facts::{Facts, tracked::Tracked},
-    rules::Rules,
+    prelude::*,
 };
 
 impl<R: Rules> Facts<'_, R> {

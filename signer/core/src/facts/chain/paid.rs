@@ -1,15 +1,10 @@
 //! Says what a transaction paid for an event. That may differ from the request that this signer holds, because a client
 //! can send another amount under the same id to a member that was away.
 
-use igra_group::Sompi;
-use igra_tx::{EventKey, Output, PayloadHash, Payment, Proposal, ProposalId, ProposalKind, TransactionId};
+use igra_tx::{Output, PayloadHash, Payment};
 use serde::Serialize;
 
-use crate::{
-    facts::Facts,
-    records::{Family, OutboxRecord, UNKNOWN_PAYLOAD, VolumeEntry, paid_key, signed_key},
-    rules::Rules,
-};
+use crate::{facts::Facts, prelude::*};
 
 /// The fee of a whole transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

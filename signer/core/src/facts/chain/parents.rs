@@ -1,14 +1,8 @@
 //! Finds the proposals that build on a transaction that is not final.
 
-use std::collections::BTreeSet;
-
-use igra_tx::{Outpoint, ProposalId, TransactionId};
-
 use crate::{
     facts::{Facts, tracked::Tracked},
-    records::ParentRecord,
-    rules::Rules,
-    values::outputs_of,
+    prelude::*,
 };
 
 impl<R: Rules> Facts<'_, R> {

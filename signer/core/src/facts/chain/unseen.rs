@@ -4,14 +4,9 @@
 //! submitted shortly before. It stays as it was until the group's coins show it: a coin that it made exists, or a later
 //! transaction spent one. If it made no coin for the group, an administrator has to look it up.
 
-use igra_tx::{Coin, EventKey, Outpoint, Output, Proposal, ProposalKind, Script, TransactionId, payload};
+use igra_tx::{Coin, Output, Script, payload};
 
-use crate::{
-    facts::Facts,
-    records::{ChainRecord, Family},
-    rules::Rules,
-    values::{BlockId, outputs_of},
-};
+use crate::{facts::Facts, prelude::*};
 
 /// What the group's coins say about a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -6,14 +6,10 @@
 //! needed to judge the event again if its evidence comes again. It is not a tombstone: other members may have approved
 //! the event without this signer's knowledge. Once one of them shows such an approval, the event is opened again.
 
-use igra_tx::EventKey;
-
 use crate::{
     facts::{Facts, tracked::Tracked},
     parts::events::Stage,
-    records::{Closed, LINGER},
-    rules::Rules,
-    values::{Denial, DenialCode, Millis, UnixSeconds, Verdict},
+    prelude::*,
 };
 
 // An event also stays open this long in this process, so that a short jump of the clock closes nothing.

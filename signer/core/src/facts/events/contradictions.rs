@@ -4,17 +4,9 @@
 //! payment can get a quorum, the event cannot be paid any more. Members then void it if an approval of it
 //! holds a coin. `aside.rs` keeps it from holding up other events.
 
-use std::collections::{BTreeMap, BTreeSet};
+use igra_tx::PayloadHash;
 
-use igra_group::MemberIndex;
-use igra_tx::{EventKey, PayloadHash};
-
-use crate::{
-    facts::Facts,
-    parts::events::session::HeldPayment,
-    rules::Rules,
-    values::{Evidence, evidence_hash},
-};
+use crate::{facts::Facts, parts::events::session::HeldPayment, prelude::*};
 
 impl<R: Rules> Facts<'_, R> {
     /// The payload of this evidence, if it was verified here as another payment for a known event.

@@ -1,13 +1,11 @@
 //! Decides whether an event is taken.
 
-use igra_tx::{PayloadHash, Payment, TransactionId};
+use igra_tx::{PayloadHash, Payment};
 
 use crate::{
     facts::{Facts, chain::paid::other_payload},
     parts::events::{Stage, session::Dates},
-    records::{Closed, Objection},
-    rules::Rules,
-    values::{Denial, Now, SessionState, Verdict, VerifiedEvent},
+    prelude::*,
 };
 
 /// How this signer would treat an event that came in now.

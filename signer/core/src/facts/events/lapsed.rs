@@ -4,18 +4,10 @@
 //! end of the old id has to be on the chain. Members tell each other which requests have lapsed at them. They propose a
 //! void only when q of them agree, so a member that is alone with its reason ends no view and binds no coin.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use igra_group::{MemberIndex, Sompi};
-use igra_tx::{EventKey, MAX_PAYMENTS, ProposalKind};
+use igra_tx::MAX_PAYMENTS;
 
 use super::closing::AT_LEAST_OPEN;
-use crate::{
-    facts::Facts,
-    parts::events::session::Session,
-    rules::Rules,
-    values::{Shortage, UnixSeconds},
-};
+use crate::{facts::Facts, parts::events::session::Session, prelude::*};
 
 // How long after its deadline or its cancel a request lapses.
 const LAPSES_AFTER: UnixSeconds = UnixSeconds(60);

@@ -1,12 +1,9 @@
 //! Says how far an event is.
 
-use igra_tx::{EventKey, ProposalKind};
-
 use crate::{
     facts::{Facts, tracked::Tracked},
     parts::promises::own::Progress,
-    rules::Rules,
-    values::{DenialCode, SessionState, Verdict},
+    prelude::*,
 };
 
 impl<R: Rules> Facts<'_, R> {

@@ -1,16 +1,9 @@
 //! Reads accepted events that are only on disk.
 
-use igra_tx::{EventKey, Outpoint, Proposal, TransactionId};
-
 use crate::{
     facts::{Facts, tracked::Tracked},
     parts::events::session::Session,
-    records::{
-        ChainRecord, EventRecord, Family, Objection, OutboxRecord, Unloaded, accepted_key, spends_any,
-        unseen_key,
-    },
-    rules::Rules,
-    values::UnixSeconds,
+    prelude::*,
 };
 
 impl<'a, R: Rules> Facts<'a, R> {

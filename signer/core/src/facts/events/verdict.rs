@@ -4,14 +4,10 @@
 //! under a new id, so a later policy must not make the old id payable again. A bridge's message has no second id, and
 //! follows the present policy.
 
-use igra_tx::{EventKey, Proposal, ProposalKind};
-
 use crate::{
     facts::{Facts, tracked::Tracked},
     parts::events::session::Dates,
-    records::VolumeEntry,
-    rules::Rules,
-    values::{Denial, DenialCode, UnixSeconds, Verdict, VerifiedEvent},
+    prelude::*,
 };
 
 impl<R: Rules> Facts<'_, R> {
@@ -65,7 +61,7 @@ impl<R: Rules> Facts<'_, R> {
         if let Some(denial) = (!approved).then(|| self.repeat_of_other_source(event)).flatten() {
             return Verdict::Deny { denial };
         }
-        let verdict = self.policy.rules.verdict(event, dates.seen, true, &self.policy.volumes, beside, now);
+        let verdict = self.policy.rules.verdict(event, &self.policy.volumes, beside, now);
         let is_denied = matches!(verdict, Verdict::Deny { .. });
         let passed = self.deadline_of(event, dates).filter(|deadline| now > *deadline);
         let doubt = match passed {

@@ -3,13 +3,11 @@
 //! A void is a proposal for the event that pays only the group. Once it is final, the event can never be paid. The
 //! anchor rule holds for a void as for a payment, so at most one of the two is ever in the chain.
 
-use igra_tx::{EventKey, ProposalKind};
 use serde::Serialize;
 
 use crate::{
     facts::{Facts, tracked::Tracked},
-    rules::Rules,
-    values::Verdict,
+    prelude::*,
 };
 
 /// Why a member agrees that an event is never paid.
@@ -60,15 +58,9 @@ impl<R: Rules> Facts<'_, R> {
         if self.is_split(event) {
             return Some(VoidReason::Contradicted);
         }
-        // The deadline was checked above, so it is left out here.
-        let verdict = self.policy.rules.verdict(
-            &session.event,
-            session.seen,
-            true,
-            &self.policy.volumes,
-            &[],
-            self.setup.now.utc,
-        );
+
+        let verdict =
+            self.policy.rules.verdict(&session.event, &self.policy.volumes, &[], self.setup.now.utc);
         matches!(verdict, Verdict::Deny { .. }).then_some(VoidReason::Denied)
     }
 

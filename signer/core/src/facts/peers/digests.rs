@@ -1,9 +1,6 @@
 //! Makes the digests in which this signer lists what it has, and compares those of peers with it.
 
-use std::{cmp::Reverse, collections::BTreeSet, ops::Bound};
-
-use igra_group::MemberIndex;
-use igra_tx::{EventKey, TransactionId};
+use std::{cmp::Reverse, ops::Bound};
 
 use crate::{
     facts::{Facts, tracked::Tracked},
@@ -12,9 +9,7 @@ use crate::{
         peers::catch_up::{MAX_PUSHED, Places},
         proposals::round::INTERNAL,
     },
-    records::events_of,
-    rules::Rules,
-    values::{FIRST_EVENT, LAST_EVENT},
+    prelude::*,
 };
 
 // Maximum number of proposals listed for one event.

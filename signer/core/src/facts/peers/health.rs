@@ -1,8 +1,6 @@
 //! Finds the first reason why this member would not sign now.
 
-use igra_tx::ProposalKind;
-
-use crate::{facts::Facts, messages::Health, parts::peers::health::Report, rules::Rules, values::Trouble};
+use crate::{facts::Facts, messages::Health, parts::peers::health::Report, prelude::*};
 
 impl<R: Rules> Facts<'_, R> {
     pub(crate) fn report(&self) -> Report {

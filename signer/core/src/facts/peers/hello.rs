@@ -3,13 +3,10 @@
 //! After a start a signer needs a hello from q − 1 other members that know of no promise of this signer which it does
 //! not know itself.
 
-use igra_group::MemberIndex;
-
 use crate::{
     facts::Facts,
     messages::{Heard, Hello, Standing},
-    rules::Rules,
-    step::Ignored,
+    prelude::*,
 };
 
 impl<R: Rules> Facts<'_, R> {

@@ -3,15 +3,11 @@
 //! Such an event ends no view, shares no transaction, and reserves no coin. All this is advice for proposers: nothing
 //! here is a reason to approve anything.
 
-use std::collections::BTreeSet;
-
-use igra_group::MemberIndex;
-use igra_tx::{EventKey, PayloadHash, ProposalKind};
+use igra_tx::PayloadHash;
 
 use crate::{
     facts::{Facts, events::void::VoidReason, tracked::Tracked},
-    rules::Rules,
-    values::Verdict,
+    prelude::*,
 };
 
 impl<R: Rules> Facts<'_, R> {

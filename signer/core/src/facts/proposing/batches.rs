@@ -7,12 +7,9 @@
 //! If members refuse an event by name, it is proposed alone for a while, so that it does not hold back others. If live
 //! approvals bind several events to the same coin, one transaction is made for all of them.
 
-use std::collections::BTreeSet;
+use igra_tx::DraftError;
 
-use igra_group::Sompi;
-use igra_tx::{DraftError, EventKey, Outpoint, Proposal, ProposalKind};
-
-use crate::{facts::Facts, parts::turns::UnderWay, records::VolumeEntry, rules::Rules, values::Millis};
+use crate::{facts::Facts, parts::turns::UnderWay, prelude::*};
 
 impl<R: Rules> Facts<'_, R> {
     /// The latest time until which fresh events wait. None if no proposed payment can still be signed.

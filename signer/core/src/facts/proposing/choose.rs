@@ -1,14 +1,13 @@
 //! Chooses the proposal to propose for an event that already has approvals. It prefers one that most members can approve,
 //! so that a split between them ends.
 
-use std::{cmp::Reverse, collections::BTreeSet};
+use std::cmp::Reverse;
 
-use igra_group::MemberIndex;
-use igra_tx::{DraftError, EventKey, Outpoint, Proposal, ProposalKind};
+use igra_tx::DraftError;
 
 use crate::{
     facts::{Facts, tracked::Tracked},
-    rules::Rules,
+    prelude::*,
 };
 
 impl<R: Rules> Facts<'_, R> {

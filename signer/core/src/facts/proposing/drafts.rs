@@ -1,13 +1,8 @@
 //! Drafts payments and voids from the coins that this member's node shows.
 
-use std::collections::BTreeSet;
+use igra_tx::{Draft, DraftError, FeeRate, Payment, Purpose, divide_change, draft, fee_rate, raise_fee};
 
-use igra_tx::{
-    Draft, DraftError, EventKey, FeeRate, Outpoint, Payment, Proposal, Purpose, divide_change, draft,
-    fee_rate, raise_fee,
-};
-
-use crate::{facts::Facts, rules::Rules};
+use crate::{facts::Facts, prelude::*};
 
 // With so many large coins, a group can pay with some of them while it waits for the change of the others.
 const ENOUGH_COINS: usize = 16;

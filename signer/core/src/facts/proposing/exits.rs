@@ -1,13 +1,8 @@
 //! Handles the events that the policy pays by exit transactions (`igra_tx::exit`). They share none with other events.
 
-use std::collections::BTreeSet;
+use igra_tx::exit::{self, IdPrefix};
 
-use igra_tx::{
-    EventKey, Outpoint, Proposal,
-    exit::{self, IdPrefix},
-};
-
-use crate::{facts::Facts, rules::Rules};
+use crate::{facts::Facts, prelude::*};
 
 impl<R: Rules> Facts<'_, R> {
     /// The prefix that the id of the event's transaction needs. None if the event is no exit. Only events with the same

@@ -1,13 +1,8 @@
 //! Finds the coins that a draft should avoid, because other proposals hold them or members refuse them.
 
-use std::collections::BTreeSet;
-
-use igra_tx::{EventKey, Outpoint, Proposal};
-
 use crate::{
     facts::{Facts, tracked::Tracked},
-    rules::Rules,
-    values::{Millis, keys_of_both},
+    prelude::*,
 };
 
 impl<R: Rules> Facts<'_, R> {

@@ -1,12 +1,10 @@
 //! Drafts sweeps, consolidations, and the migration to the successor.
 
-use std::collections::BTreeSet;
-
-use igra_tx::{Draft, DraftError, Outpoint, Proposal, ProposalId, ProposalKind, Purpose, Script, draft};
+use igra_tx::{Draft, DraftError, Purpose, Script, draft};
 
 use crate::{
     facts::{Facts, tracked::Tracked},
-    rules::Rules,
+    prelude::*,
 };
 
 /// The proposal that this signer would propose now.

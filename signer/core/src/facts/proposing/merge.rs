@@ -4,14 +4,14 @@
 //! payment itself, and its fee counts against the limit of internal fees. The group makes one merge after the other,
 //! and stops as soon as its largest coins are enough.
 
-use std::{cmp::Reverse, collections::BTreeSet};
+use std::cmp::Reverse;
 
-use igra_tx::{DraftError, EventKey, MAX_INPUTS, Outpoint, Proposal, ProposalKind};
+use igra_tx::{DraftError, MAX_INPUTS};
 
 use crate::{
     facts::{Facts, tracked::Tracked},
     parts::proposals::round::INTERNAL,
-    rules::Rules,
+    prelude::*,
 };
 
 impl<R: Rules> Facts<'_, R> {

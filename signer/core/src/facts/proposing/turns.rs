@@ -1,14 +1,8 @@
 //! Says whose turn it is, and whether an event still needs a proposal.
 
-use std::collections::BTreeMap;
-
-use igra_group::Sompi;
-use igra_tx::{EventKey, Outpoint, ProposalId};
-
 use crate::{
     facts::{Facts, tracked::Tracked},
-    rules::Rules,
-    values::Millis,
+    prelude::*,
 };
 
 impl<R: Rules> Facts<'_, R> {

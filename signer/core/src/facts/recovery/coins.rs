@@ -4,15 +4,9 @@
 //! differ, and no known transaction is the reason, the group may have paid in the gap. Usually the other members did
 //! that while this one was away, and they tell it. If they cannot, this signer enters quarantine.
 
-use std::collections::BTreeSet;
+use igra_tx::Script;
 
-use igra_tx::{Outpoint, Script, TransactionId};
-
-use crate::{
-    facts::Facts,
-    records::{Comparison, Gap},
-    rules::Rules,
-};
+use crate::{facts::Facts, prelude::*};
 
 impl<R: Rules> Facts<'_, R> {
     pub(crate) fn is_wallet_explained(&self, gap: Gap) -> bool {

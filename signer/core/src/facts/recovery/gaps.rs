@@ -1,15 +1,6 @@
 //! Says which parts of the group's history this signer lacks.
 
-use std::collections::BTreeSet;
-
-use igra_group::MemberIndex;
-
-use crate::{
-    facts::Facts,
-    messages::AskHistory,
-    records::{Gap, Known},
-    rules::Rules,
-};
+use crate::{facts::Facts, messages::AskHistory, prelude::*};
 
 impl<R: Rules> Facts<'_, R> {
     /// The DAA score up to which this signer has followed the chain at final depth, and knows everything that ended.

@@ -3,19 +3,12 @@
 //! Sweeps move the group's coins under the tags of members in quarantine. A member leaves quarantine once no
 //! transaction that was signed before its tag was drawn can spend a coin any more.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use igra_group::Sompi;
-use igra_tx::{EventKey, Outpoint, Tag};
+use igra_tx::Tag;
 use schemars::JsonSchema;
 use serde::{Serialize, Serializer};
 
 use super::sweep_rule::{FinalCoin, Move, Moves, Scan, Stays, may_leave, unswept};
-use crate::{
-    facts::Facts,
-    records::{ChainRecord, events_of, tags_of},
-    rules::{Rule, Rules},
-};
+use crate::{facts::Facts, prelude::*};
 
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct UnsweptFields {

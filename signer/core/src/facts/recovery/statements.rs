@@ -1,12 +1,9 @@
 //! Finds the statement about an event that enough members make.
 
-use igra_group::MemberIndex;
-use igra_tx::{EventKey, ProposalKind, TransactionId};
-
 use crate::{
     facts::Facts,
     messages::{Ended, FinalClaim},
-    rules::Rules,
+    prelude::*,
 };
 
 impl<R: Rules> Facts<'_, R> {

@@ -4,10 +4,7 @@
 //! whose creator carries a tag that was drawn after the loss. No older transaction can spend such a coin, because
 //! inputs name the creator by its hash. All functions here are pure, and use the chain data of this member's node.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use igra_group::Sompi;
-use igra_tx::{EventKey, Outpoint, TransactionId};
+use crate::prelude::*;
 
 /// An accepted transaction that spent a coin of the group, with the facts that matter for a recovery sweep.
 #[derive(Clone, Copy, Debug)]

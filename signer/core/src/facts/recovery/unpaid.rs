@@ -3,12 +3,7 @@
 //! Nothing in a request shows its age: a list that runs again signs its old ids anew. So only a person can tell which
 //! ids are new. Such an event is not voided and does not expire either, because both invite a request under a new id.
 
-use crate::{
-    facts::Facts,
-    records::{ANY, Known, LostHistory},
-    rules::{Rule, Rules},
-    values::{Denial, DenialCode, SourceName, VerifiedEvent},
-};
+use crate::{facts::Facts, prelude::*};
 
 impl<R: Rules> Facts<'_, R> {
     /// The reason to hold an event that may have been paid in a gap.

@@ -1,18 +1,10 @@
 //! Ends events with a final transaction, and forgets the proposals that are dead or done.
 
-use std::collections::BTreeMap;
-
-use igra_group::Sompi;
-use igra_tx::{EventKey, Outpoint, ProposalId, ProposalKind, TransactionId};
-
 use crate::{
     coordinator::Coordinator,
     facts::tracked::Tracked,
     parts::{events::session::Session, promises::Cost, proposals::round::INTERNAL},
-    records::{ChainRecord, Objection, Row, Tombstone, events_of},
-    rules::Rules,
-    step::{Alarm, Note},
-    values::VerifiedEvent,
+    prelude::*,
 };
 
 // Fees are remembered at least this long, in seconds, because the policy's window may become longer.

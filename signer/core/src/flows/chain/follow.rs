@@ -1,16 +1,9 @@
 //! Follows the group's transactions on the chain of this member's node: accepted, settled, final, and back after a
 //! reorganisation. Messages of peers play no part here.
 
-use igra_group::Sompi;
-use igra_tx::{EventKey, Output, ProposalKind, TransactionId, payload};
+use igra_tx::{Output, payload};
 
-use crate::{
-    coordinator::Coordinator,
-    records::{ChainRecord, Family, FirstStart, Row, accepted_key, events_of},
-    rules::Rules,
-    step::Note,
-    values::{AcceptedBlock, ChainUpdate, WalletUpdate},
-};
+use crate::{coordinator::Coordinator, prelude::*};
 
 // How many final depths a transaction stays in memory if it carries a tag or came after one that does. Sweeps look at
 // these, and a member in quarantine is noticed long before this time is over.

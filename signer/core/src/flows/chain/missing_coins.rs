@@ -6,9 +6,7 @@
 //! as dead here. If the coin comes back after that, the event may be paid twice. So the order is refused until the coin
 //! has been missing for the final depth.
 
-use igra_tx::{EventKey, Outpoint, TransactionId};
-
-use crate::{coordinator::Coordinator, rules::Rules, step::Ignored, values::InterventionKind};
+use crate::{coordinator::Coordinator, prelude::*};
 
 /// Stands for the spender of a lost coin, because no transaction spent it.
 const NOBODY: TransactionId = TransactionId::from_bytes([0; 32]);

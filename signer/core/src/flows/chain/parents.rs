@@ -1,16 +1,6 @@
 //! Stores the transactions that approved proposals build on, and submits them again after a reorganisation.
 
-use std::collections::BTreeSet;
-
-use igra_tx::{Proposal, TransactionId};
-
-use crate::{
-    coordinator::Coordinator,
-    parts::promises::parents::creators,
-    records::{ChainRecord, ParentRecord},
-    rules::Rules,
-    step::Effect,
-};
+use crate::{coordinator::Coordinator, parts::promises::parents::creators, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
     /// Keeps a transaction that a reorganisation removed, if a proposal builds on it, so that it can be submitted

@@ -1,9 +1,5 @@
 //! Ends or takes back transactions whose end this member's node did not show.
 
-use std::collections::BTreeSet;
-
-use igra_tx::{EventKey, Outpoint, Proposal, ProposalKind, TransactionId};
-
 use super::follow::MAX_FINAL;
 use crate::{
     coordinator::Coordinator,
@@ -11,10 +7,7 @@ use crate::{
         chain::unseen::{End, MaybePaid},
         tracked::Tracked,
     },
-    records::{ChainRecord, Family, Row, accepted_key, events_of},
-    rules::Rules,
-    step::Ignored,
-    values::InterventionKind,
+    prelude::*,
 };
 
 impl<R: Rules> Coordinator<R> {

@@ -5,15 +5,9 @@
 
 use borsh::BorshSerialize;
 use igra_group::{Digest, tagged_hash};
-use igra_tx::{EventKey, PayloadHash};
+use igra_tx::PayloadHash;
 
-use crate::{
-    coordinator::Coordinator,
-    records::{Closed, Objection, Row, UNKNOWN_PAYLOAD},
-    rules::Rules,
-    step::{Ignored, Note},
-    values::{Cancelled, ClosedEvent, Denial, DenialCode, InterventionKind, UnixSeconds},
-};
+use crate::{coordinator::Coordinator, prelude::*};
 
 const PAGE_TAG: &str = "igra.dev 2026 history page v1";
 

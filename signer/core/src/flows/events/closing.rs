@@ -1,14 +1,6 @@
 //! Replaces the session of an event that came to nothing by a note, and opens it again if a member has approved it.
 
-use igra_group::MemberIndex;
-use igra_tx::EventKey;
-
-use crate::{
-    coordinator::Coordinator,
-    records::{Family, Objection, Row},
-    rules::Rules,
-    step::Note,
-};
+use crate::{coordinator::Coordinator, prelude::*};
 
 // Maximum number of events that were opened again without a valid proof, because a peer showed an approval. Each peer
 // has an equal share.

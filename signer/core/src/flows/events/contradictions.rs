@@ -1,15 +1,8 @@
 //! Exchanges evidence with members that were told another payment for an event.
 
-use igra_group::MemberIndex;
-use igra_tx::{EventKey, PayloadHash};
+use igra_tx::PayloadHash;
 
-use crate::{
-    coordinator::Coordinator,
-    parts::events::session::HeldPayment,
-    rules::Rules,
-    step::To,
-    values::{Evidence, evidence_hash},
-};
+use crate::{coordinator::Coordinator, parts::events::session::HeldPayment, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
     /// Records that a member holds another payment for a known event. Its evidence was verified here.

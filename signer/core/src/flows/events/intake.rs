@@ -1,8 +1,6 @@
 //! Takes in events, from this signer's API or from a peer. The evidence that a peer sends is judged by this signer's
 //! own verifier.
 
-use igra_group::MemberIndex;
-
 use crate::{
     coordinator::Coordinator,
     facts::events::intake::Intake,
@@ -11,10 +9,7 @@ use crate::{
         Stage,
         session::{Dates, Session},
     },
-    records::{Closed, EventRecord, Objection, RefusedEvent, Row},
-    rules::Rules,
-    step::{Ignored, Note, To},
-    values::{Denial, DenialCode, Evidence, EvidenceFault, MAX_EVIDENCE_BYTES, VerifiedEvent},
+    prelude::*,
 };
 
 impl<R: Rules> Coordinator<R> {

@@ -3,16 +3,11 @@
 //! Without a void, nobody could safely pay its invoice under a new id. Only a client opens such a request again. If
 //! each `Lapsed` did, members that close it at different times would open it for each other without end.
 
-use igra_group::MemberIndex;
-
 use crate::{
     coordinator::Coordinator,
     messages::{Announce, Message},
     parts::events::Stage,
-    records::Closed,
-    rules::Rules,
-    step::{Ignored, To},
-    values::{Denial, DenialCode, VerifiedEvent},
+    prelude::*,
 };
 
 impl<R: Rules> Coordinator<R> {

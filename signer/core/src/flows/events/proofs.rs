@@ -4,15 +4,7 @@
 //! This starts with each start of the signer and with each change of the policy, and covers a few events at a time. An
 //! event that was known before is not paid until the verifier has answered for it.
 
-use igra_group::MemberIndex;
-use igra_tx::{EventKey, ProposalId};
-
-use crate::{
-    coordinator::Coordinator,
-    rules::Rules,
-    step::{Ignored, Note, To},
-    values::VerifiedEvent,
-};
+use crate::{coordinator::Coordinator, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
     /// Takes the verifier's good answer about a waiting event. A corrected policy may read another payment from the same

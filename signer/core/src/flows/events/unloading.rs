@@ -5,18 +5,7 @@
 //! read again when the transaction becomes final, when a reorganisation takes it back, or when an administrator cancels
 //! one of the events. This signer then knows the same as after a restart.
 
-use std::collections::BTreeSet;
-
-use igra_tx::{EventKey, ProposalId, TransactionId};
-
-use crate::{
-    coordinator::Coordinator,
-    facts::tracked::Tracked,
-    parts::events::session::Session,
-    records::{ApprovalRecord, CertificateRecord, Family, Unloaded, dead_key, events_of},
-    rules::Rules,
-    values::UnixSeconds,
-};
+use crate::{coordinator::Coordinator, facts::tracked::Tracked, parts::events::session::Session, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
     /// Unloads the events of all transactions that are deep enough. All rows about them must be in the journal.

@@ -5,18 +5,7 @@
 //! that lacks many events gets the next page as soon as it has taken the events of the last one. Final events are not
 //! exchanged, because each member learns of them from its own node.
 
-use std::collections::BTreeSet;
-
-use igra_group::MemberIndex;
-use igra_tx::EventKey;
-
-use crate::{
-    coordinator::Coordinator,
-    messages::Message,
-    rules::Rules,
-    step::To,
-    values::{FIRST_EVENT, QuarantineCause},
-};
+use crate::{coordinator::Coordinator, messages::Message, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
     /// Sends the first page. If more pages follow, it also sends the first waiting events.

@@ -1,13 +1,11 @@
 //! Greets peers, and ends the handshake once enough of them have answered.
 
-use igra_group::MemberIndex;
 use igra_tx::Tag;
 
 use crate::{
     coordinator::Coordinator,
     messages::{Hello, Message},
-    rules::Rules,
-    step::{Ignored, To},
+    prelude::*,
 };
 
 impl<R: Rules> Coordinator<R> {

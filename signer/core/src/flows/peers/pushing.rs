@@ -3,21 +3,14 @@
 //! Everything that is sent proves itself: events by their evidence, bodies by their hash, approvals and partials by
 //! their signatures. So it does not matter which member sends it.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    ops::Bound,
-};
-
-use igra_group::MemberIndex;
-use igra_tx::{EventKey, Proposal, ProposalId};
+use std::ops::Bound;
 
 use crate::{
     coordinator::Coordinator,
     facts::peers::digests::MAX_PROPOSALS,
     messages::{Announce, Body, Digest, Entry, KnownProposal, MAX_DIGEST_ENTRIES, Message, Propose, bit},
     parts::{peers::catch_up::MAX_PUSHED, proposals::round::INTERNAL},
-    rules::Rules,
-    step::{Ignored, To},
+    prelude::*,
 };
 
 impl<R: Rules> Coordinator<R> {

@@ -1,14 +1,10 @@
 //! Handles messages from peers. It opens each message, checks whether it is new, and passes it on by its kind.
 
-use igra_group::MemberIndex;
-
 use crate::{
     coordinator::Coordinator,
     messages::{Heard, Message, MessageKind, Opened, Unread, open},
     parts::peers::duplicates::Seen,
-    records::PeerLog,
-    rules::Rules,
-    step::{Effect, Ignored},
+    prelude::*,
 };
 
 impl<R: Rules> Coordinator<R> {

@@ -2,11 +2,9 @@
 //! no event and pay only the group, or its successor. They are approved, signed and followed like payments, but do not
 //! count as progress of a view.
 
-use std::collections::BTreeSet;
+use igra_tx::{DraftError, Purpose};
 
-use igra_tx::{DraftError, Outpoint, ProposalKind, Purpose};
-
-use crate::{coordinator::Coordinator, facts::proposing::internal::Wanted, rules::Rules, values::Millis};
+use crate::{coordinator::Coordinator, facts::proposing::internal::Wanted, prelude::*};
 
 // A draft looks at every coin, so one that failed is tried again only after this time.
 const DRAFT_AGAIN: Millis = Millis(1_000);

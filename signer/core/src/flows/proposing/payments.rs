@@ -1,15 +1,12 @@
 //! Makes the proposals for waiting events when it is this signer's turn.
 
-use std::collections::BTreeSet;
-
-use igra_tx::{DraftError, EventKey, Proposal, Purpose};
+use igra_tx::{DraftError, Purpose};
 
 use crate::{
     coordinator::Coordinator,
     messages::{Message, Propose},
     parts::turns::recheck::SLICE,
-    rules::Rules,
-    step::{Note, To},
+    prelude::*,
 };
 
 impl<R: Rules> Coordinator<R> {

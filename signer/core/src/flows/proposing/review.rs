@@ -1,15 +1,10 @@
 //! Decides what to do for each waiting event: answer a proposal, propose one, or wait.
 
-use std::{cell::OnceCell, collections::BTreeSet};
+use std::cell::OnceCell;
 
-use igra_group::Sompi;
-use igra_tx::{EventKey, Funds, ProposalKind, Young};
+use igra_tx::{Funds, Young};
 
-use crate::{
-    coordinator::Coordinator,
-    rules::Rules,
-    values::{Shortage, Verdict},
-};
+use crate::{coordinator::Coordinator, prelude::*};
 
 /// Which voids may be proposed now. One review finds that out at most once.
 #[derive(Default)]

@@ -1,13 +1,10 @@
 //! Moves to the next view, after a timeout or when enough members are ahead.
 
-use igra_group::MemberIndex;
-
 use crate::{
     coordinator::Coordinator,
     messages::{Message, Status},
-    rules::Rules,
+    prelude::*,
     setup::Setup,
-    step::{Note, To},
 };
 
 impl<R: Rules> Coordinator<R> {

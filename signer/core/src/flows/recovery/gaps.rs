@@ -1,15 +1,6 @@
 //! Records gaps in the chain, and compares the group's coins after one.
 
-use std::collections::BTreeSet;
-
-use igra_tx::Outpoint;
-
-use crate::{
-    coordinator::Coordinator,
-    records::Comparison,
-    rules::{Rule, Rules},
-    values::ChainUpdate,
-};
+use crate::{coordinator::Coordinator, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
     /// Records a gap if the node's answers do not connect. The part that it showed before counts only up to final

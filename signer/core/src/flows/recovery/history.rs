@@ -11,18 +11,11 @@
 //! Pages are in the order of the event keys. A page is taken as soon as f + 1 members have told that much. So memory
 //! holds only one page of each member, even if the history is long. After a restart, asking begins with the first page.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use igra_group::MemberIndex;
-
 use crate::{
     coordinator::Coordinator,
     messages::{AskHistory, EndedEvent, History, MAX_HISTORY_EVENTS, Message},
     parts::gaps::histories::Reach,
-    records::Gap,
-    rules::Rules,
-    step::{Ignored, Note, To},
-    values::InterventionKind,
+    prelude::*,
 };
 
 // Maximum number of tombstones that one page looks at, and how many of them count as much work as one message.

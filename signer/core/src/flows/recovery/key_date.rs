@@ -3,14 +3,7 @@
 //! A member does not read the chain from before that date, because the group cannot be older than one of its keys. But
 //! if the date is too late, the other members may have paid there. So each member tells when the group first paid.
 
-use igra_group::MemberIndex;
-
-use crate::{
-    coordinator::Coordinator,
-    records::{Family, Tombstone},
-    rules::Rules,
-    step::Alarm,
-};
+use crate::{coordinator::Coordinator, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
     /// Finds the first payment in a store whose release did not record it.

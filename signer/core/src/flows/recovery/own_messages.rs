@@ -4,9 +4,7 @@
 use crate::{
     coordinator::Coordinator,
     messages::{Approve, Header, Message},
-    rules::Rules,
-    step::{Alarm, Ignored},
-    values::QuarantineCause,
+    prelude::*,
 };
 
 impl<R: Rules> Coordinator<R> {

@@ -1,12 +1,6 @@
 //! Enters and leaves quarantine.
 
-use crate::{
-    coordinator::Coordinator,
-    records::{ChainRecord, FirstStart, GapList},
-    rules::{Rule, Rules},
-    step::{Ignored, Note, StoreWarnings},
-    values::{AcceptedTransaction, InterventionKind, QuarantineCause},
-};
+use crate::{coordinator::Coordinator, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
     /// Enters quarantine, or starts it again with another tag.

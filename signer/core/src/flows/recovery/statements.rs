@@ -4,15 +4,10 @@
 //! it believes f + 1 members that say the same and are not quarantined themselves. At least one of them is honest.
 //! Outside of a gap only its own node decides. Statements of fewer members are no more than a hint.
 
-use igra_group::MemberIndex;
-use igra_tx::{EventKey, ProposalId};
-
 use crate::{
     coordinator::Coordinator,
     messages::{FinalClaim, Message},
-    records::Statement,
-    rules::Rules,
-    step::{Ignored, Note, To},
+    prelude::*,
 };
 
 // No transaction of the group spends this many coins.

@@ -1,12 +1,6 @@
 //! Takes an administrator's word that ids were not paid in the history that this signer lacks.
 
-use crate::{
-    coordinator::Coordinator,
-    records::Known,
-    rules::Rules,
-    step::Ignored,
-    values::{InterventionKind, SourceName},
-};
+use crate::{coordinator::Coordinator, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
     /// Up to version 9 of the records, a release held nothing and left only its intervention.

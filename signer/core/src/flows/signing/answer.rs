@@ -1,15 +1,10 @@
 //! Approves or refuses a proposal, and remembers the refusals of all members.
 
-use igra_group::MemberIndex;
-use igra_tx::{EventKey, ProposalId};
-
 use crate::{
     coordinator::Coordinator,
     gate::permit::Moment,
     messages::{Message, Refuse},
-    rules::Rules,
-    step::{Ignored, Note, To},
-    values::{Refusal, RefusalCode},
+    prelude::*,
 };
 
 impl<R: Rules> Coordinator<R> {

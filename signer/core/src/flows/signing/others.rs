@@ -1,16 +1,14 @@
 //! Handles the promises of other members: approvals, certificates and partials. Each one is checked by itself, so any
 //! member may relay it.
 
-use igra_group::MemberIndex;
-use igra_tx::{EventKey, MAX_INPUTS, Partial, ProposalId};
+use igra_tx::{MAX_INPUTS, Partial};
 
 use crate::{
     coordinator::Coordinator,
     facts::tracked::Tracked,
     messages::{Approve, Certificate, Message, MessageKind, Opened, PartialMessage, open},
     parts::proposals::round::INTERNAL,
-    rules::Rules,
-    step::{Ignored, Note},
+    prelude::*,
 };
 
 // The most proposals of one event that this signer knows only from approvals of one member.

@@ -1,18 +1,11 @@
 //! Takes the proposals of other members.
 
-use std::collections::BTreeSet;
-
-use igra_group::MemberIndex;
-use igra_tx::{EventKey, Proposal, ProposalId};
-
 use crate::{
     coordinator::Coordinator,
     facts::tracked::Tracked,
     messages::{Body, Message, MessageKind, Propose, Refuse, Status},
     parts::{proposals::round::INTERNAL, turns::views::proposer},
-    rules::Rules,
-    step::{Ignored, To},
-    values::RefusalCode,
+    prelude::*,
 };
 
 // Proposals kept for one event.

@@ -1,13 +1,10 @@
 //! Sends the promises that this signer has recorded.
 
-use igra_tx::{ProposalId, ProposalKind};
-
 use crate::{
     coordinator::Coordinator,
     facts::tracked::Tracked,
     messages::{Approve, Message, PartialMessage},
-    rules::{Rule, Rules},
-    step::To,
+    prelude::*,
 };
 
 impl<R: Rules> Coordinator<R> {

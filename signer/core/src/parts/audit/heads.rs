@@ -1,16 +1,7 @@
 //! Exchanges the ends of the members' audit logs. Each member keeps the newest signed report of every other member.
 
-use igra_group::MemberIndex;
-
 use super::Audit;
-use crate::{
-    messages::Message,
-    records::{Archive, AuditEntry, Family, PeerLog, Row},
-    rules::Rules,
-    setup::Setup,
-    step::{Alarm, Ignored, Out, To},
-    values::{AuditHash, AuditHead, Millis},
-};
+use crate::{messages::Message, prelude::*, setup::Setup};
 
 // The shortest time between two alarms about one member's log. Otherwise a dishonest member could raise them without
 // end.

@@ -3,16 +3,9 @@
 pub(crate) mod heads;
 pub(crate) mod refusals;
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
-use igra_group::MemberIndex;
-use igra_tx::EventKey;
-
-use crate::{
-    records::{AuditEntry, AuditFact, AuditLog, PeerLog, Refusals, Row},
-    step::Out,
-    values::{AuditHash, AuditHead, DenialCode, Millis, PolicyDigest, UnixSeconds},
-};
+use crate::prelude::*;
 
 // Number of refused events that are remembered. So a client that repeats a refused request makes only one entry.
 const REFUSED_KEPT: usize = 1_000;

@@ -1,11 +1,6 @@
 //! Limits how much the audit log keeps of refused events. Otherwise a client could fill the disk with them.
 
-use std::collections::BTreeMap;
-
-use crate::{
-    records::{AuditFact, Refusals},
-    values::{SourceName, UnixSeconds},
-};
+use crate::prelude::*;
 
 /// How many refused events of each source the log keeps whole on one day, in UTC.
 const MAX_WHOLE: u64 = 100;

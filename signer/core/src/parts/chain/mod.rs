@@ -3,16 +3,9 @@
 pub(crate) mod reread;
 pub(crate) mod wallet;
 
-use std::collections::{BTreeMap, BTreeSet};
+use igra_tx::{ChainView, Coin, Funds};
 
-use igra_group::Sompi;
-use igra_tx::{ChainView, Coin, EventKey, Funds, Outpoint, TransactionId};
-
-use crate::{
-    records::{ChainRecord, Cursor, Row, events_of, tags_of},
-    step::Out,
-    values::{BlockId, ChainUpdate, FIRST_TRANSACTION, LAST_TRANSACTION},
-};
+use crate::prelude::*;
 
 // The last final transactions stay in memory, so that people see them after a restart too.
 const LATEST: usize = 16;

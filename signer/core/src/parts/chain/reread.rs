@@ -4,12 +4,8 @@
 //! the chain up to its block, and only a transaction that is not there is taken back. Otherwise everything that was
 //! accepted within the last hour would be in memory at once.
 
-use std::collections::BTreeMap;
-
-use igra_tx::TransactionId;
-
 use super::Chain;
-use crate::values::{BlockId, ChainUpdate, FIRST_TRANSACTION};
+use crate::prelude::*;
 
 impl Chain {
     /// The transactions that an update takes back, and those whose end the node does not show any more. In both lists

@@ -1,10 +1,9 @@
 //! Keeps the coins that the node shows, and their sums.
 
-use igra_group::{Group, Sompi};
-use igra_tx::{Coin, Funds, Outpoint};
+use igra_tx::{Coin, Funds};
 
 use super::Chain;
-use crate::values::{WalletUpdate, keys_of_both};
+use crate::prelude::*;
 
 impl Chain {
     pub(crate) fn take_wallet(&mut self, update: WalletUpdate) {

@@ -1,17 +1,10 @@
 //! The changes that a session goes through while its event is open.
 
-use igra_group::MemberIndex;
-use igra_tx::EventKey;
-
 use super::{
     Events,
     session::{HeldPayment, Session},
 };
-use crate::{
-    records::{Objection, Row},
-    step::{Note, Out},
-    values::{DenialCode, Shortage, UnixSeconds, Verdict, VerifiedEvent},
-};
+use crate::prelude::*;
 
 impl Events {
     /// Takes the policy's new verdict, and reports it if it differs from the last one.

@@ -9,26 +9,13 @@ pub(crate) mod unloaded;
 pub(crate) mod verifying;
 pub(crate) mod waiting;
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    mem::take,
-    ops::Bound,
-};
-
-use igra_group::Sompi;
-use igra_tx::{EventKey, TransactionId};
+use std::{mem::take, ops::Bound};
 
 use self::{
     proofs::Proofs, recent::Recent, reopened::Reopened, session::Session, unloaded::UnloadedEvents,
     verifying::Verifying, waiting::Waiting,
 };
-use crate::{
-    records::{Archive, Closed, Records, Row, Tombstone},
-    rules::Rules,
-    setup::Setup,
-    step::Out,
-    values::{Denial, DenialCode, Millis},
-};
+use crate::{prelude::*, setup::Setup};
 
 /// All events that have not ended and are not closed.
 #[readonly::make]

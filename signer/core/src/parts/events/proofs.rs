@@ -1,15 +1,6 @@
 //! Keeps track of asking the verifier again about waiting events.
 
-use std::collections::BTreeMap;
-
-use igra_tx::EventKey;
-
-use crate::{
-    rules::Rules,
-    setup::Setup,
-    step::{Effect, Out},
-    values::{FIRST_EVENT, Millis, VerifiedEvent, evidence_hash},
-};
+use crate::{prelude::*, setup::Setup};
 
 // Events that the verifier is asked about at one time.
 pub(crate) const MAX_ASKED: usize = 32;

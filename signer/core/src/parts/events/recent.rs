@@ -2,13 +2,7 @@
 
 use std::collections::VecDeque;
 
-use igra_tx::EventKey;
-
-use crate::{
-    records::{Archive, MAX_REFUSED, RefusedEvent, Row},
-    step::Out,
-    values::UnixSeconds,
-};
+use crate::prelude::*;
 
 const MAX_SHOWN: usize = 10;
 

@@ -1,9 +1,8 @@
 //! Keeps the closed events that peers may open again, within a limit for each peer.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
-use igra_group::MemberIndex;
-use igra_tx::EventKey;
+use crate::prelude::*;
 
 // Maximum number of closed events for each peer whose evidence may come again, because the peer showed an approval.
 const MAX_AWAITED: usize = 1_000;

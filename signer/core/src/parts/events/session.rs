@@ -1,14 +1,8 @@
 //! The state of one event inside this signer.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use igra_group::MemberIndex;
 use igra_tx::PayloadHash;
 
-use crate::{
-    records::{Closed, EventRecord, Objection},
-    values::{Millis, Shortage, UnixSeconds, Verdict, VerifiedEvent},
-};
+use crate::prelude::*;
 
 /// An event that was verified here and that no final transaction names yet.
 #[derive(Clone, Debug)]

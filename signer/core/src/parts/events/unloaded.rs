@@ -1,15 +1,7 @@
 //! Keeps the keys of accepted events that are only on disk.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use igra_group::MemberIndex;
-use igra_tx::{EventKey, TransactionId};
-
 use super::session::Session;
-use crate::{
-    messages::bit,
-    records::{AcceptedEvents, Unloaded},
-};
+use crate::{messages::bit, prelude::*};
 
 /// Accepted events that are only on disk.
 #[readonly::make]

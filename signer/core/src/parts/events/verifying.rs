@@ -1,13 +1,8 @@
 //! Remembers the evidence from peers that the verifier is judging, or has found useless.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
-use igra_group::MemberIndex;
-
-use crate::{
-    step::{Effect, Ignored, Out},
-    values::{Evidence, MAX_EVIDENCE_BYTES, Millis, evidence_hash},
-};
+use crate::prelude::*;
 
 // Maximum number of events whose evidence is with the verifier at one time.
 pub(crate) const MAX_VERIFYING: usize = 1_000;

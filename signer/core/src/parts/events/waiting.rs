@@ -1,14 +1,9 @@
 //! Keeps the events that have no accepted transaction, and counts them by source.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    ops::Deref,
-};
-
-use igra_tx::EventKey;
+use std::ops::Deref;
 
 use super::session::Session;
-use crate::values::SourceName;
+use crate::prelude::*;
 
 /// The waiting events. It can be read as a set.
 #[derive(Clone, Debug, Default)]

@@ -1,13 +1,6 @@
 //! Keeps the coins that the store knows, to compare them with the wallet after a gap.
 
-use std::collections::BTreeSet;
-
-use igra_tx::{Outpoint, TransactionId};
-
-use crate::{
-    records::{ChainRecord, Comparison, Row},
-    step::Out,
-};
+use crate::prelude::*;
 
 // Number of rounds without an answer about the gap, after which this signer enters quarantine.
 const UNEXPLAINED_ROUNDS: u32 = 5;

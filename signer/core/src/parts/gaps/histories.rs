@@ -1,14 +1,8 @@
 //! Collects the pages in which other members tell what ended in a gap.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use igra_group::MemberIndex;
-use igra_tx::EventKey;
-
 use crate::{
     messages::{EndedEvent, History},
-    records::Gap,
-    values::Millis,
+    prelude::*,
 };
 
 // Maximum number of events that one member may name without enough others. A member that names more is ignored.

@@ -3,18 +3,10 @@
 pub(crate) mod coins;
 pub(crate) mod histories;
 
-use std::{collections::BTreeSet, mem::take};
-
-use igra_group::MemberIndex;
-use igra_tx::EventKey;
+use std::mem::take;
 
 use self::{coins::KnownCoins, histories::Histories};
-use crate::{
-    messages::Message,
-    records::{Comparison, Gap, GapList, KeyDate, Known, LostHistory, Records, Row, Statement, Statements},
-    step::{Ignored, Out, To},
-    values::SourceName,
-};
+use crate::{messages::Message, prelude::*};
 
 // Maximum number of ids that administrators may name after one release.
 const MAX_IDS: usize = 10_000;

@@ -1,17 +1,11 @@
 //! The signed transactions that this member's node must still take.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use igra_group::Group;
-use igra_tx::{FeeRate, TransactionId, fee_rate};
+use igra_tx::{FeeRate, fee_rate};
 
 use crate::{
     messages::{Hint, Message},
-    records::{OutboxRecord, Row},
-    rules::Rules,
+    prelude::*,
     setup::Setup,
-    step::{Effect, Ignored, Note, Out, To},
-    values::{Millis, SubmitOutcome},
 };
 
 /// A signed transaction in the outbox.

@@ -1,15 +1,8 @@
 //! Keeps the progress of the regular exchange, in which members tell each other what they have.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    mem::take,
-    ops::Bound,
-};
+use std::{mem::take, ops::Bound};
 
-use igra_group::MemberIndex;
-use igra_tx::{EventKey, TransactionId};
-
-use crate::{rules::Rules, setup::Setup, values::Millis};
+use crate::{prelude::*, setup::Setup};
 
 // Maximum number of events about which one regular exchange asks.
 const MAX_CONTRADICTIONS_ASKED: usize = 32;

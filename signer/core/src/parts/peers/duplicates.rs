@@ -1,11 +1,7 @@
 //! Recognises messages that came before. It keeps the highest epoch of each member, and a window of the sequences in
 //! it.
 
-use std::collections::BTreeMap;
-
-use igra_group::MemberIndex;
-
-use crate::messages::Heard;
+use crate::{messages::Heard, prelude::*};
 
 // Sequences this far behind the highest are taken as seen.
 const WIDTH: u64 = 1024;

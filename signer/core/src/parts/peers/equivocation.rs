@@ -1,13 +1,6 @@
 //! Detects members that give two promises the same number, and keeps both signed messages as proof.
 
-use igra_group::MemberIndex;
-use igra_tx::ProposalId;
-
-use crate::{
-    messages::Approve,
-    records::{Equivocation, Row},
-    step::{Alarm, Out},
-};
+use crate::{messages::Approve, prelude::*};
 
 // Number of promises remembered for each member, to notice two with the same number.
 const PROMISES_KEPT: usize = 1_000;

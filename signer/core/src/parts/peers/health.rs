@@ -2,8 +2,7 @@
 
 use crate::{
     messages::{Ability, Health, Heard, Message},
-    step::{Out, To},
-    values::{Trouble, UnixSeconds},
+    prelude::*,
 };
 
 /// The numbers of the reasons in [`Ability`]. They are part of the wire format.

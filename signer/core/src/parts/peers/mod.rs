@@ -6,13 +6,7 @@ pub(crate) mod equivocation;
 pub(crate) mod health;
 pub(crate) mod rate_limit;
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    mem::take,
-};
-
-use igra_group::MemberIndex;
-use igra_tx::{EventKey, ProposalId};
+use std::mem::take;
 
 use self::{
     catch_up::CatchUp,
@@ -23,9 +17,7 @@ use self::{
 };
 use crate::{
     messages::{Ability, Approve, Header, Health, Heard, Hello, MessageKind},
-    records::Equivocation,
-    step::{Ignored, Out},
-    values::{Millis, UnixSeconds},
+    prelude::*,
 };
 
 // The newest message of a member is kept, to be shown to it later, unless it is longer than this.

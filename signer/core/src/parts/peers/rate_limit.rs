@@ -4,7 +4,7 @@
 //! high, this signer does not answer the member's questions. So a member that asks without end delays only itself: the
 //! next regular exchange asks again for what is missing.
 
-use crate::values::Millis;
+use crate::prelude::*;
 
 // Both are twice what the transport accepts from one member, per millisecond and at once. A member that catches up
 // cannot receive more than that, so the limit does not delay it.

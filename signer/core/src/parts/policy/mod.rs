@@ -5,15 +5,8 @@ pub(crate) mod sums;
 pub(crate) mod verdict;
 pub(crate) mod volumes;
 
-use igra_group::MemberIndex;
-
 use self::volumes::Volumes;
-use crate::{
-    messages::Message,
-    records::{Row, SourceNames},
-    step::{Ignored, Out, To},
-    values::{Policy, PolicyDigest, SourceName},
-};
+use crate::{messages::Message, prelude::*};
 
 // Maximum number of names that are kept on the word of one peer, and their greatest length in bytes.
 const MAX_NAMES_TOLD: usize = 64;

@@ -4,16 +4,8 @@
 //! ones only the sums. The store holds more of the spent ones, in the order of the chain, for a policy with a longer
 //! window.
 
-use std::collections::BTreeMap;
-
-use igra_tx::EventKey;
-
 use super::PolicyInForce;
-use crate::{
-    records::{Archive, Family, Row, VolumeEntry, VolumeState, paid_key, paid_place},
-    step::Out,
-    values::{FIRST_EVENT, SourceName, VerifiedEvent, VolumeScope},
-};
+use crate::prelude::*;
 
 /// About how many blocks a Kaspa chain makes in a second; see docs/protocol.md, Parameters.
 pub(crate) const DAA_PER_SECOND: u64 = 10;

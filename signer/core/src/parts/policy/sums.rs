@@ -1,14 +1,10 @@
 //! Adds up payments by second and by quarter of an hour, for the group, for each source and for each destination.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::sync::Arc;
 
-use igra_group::Sompi;
 use igra_tx::Script;
 
-use crate::{
-    records::{UNKNOWN_SOURCE, VolumeEntry, VolumeState},
-    values::{SourceName, VolumeScope},
-};
+use crate::prelude::*;
 
 const QUARTER: u64 = 900;
 

@@ -1,39 +1,27 @@
 //! Applies the rules of the policy to one payment: source, amount, destination, deadline and volumes.
 
-use igra_group::Sompi;
-use igra_tx::{ALL_MONEY, EventKey, SMALLEST_PAYMENT};
+use igra_tx::{ALL_MONEY, SMALLEST_PAYMENT};
 
 use super::volumes::Volumes;
-use crate::{
-    records::VolumeEntry,
-    values::{Denial, DenialCode, Policy, UnixSeconds, Verdict, VerifiedEvent},
-};
+use crate::prelude::*;
 
 impl Policy {
-    /// The verdict on an event that was first seen at `seen`. If any rule denies the payment, the verdict is to deny.
-    /// Otherwise, if any rule holds it, the verdict is to hold.
+    /// The verdict of the rules on an event. If any rule denies the payment, the verdict is to deny. Otherwise, if any
+    /// rule holds it, the verdict is to hold. Its deadline is not looked at here.
     ///
-    /// The deadline only counts until the first approval. The event's own entry in `volumes` does not count against it.
-    /// `beside` are the events that would be paid in the same transaction.
+    /// The event's own entry in `volumes` does not count against it. `beside` are the events that would be paid in the
+    /// same transaction.
     pub(crate) fn verdict(
         &self,
         event: &VerifiedEvent,
-        seen: UnixSeconds,
-        approved: bool,
         volumes: &Volumes,
         beside: &[(EventKey, VolumeEntry)],
         now: UnixSeconds,
     ) -> Verdict {
-        let standing = [
-            self.source(event),
-            self.amount(event),
-            self.destination(event),
-            self.in_time(event, seen, now).filter(|_| !approved),
-        ];
-        if let Some(denial) = standing.into_iter().flatten().next() {
-            return Verdict::Deny { denial };
+        match self.source(event).or_else(|| self.amount(event)).or_else(|| self.destination(event)) {
+            Some(denial) => Verdict::Deny { denial },
+            None => self.volume(event, volumes, beside, now),
         }
-        self.volume(event, volumes, beside, now)
     }
 
     fn source(&self, event: &VerifiedEvent) -> Option<Denial> {
@@ -74,12 +62,6 @@ impl Policy {
         let list = || format!("{} listed", self.allow.len());
         (!allowed)
             .then(|| Denial::new(DenialCode::DestinationNotAllowed, "destinations.allow", shown(), list()))
-    }
-
-    fn in_time(&self, event: &VerifiedEvent, seen: UnixSeconds, now: UnixSeconds) -> Option<Denial> {
-        let deadline = self.deadline(event, seen)?;
-        let passed = now > deadline;
-        passed.then(|| Denial::deadline_passed(now, deadline))
     }
 
     fn volume(

@@ -4,19 +4,12 @@
 //! spent, and counts in the windows that reach back to that moment. It is released when every approval for its event is
 //! dead.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    sync::Arc,
-};
+use std::sync::Arc;
 
-use igra_group::Sompi;
-use igra_tx::{EventKey, Script};
+use igra_tx::Script;
 
 use super::sums::{Sums, Totals, quarter_of};
-use crate::{
-    records::{VolumeEntry, VolumeState},
-    values::{SourceName, UnixSeconds, VerifiedEvent, Volume, VolumeScope, VolumeWindow},
-};
+use crate::prelude::*;
 
 const SECONDS_PER_DAY: u64 = 86_400;
 // The most memory of one payment, and of one destination with its sums, in bytes.

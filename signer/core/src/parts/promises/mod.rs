@@ -3,10 +3,7 @@
 pub(crate) mod own;
 pub(crate) mod parents;
 
-use std::collections::BTreeMap;
-
-use igra_group::Sompi;
-use igra_tx::{Partial, Proposal, ProposalId, TransactionId};
+use igra_tx::Partial;
 
 use self::{
     own::{Own, Progress},
@@ -14,11 +11,8 @@ use self::{
 };
 use crate::{
     gate::permit::{Moment, Permit},
-    records::{ApprovalRecord, Archive, CertificateRecord, Row},
-    rules::Rules,
+    prelude::*,
     setup::Setup,
-    step::{Effect, Ignored, Note, Out},
-    values::UnixSeconds,
 };
 
 /// A fee that this signer agreed to.

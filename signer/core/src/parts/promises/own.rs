@@ -2,7 +2,7 @@
 
 use igra_tx::Partial;
 
-use crate::records::ApprovalRecord;
+use crate::prelude::*;
 
 /// A proposal that this signer approved.
 #[derive(Clone, Debug)]

@@ -5,17 +5,7 @@
 //! good, the proposals are dead. Both cases need the parent after the chain has forgotten it. So it is stored on disk
 //! with the approval, until it is final or no live proposal builds on it.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use igra_tx::{Outpoint, Proposal, TransactionId};
-
-use crate::{
-    records::{Archive, Family, ParentRecord, Row, parent_key},
-    rules::Rules,
-    setup::Setup,
-    step::Out,
-    values::{FIRST_TRANSACTION, LAST_TRANSACTION, Millis, outputs_of},
-};
+use crate::{prelude::*, setup::Setup};
 
 /// A transaction that a known proposal builds on.
 #[derive(Clone, Debug)]

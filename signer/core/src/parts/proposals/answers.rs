@@ -1,17 +1,12 @@
 //! Keeps the answers of members to proposals: approvals, partials and refusals.
 
-use std::collections::BTreeMap;
-
-use igra_group::{Group, MemberIndex};
-use igra_tx::{Coin, EventKey, Outpoint, Partial, ProposalId, verify_partial};
+use igra_tx::{Coin, Partial, verify_partial};
 
 use super::{Promise, Proposals};
 use crate::{
     messages::{Approve, Refuse},
-    rules::Rules,
+    prelude::*,
     setup::Setup,
-    step::Ignored,
-    values::{Millis, RefusalCode},
 };
 
 // So many characters of the cause of a refusal are kept.

@@ -3,16 +3,12 @@
 pub(crate) mod answers;
 pub(crate) mod round;
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    ops::RangeInclusive,
-};
+use std::ops::RangeInclusive;
 
-use igra_group::MemberIndex;
-use igra_tx::{EventKey, Outpoint, Partial, Proposal, ProposalId, Signature, TransactionId};
+use igra_tx::{Partial, Signature};
 
 use self::round::{INTERNAL, Round};
-use crate::{messages::Propose, step::Ignored, values::Millis};
+use crate::{messages::Propose, prelude::*};
 
 // Proposals that are kept until the verifier has answered for their event.
 const MAX_UNVERIFIED: usize = 256;

@@ -1,11 +1,6 @@
 //! A round has the proposals for one event, or those that name no event.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use igra_group::MemberIndex;
-use igra_tx::{EventKey, ProposalId};
-
-use crate::values::RefusalCode;
+use crate::prelude::*;
 
 /// The key that stands for internal proposals in digests.
 pub(crate) const INTERNAL: EventKey = EventKey::from_bytes([0; 32]);

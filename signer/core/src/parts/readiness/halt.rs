@@ -1,14 +1,8 @@
 //! Halts a signer after some alarms or on an administrator's word. A halted signer promises nothing, even after a
 //! restart, until an administrator clears the halt.
 
-use std::collections::BTreeMap;
-
 use super::Readiness;
-use crate::{
-    records::{HaltOrders, Row},
-    step::{Ignored, Note, Out},
-    values::{Halt, HaltCause, UnixSeconds},
-};
+use crate::prelude::*;
 
 /// Maximum size of all orders in a halt's text in bytes. Somebody who may only halt a signer must not be able to fill
 /// its store.

@@ -10,13 +10,7 @@ use std::mem::take;
 use igra_tx::Script;
 
 use self::tags::ActiveTags;
-use crate::{
-    records::{FirstStart, HaltOrders, Past, Quarantine, Records, Row, Succession},
-    rules::{Rule, Rules},
-    setup::Setup,
-    step::{Note, Out},
-    values::{Halt, Intervention, InterventionKind},
-};
+use crate::{prelude::*, setup::Setup};
 
 // A signer whose store lost epochs jumps this far above an epoch that it is shown. That is more than the number of its
 // starts, so it is above every epoch that the store lost.

@@ -4,11 +4,7 @@ use igra_group::GroupId;
 use igra_tx::Script;
 
 use super::Readiness;
-use crate::{
-    records::{Row, Succession, Word},
-    step::{Ignored, Note, Out},
-    values::{InterventionKind, UnixSeconds},
-};
+use crate::prelude::*;
 
 impl Readiness {
     /// The DAA score up to which only an administrator says that the predecessor's history is known or does not matter.

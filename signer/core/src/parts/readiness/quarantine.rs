@@ -4,19 +4,11 @@
 //! In quarantine a signer promises only sweeps. It leaves once every coin that a lost promise could spend has moved
 //! under a tag that was drawn after the loss.
 
-use std::collections::BTreeSet;
-
-use igra_group::{MemberIndex, tagged_hash};
+use igra_group::tagged_hash;
 use igra_tx::Tag;
 
 use super::Readiness;
-use crate::{
-    records::{FirstStart, Quarantine, Row},
-    rules::{Rule, Rules},
-    setup::Setup,
-    step::{Effect, Ignored, Note, Out},
-    values::{BlockId, QuarantineCause},
-};
+use crate::{prelude::*, setup::Setup};
 
 const TAG_TAG: &str = "igra.dev 2026 washing tag v1";
 

@@ -1,9 +1,8 @@
 //! Keeps the tags of members in quarantine. The group's transactions carry those that are served here.
 
-use std::collections::BTreeMap;
-
-use igra_group::MemberIndex;
 use igra_tx::Tag;
+
+use crate::prelude::*;
 
 // After so many final depths without a connection, the tag of a member is not served any more. While one is served, every
 // transaction stays in memory, so a member that never comes back must not keep its tag.

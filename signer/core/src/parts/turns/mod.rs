@@ -3,15 +3,11 @@
 pub(crate) mod recheck;
 pub(crate) mod views;
 
-use std::collections::BTreeSet;
-
-use igra_tx::{EventKey, ProposalId};
-
 use self::{
     recheck::{FEW, Times, ToRecheck},
     views::Views,
 };
-use crate::{rules::Rules, setup::Setup, values::Millis};
+use crate::{prelude::*, setup::Setup};
 
 // If payments under way hold the group's coins, a draft for fresh events fails. It is tried again after this time, and
 // not with each new event.

@@ -4,11 +4,7 @@
 //! coordinator asks for ticks until none is left. If a pass over all events is requested while one is running, another
 //! one follows it. So every event is looked at after the last change that may concern it.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use igra_tx::EventKey;
-
-use crate::values::{FIRST_EVENT, Millis};
+use crate::prelude::*;
 
 /// The most events that one review covers. It is as many as one transaction can pay.
 pub(crate) const SLICE: usize = igra_tx::MAX_PAYMENTS;

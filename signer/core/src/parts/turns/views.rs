@@ -1,10 +1,6 @@
 //! Decides whose turn it is to propose. Views are only there for progress. Safety does not depend on them.
 
-use std::collections::BTreeMap;
-
-use igra_group::{Group, MemberIndex};
-
-use crate::values::{Millis, Timing};
+use crate::prelude::*;
 
 // A report of a view further ahead than this counts as this far ahead, so that no report can use up the numbers.
 const FAR: u64 = 1 << 32;

@@ -6,8 +6,8 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use crate::{
+    prelude::*,
     reports::{group::GroupView, sessions::SessionView},
-    values::UnixSeconds,
 };
 
 /// Why a payment is where it is.

@@ -1,9 +1,7 @@
 //! Explains why the group's coins cannot pay an event now.
 
-use igra_group::Sompi;
-
 use super::case::{Case, Explanation, Reason, duration};
-use crate::{reports::group::GroupView, values::Shortage};
+use crate::{prelude::*, reports::group::GroupView};
 
 const BLOCKS_A_SECOND: u64 = 10;
 

@@ -1,9 +1,7 @@
 //! Finds out which members a payment waits for, and what keeps each of them from approving or signing it.
 
-use igra_tx::ProposalKind;
-
 use super::case::{Case, Explanation, Reason, list};
-use crate::{reports::group::MemberView, values::RefusalCode};
+use crate::{prelude::*, reports::group::MemberView};
 
 /// When a payment has waited for so long, members that have not answered are named even if no reason is known.
 const PATIENCE_SECONDS: u64 = 60;

@@ -7,14 +7,12 @@ pub(crate) mod case;
 pub(crate) mod funds;
 pub(crate) mod members;
 
-use igra_tx::{ProposalKind, TransactionId};
-
 use self::case::{Case, Explanation, Reason, duration, list};
 use super::{
     group::{GroupView, MemberView},
     sessions::SessionView,
 };
-use crate::values::{Denial, DenialCode, SessionState, UnixSeconds};
+use crate::prelude::*;
 
 impl Explanation {
     /// Explains a payment as a running signer sees it.

@@ -19,7 +19,7 @@ fn event(id: u64, amount: u64) -> VerifiedEvent {
 }
 
 fn verdict(policy: &Policy, event: &VerifiedEvent, volumes: &Volumes) -> Verdict {
-    policy.verdict(event, NOW, false, volumes, &[], NOW)
+    policy.verdict(event, volumes, &[], NOW)
 }
 
 fn code(verdict: Verdict) -> Option<DenialCode> {
@@ -96,14 +96,6 @@ fn the_deny_list_beats_the_allow_list_and_anyone() {
 }
 
 #[test]
-fn the_deadline_counts_until_the_first_approval_only() {
-    let late = VerifiedEvent { deadline: Some(UnixSeconds(NOW.0 - 1)), ..event(1, 1_000) };
-    let of = |approved| policy().verdict(&late, NOW, approved, &Volumes::default(), &[], NOW);
-    assert_eq!(code(of(false)), Some(DenialCode::DeadlinePassed));
-    assert_eq!(of(true), Verdict::Allow);
-}
-
-#[test]
 fn a_payment_without_room_in_the_volume_is_held_and_one_above_the_limit_is_denied() {
     let policy = Policy { volumes: vec![daily(1_000)], ..policy() };
     let volumes = paid([(event(1, 600), VolumeState::Reserved)]);
@@ -129,7 +121,7 @@ fn a_spent_payment_leaves_a_rolling_window_and_a_reserved_one_does_not() {
     let policy = Policy { volumes: vec![rule], ..policy() };
     let spent = paid([(event(1, 900), VolumeState::Spent { at: NOW })]);
     let at = |seconds: u64, volumes: &Volumes| {
-        policy.verdict(&event(2, 500), NOW, false, volumes, &[], UnixSeconds(NOW.0 + seconds))
+        policy.verdict(&event(2, 500), volumes, &[], UnixSeconds(NOW.0 + seconds))
     };
     assert!(matches!(at(59, &spent), Verdict::Hold { .. }));
     assert_eq!(at(60, &spent), Verdict::Allow);
@@ -232,7 +224,7 @@ proptest! {
         for (id, (amount, wait, spend)) in amounts.into_iter().enumerate() {
             now.0 += wait;
             let event = event(id as u64, amount);
-            if policy.verdict(&event, now, false, &volumes, &[], now) == Verdict::Allow {
+            if policy.verdict(&event, &volumes, &[], now) == Verdict::Allow {
                 volumes.insert(event.payment.event, VolumeEntry::of(&event, VolumeState::Reserved), 0);
                 reserved.push(event.payment.event);
             }

@@ -1,0 +1,34 @@
+//! The form in which results and errors are printed.
+
+use clap::ValueEnum;
+
+/// The end of an error about a missing right in Kubernetes.
+pub(crate) const RIGHTS: &str = "docs/guides/people.md lists the rights of each role";
+
+/// How results are printed.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
+pub(crate) enum Output {
+    /// For people.
+    #[default]
+    Text,
+    /// For programs.
+    Json,
+}
+
+/// The error and its causes. Only the message is taken from an answer of the API server.
+pub(crate) fn in_words(error: &anyhow::Error) -> String {
+    let mut words = Vec::new();
+    for cause in error.chain() {
+        if let Some(kube::Error::Api(status)) = cause.downcast_ref() {
+            let is_about_rights = status.is_forbidden() && status.message.contains(" cannot ");
+            words.push(if is_about_rights {
+                format!("{} ({RIGHTS})", status.message)
+            } else {
+                status.message.clone()
+            });
+            break;
+        }
+        words.push(cause.to_string());
+    }
+    words.join(": ")
+}

@@ -1,0 +1,76 @@
+//! The kinds of objects that the operator makes.
+
+use k8s_openapi::api::{
+    apps::v1::StatefulSet,
+    core::v1::{ConfigMap, PersistentVolumeClaim, Service, ServiceAccount},
+    networking::v1::NetworkPolicy,
+    policy::v1::PodDisruptionBudget,
+};
+use kube::{Api, Client, api::DynamicObject, core::ApiResource};
+
+/// The kinds of objects that a group consists of, in the order in which they are written. Objects that pods need come
+/// first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Kind {
+    PersistentVolumeClaim,
+    ServiceAccount,
+    ConfigMap,
+    Service,
+    NetworkPolicy,
+    PodDisruptionBudget,
+    StatefulSet,
+}
+
+impl Kind {
+    pub const ALL: [Self; 7] = [
+        Self::PersistentVolumeClaim,
+        Self::ServiceAccount,
+        Self::ConfigMap,
+        Self::Service,
+        Self::NetworkPolicy,
+        Self::PodDisruptionBudget,
+        Self::StatefulSet,
+    ];
+
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::PersistentVolumeClaim => "PersistentVolumeClaim",
+            Self::ServiceAccount => "ServiceAccount",
+            Self::ConfigMap => "ConfigMap",
+            Self::Service => "Service",
+            Self::NetworkPolicy => "NetworkPolicy",
+            Self::PodDisruptionBudget => "PodDisruptionBudget",
+            Self::StatefulSet => "StatefulSet",
+        }
+    }
+
+    pub fn api_resource(self) -> ApiResource {
+        match self {
+            Self::PersistentVolumeClaim => ApiResource::erase::<PersistentVolumeClaim>(&()),
+            Self::ServiceAccount => ApiResource::erase::<ServiceAccount>(&()),
+            Self::ConfigMap => ApiResource::erase::<ConfigMap>(&()),
+            Self::Service => ApiResource::erase::<Service>(&()),
+            Self::NetworkPolicy => ApiResource::erase::<NetworkPolicy>(&()),
+            Self::PodDisruptionBudget => ApiResource::erase::<PodDisruptionBudget>(&()),
+            Self::StatefulSet => ApiResource::erase::<StatefulSet>(&()),
+        }
+    }
+
+    pub fn api(self, client: &Client, namespace: &str) -> Api<DynamicObject> {
+        Api::namespaced_with(client.clone(), namespace, &self.api_resource())
+    }
+
+    /// Whether the group owns objects of this kind, so that they are deleted with it. A claim holds a signer's
+    /// promises, so the operator never deletes one.
+    pub fn is_owned(self) -> bool {
+        match self {
+            Self::PersistentVolumeClaim => false,
+            Self::ServiceAccount
+            | Self::ConfigMap
+            | Self::Service
+            | Self::NetworkPolicy
+            | Self::PodDisruptionBudget
+            | Self::StatefulSet => true,
+        }
+    }
+}

@@ -1,0 +1,19 @@
+//! The things that every step of the pipeline may use.
+
+use std::sync::Arc;
+
+use kube::Client;
+
+use crate::{
+    SignerImages,
+    fetch::{Cache, Scopes},
+    metrics::Metrics,
+};
+
+pub(crate) struct Operator {
+    pub client: Client,
+    pub cache: Arc<Cache>,
+    pub metrics: Arc<Metrics>,
+    pub images: SignerImages,
+    pub watches: Scopes,
+}

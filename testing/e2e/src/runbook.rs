@@ -1,0 +1,155 @@
+//! Runs the commands in `docs/guides/orders.md` and `docs/runbook.md` exactly as they are written there.
+
+use std::{env, ffi::OsString, fs};
+
+use anyhow::{Context, Result, bail, ensure};
+use serde_json::Value;
+use tokio::process::Command;
+
+use crate::{
+    api::{Ask, PAID, submit},
+    fleet::{MEMBERS, condition_of},
+    process,
+    stage::Stage,
+    wait::until,
+};
+
+/// Runs every command of the section "Orders". Each one must work, or say that it has nothing to do.
+pub async fn orders_work(stage: &Stage) -> Result<String> {
+    fs::write(stage.environment.run_dir.join("halt.token"), stage.fleet.halt_token()?)?;
+    let commands = commands(stage)?;
+    let (halt, clear) = (with(&commands, " halt --reason")?, with(&commands, " halt clear")?);
+    // While the other members are halted, the group cannot pay, so the event is still open when it is cancelled.
+    for member in ["beta", "gamma"] {
+        run(stage, &at(halt, member), "").await?;
+    }
+    let ask = Ask { id: "e2e-cancelled", recipient: &stage.recipient, sompi: 1_700_000_000 };
+    let event = submit(&stage.member_api("alpha").await?, &ask).await?;
+    for command in &commands {
+        let done = run(stage, command, &event).await;
+        match done {
+            // A healthy member answers that it has nothing to do. That shows that the order has reached it.
+            Err(error) if is_for_trouble(command) && error.to_string().contains("nothing_to_do") => {}
+            done => drop(done?),
+        }
+        if command.contains("--all") {
+            ensure!(halted(stage, &commands).await? == MEMBERS, "not all members halted");
+        }
+    }
+    ensure!(halted(stage, &commands).await? == ["beta", "gamma"], "alpha did not go on");
+    for member in ["beta", "gamma"] {
+        run(stage, &at(clear, member), "").await?;
+    }
+    stage.fleet.condition("Ready", "True", 60).await?;
+    Ok(format!("{} commands", commands.len()))
+}
+
+/// Deletes a member's volume, and restores it by the section "Restore a member from a backup". Then the member pays.
+pub async fn a_member_is_restored(stage: &Stage) -> Result<String> {
+    place_manifest(stage)?;
+    let section = section(stage, "runbook.md", "## Restore a member from a backup")?;
+    let blocks: Vec<&str> =
+        section.split("```sh\n").skip(1).filter_map(|rest| rest.split("```").next()).collect();
+    ensure!(blocks.len() == 5, "the section has {} blocks of commands", blocks.len());
+    for block in blocks {
+        run(stage, &format!("set -e\n{block}"), "").await?;
+    }
+
+    let status = at(with(&commands(stage)?, " quarantine status")?, "alpha");
+    until("alpha is quarantined", 60, async || {
+        Ok(match run(stage, &status, "").await {
+            Ok(told) if told.contains("backup") => Ok(()),
+            Ok(told) => Err(told),
+            // It may not have started yet.
+            Err(error) => Err(format!("{error:#}")),
+        })
+    })
+    .await?;
+    until("the group has swept its coins", 300, async || {
+        stage.node.mine(20).await?;
+        let status = stage.fleet.status().await?;
+        let ready = condition_of(&status, "Ready");
+        Ok(if ready["status"] == "True" { Ok(()) } else { Err(status["members"].to_string()) })
+    })
+    .await?;
+    let ask = Ask { id: "e2e-restored", recipient: &stage.recipient, sompi: 1_900_000_000 };
+    let alpha = stage.member_api("alpha").await?;
+    alpha.event_in(&submit(&alpha, &ask).await?, &PAID, 120).await?;
+    Ok("quarantined as a backup; the group swept its coins, and it pays again".to_owned())
+}
+
+/// Puts the manifest of the pod that receives the backup where the commands look for it.
+fn place_manifest(stage: &Stage) -> Result<()> {
+    let folder = stage.environment.run_dir.join("manifests");
+    fs::create_dir_all(&folder)?;
+    fs::copy(stage.environment.chart.join("../../manifests/restore.yaml"), folder.join("restore.yaml"))?;
+    Ok(())
+}
+
+/// The command that says why a payment is where it is, as the section "Payments are stuck" has it.
+pub(crate) fn inspection(stage: &Stage) -> Result<String> {
+    let section = section(stage, "runbook.md", "## Payments are stuck")?;
+    let line = section.lines().find(|line| line.contains("inspect-request"));
+    Ok(line.context("the section has no command that inspects a request")?.to_owned())
+}
+
+/// The commands in the section "Orders", for the source that this group has.
+fn commands(stage: &Stage) -> Result<Vec<String>> {
+    let section = section(stage, "guides/orders.md", "## Orders")?;
+    let lines = section.lines().filter(|line| line.starts_with("kubectl exec "));
+    Ok(lines.map(|line| line.replace("--source desk", "--source treasury-api")).collect())
+}
+
+/// The text under a heading.
+pub(crate) fn section(stage: &Stage, page: &str, heading: &str) -> Result<String> {
+    let file = stage.environment.chart.join("../../docs").join(page);
+    let text = fs::read_to_string(&file).with_context(|| format!("could not read {}", file.display()))?;
+    let section = text.split(&format!("\n{heading}\n")).nth(1);
+    let section = section.with_context(|| format!("{page} has no section \"{heading}\""))?;
+    Ok(section.split("\n## ").next().unwrap_or_default().to_owned())
+}
+
+fn with<'a>(commands: &'a [String], part: &str) -> Result<&'a str> {
+    let found = commands.iter().find(|command| command.contains(part));
+    found.map(String::as_str).with_context(|| format!("the runbook has no command with \"{part}\""))
+}
+
+/// The same command for another member.
+fn at(command: &str, member: &str) -> String {
+    command.replace("treasury-alpha-0", &format!("treasury-{member}-0"))
+}
+
+fn is_for_trouble(command: &str) -> bool {
+    [" quarantine release", " predecessor release", " lost ", " paid ", " unpaid "]
+        .iter()
+        .any(|order| command.contains(order))
+}
+
+async fn halted(stage: &Stage, commands: &[String]) -> Result<Vec<&'static str>> {
+    let status = with(commands, " halt status")?;
+    let mut halted = Vec::new();
+    for member in MEMBERS {
+        let told = run(stage, &(at(status, member) + " --output json"), "").await?;
+        let told: Value = serde_json::from_str(&told).with_context(|| format!("{member} said {told}"))?;
+        if told["stopped"] == true {
+            halted.push(member);
+        }
+    }
+    Ok(halted)
+}
+
+/// Runs a line in a shell, with this cluster's kubectl.
+pub(crate) async fn run(stage: &Stage, line: &str, event: &str) -> Result<String> {
+    let environment = &stage.environment;
+    let kubectl = environment.kubectl.parent().context("kubectl is in a folder")?;
+    let others = env::var_os("PATH").unwrap_or_default();
+    let path: OsString = env::join_paths([kubectl.to_owned()].into_iter().chain(env::split_paths(&others)))?;
+    let mut shell = Command::new("sh");
+    shell.args(["-c", line]).current_dir(&environment.run_dir);
+    shell.env("PATH", path).env("KUBECONFIG", &environment.kubeconfig).env("EVENT", event);
+    let done = process::run(&mut shell, None).await?;
+    if !done.status.success() {
+        bail!("{}", process::failure(&shell, &done));
+    }
+    Ok(String::from_utf8(done.stdout)?)
+}

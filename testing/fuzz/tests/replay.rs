@@ -1,0 +1,54 @@
+//! Runs the stored inputs of the fuzz targets in the ordinary tests.
+
+use std::{fs, path::Path};
+
+use igra_core::Family;
+use igra_fuzz::{CORE_TARGETS, bounds::Target, sources, talk, tx};
+
+#[test]
+fn invariant_16_every_input_that_is_kept_for_a_target_of_the_core_passes() {
+    replay_all(&CORE_TARGETS);
+}
+
+#[test]
+fn invariant_16_every_input_that_is_kept_for_a_target_of_transactions_passes() {
+    replay_all(&tx::TARGETS);
+}
+
+#[test]
+fn every_input_that_is_kept_for_a_target_of_sources_passes() {
+    replay_all(&sources::TARGETS);
+}
+
+#[test]
+fn conversations_come_as_far_as_a_certificate_and_a_tombstone() {
+    let families = |input: &[u8]| talk::after(input).expect("it has a first byte").families();
+    let certified = include_bytes!("../corpus/talk/certified");
+    // Four bytes that accept the transaction, three that make it final.
+    let before = families(&certified[..certified.len() - 7]);
+    let paid = [families(certified), families(include_bytes!("../corpus/talk/paid"))];
+    assert!(before.contains(&Family::Certificate) && before.contains(&Family::Partial), "{before:?}");
+    assert!(paid.iter().all(|families| families.contains(&Family::Tombstone)), "{paid:?}");
+}
+
+fn replay_all(targets: &[Target]) {
+    for (target, check) in targets {
+        assert!(replay(target, *check) > 0, "no input is kept for {target}");
+    }
+}
+
+/// Runs a target's function over all its stored inputs. Returns their number.
+fn replay(target: &str, check: fn(&[u8])) -> usize {
+    let fuzz = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let mut inputs = 0;
+    for folder in ["corpus", "regressions"] {
+        for file in fs::read_dir(fuzz.join(folder).join(target)).into_iter().flatten() {
+            let file = file.expect("a folder can be read").path();
+            // The last name that is printed belongs to the input that panics.
+            println!("{}", file.display());
+            check(&fs::read(&file).expect("an input can be read"));
+            inputs += 1;
+        }
+    }
+    inputs
+}

@@ -1,0 +1,5 @@
+//! Code that the tests of several crates share.
+
+pub mod examples;
+pub mod memory;
+pub mod schema;
