@@ -16,7 +16,6 @@ use crate::{
         turns::{Turns, recheck::FEW},
     },
     prelude::*,
-    setup::Setup,
 };
 
 /// The state machine of one signer. Every signer runs a `Coordinator<Strict>`. The simulator can also use other rules.
@@ -135,11 +134,6 @@ impl<R: Rules> Coordinator<R> {
         deadlines.into_iter().flatten().min()
     }
 
-    /// The epoch of this start. It is part of every signed message.
-    pub fn epoch(&self) -> u64 {
-        self.out.epoch
-    }
-
     /// Tells the coordinator that the journal now has all rows of its steps so far. Without this call the rows stay in
     /// memory, and so do the events of accepted transactions.
     pub fn committed(&mut self) {
@@ -147,49 +141,21 @@ impl<R: Rules> Coordinator<R> {
         self.unload_due();
     }
 
-    /// How often [`Coordinator::watched`] has changed since the start.
-    pub fn watched_changes(&self) -> u64 {
-        self.promises.parents.changes
-    }
-
-    /// The inputs of all kept deposits. The edge reports which transaction spends them, although they are not the
-    /// group's coins.
-    pub fn watched(&self) -> impl Iterator<Item = Outpoint> + '_ {
-        let deposits = self.promises.parents.by_id.values().filter(|parent| !parent.by_group);
-        deposits.flat_map(|parent| parent.record.spends.iter().copied())
-    }
-
     pub(crate) fn facts(&self) -> Facts<'_, R> {
-        let Self {
-            setup,
-            out,
-            archive,
-            events,
-            policy,
-            chain,
-            gaps,
-            proposals,
-            promises,
-            outbox,
-            peers,
-            readiness,
-            turns,
-            ..
-        } = self;
         Facts {
-            setup,
-            out,
-            archive,
-            events,
-            policy,
-            chain,
-            gaps,
-            proposals,
-            promises,
-            outbox,
-            peers,
-            readiness,
-            turns,
+            setup: &self.setup,
+            out: &self.out,
+            archive: &self.archive,
+            events: &self.events,
+            policy: &self.policy,
+            chain: &self.chain,
+            gaps: &self.gaps,
+            proposals: &self.proposals,
+            promises: &self.promises,
+            outbox: &self.outbox,
+            peers: &self.peers,
+            readiness: &self.readiness,
+            turns: &self.turns,
         }
     }
 }

@@ -4,6 +4,28 @@
 //! with the rows to write and then the effects to perform. It reads no clock, opens no file, spawns no task and draws
 //! no random numbers, so the simulator runs the same code as the signer.
 //!
+//! # The life of a payment
+//!
+//! A client asks for a payment: an *event*. Of n members, q must approve a transaction for it, and m must sign it.
+//!
+//! | step | what happens | where |
+//! |---|---|---|
+//! | take | A verified event is checked, written to disk and announced. Each member verifies it again. | `flows/events` |
+//! | propose | Members take turns, called *views*. The one whose turn it is drafts a transaction. | `flows/proposing` |
+//! | check | Each member asks its policy, its Kaspa node and its earlier approvals. | `gate` |
+//! | approve | With the gate's permit, it writes an approval and then sends it. If q = m, its signature goes along. | `flows/signing` |
+//! | sign | If q > m, it signs once q approvals are on its disk. The gate is asked again. | `flows/signing` |
+//! | submit | A member with m signatures submits the transaction until it is accepted or *dead*. | `flows/submission.rs` |
+//! | follow | The chain accepts it, and may take it back. Once it is final, the event has ended for ever. | `flows/chain` |
+//!
+//! No event is paid twice, because of the [anchor rule](anchor_rule): a member approves another transaction for an event
+//! only if it shares a coin with each one that the member approved before, or if that one is dead.
+//!
+//! # The folders
+//!
+//! `coordinator.rs` passes each input to a **flow**. Flows act: they ask the **facts** and the **gate**, which only read,
+//! and tell the **parts**, each of which changes only its own state. **Reports** show that state to people. Below them
+//! all is plain data: `step`, `records`, `messages` and `values`.
 //!
 //! # Quick start
 //!

@@ -19,7 +19,6 @@ use crate::{
         turns::Turns,
     },
     prelude::*,
-    setup::Setup,
 };
 
 impl Coordinator {

@@ -2,10 +2,13 @@
 
 use std::marker::PhantomData;
 
-use igra_group::{ConfigDigest, SOMPI_PER_KAS};
+use igra_group::{ConfigDigest, Group, MemberIndex, SOMPI_PER_KAS, Sompi};
 use igra_tx::Script;
 
-use crate::prelude::*;
+use crate::{
+    rules::{Rule, Rules},
+    values::{Millis, Now, Timing},
+};
 
 // Far more than the fee for one input.
 const AMPLE_FEE: Sompi = Sompi(SOMPI_PER_KAS / 10);

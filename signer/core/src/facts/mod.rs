@@ -26,7 +26,6 @@ use crate::{
         turns::Turns,
     },
     prelude::*,
-    setup::Setup,
 };
 
 /// Everything that a coordinator knows, to be read.

@@ -6,7 +6,6 @@
 //! transactions have spent all these coins, each such payment is either final itself, and has its tombstone here, or it
 //! is dead. Later deposits do not count. Otherwise a stranger could make the new group wait.
 
-use igra_tx::Script;
 use schemars::JsonSchema;
 use serde::Serialize;
 use strum::{IntoStaticStr, VariantNames};

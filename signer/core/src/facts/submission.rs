@@ -4,7 +4,7 @@
 //! stay known, because the chain may still accept any of them. If the node has asked for a higher fee for a while, a
 //! new transaction with the same inputs and payments pays more.
 
-use igra_tx::{DraftError, raise_fee};
+use igra_tx::raise_fee;
 
 use super::{Facts, tracked::Tracked};
 use crate::{
@@ -30,6 +30,16 @@ impl<R: Rules> Facts<'_, R> {
         Millis(self.setup.now.monotonic.0.saturating_add(self.setup.timing.rank_delay.0.saturating_mul(rank)))
     }
 
+    /// Whether another transaction that pays more is submitted instead. One that the node refuses does not count.
+    pub(crate) fn is_replaced(&self, id: &TransactionId) -> bool {
+        let Some(own) = self.outbox.get(id) else { return false };
+        let more = |other: &Submission| other.rate > own.rate;
+        let unwanted = |other: &Submission| {
+            matches!(other.answer, Some((Answer::TurnedAway, _) | (Answer::Conflict, true)))
+        };
+        self.rivals_in_outbox(id).any(|other| more(other) && !unwanted(other))
+    }
+
     /// Other signed transactions that share an event and a coin with this one.
     fn rivals_in_outbox(&self, id: &TransactionId) -> impl Iterator<Item = &Submission> {
         let own = self.outbox.get(id).map(|submission| &submission.record.transaction.proposal);
@@ -40,16 +50,6 @@ impl<R: Rules> Facts<'_, R> {
         });
         let others = all_tracked.filter_map(|tracked| tracked.assembled).filter(move |other| other != id);
         others.filter_map(|other| self.outbox.get(&other))
-    }
-
-    /// Whether another transaction that pays more is submitted instead. One that the node refuses does not count.
-    pub(crate) fn is_replaced(&self, id: &TransactionId) -> bool {
-        let Some(own) = self.outbox.get(id) else { return false };
-        let more = |other: &Submission| other.rate > own.rate;
-        let unwanted = |other: &Submission| {
-            matches!(other.answer, Some((Answer::TurnedAway, _) | (Answer::Conflict, true)))
-        };
-        self.rivals_in_outbox(id).any(|other| more(other) && !unwanted(other))
     }
 
     /// Whether the next attempt asks the node to drop a transaction that pays less. The node refuses such a request if

@@ -3,7 +3,6 @@
 use std::ops::{Deref, RangeInclusive};
 
 use igra_group::ConfigDigest;
-use igra_tx::Partial;
 
 use super::Facts;
 use crate::{

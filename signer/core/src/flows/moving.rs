@@ -4,9 +4,7 @@
 //! one edit, so the policy only proposes a successor. A member moves coins only to the address that its own
 //! administrator confirmed.
 
-use igra_tx::Script;
-
-use crate::{coordinator::Coordinator, facts::predecessor::Awaited, messages::EndedEvent, prelude::*};
+use crate::{coordinator::Coordinator, facts::predecessor::Awaited, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
     /// Ends the events that ended in the predecessor. The records come in pages from one of its members. They may also

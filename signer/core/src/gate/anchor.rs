@@ -12,7 +12,7 @@ pub struct Earlier<'a> {
     pub id: ProposalId,
     /// The proposal itself.
     pub proposal: &'a Proposal,
-    /// Its transaction can never become final; see the module `dead`.
+    /// Its transaction can never become final; see `facts/chain/dead.rs`.
     pub dead: bool,
 }
 

@@ -1,7 +1,5 @@
 //! Checks the proposals that name no event: sweeps, consolidations and migrations.
 
-use igra_tx::{Coin, Tag};
-
 use crate::{
     facts::{Facts, recovery::sweep_rule::may_sweep},
     parts::promises::Cost,

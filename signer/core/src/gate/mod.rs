@@ -1,5 +1,12 @@
 //! Decides whether this signer approves or signs a proposal. No signature is asked for or kept without a [`Permit`],
 //! and only this module can make one.
+//!
+//! | the gate asks | first | signed, q = m | around a partial, q > m |
+//! |---|---|---|---|
+//! | may this signer promise at all; no event ended or disputed; a reason for a void | ● | ● | ● |
+//! | form, outputs, fee and mass; the anchor rule | ● | ● | ● |
+//! | the policy's verdict on payments, sweeps and own fees | ● | ● | own objections only |
+//! | node synced; coins there, deep, unspent and not reserved; no second purpose | ● | | |
 
 pub(crate) mod anchor;
 pub(crate) mod internal;
@@ -42,41 +49,30 @@ impl<R: Rules> Facts<'_, R> {
         self.gate(proposal, Moment::First { view: self.turns.views.view }).is_ok()
     }
 
+    /// Whether this signer may approve or sign any proposal of this kind now.
+    pub(crate) fn may_promise(&self, kind: ProposalKind) -> Result<(), Refusal> {
+        let readiness = self.readiness;
+        let (sweeps, migrates) = (kind == ProposalKind::Sweep, kind == ProposalKind::Migrate);
+        let (code, detail) = if readiness.is_halted() {
+            (RefusalCode::Stopped, "this signer is halted")
+        } else if R::holds(Rule::Greeted) && !readiness.handshake_done {
+            (RefusalCode::Starting, "too few others have said hello since the start")
+        } else if readiness.first_start == FirstStart::Undecided {
+            (RefusalCode::Starting, "this member's Kaspa node has not shown the wallet yet")
+        } else if self.awaits_predecessor() {
+            (RefusalCode::Predecessor, "the predecessor's coins have not all moved here")
+        } else if R::holds(Rule::SweepsOnly) && readiness.quarantine.is_some() && !sweeps {
+            (RefusalCode::Quarantined, "this signer is in quarantine")
+        } else if R::holds(Rule::MovedPaysNothing) && readiness.past.moved && !sweeps && !migrates {
+            (RefusalCode::Moved, "the group moves to its successor")
+        } else {
+            return Ok(());
+        };
+        Err(Refusal::new(code, detail))
+    }
+
     fn refuse_without_node(&self) -> Result<(), Refusal> {
         let refusal = || Refusal::new(RefusalCode::NodeNotSynced, "this member's node is not synced");
         self.chain.synced.then_some(()).ok_or_else(refusal)
-    }
-
-    /// Whether this signer may approve or sign a proposal of this kind now. This is checked before every approval and
-    /// every partial.
-    pub(crate) fn may_promise(&self, kind: ProposalKind) -> Result<(), Refusal> {
-        if self.readiness.is_halted() {
-            return Err(Refusal::new(RefusalCode::Stopped, "this signer is halted"));
-        }
-        if R::holds(Rule::Greeted) && !self.readiness.handshake_done {
-            return Err(Refusal::new(
-                RefusalCode::Starting,
-                "too few others have said hello since the start",
-            ));
-        }
-        if self.readiness.first_start == FirstStart::Undecided {
-            return Err(Refusal::new(
-                RefusalCode::Starting,
-                "this member's Kaspa node has not shown the wallet yet",
-            ));
-        }
-        if self.awaits_predecessor() {
-            let detail = "the predecessor's coins have not all moved here";
-            return Err(Refusal::new(RefusalCode::Predecessor, detail));
-        }
-        let sweep = kind == ProposalKind::Sweep;
-        if R::holds(Rule::SweepsOnly) && self.readiness.quarantine.is_some() && !sweep {
-            return Err(Refusal::new(RefusalCode::Quarantined, "this signer is in quarantine"));
-        }
-        let moves = matches!(kind, ProposalKind::Sweep | ProposalKind::Migrate);
-        if R::holds(Rule::MovedPaysNothing) && self.readiness.past.moved && !moves {
-            return Err(Refusal::new(RefusalCode::Moved, "the group moves to its successor"));
-        }
-        Ok(())
     }
 }

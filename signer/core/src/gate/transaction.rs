@@ -1,6 +1,6 @@
 //! Checks the transaction of a proposal: its form, its fee, and its coins.
 
-use igra_tx::{CheckError, Payment, Terms, check, check_again};
+use igra_tx::{CheckError, Terms, check, check_again};
 
 use crate::{
     facts::{Facts, tracked::Tracked},

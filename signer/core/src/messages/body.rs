@@ -330,90 +330,36 @@ impl Message {
     pub fn decode(kind: MessageKind, bytes: &[u8]) -> Option<Self> {
         Self::read(kind, bytes).ok()
     }
+}
 
-    /// The same, with the reason if the body cannot be read.
-    ///
-    /// # Errors
-    /// The body is cut, has an impossible value, or comes from a newer version.
-    pub fn read(kind: MessageKind, bytes: &[u8]) -> Result<Self, Unread> {
-        Ok(match kind {
-            MessageKind::Hello => Self::Hello(read(bytes)?),
-            MessageKind::Status => Self::Status(read(bytes)?),
-            MessageKind::Announce => Self::Announce(read(bytes)?),
-            MessageKind::Propose => Self::Propose(read(bytes)?),
-            MessageKind::Approve => Self::Approve(read(bytes)?),
-            MessageKind::Refuse => Self::Refuse(read(bytes)?),
-            MessageKind::Certificate => Self::Certificate(read(bytes)?),
-            MessageKind::Partial => Self::Partial(read(bytes)?),
-            MessageKind::Final => Self::Final(read(bytes)?),
-            MessageKind::Hint => Self::Hint(read(bytes)?),
-            MessageKind::Digest => Self::Digest(read(bytes)?),
-            MessageKind::Body => Self::Body(read(bytes)?),
-            MessageKind::AskHistory => Self::AskHistory(read(bytes)?),
-            MessageKind::History => Self::History(read(bytes)?),
-            MessageKind::Health => Self::Health(read(bytes)?),
-            MessageKind::Audit => Self::Audit(read(bytes)?),
-            MessageKind::Ability => Self::Ability(read(bytes)?),
-            MessageKind::Lapsed => Self::Lapsed(read(bytes)?),
-            MessageKind::FormerSources => Self::FormerSources(read(bytes)?),
-            MessageKind::Reopen => Self::Reopen(read(bytes)?),
-            MessageKind::FirstPaid => Self::FirstPaid(read(bytes)?),
-        })
-    }
+/// Each kind has the variant of `Message` with the same name.
+macro_rules! bodies {
+    ($($kind:ident),*) => {
+        impl Message {
+            /// The same as [`Message::decode`], with the reason if the body cannot be read.
+            ///
+            /// # Errors
+            /// The body is cut, has an impossible value, or comes from a newer version.
+            pub fn read(kind: MessageKind, bytes: &[u8]) -> Result<Self, Unread> {
+                match kind { $(MessageKind::$kind => read(bytes).map(Self::$kind)),* }
+            }
 
-    /// The body's bytes.
-    pub fn encode(&self) -> Vec<u8> {
-        match self {
-            Self::Hello(body) => write(body),
-            Self::Status(body) => write(body),
-            Self::Announce(body) => write(body),
-            Self::Propose(body) => write(body),
-            Self::Approve(body) => write(body),
-            Self::Refuse(body) => write(body),
-            Self::Certificate(body) => write(body),
-            Self::Partial(body) => write(body),
-            Self::Final(body) => write(body),
-            Self::Hint(body) => write(body),
-            Self::Digest(body) => write(body),
-            Self::Body(body) => write(body),
-            Self::AskHistory(body) => write(body),
-            Self::History(body) => write(body),
-            Self::Health(body) => write(body),
-            Self::Audit(body) => write(body),
-            Self::Ability(body) => write(body),
-            Self::Lapsed(body) => write(body),
-            Self::FormerSources(body) => write(body),
-            Self::Reopen(body) => write(body),
-            Self::FirstPaid(body) => write(body),
+            /// The body's bytes.
+            pub fn encode(&self) -> Vec<u8> {
+                match self { $(Self::$kind(body) => write(body)),* }
+            }
+
+            /// The kind that the header must have.
+            pub fn kind(&self) -> MessageKind {
+                match self { $(Self::$kind(_) => MessageKind::$kind),* }
+            }
         }
-    }
+    };
+}
 
-    /// The kind that the header must have.
-    pub fn kind(&self) -> MessageKind {
-        match self {
-            Self::Hello(_) => MessageKind::Hello,
-            Self::Status(_) => MessageKind::Status,
-            Self::Announce(_) => MessageKind::Announce,
-            Self::Propose(_) => MessageKind::Propose,
-            Self::Approve(_) => MessageKind::Approve,
-            Self::Refuse(_) => MessageKind::Refuse,
-            Self::Certificate(_) => MessageKind::Certificate,
-            Self::Partial(_) => MessageKind::Partial,
-            Self::Final(_) => MessageKind::Final,
-            Self::Hint(_) => MessageKind::Hint,
-            Self::Digest(_) => MessageKind::Digest,
-            Self::Body(_) => MessageKind::Body,
-            Self::AskHistory(_) => MessageKind::AskHistory,
-            Self::History(_) => MessageKind::History,
-            Self::Health(_) => MessageKind::Health,
-            Self::Audit(_) => MessageKind::Audit,
-            Self::Ability(_) => MessageKind::Ability,
-            Self::Lapsed(_) => MessageKind::Lapsed,
-            Self::FormerSources(_) => MessageKind::FormerSources,
-            Self::Reopen(_) => MessageKind::Reopen,
-            Self::FirstPaid(_) => MessageKind::FirstPaid,
-        }
-    }
+bodies! {
+    Hello, Status, Announce, Propose, Approve, Refuse, Certificate, Partial, Final, Hint, Digest, Body,
+    AskHistory, History, Health, Audit, Ability, Lapsed, FormerSources, Reopen, FirstPaid
 }
 
 /// A member's bit in a [`KnownProposal`].

@@ -1,5 +1,5 @@
 //! Leaves the records of accepted events on disk when a signer starts. A group may have more of them than fit into
-//! memory; see `unloaded.rs`.
+//! memory; see `flows/events/unloading.rs`.
 
 use std::collections::BTreeMap;
 

@@ -2,7 +2,7 @@
 //!
 //! An entry is written in the same batch as the promise that it describes. It contains the hash of the previous entry,
 //! so an entry cannot be changed, removed or added without changing all later ones. Members tell each other where their
-//! logs end (`heads.rs`), so a member that cuts its own log short is noticed. Memory holds only the number and the hash
+//! logs end, so a member that cuts its own log short is noticed. Memory holds only the number and the hash
 //! of the newest entry.
 
 use std::{borrow::Cow, collections::BTreeMap};

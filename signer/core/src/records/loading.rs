@@ -11,7 +11,7 @@ use igra_tx::{EventKey, Proposal};
 use super::{
     chain::ChainRecord,
     journal::Journal,
-    keys::{ACCEPTED, COIN, CURSOR, DEAD, DISPUTED, GAP, LIVE, PARENT, STATEMENT, UNSEEN, live_key},
+    keys::*,
     open::Records,
     promise::ApprovalRecord,
     reading::Stored,

@@ -13,11 +13,7 @@ use super::{
     chain::{ChainRecord, ParentRecord},
     gaps::{Gap, Known},
     journal::Journal,
-    keys::{
-        ACCEPTED, AUDIT, BIRTH, COIN, COMPARISON, CURSOR, DEAD, DISPUTED, EPOCH, EQUIVOCATION, GAP, HALT,
-        HALT_ORDERS, INHERITANCE, INTERVENTIONS, KEY_DATE, LOST_HISTORY, PARENT, PAST, PEER_LOG, QUARANTINE,
-        REFUSALS, SOURCE_NAMES, STATEMENT, SUCCESSOR, UNSEEN,
-    },
+    keys::*,
     open::Records,
     row::{Family, RecordError, VERSION},
     versions::{PastRecord, Recorded},

@@ -2,8 +2,6 @@
 
 use std::cmp::Reverse;
 
-use igra_tx::Script;
-
 use crate::{coordinator::Coordinator, parts::policy::sums::Sums, prelude::*};
 
 /// Destinations that are shown for one rule: those that used most of it.

@@ -1,7 +1,5 @@
 //! Predicts what would happen to an event that came in now, without changing anything.
 
-use igra_tx::{DraftError, PayloadHash, Purpose};
-
 use super::budgets::HeldBy;
 use crate::{
     coordinator::Coordinator, facts::events::intake::Intake, parts::events::session::Dates, prelude::*,

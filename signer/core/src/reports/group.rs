@@ -1,7 +1,6 @@
 //! Shows the group and its members, as plain values for the API.
 
 use igra_group::{ConfigDigest, Depths, GroupId};
-use igra_tx::Tag;
 use serde::Serialize;
 
 use super::{
@@ -208,6 +207,23 @@ impl<R: Rules> Coordinator<R> {
     /// The newest entry that a power failure cannot remove, once the last step's writes are durable.
     pub fn audit_on_disk(&self) -> AuditHead {
         self.audit.durable
+    }
+
+    /// How often [`Coordinator::watched`] has changed since the start.
+    pub fn watched_changes(&self) -> u64 {
+        self.promises.parents.changes
+    }
+
+    /// The inputs of all kept deposits. The edge reports which transaction spends them, although they are not the
+    /// group's coins.
+    pub fn watched(&self) -> impl Iterator<Item = Outpoint> + '_ {
+        let deposits = self.promises.parents.by_id.values().filter(|parent| !parent.by_group);
+        deposits.flat_map(|parent| parent.record.spends.iter().copied())
+    }
+
+    /// The epoch of this start. It is part of every signed message.
+    pub fn epoch(&self) -> u64 {
+        self.out.epoch
     }
 }
 

@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use crate::{coordinator::Coordinator, facts::peers::health::first_trouble, messages::Health, prelude::*};
+use crate::{coordinator::Coordinator, facts::peers::health::first_trouble, prelude::*};
 
 /// The health of a member, as it reports it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]

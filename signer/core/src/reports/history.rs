@@ -5,7 +5,7 @@ use std::ops::Bound;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{coordinator::Coordinator, messages::EndedEvent, prelude::*};
+use crate::{coordinator::Coordinator, prelude::*};
 
 /// Why a signer does not know everything that ended in its group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

@@ -1,7 +1,6 @@
 //! Shows a quarantine, and the move between two groups.
 
 use igra_group::GroupId;
-use igra_tx::Tag;
 use schemars::JsonSchema;
 use serde::Serialize;
 

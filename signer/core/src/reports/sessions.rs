@@ -2,13 +2,11 @@
 
 use std::ops::Bound;
 
-use igra_tx::PayloadHash;
 use serde::Serialize;
 
 use crate::{
     coordinator::Coordinator,
     facts::{chain::paid::TransactionFee, tracked::Tracked},
-    messages::bit,
     parts::events::{Stage, session::Session},
     prelude::*,
 };

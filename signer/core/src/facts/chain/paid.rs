@@ -1,7 +1,7 @@
 //! Says what a transaction paid for an event. That may differ from the request that this signer holds, because a client
 //! can send another amount under the same id to a member that was away.
 
-use igra_tx::{Output, PayloadHash, Payment};
+use igra_tx::Output;
 use serde::Serialize;
 
 use crate::{facts::Facts, prelude::*};

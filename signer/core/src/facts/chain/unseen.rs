@@ -4,7 +4,7 @@
 //! submitted shortly before. It stays as it was until the group's coins show it: a coin that it made exists, or a later
 //! transaction spent one. If it made no coin for the group, an administrator has to look it up.
 
-use igra_tx::{Coin, Output, Script, payload};
+use igra_tx::{Output, payload};
 
 use crate::{facts::Facts, prelude::*};
 

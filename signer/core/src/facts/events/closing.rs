@@ -1,6 +1,6 @@
 //! Closes events that expired or were cancelled or denied, if no approval for them can lead to a payment any more.
 //!
-//! A request first waits for its void (`void/lapsed.rs`).
+//! A request first waits for its void (`lapsed.rs`).
 //!
 //! Their sessions would take memory without end, so a short note in the store replaces them. The note has what is
 //! needed to judge the event again if its evidence comes again. It is not a tombstone: other members may have approved

@@ -2,9 +2,7 @@
 //!
 //! Each member keeps the payment that it verified first, and sends its evidence to members that hold another one. If no
 //! payment can get a quorum, the event cannot be paid any more. Members then void it if an approval of it
-//! holds a coin. `aside.rs` keeps it from holding up other events.
-
-use igra_tx::PayloadHash;
+//! holds a coin. `proposing/aside.rs` keeps it from holding up other events.
 
 use crate::{facts::Facts, parts::events::session::HeldPayment, prelude::*};
 

@@ -1,7 +1,5 @@
 //! Decides whether an event is taken.
 
-use igra_tx::{PayloadHash, Payment};
-
 use crate::{
     facts::{Facts, chain::paid::other_payload},
     parts::events::{Stage, session::Dates},

@@ -3,8 +3,6 @@
 //! An event's key is a hash of its source's name and its id, so a renamed source would make every old id payable again. A
 //! member therefore keeps the name of each source that it or a peer ever had, and looks for an id under all of them.
 
-use igra_tx::Payment;
-
 use crate::{facts::Facts, prelude::*};
 
 impl<R: Rules> Facts<'_, R> {

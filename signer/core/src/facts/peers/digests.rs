@@ -4,7 +4,6 @@ use std::{cmp::Reverse, ops::Bound};
 
 use crate::{
     facts::{Facts, tracked::Tracked},
-    messages::{Digest, Entry, KnownProposal, MAX_DIGEST_ENTRIES, bit},
     parts::{
         peers::catch_up::{MAX_PUSHED, Places},
         proposals::round::INTERNAL,
@@ -53,10 +52,6 @@ impl<R: Rules> Facts<'_, R> {
             Digest { view: self.turns.views.view, from, to, entries, answer }
         };
         runs.into_iter().map(digest).collect()
-    }
-
-    fn session_after(&self, event: EventKey) -> Option<EventKey> {
-        self.events.open_keys((after(event), Bound::Unbounded), 1).first().copied()
     }
 
     /// The page that begins at a key. Also returns its last event if more events follow.
@@ -155,6 +150,10 @@ impl<R: Rules> Facts<'_, R> {
             digests.push(digest);
         }
         digests
+    }
+
+    fn session_after(&self, event: EventKey) -> Option<EventKey> {
+        self.events.open_keys((after(event), Bound::Unbounded), 1).first().copied()
     }
 
     /// Events of accepted transactions that are not settled. It continues where the last exchange ended.

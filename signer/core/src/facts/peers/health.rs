@@ -1,6 +1,6 @@
 //! Finds the first reason why this member would not sign now.
 
-use crate::{facts::Facts, messages::Health, parts::peers::health::Report, prelude::*};
+use crate::{facts::Facts, parts::peers::health::Report, prelude::*};
 
 impl<R: Rules> Facts<'_, R> {
     pub(crate) fn report(&self) -> Report {

@@ -3,11 +3,7 @@
 //! After a start a signer needs a hello from q − 1 other members that know of no promise of this signer which it does
 //! not know itself.
 
-use crate::{
-    facts::Facts,
-    messages::{Heard, Hello, Standing},
-    prelude::*,
-};
+use crate::{facts::Facts, prelude::*};
 
 impl<R: Rules> Facts<'_, R> {
     /// The hello for a peer.

@@ -3,8 +3,6 @@
 //! Such an event ends no view, shares no transaction, and reserves no coin. All this is advice for proposers: nothing
 //! here is a reason to approve anything.
 
-use igra_tx::PayloadHash;
-
 use crate::{
     facts::{Facts, events::void::VoidReason, tracked::Tracked},
     prelude::*,

@@ -7,8 +7,6 @@
 //! If members refuse an event by name, it is proposed alone for a while, so that it does not hold back others. If live
 //! approvals bind several events to the same coin, one transaction is made for all of them.
 
-use igra_tx::DraftError;
-
 use crate::{facts::Facts, parts::turns::UnderWay, prelude::*};
 
 impl<R: Rules> Facts<'_, R> {
@@ -20,11 +18,6 @@ impl<R: Rules> Facts<'_, R> {
             tracked.view == Some(self.turns.views.view) && tracked.is_live() && tracked.assembled.is_none();
         let refused = tracked.refusals.len() > self.can_spare();
         (open && !refused && until > self.setup.now.monotonic).then_some(until)
-    }
-
-    /// When to look at the fresh events that wait for a proposed payment.
-    fn next_batch_at(&self) -> Option<Millis> {
-        self.turns.under_way.map(|_| self.waits_behind_until().unwrap_or(self.setup.now.monotonic))
     }
 
     /// Whether this signer knows of no live approval for the event.
@@ -82,15 +75,6 @@ impl<R: Rules> Facts<'_, R> {
         if self.turns.views.failures > 0 { 0 } else { self.setup.spare() }
     }
 
-    /// The events that the policy allows together. Earlier ones take precedence.
-    fn allowed_together(&self, events: &[EventKey]) -> Vec<EventKey> {
-        let mut beside: Vec<(EventKey, VolumeEntry)> = Vec::new();
-        for event in events {
-            beside.extend(self.judge_payment(event, &beside).ok());
-        }
-        beside.into_iter().map(|(event, _)| event).collect()
-    }
-
     /// Drafts one proposal for as many of the events as the policy, the coins and one transaction allow, beginning with
     /// the first. Returns the events that it tried, with the draft. The caller tries the others next. If not even one
     /// event can be paid, it returns the error for the first.
@@ -119,6 +103,15 @@ impl<R: Rules> Facts<'_, R> {
             };
             tried.truncate(fewer.clamp(1, tried.len() - 1));
         }
+    }
+
+    /// The events that the policy allows together. Earlier ones take precedence.
+    fn allowed_together(&self, events: &[EventKey]) -> Vec<EventKey> {
+        let mut beside: Vec<(EventKey, VolumeEntry)> = Vec::new();
+        for event in events {
+            beside.extend(self.judge_payment(event, &beside).ok());
+        }
+        beside.into_iter().map(|(event, _)| event).collect()
     }
 
     /// How many of the events are left if the last ones are dropped until they need no more than is available.
@@ -172,6 +165,11 @@ impl<R: Rules> Facts<'_, R> {
     pub(crate) fn batch_deadline(&self) -> Option<Millis> {
         let deadlines = [self.turns.ripening, self.next_batch_at(), self.turns.lacks_coins_until];
         deadlines.into_iter().flatten().min().filter(|_| self.is_my_turn())
+    }
+
+    /// When to look at the fresh events that wait for a proposed payment.
+    fn next_batch_at(&self) -> Option<Millis> {
+        self.turns.under_way.map(|_| self.waits_behind_until().unwrap_or(self.setup.now.monotonic))
     }
 
     pub(crate) fn batch_is_due(&self) -> bool {

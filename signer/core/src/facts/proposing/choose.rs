@@ -3,8 +3,6 @@
 
 use std::cmp::Reverse;
 
-use igra_tx::DraftError;
-
 use crate::{
     facts::{Facts, tracked::Tracked},
     prelude::*,
@@ -85,12 +83,6 @@ impl<R: Rules> Facts<'_, R> {
         tracked.refusals.iter().filter(move |(_, view)| is_recent(**view)).map(|(member, _)| *member)
     }
 
-    /// Whether more members refuse it than the group can spare.
-    fn is_refused(&self, proposal: &Proposal) -> bool {
-        let tracked = self.tracked(&proposal.id());
-        tracked.is_some_and(|tracked| self.refusing(&tracked).count() > self.can_spare())
-    }
-
     /// Members with a live approval for one of its events that shares no input with this proposal.
     fn tied_elsewhere(&self, body: &Proposal) -> BTreeSet<MemberIndex> {
         let all_tracked = body.events.iter().flat_map(|event| self.naming(event));
@@ -125,6 +117,12 @@ impl<R: Rules> Facts<'_, R> {
                 joined.map_or_else(|| self.draft_payments(&[*event], avoid, &bound), Ok)
             }
         }
+    }
+
+    /// Whether more members refuse it than the group can spare.
+    fn is_refused(&self, proposal: &Proposal) -> bool {
+        let tracked = self.tracked(&proposal.id());
+        tracked.is_some_and(|tracked| self.refusing(&tracked).count() > self.can_spare())
     }
 
     /// A draft that shares an input with each live approval of some q members. If there is none, it shares one with

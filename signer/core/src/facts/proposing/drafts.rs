@@ -1,6 +1,6 @@
 //! Drafts payments and voids from the coins that this member's node shows.
 
-use igra_tx::{Draft, DraftError, FeeRate, Payment, Purpose, divide_change, draft, fee_rate, raise_fee};
+use igra_tx::{Draft, FeeRate, divide_change, draft, fee_rate, raise_fee};
 
 use crate::{facts::Facts, prelude::*};
 

@@ -1,6 +1,6 @@
 //! Drafts sweeps, consolidations, and the migration to the successor.
 
-use igra_tx::{Draft, DraftError, Purpose, Script, draft};
+use igra_tx::{Draft, draft};
 
 use crate::{
     facts::{Facts, tracked::Tracked},

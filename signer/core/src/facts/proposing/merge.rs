@@ -6,7 +6,7 @@
 
 use std::cmp::Reverse;
 
-use igra_tx::{DraftError, MAX_INPUTS};
+use igra_tx::MAX_INPUTS;
 
 use crate::{
     facts::{Facts, tracked::Tracked},

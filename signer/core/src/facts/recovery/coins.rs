@@ -4,8 +4,6 @@
 //! differ, and no known transaction is the reason, the group may have paid in the gap. Usually the other members did
 //! that while this one was away, and they tell it. If they cannot, this signer enters quarantine.
 
-use igra_tx::Script;
-
 use crate::{facts::Facts, prelude::*};
 
 impl<R: Rules> Facts<'_, R> {

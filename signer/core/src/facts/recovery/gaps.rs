@@ -1,6 +1,6 @@
 //! Says which parts of the group's history this signer lacks.
 
-use crate::{facts::Facts, messages::AskHistory, prelude::*};
+use crate::{facts::Facts, prelude::*};
 
 impl<R: Rules> Facts<'_, R> {
     /// The DAA score up to which this signer has followed the chain at final depth, and knows everything that ended.

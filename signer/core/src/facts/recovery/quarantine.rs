@@ -3,7 +3,6 @@
 //! Sweeps move the group's coins under the tags of members in quarantine. A member leaves quarantine once no
 //! transaction that was signed before its tag was drawn can spend a coin any more.
 
-use igra_tx::Tag;
 use schemars::JsonSchema;
 use serde::{Serialize, Serializer};
 

@@ -1,10 +1,6 @@
 //! Finds the statement about an event that enough members make.
 
-use crate::{
-    facts::Facts,
-    messages::{Ended, FinalClaim},
-    prelude::*,
-};
+use crate::{facts::Facts, prelude::*};
 
 impl<R: Rules> Facts<'_, R> {
     pub(crate) fn claim(

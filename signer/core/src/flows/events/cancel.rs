@@ -5,7 +5,6 @@
 
 use borsh::BorshSerialize;
 use igra_group::{Digest, tagged_hash};
-use igra_tx::PayloadHash;
 
 use crate::{coordinator::Coordinator, prelude::*};
 
@@ -24,19 +23,6 @@ impl<R: Rules> Coordinator<R> {
             self.setup.now.utc,
             Some(Cancelled { by: by.clone(), utc: self.setup.now.utc }),
         );
-        self.out.write(self.archive.keep(Row { promise: true, ..Row::closed(&event, &note) }));
-        self.out.note(Note::Cancelled { event, by });
-        Ok(())
-    }
-
-    /// Cancels a closed event. If it is opened again, it is cancelled.
-    fn cancel_closed(&mut self, event: EventKey, by: String) -> Result<(), Ignored> {
-        let mut note = self.archive.closed(&event).ok_or(Ignored::UnknownEvent)?;
-        if note.objection.cancelled.is_some() {
-            return Err(Ignored::Duplicate);
-        }
-        note.objection.cancelled = Some(Cancelled { by: by.clone(), utc: self.setup.now.utc });
-        // The administrator gets a confirmation, so this row must be durable.
         self.out.write(self.archive.keep(Row { promise: true, ..Row::closed(&event, &note) }));
         self.out.note(Note::Cancelled { event, by });
         Ok(())
@@ -112,6 +98,19 @@ impl<R: Rules> Coordinator<R> {
         }
         let cancelled = Cancelled { by, utc: self.setup.now.utc };
         if self.set_cancelled(&event, Some(cancelled)) { Ok(()) } else { Err(Ignored::Duplicate) }
+    }
+
+    /// Cancels a closed event. If it is opened again, it is cancelled.
+    fn cancel_closed(&mut self, event: EventKey, by: String) -> Result<(), Ignored> {
+        let mut note = self.archive.closed(&event).ok_or(Ignored::UnknownEvent)?;
+        if note.objection.cancelled.is_some() {
+            return Err(Ignored::Duplicate);
+        }
+        note.objection.cancelled = Some(Cancelled { by: by.clone(), utc: self.setup.now.utc });
+        // The administrator gets a confirmation, so this row must be durable.
+        self.out.write(self.archive.keep(Row { promise: true, ..Row::closed(&event, &note) }));
+        self.out.note(Note::Cancelled { event, by });
+        Ok(())
     }
 
     /// Cancels a known event, on an order given here or at a signer whose records are taken over. Returns whether that

@@ -1,7 +1,5 @@
 //! Exchanges evidence with members that were told another payment for an event.
 
-use igra_tx::PayloadHash;
-
 use crate::{coordinator::Coordinator, parts::events::session::HeldPayment, prelude::*};
 
 impl<R: Rules> Coordinator<R> {

@@ -4,7 +4,6 @@
 use crate::{
     coordinator::Coordinator,
     facts::events::intake::Intake,
-    messages::Announce,
     parts::events::{
         Stage,
         session::{Dates, Session},

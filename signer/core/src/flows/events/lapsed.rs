@@ -3,12 +3,7 @@
 //! Without a void, nobody could safely pay its invoice under a new id. Only a client opens such a request again. If
 //! each `Lapsed` did, members that close it at different times would open it for each other without end.
 
-use crate::{
-    coordinator::Coordinator,
-    messages::{Announce, Message},
-    parts::events::Stage,
-    prelude::*,
-};
+use crate::{coordinator::Coordinator, parts::events::Stage, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
     pub(crate) fn on_lapsed(

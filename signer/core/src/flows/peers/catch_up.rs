@@ -5,7 +5,7 @@
 //! that lacks many events gets the next page as soon as it has taken the events of the last one. Final events are not
 //! exchanged, because each member learns of them from its own node.
 
-use crate::{coordinator::Coordinator, messages::Message, prelude::*};
+use crate::{coordinator::Coordinator, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
     /// Sends the first page. If more pages follow, it also sends the first waiting events.

@@ -1,12 +1,6 @@
 //! Greets peers, and ends the handshake once enough of them have answered.
 
-use igra_tx::Tag;
-
-use crate::{
-    coordinator::Coordinator,
-    messages::{Hello, Message},
-    prelude::*,
-};
+use crate::{coordinator::Coordinator, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
     /// Ends the handshake once enough other members have said hello.
@@ -24,6 +18,13 @@ impl<R: Rules> Coordinator<R> {
         }
     }
 
+    /// Sends a hello to every peer, after something in it changed.
+    pub(crate) fn greet_all(&mut self) {
+        for peer in self.peers.up() {
+            self.say_hello(peer, false);
+        }
+    }
+
     /// Sends a hello and the first page to a peer.
     fn say_hello(&mut self, peer: MemberIndex, answer: bool) {
         self.policy.tell_former_names(peer, self.setup.me, &mut self.out);
@@ -31,13 +32,6 @@ impl<R: Rules> Coordinator<R> {
         let hello = self.facts().hello(answer);
         self.out.send(To::Member(peer), &Message::Hello(hello));
         self.send_page(peer);
-    }
-
-    /// Sends a hello to every peer, after something in it changed.
-    pub(crate) fn greet_all(&mut self) {
-        for peer in self.peers.up() {
-            self.say_hello(peer, false);
-        }
     }
 
     pub(crate) fn on_hello(&mut self, from: MemberIndex, hello: Hello) -> Result<(), Ignored> {

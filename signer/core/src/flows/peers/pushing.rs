@@ -8,7 +8,6 @@ use std::ops::Bound;
 use crate::{
     coordinator::Coordinator,
     facts::peers::digests::MAX_PROPOSALS,
-    messages::{Announce, Body, Digest, Entry, KnownProposal, MAX_DIGEST_ENTRIES, Message, Propose, bit},
     parts::{peers::catch_up::MAX_PUSHED, proposals::round::INTERNAL},
     prelude::*,
 };

@@ -1,11 +1,6 @@
 //! Handles messages from peers. It opens each message, checks whether it is new, and passes it on by its kind.
 
-use crate::{
-    coordinator::Coordinator,
-    messages::{Heard, Message, MessageKind, Opened, Unread, open},
-    parts::peers::duplicates::Seen,
-    prelude::*,
-};
+use crate::{coordinator::Coordinator, parts::peers::duplicates::Seen, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
     pub(crate) fn on_received(&mut self, envelope: Vec<u8>) -> Result<(), Ignored> {

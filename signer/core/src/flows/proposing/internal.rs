@@ -2,49 +2,12 @@
 //! no event and pay only the group, or its successor. They are approved, signed and followed like payments, but do not
 //! count as progress of a view.
 
-use igra_tx::{DraftError, Purpose};
-
 use crate::{coordinator::Coordinator, facts::proposing::internal::Wanted, prelude::*};
 
 // A draft looks at every coin, so one that failed is tried again only after this time.
 const DRAFT_AGAIN: Millis = Millis(1_000);
 
 impl<R: Rules> Coordinator<R> {
-    /// Drafts the next merge, once the wallet shows the result of the last one.
-    fn draft_merge(&mut self) -> Wanted {
-        let now = self.setup.now.monotonic;
-        let rests = self.turns.failed_merge.as_ref().is_some_and(|(at, _)| now < at.plus(DRAFT_AGAIN));
-        if rests || self.facts().is_merging() {
-            return Wanted::Nothing;
-        }
-        if self
-            .proposals
-            .internal
-            .proposed_in(self.turns.views.view)
-            .is_some_and(|id| self.facts().is_under_way(&id))
-        {
-            return Wanted::Later;
-        }
-        let obstacle = match self.facts().draft_from(|_: &BTreeSet<Outpoint>| false, &Purpose::Merge) {
-            Wanted::Draft(Ok(merge)) if self.facts().judge_internal_fee(&merge).is_ok() => {
-                self.turns.set_failed_merge(None);
-                return Wanted::Draft(Ok(merge));
-            }
-            Wanted::Draft(Ok(_)) => Some(format!(
-                "merging them would cost more than the {} that `internalFees` in the policy allows within its window: \
-                 raise that limit, or wait until earlier fees have left the window",
-                self.policy.rules.internal.fees.max
-            )),
-            // The other coins are young, or payments hold them.
-            Wanted::Draft(Err(DraftError::TooFewCoins(_))) | Wanted::Later | Wanted::Nothing => None,
-            Wanted::Draft(Err(error)) => Some(format!(
-                "they cannot be merged ({error}): allow a higher `fee` in the policy, or send the group a larger coin"
-            )),
-        };
-        self.turns.set_failed_merge(Some((now, obstacle)));
-        Wanted::Nothing
-    }
-
     /// Judges the proposal of this view, or makes one if it is this signer's turn. Returns whether one is wanted.
     pub(crate) fn attend_internal(&mut self) -> bool {
         let view = self.turns.views.view;
@@ -95,5 +58,40 @@ impl<R: Rules> Coordinator<R> {
             Wanted::Nothing => sweep,
             other => other,
         }
+    }
+
+    /// Drafts the next merge, once the wallet shows the result of the last one.
+    fn draft_merge(&mut self) -> Wanted {
+        let now = self.setup.now.monotonic;
+        let rests = self.turns.failed_merge.as_ref().is_some_and(|(at, _)| now < at.plus(DRAFT_AGAIN));
+        if rests || self.facts().is_merging() {
+            return Wanted::Nothing;
+        }
+        if self
+            .proposals
+            .internal
+            .proposed_in(self.turns.views.view)
+            .is_some_and(|id| self.facts().is_under_way(&id))
+        {
+            return Wanted::Later;
+        }
+        let obstacle = match self.facts().draft_from(|_: &BTreeSet<Outpoint>| false, &Purpose::Merge) {
+            Wanted::Draft(Ok(merge)) if self.facts().judge_internal_fee(&merge).is_ok() => {
+                self.turns.set_failed_merge(None);
+                return Wanted::Draft(Ok(merge));
+            }
+            Wanted::Draft(Ok(_)) => Some(format!(
+                "merging them would cost more than the {} that `internalFees` in the policy allows within its window: \
+                 raise that limit, or wait until earlier fees have left the window",
+                self.policy.rules.internal.fees.max
+            )),
+            // The other coins are young, or payments hold them.
+            Wanted::Draft(Err(DraftError::TooFewCoins(_))) | Wanted::Later | Wanted::Nothing => None,
+            Wanted::Draft(Err(error)) => Some(format!(
+                "they cannot be merged ({error}): allow a higher `fee` in the policy, or send the group a larger coin"
+            )),
+        };
+        self.turns.set_failed_merge(Some((now, obstacle)));
+        Wanted::Nothing
     }
 }

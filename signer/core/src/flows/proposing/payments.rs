@@ -1,13 +1,6 @@
 //! Makes the proposals for waiting events when it is this signer's turn.
 
-use igra_tx::{DraftError, Purpose};
-
-use crate::{
-    coordinator::Coordinator,
-    messages::{Message, Propose},
-    parts::turns::recheck::SLICE,
-    prelude::*,
-};
+use crate::{coordinator::Coordinator, parts::turns::recheck::SLICE, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
     /// The fresh events that have waited longest, of those that have no proposal in this view yet.

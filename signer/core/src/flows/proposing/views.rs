@@ -1,11 +1,6 @@
 //! Moves to the next view, after a timeout or when enough members are ahead.
 
-use crate::{
-    coordinator::Coordinator,
-    messages::{Message, Status},
-    prelude::*,
-    setup::Setup,
-};
+use crate::{coordinator::Coordinator, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
     /// Moves to a later view if enough members report one.

@@ -11,12 +11,7 @@
 //! Pages are in the order of the event keys. A page is taken as soon as f + 1 members have told that much. So memory
 //! holds only one page of each member, even if the history is long. After a restart, asking begins with the first page.
 
-use crate::{
-    coordinator::Coordinator,
-    messages::{AskHistory, EndedEvent, History, MAX_HISTORY_EVENTS, Message},
-    parts::gaps::histories::Reach,
-    prelude::*,
-};
+use crate::{coordinator::Coordinator, parts::gaps::histories::Reach, prelude::*};
 
 // Maximum number of tombstones that one page looks at, and how many of them count as much work as one message.
 const MAX_LOOKED_AT: usize = 5_000;

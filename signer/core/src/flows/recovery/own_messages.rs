@@ -1,11 +1,7 @@
 //! Handles messages with this member's own signature. They are echoes of what this process sent, or they show that the
 //! store went back in time or that a second copy of this signer runs.
 
-use crate::{
-    coordinator::Coordinator,
-    messages::{Approve, Header, Message},
-    prelude::*,
-};
+use crate::{coordinator::Coordinator, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
     pub(crate) fn on_own_message(&mut self, header: &Header, body: &[u8]) -> Result<(), Ignored> {

@@ -4,11 +4,7 @@
 //! it believes f + 1 members that say the same and are not quarantined themselves. At least one of them is honest.
 //! Outside of a gap only its own node decides. Statements of fewer members are no more than a hint.
 
-use crate::{
-    coordinator::Coordinator,
-    messages::{FinalClaim, Message},
-    prelude::*,
-};
+use crate::{coordinator::Coordinator, prelude::*};
 
 // No transaction of the group spends this many coins.
 const MAX_SPENDS: usize = 256;

@@ -1,11 +1,6 @@
 //! Approves or refuses a proposal, and remembers the refusals of all members.
 
-use crate::{
-    coordinator::Coordinator,
-    gate::permit::Moment,
-    messages::{Message, Refuse},
-    prelude::*,
-};
+use crate::{coordinator::Coordinator, gate::permit::Moment, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
     pub(crate) fn on_refuse(&mut self, from: MemberIndex, refuse: Refuse) -> Result<(), Ignored> {

@@ -1,14 +1,10 @@
 //! Handles the promises of other members: approvals, certificates and partials. Each one is checked by itself, so any
 //! member may relay it.
 
-use igra_tx::{MAX_INPUTS, Partial};
+use igra_tx::MAX_INPUTS;
 
 use crate::{
-    coordinator::Coordinator,
-    facts::tracked::Tracked,
-    messages::{Approve, Certificate, Message, MessageKind, Opened, PartialMessage, open},
-    parts::proposals::round::INTERNAL,
-    prelude::*,
+    coordinator::Coordinator, facts::tracked::Tracked, parts::proposals::round::INTERNAL, prelude::*,
 };
 
 // The most proposals of one event that this signer knows only from approvals of one member.

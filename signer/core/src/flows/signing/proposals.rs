@@ -3,7 +3,6 @@
 use crate::{
     coordinator::Coordinator,
     facts::tracked::Tracked,
-    messages::{Body, Message, MessageKind, Propose, Refuse, Status},
     parts::{proposals::round::INTERNAL, turns::views::proposer},
     prelude::*,
 };

@@ -1,11 +1,6 @@
 //! Sends the promises that this signer has recorded.
 
-use crate::{
-    coordinator::Coordinator,
-    facts::tracked::Tracked,
-    messages::{Approve, Message, PartialMessage},
-    prelude::*,
-};
+use crate::{coordinator::Coordinator, facts::tracked::Tracked, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
     /// Sends this signer's approval and partial to all, as far as it has them.

@@ -4,13 +4,12 @@
 //! partial are then written in one batch, and the approval carries the partial. If the quorum is larger, the approval
 //! comes first. The partial follows once a certificate of q approvals is durable.
 
-use igra_tx::{Partial, combine, verify_partial};
+use igra_tx::{combine, verify_partial};
 
 use crate::{
     coordinator::Coordinator,
     facts::tracked::Tracked,
     gate::permit::{Moment, Permit},
-    messages::{Certificate, Message},
     prelude::*,
 };
 

@@ -1,7 +1,7 @@
 //! Exchanges the ends of the members' audit logs. Each member keeps the newest signed report of every other member.
 
 use super::Audit;
-use crate::{messages::Message, prelude::*, setup::Setup};
+use crate::prelude::*;
 
 // The shortest time between two alarms about one member's log. Otherwise a dishonest member could raise them without
 // end.

@@ -3,7 +3,7 @@
 pub(crate) mod reread;
 pub(crate) mod wallet;
 
-use igra_tx::{ChainView, Coin, Funds};
+use igra_tx::{ChainView, Funds};
 
 use crate::prelude::*;
 

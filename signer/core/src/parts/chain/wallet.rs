@@ -1,6 +1,6 @@
 //! Keeps the coins that the node shows, and their sums.
 
-use igra_tx::{Coin, Funds};
+use igra_tx::Funds;
 
 use super::Chain;
 use crate::prelude::*;

@@ -15,7 +15,7 @@ use self::{
     proofs::Proofs, recent::Recent, reopened::Reopened, session::Session, unloaded::UnloadedEvents,
     verifying::Verifying, waiting::Waiting,
 };
-use crate::{prelude::*, setup::Setup};
+use crate::prelude::*;
 
 /// All events that have not ended and are not closed.
 #[readonly::make]

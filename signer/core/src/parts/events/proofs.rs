@@ -1,6 +1,6 @@
 //! Keeps track of asking the verifier again about waiting events.
 
-use crate::{prelude::*, setup::Setup};
+use crate::prelude::*;
 
 // Events that the verifier is asked about at one time.
 pub(crate) const MAX_ASKED: usize = 32;
@@ -44,15 +44,6 @@ impl Proofs {
         self.missed = Some(self.missed.map_or(event, |first| first.min(event)));
     }
 
-    /// Gives up on late answers. The verifier is asked about these events again after the others.
-    fn give_up(&mut self, now: Millis) {
-        let lapsed = |since: Millis| since.0.saturating_add(PATIENCE.0) <= now.0;
-        let late: Vec<EventKey> =
-            self.asked.values().filter(|(_, since)| lapsed(*since)).map(|(event, _)| *event).collect();
-        self.asked.retain(|_, (_, since)| !lapsed(*since));
-        late.into_iter().for_each(|event| self.miss(event));
-    }
-
     /// Asks about the next events for which there is room. `due` are those that need an answer, from a key on.
     pub(super) fn ask_next<'a, I: Iterator<Item = &'a VerifiedEvent>>(
         &mut self,
@@ -68,6 +59,15 @@ impl Proofs {
             .take(MAX_ASKED.saturating_sub(asked.len()))
             .for_each(|event| self.ask(event, setup, out));
         self.next = open.next().map(|event| event.payment.event).or_else(|| self.missed.take());
+    }
+
+    /// Gives up on late answers. The verifier is asked about these events again after the others.
+    fn give_up(&mut self, now: Millis) {
+        let lapsed = |since: Millis| since.0.saturating_add(PATIENCE.0) <= now.0;
+        let late: Vec<EventKey> =
+            self.asked.values().filter(|(_, since)| lapsed(*since)).map(|(event, _)| *event).collect();
+        self.asked.retain(|_, (_, since)| !lapsed(*since));
+        late.into_iter().for_each(|event| self.miss(event));
     }
 
     pub(super) fn ask(&mut self, event: &VerifiedEvent, setup: &Setup<impl Rules>, out: &mut Out) {

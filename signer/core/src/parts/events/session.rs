@@ -1,7 +1,5 @@
 //! The state of one event inside this signer.
 
-use igra_tx::PayloadHash;
-
 use crate::prelude::*;
 
 /// An event that was verified here and that no final transaction names yet.

@@ -1,7 +1,7 @@
 //! Keeps the keys of accepted events that are only on disk.
 
 use super::session::Session;
-use crate::{messages::bit, prelude::*};
+use crate::prelude::*;
 
 /// Accepted events that are only on disk.
 #[readonly::make]

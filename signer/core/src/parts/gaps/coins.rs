@@ -54,17 +54,17 @@ impl KnownCoins {
         }
     }
 
-    fn set(&mut self, comparison: Comparison, out: &mut Out) {
-        if self.comparison != comparison {
-            (self.comparison, self.asked) = (comparison, None);
-            out.write(Row::comparison(comparison));
-        }
-    }
-
     /// Opens a comparison, because a new gap begins at this DAA score.
     pub(crate) fn begin_comparison(&mut self, from: u64, out: &mut Out) {
         if self.comparison == Comparison::Over {
             self.set(Comparison::Open { from, has_failed: false }, out);
+        }
+    }
+
+    fn set(&mut self, comparison: Comparison, out: &mut Out) {
+        if self.comparison != comparison {
+            (self.comparison, self.asked) = (comparison, None);
+            out.write(Row::comparison(comparison));
         }
     }
 

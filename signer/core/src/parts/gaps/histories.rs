@@ -1,9 +1,6 @@
 //! Collects the pages in which other members tell what ended in a gap.
 
-use crate::{
-    messages::{EndedEvent, History},
-    prelude::*,
-};
+use crate::prelude::*;
 
 // Maximum number of events that one member may name without enough others. A member that names more is ignored.
 const MAX_DISPUTED: usize = 1 << 17;

@@ -6,7 +6,7 @@ pub(crate) mod histories;
 use std::mem::take;
 
 use self::{coins::KnownCoins, histories::Histories};
-use crate::{messages::Message, prelude::*};
+use crate::prelude::*;
 
 // Maximum number of ids that administrators may name after one release.
 const MAX_IDS: usize = 10_000;

@@ -2,11 +2,7 @@
 
 use igra_tx::{FeeRate, fee_rate};
 
-use crate::{
-    messages::{Hint, Message},
-    prelude::*,
-    setup::Setup,
-};
+use crate::prelude::*;
 
 /// A signed transaction in the outbox.
 #[derive(Clone, Debug)]

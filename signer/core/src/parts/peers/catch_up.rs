@@ -2,7 +2,7 @@
 
 use std::{mem::take, ops::Bound};
 
-use crate::{prelude::*, setup::Setup};
+use crate::prelude::*;
 
 // Maximum number of events about which one regular exchange asks.
 const MAX_CONTRADICTIONS_ASKED: usize = 32;

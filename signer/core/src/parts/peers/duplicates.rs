@@ -1,7 +1,7 @@
 //! Recognises messages that came before. It keeps the highest epoch of each member, and a window of the sequences in
 //! it.
 
-use crate::{messages::Heard, prelude::*};
+use crate::prelude::*;
 
 // Sequences this far behind the highest are taken as seen.
 const WIDTH: u64 = 1024;

@@ -1,6 +1,6 @@
 //! Detects members that give two promises the same number, and keeps both signed messages as proof.
 
-use crate::{messages::Approve, prelude::*};
+use crate::prelude::*;
 
 // Number of promises remembered for each member, to notice two with the same number.
 const PROMISES_KEPT: usize = 1_000;

@@ -1,9 +1,6 @@
 //! Exchanges the health of members, for people to see. No decision depends on it, so a false report does no harm.
 
-use crate::{
-    messages::{Ability, Health, Heard, Message},
-    prelude::*,
-};
+use crate::prelude::*;
 
 /// The numbers of the reasons in [`Ability`]. They are part of the wire format.
 const OBSTACLES: [(u8, Trouble); 7] = [

@@ -15,10 +15,7 @@ use self::{
     health::{OwnHealth, Told},
     rate_limit::{Answered, MAX_UNFORGOTTEN},
 };
-use crate::{
-    messages::{Ability, Approve, Header, Health, Heard, Hello, MessageKind},
-    prelude::*,
-};
+use crate::prelude::*;
 
 // The newest message of a member is kept, to be shown to it later, unless it is longer than this.
 pub(crate) const MAX_SHOWN_BYTES: usize = 4_096;

@@ -6,7 +6,7 @@ pub(crate) mod verdict;
 pub(crate) mod volumes;
 
 use self::volumes::Volumes;
-use crate::{messages::Message, prelude::*};
+use crate::prelude::*;
 
 // Maximum number of names that are kept on the word of one peer, and their greatest length in bytes.
 const MAX_NAMES_TOLD: usize = 64;

@@ -2,8 +2,6 @@
 
 use std::sync::Arc;
 
-use igra_tx::Script;
-
 use crate::prelude::*;
 
 const QUARTER: u64 = 900;

@@ -6,8 +6,6 @@
 
 use std::sync::Arc;
 
-use igra_tx::Script;
-
 use super::sums::{Sums, Totals, quarter_of};
 use crate::prelude::*;
 

@@ -3,8 +3,6 @@
 pub(crate) mod own;
 pub(crate) mod parents;
 
-use igra_tx::Partial;
-
 use self::{
     own::{Own, Progress},
     parents::ParentTransactions,
@@ -12,7 +10,6 @@ use self::{
 use crate::{
     gate::permit::{Moment, Permit},
     prelude::*,
-    setup::Setup,
 };
 
 /// A fee that this signer agreed to.

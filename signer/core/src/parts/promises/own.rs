@@ -1,7 +1,5 @@
 //! The life of one promise of this signer.
 
-use igra_tx::Partial;
-
 use crate::prelude::*;
 
 /// A proposal that this signer approved.

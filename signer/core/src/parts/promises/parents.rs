@@ -5,7 +5,7 @@
 //! good, the proposals are dead. Both cases need the parent after the chain has forgotten it. So it is stored on disk
 //! with the approval, until it is final or no live proposal builds on it.
 
-use crate::{prelude::*, setup::Setup};
+use crate::prelude::*;
 
 /// A transaction that a known proposal builds on.
 #[derive(Clone, Debug)]
@@ -72,6 +72,14 @@ impl ParentTransactions {
         self.by_id.insert(id, Parent { record, recorded, by_group, next: None, attempts: 0 });
     }
 
+    /// Notes that a block holds the transaction.
+    pub(crate) fn note_back(&mut self, id: &TransactionId) {
+        let next = self.by_id.get_mut(id).and_then(|parent| parent.next.take());
+        if let Some(next) = next {
+            self.dropped.remove(&(next, *id));
+        }
+    }
+
     fn remove(&mut self, id: &TransactionId) -> Option<Parent> {
         self.note_back(id);
         let parent = self.by_id.remove(id)?;
@@ -80,14 +88,6 @@ impl ParentTransactions {
             self.by_outpoint.remove(&(*outpoint, *id));
         }
         Some(parent)
-    }
-
-    /// Notes that a block holds the transaction.
-    pub(crate) fn note_back(&mut self, id: &TransactionId) {
-        let next = self.by_id.get_mut(id).and_then(|parent| parent.next.take());
-        if let Some(next) = next {
-            self.dropped.remove(&(next, *id));
-        }
     }
 
     /// Notes that no block holds the transaction any more, and when to submit it again.
@@ -121,13 +121,6 @@ impl ParentTransactions {
             .map(|(_, id)| *id)
     }
 
-    fn children(&self, id: &TransactionId) -> impl Iterator<Item = TransactionId> + '_ {
-        let outputs = outputs_of(id);
-        self.by_outpoint
-            .range((*outputs.start(), FIRST_TRANSACTION)..=(*outputs.end(), LAST_TRANSACTION))
-            .map(|(_, id)| *id)
-    }
-
     /// These transactions, and all kept ones that build on them.
     pub(crate) fn with_descendants(
         &self,
@@ -141,6 +134,13 @@ impl ParentTransactions {
             }
         }
         found
+    }
+
+    fn children(&self, id: &TransactionId) -> impl Iterator<Item = TransactionId> + '_ {
+        let outputs = outputs_of(id);
+        self.by_outpoint
+            .range((*outputs.start(), FIRST_TRANSACTION)..=(*outputs.end(), LAST_TRANSACTION))
+            .map(|(_, id)| *id)
     }
 
     /// Keeps a transaction. It goes on disk if a proposal that this signer approved builds on it.

@@ -1,13 +1,9 @@
 //! Keeps the answers of members to proposals: approvals, partials and refusals.
 
-use igra_tx::{Coin, Partial, verify_partial};
+use igra_tx::verify_partial;
 
 use super::{Promise, Proposals};
-use crate::{
-    messages::{Approve, Refuse},
-    prelude::*,
-    setup::Setup,
-};
+use crate::prelude::*;
 
 // So many characters of the cause of a refusal are kept.
 const MAX_DETAIL: usize = 100;

@@ -5,10 +5,10 @@ pub(crate) mod round;
 
 use std::ops::RangeInclusive;
 
-use igra_tx::{Partial, Signature};
+use igra_tx::Signature;
 
 use self::round::{INTERNAL, Round};
-use crate::{messages::Propose, prelude::*};
+use crate::prelude::*;
 
 // Proposals that are kept until the verifier has answered for their event.
 const MAX_UNVERIFIED: usize = 256;
@@ -92,6 +92,10 @@ impl Proposals {
             .chain(events.is_empty().then_some(&self.internal))
     }
 
+    pub(crate) fn set_proposed(&mut self, events: &[EventKey], view: u64, id: ProposalId) {
+        self.change_rounds(events, |round| round.proposed = Some((view, id)));
+    }
+
     fn change_rounds(&mut self, events: &[EventKey], mut change: impl FnMut(&mut Round)) {
         if events.is_empty() {
             change(&mut self.internal);
@@ -99,10 +103,6 @@ impl Proposals {
         for event in events {
             self.rounds.get_mut(event).map(&mut change);
         }
-    }
-
-    pub(crate) fn set_proposed(&mut self, events: &[EventKey], view: u64, id: ProposalId) {
-        self.change_rounds(events, |round| round.proposed = Some((view, id)));
     }
 
     /// Keeps a proposal for a later view that too few members report so far. `near` are the views that may come soon.

@@ -7,10 +7,8 @@ pub(crate) mod tags;
 
 use std::mem::take;
 
-use igra_tx::Script;
-
 use self::tags::ActiveTags;
-use crate::{prelude::*, setup::Setup};
+use crate::prelude::*;
 
 // A signer whose store lost epochs jumps this far above an epoch that it is shown. That is more than the number of its
 // starts, so it is above every epoch that the store lost.

@@ -1,7 +1,6 @@
 //! Keeps the state of a move: from the predecessor to this group, and from this group to its successor.
 
 use igra_group::GroupId;
-use igra_tx::Script;
 
 use super::Readiness;
 use crate::prelude::*;

@@ -5,10 +5,9 @@
 //! under a tag that was drawn after the loss.
 
 use igra_group::tagged_hash;
-use igra_tx::Tag;
 
 use super::Readiness;
-use crate::{prelude::*, setup::Setup};
+use crate::prelude::*;
 
 const TAG_TAG: &str = "igra.dev 2026 washing tag v1";
 

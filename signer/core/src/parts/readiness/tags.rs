@@ -1,7 +1,5 @@
 //! Keeps the tags of members in quarantine. The group's transactions carry those that are served here.
 
-use igra_tx::Tag;
-
 use crate::prelude::*;
 
 // After so many final depths without a connection, the tag of a member is not served any more. While one is served, every

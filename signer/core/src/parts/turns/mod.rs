@@ -7,7 +7,7 @@ use self::{
     recheck::{FEW, Times, ToRecheck},
     views::Views,
 };
-use crate::{prelude::*, setup::Setup};
+use crate::prelude::*;
 
 // If payments under way hold the group's coins, a draft for fresh events fails. It is tried again after this time, and
 // not with each new event.

@@ -60,12 +60,6 @@ pub fn check(group: &Group, me: MemberIndex, journal: &dyn Journal) -> Vec<Fault
 }
 
 impl Check<'_> {
-    fn fault(&mut self, family: Family, key: &[u8], text: impl Into<String>) {
-        if self.faults.len() < MAX_FAULTS {
-            self.faults.push(Fault { family: family.name(), key: hex::encode(key), text: text.into() });
-        }
-    }
-
     fn rows(&mut self) {
         for family in Family::ALL {
             self.each(family, &[], |check, key, value| {
@@ -74,6 +68,12 @@ impl Check<'_> {
                 }
                 Ok(())
             });
+        }
+    }
+
+    fn fault(&mut self, family: Family, key: &[u8], text: impl Into<String>) {
+        if self.faults.len() < MAX_FAULTS {
+            self.faults.push(Fault { family: family.name(), key: hex::encode(key), text: text.into() });
         }
     }
 
