@@ -58,14 +58,19 @@ pub struct HyperlaneSpec {
     pub exit: Option<ExitSpec>,
 }
 
+/// The format of the bodies of a source's Hyperlane messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum DecoderName {
+    /// A transfer on a warp route, to a Schnorr key. It needs `recipient` and `decimals`.
     Warp,
+    /// An amount in sompi, and a Kaspa address as text.
     IgraV1,
+    /// A withdrawal from the Igra L2. It needs `recipient` and `exit`.
     IgraExit,
 }
 
+/// The form of the transactions that pay withdrawals from the Igra L2.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ExitSpec {
@@ -119,6 +124,7 @@ pub struct LayerZeroSpec {
     pub optional_threshold: u8,
 }
 
+/// A LayerZero verifier (DVN). It attests a packet when enough of its keys sign.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 #[x_kube(validation = rules::threshold_at_most("signers"))]

@@ -120,14 +120,19 @@ pub struct SignerGroupSpec {
     /// The `imagePullPolicy` of the signer's container. An image under `igra.dev/` is never pulled.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub image_pull_policy: Option<ImagePullPolicy>,
+    /// CPU and memory of each local member that has no `resources` of its own. By default a member requests `50m` of
+    /// CPU and `64Mi` of memory, and its memory is limited to `512Mi`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resources: Option<ResourcesSpec>,
     /// Settings of each local member's pod, for example on which machines it runs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pod: Option<Box<PodSettings>>,
     /// The signers' NetworkPolicy. They may connect only to DNS, to the ports of their Kaspa nodes, and to each other.
+    /// If the group has remote members, the signers may also reach every UDP port and the API's TCP port of any host,
+    /// and every host may reach their gossip port.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub network_policy: Option<NetworkPolicySpec>,
+    /// The HTTP API of the members, and the Service in front of them. Set either `tokensSecretRef` or `auth: none`.
     pub api: ApiSpec,
     /// The messages between the members.
     #[serde(default)]
@@ -172,21 +177,29 @@ pub struct RolloutSpec {
     pub deadline: Option<String>,
 }
 
+/// The Kaspa network on which a wallet has its coins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum NetworkName {
+    /// The main network. A group there needs a threshold of at least 2.
     Mainnet,
+    /// The public test network.
     #[serde(rename = "testnet-10")]
     Testnet10,
+    /// A private network of several nodes.
     Devnet,
+    /// A network for tests, usually of one node that makes blocks on demand.
     Simnet,
 }
 
+/// The kind of signatures that spend a wallet's coins.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Scheme {
+    /// BIP-340 over secp256k1, with x-only keys of 32 bytes. This is the default.
     #[default]
     Schnorr,
+    /// ECDSA over secp256k1, with compressed keys of 33 bytes. Signers cannot sign with it yet.
     Ecdsa,
 }
 
@@ -267,6 +280,7 @@ pub struct LocalRef {
     pub name: String,
 }
 
+/// The Kaspa nodes from which a signer reads the chain, and to which it submits transactions.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct KaspaNodeSpec {
     /// Endpoints, as `grpc://host:port`. With several of them, the signer prefers the healthiest.
@@ -275,10 +289,16 @@ pub struct KaspaNodeSpec {
     pub endpoints: Vec<String>,
 }
 
+// In a definition, kube replaces the description of an optional field with that of its enum. So this enum, `ApiAuth`,
+// `LogLevel`, `LogFormat` and `AccessMode` repeat the text of their optional field.
+/// The `imagePullPolicy` of the signer's container. An image under `igra.dev/` is never pulled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum ImagePullPolicy {
+    /// The machine asks the registry each time the container starts.
     Always,
+    /// The machine pulls the image only if it does not have it.
     IfNotPresent,
+    /// The image must be on the machine already.
     Never,
 }
 
@@ -321,9 +341,11 @@ pub struct RateLimitSpec {
     pub burst: u32,
 }
 
+/// With `none`, everyone who can reach the port may call the API. Set either this or `tokensSecretRef`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum ApiAuth {
+    /// The API asks for no token.
     None,
 }
 
@@ -351,20 +373,29 @@ pub struct AuditSpec {
     pub files: bool,
 }
 
+/// The least important level that is logged. By default `info`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum LogLevel {
+    /// Only failures that need a person at once.
     Error,
+    /// Also problems that a person should look at today.
     Warn,
+    /// Also normal work, such as a submitted transaction.
     Info,
+    /// Also details, such as why a peer's message was ignored.
     Debug,
+    /// Everything that a signer can log.
     Trace,
 }
 
+/// `json` writes JSON objects, `text` writes lines for people. By default `json`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum LogFormat {
+    /// One JSON object on each line, for log collectors.
     Json,
+    /// Lines for people to read.
     Text,
 }
 

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{rules, schema::brief};
 
+/// How the local members receive messages from their peers.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct GossipSpec {
     /// The UDP port of each local member.
@@ -20,6 +21,7 @@ pub struct GossipSpec {
     pub expose: Option<ExposeSpec>,
 }
 
+/// The Services through which members in other clusters reach the local members. Each local member gets one.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ExposeSpec {
@@ -36,12 +38,16 @@ pub struct ExposeSpec {
     pub load_balancer_source_ranges: Vec<String>,
 }
 
+/// The type of the Service through which other clusters reach a member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum ExposeType {
+    /// The member gets an address of a load balancer, which must support UDP.
     LoadBalancer,
+    /// The member gets a UDP port on every machine of the cluster.
     NodePort,
 }
 
+/// The settings of one member's Service, in addition to those in `gossip.expose`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct MemberExpose {
@@ -54,6 +60,7 @@ pub struct MemberExpose {
     pub annotations: BTreeMap<String, String>,
 }
 
+/// Who may connect to the signers, and which further connections the signers may open.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct NetworkPolicySpec {

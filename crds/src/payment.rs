@@ -59,6 +59,7 @@ pub struct PaymentRequestSpec {
     pub approvals: Vec<ApprovalSpec>,
 }
 
+/// One approver's signature of the request.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ApprovalSpec {
@@ -98,6 +99,7 @@ pub struct PaymentRequestStatus {
     pub conditions: Vec<Condition>,
 }
 
+/// Why the members do not pay a request, for now or for ever.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Refusal {

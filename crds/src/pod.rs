@@ -75,6 +75,7 @@ pub struct ResourcesSpec {
     pub limits: Option<ResourceAmounts>,
 }
 
+/// Amounts of CPU and memory, written as Kubernetes quantities.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ResourceAmounts {
     /// For example `500m`, half of a core.

@@ -85,8 +85,8 @@ pub struct GroupPolicySpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 90))]
     pub successor: Option<String>,
-    /// A limit on the fees of consolidations, and of sweeps that spend coins of an earlier sweep. By default 10 KAS in
-    /// 24 hours.
+    /// A limit on the fees of consolidations, of merges of coins that a payment needs, and of sweeps that spend coins
+    /// of an earlier sweep. By default 10 KAS in 24 hours.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub internal_fees: Option<InternalFeesSpec>,
 }
@@ -107,12 +107,14 @@ pub struct AmountSpec {
     pub max: Option<String>,
 }
 
+/// A limit on how much may be paid within a time window. A payment is held until the window has room for it.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct VolumeSpec {
     /// A name for metrics and alerts.
     #[schemars(length(min = 1, max = 40))]
     #[x_kube(validation = rules::object_name())]
     pub name: String,
+    /// The time within which payments are added up. Set either `seconds` or `utcDay: true`.
     pub window: WindowSpec,
     /// The most that may be paid within the window, in KAS.
     #[schemars(length(max = 20))]
@@ -137,14 +139,19 @@ pub struct WindowSpec {
     pub utc_day: Option<bool>,
 }
 
+/// Which payments a volume adds up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub enum ScopeName {
+    /// All payments of the group.
     Group,
+    /// The payments of each source separately.
     Source,
+    /// The payments to each address separately.
     Destination,
 }
 
+/// The addresses that the group may pay, and those that it never pays.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[x_kube(validation = rules::anyone_or_list())]
 pub struct DestinationsSpec {
@@ -163,6 +170,7 @@ pub struct DestinationsSpec {
     pub deny: Vec<String>,
 }
 
+/// A source that may ask for payments. Set exactly one of `api`, `hyperlane` and `layerzero`.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 #[x_kube(validation = rules::one_kind_of_source())]
@@ -171,8 +179,9 @@ pub struct SourceSpec {
     #[schemars(length(min = 1, max = 40))]
     #[x_kube(validation = rules::object_name())]
     pub name: String,
-    /// The deadline of events that have none of their own: how long after first seeing an event a member may still
-    /// approve it for the first time. At most `720h`, which is the default for a bridge. For `api` it is `24h`.
+    /// How long after first seeing an event a member may still approve it for the first time. If a request has its own
+    /// deadline, the earlier of the two counts. At most `720h`, which is the default for a bridge. For `api` the
+    /// default is `24h`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 24))]
     #[x_kube(validation = rules::duration("deadline"))]
@@ -183,10 +192,14 @@ pub struct SourceSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1_000_000))]
     pub max_waiting: Option<u32>,
+    /// Set this for a source of requests that clients send to the API. It says which approvers must sign them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub api: Option<ApiSourceSpec>,
+    /// Set this for a source of Hyperlane messages from one contract. Write all hex in quotes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hyperlane: Option<Box<HyperlaneSpec>>,
+    /// Set this for a source of LayerZero v2 packets from one token contract. LayerZero has no endpoint for Kaspa yet.
+    /// Write all hex in quotes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub layerzero: Option<Box<LayerZeroSpec>>,
 }
@@ -218,6 +231,7 @@ pub struct ApiSourceSpec {
     pub without_token: bool,
 }
 
+/// A named key that can sign payment requests. It counts only for the sources that name it.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ApproverSpec {
@@ -233,13 +247,17 @@ pub struct ApproverSpec {
     pub public_key: String,
 }
 
+/// The kind of signatures that an approver's key makes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum ApproverSchemeName {
+    /// BIP-340 over secp256k1, with an x-only key.
     Schnorr,
+    /// Ed25519, as in RFC 8032.
     Ed25519,
 }
 
+/// The highest fees that the group pays, and when it raises a fee.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct FeeSpec {
@@ -260,6 +278,7 @@ pub struct FeeSpec {
     pub replace_after: Option<String>,
 }
 
+/// How many payments share a transaction, and how long they wait for each other.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct BatchSpec {
@@ -274,6 +293,7 @@ pub struct BatchSpec {
     pub wait_ms: Option<u32>,
 }
 
+/// When the group makes one coin, or a few, out of many. It does so only while no payment waits.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ConsolidateSpec {
@@ -285,6 +305,7 @@ pub struct ConsolidateSpec {
     pub max_sompi_per_gram: u32,
 }
 
+/// A limit on the sum of the fees of consolidations, merges and repeated sweeps within a rolling window.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct InternalFeesSpec {
     /// The most that these transactions may cost within the window, in KAS.

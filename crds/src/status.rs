@@ -28,6 +28,7 @@ pub struct SignerGroupStatus {
     /// q: how many members must approve a payment.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub quorum: Option<u8>,
+    /// How many members may be stopped, and how many may lie. It follows from m, n and the quorum.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tolerates: Option<Tolerates>,
     /// How many of the local members are ready, for example `2/3`. Members in other clusters are not counted.
@@ -63,6 +64,7 @@ pub struct Tolerates {
     pub lying: u8,
 }
 
+/// The state of one local member, as its pod and its signer report it.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct MemberStatus {
@@ -162,72 +164,133 @@ pub enum ConditionType {
     Stalled,
 }
 
+/// Whether a condition holds. The name of the variant is the text in the resource.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, AsRefStr, IntoStaticStr)]
 pub enum ConditionStatus {
+    /// The condition holds.
     True,
+    /// The condition does not hold.
     False,
+    /// The operator cannot tell, or the result is still open.
     Unknown,
 }
 
 /// Why a condition has its status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, AsRefStr, IntoStaticStr)]
 pub enum Reason {
+    /// The specification and the policy have passed all checks.
     Valid,
+    /// A field of the SignerGroup is wrong. The message names it.
     InvalidSpec,
+    /// A field of the GroupPolicy is wrong, or does not fit the group.
     InvalidPolicy,
+    /// The group's namespace has no GroupPolicy with the name in `policyRef`.
     PolicyNotFound,
+    /// The group asks for `ecdsa`, which signers do not support yet.
     NotSupportedYet,
+    /// The group names an image that the operator was not installed with.
     ImageNotAllowed,
+    /// Another group has the same keys, or a pod of a deleted group still signs with them.
     WalletTaken,
+    /// This version of the operator cannot read the resource, or the policy that it names.
     Unreadable,
+    /// At least a quorum of members can approve payments.
     QuorumReady,
+    /// Fewer members than the quorum can approve payments.
     BelowQuorum,
+    /// The group cannot pay yet, because ready members wait for the predecessor's coins.
     AwaitsPredecessor,
+    /// Enough members are ready, but too many of them hold every request, because it may have been paid already.
     LacksHistory,
+    /// The quorum depends on members in other clusters, and no local signer has reported on them.
     RemoteMembersUnseen,
+    /// All local members are ready, and run with the present settings.
     AllMembersReady,
+    /// A local member that should run is not ready.
     MembersNotReady,
+    /// A member is suspended, but its pod has not stopped yet.
     Stopping,
+    /// All local members are suspended, and their pods are gone.
     Suspended,
+    /// Some local members are suspended, and the others are ready.
     SomeSuspended,
+    /// Every local member that should run has the present settings.
     RolledOut,
+    /// New settings are reaching the members, one after another.
     RollingOut,
+    /// A member with new settings is not ready after the rollout's deadline, so no other member gets them.
     Stalled,
+    /// The group is invalid, so the operator does not build its objects. Members that run already keep running.
     NothingDeployed,
+    /// This cluster has fewer members than a payment needs signatures.
     LocalMembersBelowThreshold,
+    /// This cluster has enough members to sign a payment, so whoever controls it can pay alone.
     LocalMembersReachThreshold,
+    /// Every source needs signatures of its approvers or validators.
     EverySourceHasApprovers,
+    /// A source has `trustIngress`, so a token of one member's API is enough for a payment.
     TrustIngress,
+    /// No member has answered about the PaymentRequest yet.
     Pending,
+    /// A member has taken the request, and its result is still open.
     UnderWay,
+    /// The payment is settled or final.
     Settled,
+    /// No member took the request. If `Paid` is False, none can ever pay it.
     Refused,
+    /// The request's id came before with another request, or from another source.
     Conflict,
+    /// A void of the request is final, so it can never be paid.
     Void,
+    /// Members may enforce another policy than the newest one.
     PolicyNotInForce,
+    /// All objects of the group are as they should be.
     UpToDate,
+    /// Somebody else has changed an object of the group in a way that an apply does not undo.
     ForeignFields,
+    /// An object with a name that the group needs belongs to somebody else.
     ForeignOwner,
+    /// An object of the group could not be written or deleted. The operator tries again.
     ApplyFailed,
+    /// The annotation `igra.dev/reconcile: disabled` keeps the operator from applying changes.
     ReconcileDisabled,
+    /// All running local members enforce the newest policy.
     PolicyInForce,
+    /// A local member still reports an older policy.
     PolicyArriving,
+    /// A signer refuses the new policy.
     PolicyRefused,
+    /// A local member that should run has not reported to the operator.
     NotReported,
+    /// No SignerGroup names the policy.
     NotUsed,
+    /// At least one local member is in quarantine. The message says which.
     MembersQuarantined,
+    /// All local members that should run have reported, and none is in quarantine.
     NoQuarantine,
+    /// A member's volume is still smaller than `storage.size`, and grows.
     Resizing,
+    /// A member's claim has to grow, and the change could not be written.
     ResizeRefused,
+    /// A member's claim keeps another class or access mode than the group asks for.
     ClaimDiffers,
+    /// Somebody has deleted a member's claim. Its store is lost when the pod ends.
     ClaimDeleted,
+    /// A signer has refused the file with the tokens of its API.
     TokensRefused,
+    /// No member's volume has to grow.
     SizeReached,
+    /// The rules of the policy can be enforced.
     Accepted,
+    /// The policy lets no payment through: it has no source or no destination, or its fee limits are too low.
     PaysNothing,
+    /// The policy lets the group pay anyone, and no volume limits the total.
     Unlimited,
+    /// The deprecated `spec.paused` keeps the operator from applying changes.
     Paused,
+    /// The group was paused once, and `spec.paused` is not set any more.
     NotPaused,
+    /// The local members cannot say whether the request was or will be paid.
     NotKnown,
 }
 

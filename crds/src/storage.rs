@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::rules;
 
+/// The volume on which each local member keeps its store. It is not deleted with the group.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct StorageSpec {
@@ -25,10 +26,13 @@ pub struct StorageSpec {
     pub access_mode: AccessMode,
 }
 
+/// The access mode of a new claim.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum AccessMode {
+    /// Only one pod can use the volume. This is the default, and it needs a storage driver that supports it.
     #[default]
     ReadWriteOncePod,
+    /// Only one machine can use the volume, but several pods on that machine can.
     ReadWriteOnce,
 }
 

@@ -27,6 +27,7 @@ use crate::{
 /// The result of applying one intent.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Applied {
+    /// The UID that the API server gave the object. That of a claim is the id of the member's volume.
     pub uid: String,
     /// The first field that still differs after the apply. Somebody else has changed it in a way that an apply does not
     /// undo.

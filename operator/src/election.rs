@@ -23,7 +23,9 @@ const PATIENCE: Duration = Duration::from_secs(4);
 /// The Lease by which replicas elect their leader.
 #[derive(Clone, Debug)]
 pub struct Election {
+    /// The namespace in which the Lease is kept.
     pub namespace: String,
+    /// The name of the Lease. The first candidate creates it.
     pub lease: String,
     /// The name of this process. No other process may have the same.
     pub identity: String,

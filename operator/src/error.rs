@@ -6,14 +6,31 @@ use strum::{IntoStaticStr, VariantArray};
 
 use crate::build::kind::Kind;
 
+/// Why the operator could not read or write an object in the cluster.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
+    /// The API server refused a request, or the request failed on its way.
     #[error("{what}: {}", answer(source))]
-    Request { what: String, source: Box<kube::Error> },
+    Request {
+        /// What failed, for example `could not apply Service treasury-api`.
+        what: String,
+        /// The answer of the API server, or the error of the client.
+        source: Box<kube::Error>,
+    },
+    /// The API server did not answer within [`Error::REQUEST_TIMEOUT`]. The request may still have taken effect.
     #[error("{what}: no answer within {} s", Error::REQUEST_TIMEOUT.as_secs())]
-    Timeout { what: String },
+    Timeout {
+        /// What failed, for example `could not apply Service treasury-api`.
+        what: String,
+    },
+    /// An object with a name that the group needs belongs to somebody else, so the operator leaves it alone.
     #[error("{} {name} exists already and does not belong to this group", kind.as_str())]
-    ForeignOwner { kind: Kind, name: String },
+    ForeignOwner {
+        /// The kind of the object that is in the way.
+        kind: Kind,
+        /// Its name in the group's namespace.
+        name: String,
+    },
 }
 
 /// The kind of an error, which decides how long the operator waits before it tries again.
@@ -39,6 +56,7 @@ impl Error {
     /// A request that takes longer counts as failed.
     pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 
+    /// The class that decides when to try again. An answer that fits no other class is [`Class::Transient`].
     pub fn class(&self) -> Class {
         match self {
             Self::Timeout { .. } => Class::Transient,
@@ -56,8 +74,10 @@ impl Error {
 }
 
 impl Class {
+    /// Every class, in the order of declaration.
     pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.first_chunk().unwrap();
 
+    /// The name in logs and metric labels, for example `transient`.
     pub fn as_str(self) -> &'static str {
         self.into()
     }

@@ -25,10 +25,13 @@ const MESSAGE_MAX: usize = 700;
 /// Everything that is known about one local member.
 #[derive(Debug, Default)]
 pub struct Seen<'a> {
+    /// `None` if the member has no pod now.
     pub pod: Option<&'a Pod>,
+    /// Its StatefulSet. `None` if the operator's cache has none.
     pub set: Option<DynamicObject>,
     /// The Service through which other clusters reach it.
     pub service: Option<DynamicObject>,
+    /// The last answer of its signer. `None` if the signer does not run, or does not answer.
     pub health: Option<Health>,
     /// The last Event about its claim, if its pod waits and the claim has no volume.
     pub claim_event: Option<String>,
@@ -41,20 +44,25 @@ pub struct Seen<'a> {
 /// Whether a member is suspended, and whether its pod has stopped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Suspension {
+    /// The member should run: neither it nor its group has `suspend`.
     NotAsked,
     /// Its pod still exists, or may still be created.
     Stopping,
+    /// Its pod is gone, and no StatefulSet will make a new one.
     Suspended,
 }
 
 /// The member's line in the status, and what the conditions of the group need to know about the member.
 pub struct Line {
+    /// The line as users see it. Its `settings` are filled in later, because they depend on the rollout.
     pub status: MemberStatus,
+    /// Whether the member should run, and if not, whether it has stopped.
     pub suspension: Suspension,
     /// Set if the line may change without an event from Kubernetes.
     pub look_again: Option<Duration>,
     /// `None` if its signer does not run, or does not answer.
     pub health: Option<Health>,
+    /// What the rollout needs to know about the member's pod.
     pub pod: PodFacts,
 }
 

@@ -38,6 +38,7 @@ pub struct PodFacts {
     pub outdated: bool,
     /// Without a pod, this is when the StatefulSet got its template.
     pub created_at: Option<Timestamp>,
+    /// Since when the operator has seen it ready, by the operator's clock. `None` while it is not ready.
     pub ready_since: Option<Timestamp>,
     /// Whether its signer's container runs.
     pub runs: bool,

@@ -39,8 +39,11 @@ const USED: [(&str, &str, &[&str]); 17] = [
 /// One right.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Right {
+    /// The API group of the resource. Empty for the core group.
     pub group: &'static str,
+    /// The resource in the plural, with a subresource after a slash, for example `pods/eviction`.
     pub resource: &'static str,
+    /// The action as a Role names it, for example `patch`.
     pub verb: &'static str,
 }
 

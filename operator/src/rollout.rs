@@ -15,6 +15,7 @@ pub const DEADLINE_SECONDS: i64 = 300;
 pub struct Terms<'a> {
     /// How many local members must stay ready.
     pub needed_here: usize,
+    /// How long a new pod may take to get ready before the rollout is stalled.
     pub deadline_seconds: i64,
     /// The member that has the turn. The group's status remembers it from the step before.
     pub updating: Option<&'a str>,

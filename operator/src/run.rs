@@ -40,6 +40,7 @@ pub const CONCURRENCY: u16 = 8;
 /// The settings of the operator.
 #[derive(Clone, Debug)]
 pub struct Options {
+    /// The images that groups may run, and the one for a group that names none.
     pub signer_images: SignerImages,
     /// The address for health and metrics. With `None` they are not served.
     pub admin: Option<SocketAddr>,

@@ -9,6 +9,7 @@ use crate::{quantity::is_larger, validate::Storage};
 /// A claim in the cluster.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Claim {
+    /// The size, class and access modes in the claim's specification.
     pub asks_for: Storage,
     /// The size of its volume. `None` while it has no volume.
     pub capacity: Option<String>,
@@ -19,16 +20,20 @@ pub struct Claim {
 /// The state of a member's volume. The texts are for the group's status.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Volume {
+    /// The volume is large enough, and has the class and the access mode that the group asks for.
     AsWanted,
     /// The claim has no volume yet.
     Pending,
+    /// The volume is still smaller than the group asks for. The text has both sizes and the storage driver's messages.
     Growing(String),
+    /// The larger size could not be written into the claim. The text has the remedy and the error.
     CannotGrow(String),
     /// The claim has another class or access mode than the group asks for.
     Differs(String),
 }
 
 impl Claim {
+    /// Reads a PersistentVolumeClaim. A field that it lacks becomes empty or `None`.
     pub fn of(live: &DynamicObject) -> Self {
         let (spec, status) = (&live.data["spec"], &live.data["status"]);
         let text = |value: &Value| value.as_str().map(str::to_owned);

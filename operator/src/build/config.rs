@@ -21,6 +21,7 @@ pub(super) const KEYS_DIR: &str = "/etc/igra/keys";
 pub(super) const PASSWORD_DIR: &str = "/etc/igra/password";
 pub(super) const TOKENS_DIR: &str = "/etc/igra/tokens";
 pub(super) const DATA_DIR: &str = "/var/lib/igra";
+/// The key of the policy in a member's live ConfigMap, and the name of the file that the signer reads.
 pub const POLICY_FILE: &str = "policy.yaml";
 pub(super) const LOG_FILE: &str = "log.yaml";
 /// The key of the live ConfigMap with the id of the member's volume.

@@ -12,16 +12,24 @@ use kube::{Api, Client, api::DynamicObject, core::ApiResource};
 /// first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Kind {
+    /// The claim of a member's volume, which holds its store.
     PersistentVolumeClaim,
+    /// The account under which a member's pod runs.
     ServiceAccount,
+    /// The settings from which a member starts, or those that it follows while it runs.
     ConfigMap,
+    /// The group's Service for the API or for gossip, or the one through which other clusters reach a member.
     Service,
+    /// The limits on the connections to and from the group's signers.
     NetworkPolicy,
+    /// The number of the group's pods that must stay ready while machines are drained.
     PodDisruptionBudget,
+    /// The controller of one member's pod.
     StatefulSet,
 }
 
 impl Kind {
+    /// Every kind, in the order in which objects are written.
     pub const ALL: [Self; 7] = [
         Self::PersistentVolumeClaim,
         Self::ServiceAccount,
@@ -32,6 +40,7 @@ impl Kind {
         Self::StatefulSet,
     ];
 
+    /// The name that Kubernetes uses in an object's `kind`.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::PersistentVolumeClaim => "PersistentVolumeClaim",
@@ -44,6 +53,7 @@ impl Kind {
         }
     }
 
+    /// The API group, version and plural by which a client addresses objects of this kind.
     pub fn api_resource(self) -> ApiResource {
         match self {
             Self::PersistentVolumeClaim => ApiResource::erase::<PersistentVolumeClaim>(&()),
@@ -56,6 +66,7 @@ impl Kind {
         }
     }
 
+    /// A client for the objects of this kind in one namespace.
     pub fn api(self, client: &Client, namespace: &str) -> Api<DynamicObject> {
         Api::namespaced_with(client.clone(), namespace, &self.api_resource())
     }

@@ -35,7 +35,9 @@ use std::collections::BTreeMap;
 /// An object as it should be in the cluster.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Intent {
+    /// Decides where the object is sent, and its place in the order of writing.
     pub kind: Kind,
+    /// The object's name in the group's namespace.
     pub name: String,
     /// The whole object as it is sent. One annotation has the hash of the rest.
     pub object: Value,

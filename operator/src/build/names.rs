@@ -15,9 +15,11 @@ pub const WALLET: &str = "igra.dev/wallet";
 pub const KASPA_PORTS: &str = "igra.dev/kaspa-ports";
 /// Annotation of a claim that somebody else made. It hands the claim to the group with this name.
 pub const ADOPT: &str = "igra.dev/adopt";
+/// The name of the container that runs the signer in a member's pod.
 pub const SIGNER_CONTAINER: &str = "signer";
 /// The port for health and metrics.
 pub const ADMIN_PORT: u16 = igra_config::defaults::ADMIN_PORT;
+/// The name of the API's port, in the pods and in the Service.
 pub const API_PORT_NAME: &str = "api";
 pub(super) const GOSSIP_PORT_NAME: &str = "gossip";
 pub(super) const ADMIN_PORT_NAME: &str = "admin";
@@ -27,6 +29,7 @@ pub fn set_name(group: &str, member: &str) -> String {
     format!("{group}-{member}")
 }
 
+/// The name of a member's PersistentVolumeClaim. It is the same as that of its StatefulSet.
 pub fn claim_name(group: &str, member: &str) -> String {
     set_name(group, member)
 }

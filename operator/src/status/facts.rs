@@ -13,16 +13,19 @@ pub(crate) type Verdict = (ConditionStatus, Reason, String);
 
 /// Everything that the status of a group depends on.
 pub struct Facts<'a> {
+    /// The specification as the user wrote it. It may be invalid.
     pub spec: &'a SignerGroupSpec,
     /// `None` if the policy does not exist.
     pub policy: Option<&'a GroupPolicy>,
     /// The hash of the policy file that the signers should have. `None` if the policy is missing or invalid.
     pub policy_hash: Option<String>,
+    /// The group's `metadata.generation`, which the status reports as observed.
     pub generation: Option<i64>,
     /// The wallet and its terms, if the specification describes valid ones.
     pub group: Option<Group>,
     /// The problems of the group. Empty if it is valid.
     pub problems: &'a [Problem],
+    /// The result of writing the group's objects, or why nothing was written.
     pub sync: Sync,
     /// One for each local member.
     pub lines: &'a [Line],
@@ -34,13 +37,16 @@ pub struct Facts<'a> {
     pub volumes: BTreeMap<String, Volume>,
     /// How new settings reach the pods. `None` if the operator changes nothing now.
     pub rollout: Option<Step>,
+    /// The status that the group has now. `None` before the first one is written.
     pub old: Option<&'a SignerGroupStatus>,
+    /// The time that a condition gets if its status changes.
     pub now: Timestamp,
 }
 
 /// Whether the objects in the cluster are as they should be.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Sync {
+    /// Every object was as wanted already, or has been written.
     UpToDate,
     /// An annotation has disabled reconciling, so nothing was compared.
     Disabled,
@@ -50,9 +56,11 @@ pub enum Sync {
     Nothing,
     /// Somebody else has added fields to one of our objects, and an apply does not remove them.
     ForeignFields(String),
+    /// Objects with names that the group needs belong to somebody else. The text names them.
     ForeignOwner(String),
     /// These claims are deleted as soon as their pods end.
     ClaimDeleted(String),
+    /// A request to the API server failed. The text has all errors of this reconcile.
     Failed(String),
 }
 

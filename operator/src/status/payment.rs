@@ -34,11 +34,13 @@ const LATEST_WHILE_PENDING: Duration = Duration::from_secs(15);
 
 /// The answer of a group's members.
 pub enum Heard {
+    /// A member has taken the request, and shows this event for it.
     Known(Event),
     /// The same as `Denied`, without a word on the other members.
     Refused(Refusal, Option<String>),
     /// The members that were asked do not take it, but it may have been paid or may still be paid.
     Denied {
+        /// The code and the reason that a member gave.
         refusal: Refusal,
         /// The key of the event, if a member has named it.
         event: Option<String>,
@@ -93,6 +95,7 @@ impl Event {
     }
 }
 
+/// Builds the status from the old one and the members' answer. A state that is final stays, whatever they answer.
 pub fn status(request: &PaymentRequest, heard: Heard, now: Timestamp) -> PaymentRequestStatus {
     let (old, generation) = (request.status.clone().unwrap_or_default(), request.metadata.generation);
     let (new, message) = if is_for_good(&old) {
@@ -208,6 +211,7 @@ pub fn unreadable(why: &InvalidObject) -> PaymentRequestStatus {
     PaymentRequestStatus { state: UNKNOWN.to_owned(), conditions: summarised([paid]), ..old }
 }
 
+/// Whether the status names an event, which means that the group has one with the request's id.
 pub fn was_taken(request: &PaymentRequest) -> bool {
     request.status.as_ref().is_some_and(|status| status.event.is_some())
 }

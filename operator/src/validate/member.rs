@@ -16,9 +16,13 @@ use crate::{
 /// A checked member.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ValidMember {
+    /// Lower-case letters and digits. The names of the member's objects contain it.
     pub name: String,
+    /// The public signing key in hex, as the specification has it.
     pub public_key: String,
+    /// The public key with which peers check the member's messages.
     pub transport: TransportId,
+    /// Whether this cluster runs the member, with the settings for either case.
     pub place: Place,
 }
 
@@ -28,35 +32,50 @@ pub enum Place {
     /// In this cluster.
     Local(Box<Local>),
     /// In another cluster. The addresses are those of its gossip port.
-    Remote { addresses: Vec<HostPort> },
+    Remote {
+        /// At least one. Local members find this member there.
+        addresses: Vec<HostPort>,
+    },
 }
 
 /// The settings from which a local member's objects are built.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Local {
+    /// The name of the Secret with the member's `signing.key` and `transport.key`.
     pub key_secret: String,
     /// `None` if the signing key is not encrypted.
     pub password_secret: Option<String>,
+    /// Its own Kaspa nodes, or else the group's, as `grpc://host:port`. There is at least one.
     pub endpoints: Vec<String>,
+    /// Its own CPU and memory, or else the group's, with defaults for what is left out.
     pub resources: Resources,
+    /// The group's storage, with the fields that the member sets replaced.
     pub storage: Storage,
+    /// The member's pod settings, filled up with those of the group.
     pub pod: Box<PodSettings>,
+    /// Its own settings for the Service that `gossip.expose` makes. Empty if it has none.
     pub expose: MemberExpose,
+    /// Whether the member or the whole group has `suspend`.
     pub suspended: bool,
 }
 
 /// Quantities by resource name, in the form of the API server.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Resources {
+    /// The `cpu` and `memory` that are reserved for the signer's container.
     pub requests: Vec<(&'static str, String)>,
+    /// The most that the container may use. It has `cpu` only if the specification limits that.
     pub limits: Vec<(&'static str, String)>,
 }
 
+/// The settings of a member's claim: those that the group asks for, or those that a claim has.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Storage {
     /// In the form of the API server.
     pub size: String,
+    /// The name of the storage class. With `None`, a new claim gets the cluster's default class.
     pub class: Option<String>,
+    /// As Kubernetes names them, for example `ReadWriteOncePod`. A group asks for exactly one.
     pub access_modes: Vec<String>,
 }
 

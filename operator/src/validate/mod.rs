@@ -33,36 +33,50 @@ const AUDIT_DIR: &str = "/var/lib/igra/audit";
 /// A checked group. Its objects can be built.
 #[derive(Clone, Debug)]
 pub struct ValidGroup {
+    /// The name of the SignerGroup. The names of all its objects begin with it.
     pub name: String,
+    /// The namespace of the SignerGroup and of all its objects. It is `default` if the resource names none.
     pub namespace: String,
+    /// The reference to the SignerGroup by which Kubernetes deletes its objects with it. Claims do not get it.
     pub owner: OwnerReference,
     /// The wallet, the members in script order, the quorum and the depths.
     pub group: Group,
     /// In the order of the specification.
     pub members: Vec<ValidMember>,
+    /// The GroupPolicy in the form that signers read.
     pub policy: PolicyFile,
     /// The sources that earlier policies of the group had, and this one lacks.
     pub former_sources: Vec<String>,
+    /// The signer's image: the allowed one that the group names, or else the operator's default.
     pub image: String,
+    /// `None` leaves the choice to Kubernetes. An image under `igra.dev/` is never pulled, whatever this says.
     pub image_pull_policy: Option<ImagePullPolicy>,
+    /// The TCP port of the API, at the Service and at the pods.
     pub api_port: u16,
     /// `None` means the signer's default.
     pub rate_limit: Option<RateLimit>,
+    /// The networks whose `X-Forwarded-For` the API believes. Empty means none.
     pub trusted_proxies: Vec<Cidr>,
     /// `None` if the API is open to everyone.
     pub tokens_secret: Option<String>,
+    /// The UDP port on which each local member receives messages from its peers.
     pub gossip_port: u16,
+    /// `None` if local members get no Services for other clusters.
     pub expose: Option<ExposeSpec>,
     /// `None` if the group has no NetworkPolicy.
     pub network_policy: Option<NetworkPolicySpec>,
+    /// The level and the format of the signers' logs, with defaults for what is left out.
     pub log: LogConfig,
+    /// Where signers write copies of their audit logs.
     pub audit: AuditConfig,
+    /// Any text. It is part of the hash of each pod template, so a change restarts the members.
     pub restart_revision: Option<String>,
 }
 
 /// Limits for the requests from one client address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RateLimit {
+    /// Requests a second in the long run.
     pub per_second: NonZeroU32,
     /// Requests at once.
     pub burst: NonZeroU32,
@@ -87,6 +101,7 @@ impl ValidGroup {
         if quorum == self.members.len() || needed > local { local.saturating_sub(1) } else { needed }
     }
 
+    /// How many members run in other clusters.
     pub fn remote_count(&self) -> usize {
         self.members.len() - self.local_members().count()
     }

@@ -10,7 +10,9 @@ pub struct Problem {
     /// The path from the resource's root, for example `spec.members[1].publicKey`. A field of the GroupPolicy begins
     /// with `policy.spec`.
     pub field: String,
+    /// What is wrong, in words for the user.
     pub what: String,
+    /// The reason that a condition gets if this is the first problem.
     pub reason: Reason,
 }
 
