@@ -72,17 +72,24 @@ pub type NewestVerifier = Arc<dyn Fn() -> Arc<Verifier> + Send + Sync>;
 /// Everything that the API needs.
 #[derive(Clone)]
 pub struct Api {
+    /// Passes events, questions and orders to the loop.
     pub handle: ApiHandle,
+    /// Called for the verifier each time, so that a changed policy applies without a restart.
     pub verifier: NewestVerifier,
+    /// Decides who may call. [`Api::serve_socket`] replaces it with [`Access::Socket`].
     pub access: Access,
+    /// The answer to `GET /v1/identity`. It also gives other answers the names of the members.
     pub identity: Arc<Identity>,
+    /// Counts server errors, callers that were slowed down, and events that are invalid or known already.
     pub metrics: Metrics,
 }
 
 /// How often each client address may ask.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RateLimit {
+    /// The number of requests per second that an address may keep up.
     pub per_second: NonZeroU32,
+    /// The number of requests that an address may send at once after a pause.
     pub burst: NonZeroU32,
     /// Trusted proxies. They tell the addresses of their clients.
     pub proxies: Arc<[Cidr]>,

@@ -16,7 +16,9 @@ const MOST: u64 = GIB;
 /// The room on a volume, in bytes. It is all zeros if the volume does not say.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Room {
+    /// The bytes that a user without privileges can still write.
     pub free: u64,
+    /// The size of the whole volume, used and free.
     pub size: u64,
 }
 
@@ -25,10 +27,12 @@ pub struct Room {
 pub struct Disk(watch::Sender<Room>);
 
 impl Disk {
+    /// The last measurement. It is all zeros before the first one.
     pub fn room(&self) -> Room {
         *self.0.borrow()
     }
 
+    /// Gives a new measurement to all clones, and wakes the tasks that wait for a change.
     pub fn set(&self, room: Room) {
         self.0.send_replace(room);
     }

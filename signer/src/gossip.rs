@@ -59,10 +59,13 @@ const FAREWELL: Duration = Duration::from_secs(5);
 pub struct Settings {
     /// For UDP. Port 0 takes any free port.
     pub listen: SocketAddr,
+    /// The member that this signer runs for.
     pub me: MemberIndex,
     /// The other members.
     pub peers: BTreeMap<MemberIndex, Peer>,
+    /// The id of the iroh-gossip topic. It is a hash of the network and the group's id.
     pub topic: [u8; 32],
+    /// Looks up the host names of the peers.
     pub resolver: Resolver,
     /// A switch for tests: iroh-gossip runs, but no message goes into it or comes out of it.
     pub drop_gossip: bool,
@@ -71,7 +74,9 @@ pub struct Settings {
 /// Another member.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Peer {
+    /// The key that the peer must prove in each connection. It is also the peer's endpoint id in iroh.
     pub transport: TransportId,
+    /// The peer's gossip addresses from the configuration. Host names are not resolved yet.
     pub addresses: Vec<HostPort>,
 }
 

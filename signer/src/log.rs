@@ -29,10 +29,18 @@ pub struct Log {
 /// Why the log could not be started or changed.
 #[derive(Debug, thiserror::Error)]
 pub enum LogError {
+    /// The setting `log.level` cannot be parsed. A running log stays as it is.
     #[error("log.level {level:?} is neither a level nor a filter")]
-    Level { level: String, source: ParseError },
+    Level {
+        /// The text of the setting.
+        level: String,
+        /// The error of the filter's parser.
+        source: ParseError,
+    },
+    /// This process has a global log already.
     #[error("could not start the log")]
     Start(#[source] TryInitError),
+    /// The subscriber that holds the filter was dropped, or its lock is poisoned.
     #[error("the log cannot change any more")]
     Gone(#[source] reload::Error),
 }

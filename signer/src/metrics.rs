@@ -36,6 +36,7 @@ pub struct Metrics {
     proposals: IntCounter,
     proposals_accepted: IntCounter,
     proposals_rejected: IntCounterVec,
+    /// Counts this signer's partials: one for each proposal that it signs, not one for each input.
     pub signatures_created: IntCounter,
     transactions_finalized: IntCounter,
     errors: IntCounterVec,
@@ -47,10 +48,13 @@ pub struct Metrics {
     rate_limited: IntCounterVec,
     view: IntGauge,
     phases: Arc<Mutex<Phases>>,
+    /// The gauges for members, halt and quarantine, open events and budgets.
     pub group: GroupGauges,
+    /// The gauges for memory, disk and refused files.
     pub process: ProcessGauges,
     /// Requests that wait for the loop.
     pub pending_requests: IntGauge,
+    /// The store's files, and its data in memory that has not been written to them yet.
     pub storage_size_bytes: IntGauge,
     /// Entries of the audit log that are not in its daily files yet.
     pub audit_unwritten_entries: IntGauge,
@@ -67,10 +71,15 @@ pub struct Metrics {
 #[derive(IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "snake_case")]
 pub enum ErrorKind {
+    /// The store could not be opened, read or written.
     Storage,
+    /// Gossip did not start, or a message of this signer was too large to send.
     Gossip,
+    /// The API answered with a server error, or an HTTP port could not be opened.
     Api,
+    /// A key could not be loaded, or a proposal could not be signed.
     Keys,
+    /// The configuration, the policy or the tokens could not be taken, or the data folder does not fit them.
     Config,
     /// A part of the signer ended that must keep running.
     Fault,
@@ -83,15 +92,19 @@ pub enum ErrorKind {
 #[derive(IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "snake_case")]
 pub enum EventOutcome {
+    /// It is new here, and is in the records now.
     Taken,
     /// Known already, with the same payload.
     Same,
     /// Known already, with another payload.
     Replayed,
+    /// A rule of the policy forbids the payment.
     Denied,
+    /// The policy's verdict is hold: it waits for room in a volume, or for a history that this member lacks.
     Held,
     /// Its form or its evidence is not valid.
     Invalid,
+    /// Its deadline passed before this signer approved it.
     Expired,
 }
 
@@ -100,7 +113,9 @@ pub enum EventOutcome {
 #[derive(IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "snake_case")]
 pub enum LimitedAt {
+    /// A client address exceeded the rate limit of the API.
     Api,
+    /// Peers sent faster than the filter allows. A stream then waits, and a message from gossip is dropped.
     Gossip,
 }
 
@@ -108,6 +123,7 @@ pub enum LimitedAt {
 const SOURCE: &str = "request";
 
 impl Metrics {
+    /// Registers all metrics in a new registry. The counters that alerts need start at 0.
     pub fn new() -> Self {
         let registry = Registry::new();
         let r = &registry;
@@ -199,24 +215,29 @@ impl Metrics {
         encoded.expect("every family has a name and at least one metric")
     }
 
+    /// Counts one error in `igra_errors_total`.
     pub fn error(&self, kind: ErrorKind) {
         self.errors.with_label_values(&[kind.as_str()]).inc();
     }
 
+    /// Counts one event in `igra_events_total`. [`Self::note`] already counts the outcomes that the core reports.
     pub fn event(&self, outcome: EventOutcome) {
         self.events.with_label_values(&[SOURCE, outcome.as_str()]).inc();
     }
 
+    /// Counts one input without effect in `igra_ignored_messages_total`.
     pub fn ignored(&self, reason: &Ignored) {
         self.ignored_messages.with_label_values(&[reason.as_str()]).inc();
     }
 
+    /// Counts an alarm, and sets the time of the last alarm of its kind to now.
     pub fn alarm(&self, alarm: &Alarm) {
         let kind = [alarm.as_str()];
         self.alarms.with_label_values(&kind).inc();
         self.last_alarm.with_label_values(&kind).set(now_seconds());
     }
 
+    /// Counts one request or message over a rate limit in `igra_rate_limited_total`.
     pub fn rate_limited(&self, at: LimitedAt) {
         self.rate_limited.with_label_values(&[at.as_str()]).inc();
     }
@@ -278,6 +299,7 @@ impl Default for Metrics {
 }
 
 impl ErrorKind {
+    /// Every kind, in the order of declaration.
     pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.first_chunk().unwrap();
 
     /// The stable name: a label for metrics.

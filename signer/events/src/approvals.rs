@@ -14,6 +14,7 @@ use crate::{SignedRequest, VerifierError, VerifyCode, VerifyError};
 pub struct Approval {
     /// The approver's name in the policy.
     pub approver: String,
+    /// BIP-340 or Ed25519, by the approver's scheme in the policy.
     pub signature: [u8; 64],
 }
 

@@ -8,9 +8,11 @@ use strum::{IntoStaticStr, VariantArray};
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{message}")]
 pub struct VerifyError {
+    /// The kind of error, for programs.
     pub code: VerifyCode,
     /// The field of the JSON form, for example `amountSompi` or `approvals.1.signature`.
     pub field: Option<String>,
+    /// The explanation for people. It is also the error's text.
     pub message: String,
 }
 
@@ -25,20 +27,31 @@ pub enum VerifyCode {
     MalformedRequest,
     /// The bytes from a peer are not evidence of any source.
     MalformedEvidence,
+    /// The JSON or the evidence has more bytes than [`crate::limits::EVIDENCE_BYTES`].
     EvidenceTooLarge,
+    /// The request names an unknown network, or it or the recipient's address is for another network than the group's.
     WrongNetwork,
+    /// The request names another group, or a text that is not a group id.
     WrongGroup,
+    /// The policy has no such source for requests, or a peer sent the evidence under the name of another source.
     UnknownSource,
+    /// The id is empty, too long, or has a character that is not visible ASCII.
     InvalidId,
+    /// The memo is too long, or has a control character.
     InvalidMemo,
+    /// The request asks for 0 sompi.
     AmountZero,
     /// Negative, over 64 bits, or not an integer.
     AmountInvalid,
+    /// The recipient is not a Kaspa address. In a token message of a bridge, it is not a usable Schnorr key.
     InvalidRecipient,
+    /// An approval names somebody who is not an approver of the source.
     UnknownApprover,
     /// One approver signed twice.
     DuplicateApprover,
+    /// A signature has the wrong form, or an approver's signature is not for this request.
     InvalidSignature,
+    /// All approvals are valid, but the source needs more of them.
     TooFewApprovals,
     /// The message of a bridge, or its proof, does not have the bridge's format.
     MalformedMessage,
@@ -48,13 +61,16 @@ pub enum VerifyCode {
     NonceTooLow,
     /// One key of a bridge signed twice.
     DuplicateSigner,
+    /// Too few of the source's validators or verifiers signed the message. A changed body gets this code too.
     TooFewSignatures,
+    /// A client delivered a LayerZero attestation at or after its expiration.
     AttestationExpired,
     /// The message is proven, but its body names no payment.
     UndecodableBody,
 }
 
 impl VerifyCode {
+    /// Every code, in the order of declaration.
     pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.first_chunk().unwrap();
 
     /// The name in answers, logs and metrics.

@@ -25,6 +25,7 @@ const VERSION: u8 = 3;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Delivery {
+    /// The whole Hyperlane message of version 3, with its header and its body.
     pub message: Bytes,
     /// The metadata of a multisig ISM, of the message-id kind or of the merkle-root kind.
     pub metadata: Bytes,
@@ -33,12 +34,19 @@ pub struct Delivery {
 /// The fields of a message.
 #[derive(Clone, Debug)]
 pub struct Message<'a> {
+    /// The Keccak-256 hash of the whole message. It is also the key of the event.
     pub id: HexBytes<32>,
+    /// The number of messages that the origin's mailbox had sent before this one.
     pub nonce: u32,
+    /// The Hyperlane domain of the chain that the message comes from.
     pub origin: u32,
+    /// The address that sent the message on the origin, padded to 32 bytes.
     pub sender: HexBytes<32>,
+    /// The Hyperlane domain that the message is for.
     pub destination: u32,
+    /// The recipient in the route. It is not the address that is paid: the body names that.
     pub recipient: HexBytes<32>,
+    /// The bytes after the header. The source's decoder reads the transfer from them.
     pub body: &'a [u8],
 }
 

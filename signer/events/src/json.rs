@@ -18,23 +18,34 @@ pub struct RequestJson {
     /// The group id in hex. It is needed and checked like `network`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub group: Option<String>,
+    /// The name of a source in the policy, 1 to 64 bytes.
     pub source: String,
+    /// The client's own id, 1 to 128 visible ASCII characters without blanks. A request that is repeated with the same
+    /// source and id is paid only once.
     pub id: String,
+    /// The Kaspa address to pay, in lower case. It must be an address of the group's network.
     pub recipient: String,
     /// An integer, or the same in quotes for programs whose numbers have only 53 bits.
     #[schemars(extend("type" = ["integer", "string"]))]
     pub amount_sompi: Value,
+    /// In UTC seconds since 1970. After it, no member gives its first approval. The source's deadline applies if it is
+    /// earlier, or if the request has none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deadline: Option<u64>,
+    /// An optional note of at most 1024 bytes, without control characters. Approvers sign it too.
     #[serde(default, deserialize_with = "empty_if_null", skip_serializing_if = "String::is_empty")]
     pub memo: String,
+    /// The signatures of approvers: at most 64, in any order. One unknown name, repeated name or wrong signature makes
+    /// the whole request invalid.
     #[serde(default, deserialize_with = "empty_if_null", skip_serializing_if = "Vec::is_empty")]
     pub approvals: Vec<ApprovalJson>,
 }
 
+/// One approver's signature of a request, as `igra-signer approve` makes it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ApprovalJson {
+    /// The approver's name in the policy.
     pub approver: String,
     /// 128 digits of hex.
     pub signature: String,

@@ -30,6 +30,7 @@ const HEADER_BYTES: usize = 81;
 pub struct Delivery {
     /// Header, guid and message, as the origin's event `PacketSent` has them.
     pub packet: Bytes,
+    /// The statements of the verifiers, in any order. Only the first one of each verifier counts.
     pub attestations: Vec<Attestation>,
 }
 

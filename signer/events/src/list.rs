@@ -35,12 +35,14 @@ const HEAD: &str = "a line above the payments names the columns: id,address,amou
 pub struct Options {
     /// The name of a list without ids. Its ids are made from the name and the addresses.
     pub name: Option<String>,
+    /// The decimal mark of all amounts. With `None` the reader infers it, and refuses amounts that stay ambiguous.
     pub decimal_mark: Option<DecimalMark>,
 }
 
 /// All that a file has.
 #[derive(Debug, Default)]
 pub struct List {
+    /// The payments in the order of the file, including those with errors. A correct total at the end is left out.
     pub lines: Vec<Line>,
     /// The names of the columns that were not read.
     pub ignored: Vec<String>,
@@ -60,25 +62,34 @@ pub struct Line {
 /// Why no line of a list can be read.
 #[derive(Debug, thiserror::Error)]
 pub enum ListError {
+    /// The file begins like a ZIP archive, an old Excel workbook or UTF-32 text.
     #[error("it is a workbook or another file that is not text: save it as \"CSV UTF-8\"")]
     Encoding,
+    /// No column has the addresses, or none has the amounts. The value is `address` or `amount`.
     #[error("it has no column {0:?}; {HEAD}")]
     MissingColumn(&'static str),
+    /// Two columns have the same meaning. The value is the name of the second one.
     #[error("the column {0:?} says the same as another one: remove or rename the one that does not count")]
     StrangeColumn(String),
+    /// The CSV reader could not read a row.
     #[error(transparent)]
     Csv(#[from] csv::Error),
+    /// The file has no row with content.
     #[error("it is empty")]
     Empty,
+    /// The file exceeds [`MAX_LINES`] or [`MAX_BYTES`].
     #[error("a list has at most {MAX_LINES} lines and {} MiB: split it", MAX_BYTES >> 20)]
     TooLong,
+    /// The list has no column of ids, and [`Options::name`] is not set.
     #[error(
         "it has no column \"id\", and only an id keeps a payment from being paid twice. Add that column, or give the \
          list a name under which it is paid once, for example --name prizes-may"
     )]
     NoIds,
+    /// The list has a column of ids, and [`Options::name`] is set too.
     #[error("it has ids of its own, so leave --name out")]
     NeedlessName,
+    /// The line with this number has an address, but comes before the names of the columns. It may be a payment.
     #[error("line {0} has an address, but is above the names of the columns: move it or remove it")]
     AboveHead(usize),
 }

@@ -10,10 +10,15 @@ use crate::{Approval, VerifyCode, VerifyError};
 
 /// Limits of a request, in bytes unless said otherwise.
 pub mod limits {
+    /// The largest evidence of any source, and the largest JSON of one submission.
     pub const EVIDENCE_BYTES: usize = igra_core::MAX_EVIDENCE_BYTES;
+    /// The longest id that a client may give a request.
     pub const ID_BYTES: usize = 128;
+    /// The longest name of a source.
     pub const SOURCE_BYTES: usize = 64;
+    /// The longest text that is read as an address.
     pub const RECIPIENT_BYTES: usize = 128;
+    /// The longest memo, in UTF-8.
     pub const MEMO_BYTES: usize = 1024;
     /// Approvals that one request may carry.
     pub const APPROVALS: usize = 64;
@@ -33,9 +38,11 @@ pub struct Request {
     pub id: String,
     /// A Kaspa address.
     pub recipient: String,
+    /// The amount that the recipient gets. [`Request::check`] refuses zero.
     pub amount: Sompi,
     /// In UTC seconds since 1970. After it, the event is not approved any more. Without one, the policy sets it.
     pub deadline: Option<u64>,
+    /// The client's note, without control characters. It is empty if there is none.
     pub memo: String,
 }
 
@@ -43,7 +50,9 @@ pub struct Request {
 /// signed request has one encoding.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct SignedRequest {
+    /// The request whose hash the approvers signed.
     pub request: Request,
+    /// At most [`limits::APPROVALS`]. Only a [`crate::Verifier`] checks their signatures.
     pub approvals: Vec<Approval>,
 }
 
@@ -57,6 +66,7 @@ impl Request {
         tagged_hash(REQUEST_TAG, &encoded(&(network.as_str(), group, self)))
     }
 
+    /// The key of this request's event. It depends only on the network, the source and the id.
     pub fn event_key(&self, network: Network) -> EventKey {
         event_key(network, &self.source, &self.id)
     }

@@ -10,15 +10,18 @@ use crate::limits;
 pub struct Calls<'a> {
     /// Whether the answer is a list.
     pub is_batch: bool,
+    /// In the order of the body, and never empty. A fault of the whole body is the only item.
     pub calls: Vec<Result<Call<'a>, Fault>>,
 }
 
+/// One call of JSON-RPC 2.0. It borrows its id and its parameters from the body.
 #[derive(Debug, Deserialize)]
 pub struct Call<'a> {
     jsonrpc: String,
     /// A call without an id is a notification, and gets no answer.
     #[serde(borrow, default, deserialize_with = "also_null")]
     pub id: Option<&'a RawValue>,
+    /// The name of the method. This module does not check that it exists.
     pub method: String,
     #[serde(borrow)]
     params: Option<&'a RawValue>,
@@ -27,15 +30,19 @@ pub struct Call<'a> {
 /// A mistake in an envelope.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Fault {
+    /// The body as a whole cannot be parsed, so no call of it is known.
     #[error("the body is not JSON")]
     NotJson,
+    /// The batch is empty, or has more calls than [`limits::MAX_SUBMISSIONS`].
     #[error("a batch has from 1 to {} calls", limits::MAX_SUBMISSIONS)]
     BatchSize,
+    /// The value is JSON, but not a call of version 2.0, or its id is an object, a list or a boolean.
     #[error("a call is an object with \"jsonrpc\": \"2.0\", a method, and a text or a number as its id")]
     NotACall,
 }
 
 impl<'a> Calls<'a> {
+    /// Reads a body, with or without a byte order mark. It never fails: each mistake becomes a [`Fault`] in `calls`.
     pub fn parse(body: &'a [u8]) -> Self {
         let body = body.strip_prefix("\u{feff}".as_bytes()).unwrap_or(body);
         let single = |call| Self { is_batch: false, calls: vec![call] };

@@ -16,8 +16,11 @@ use crate::{
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Submission {
+    /// A Hyperlane message with the signatures of its validators.
     Hyperlane(hyperlane::Delivery),
+    /// A LayerZero packet with the attestations of its verifiers.
     LayerZero(layerzero::Delivery),
+    /// A client's request for a payment. Its fields are at the top level of the JSON.
     #[serde(untagged)]
     Request(RequestJson),
 }
@@ -28,8 +31,15 @@ pub enum FileError {
     /// Somebody may still be writing it.
     #[error("the file ends in the middle of its JSON")]
     Unfinished,
+    /// The JSON has a syntax error.
     #[error("the file is not JSON: see line {line}, column {column}")]
-    Malformed { line: usize, column: usize },
+    Malformed {
+        /// The line of the error, counted from 1.
+        line: usize,
+        /// The place in that line, in bytes from 1.
+        column: usize,
+    },
+    /// The file's list has this many submissions: none, or more than [`limits::MAX_SUBMISSIONS`].
     #[error("a file has from 1 to {most} requests, not {0}", most = limits::MAX_SUBMISSIONS)]
     Count(usize),
 }

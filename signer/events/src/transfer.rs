@@ -12,7 +12,9 @@ const EXIT_FORMAT: u8 = 0x11;
 /// The payment that a body asks for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Transfer {
+    /// The script that pays the key or the address in the body.
     pub recipient: Script,
+    /// Converted from the token's decimals without rounding. The decoders do not refuse zero.
     pub amount: Sompi,
 }
 

@@ -8,7 +8,9 @@ use crate::{KeyError, SigningKey, TransportKey};
 
 /// An approver's key in one of the two schemes that a policy may name.
 pub enum ApproverKey {
+    /// Signs by BIP-340 over secp256k1.
     Schnorr(SigningKey),
+    /// Signs by Ed25519. It has the type of a transport key only because the scheme is the same.
     Ed25519(TransportKey),
 }
 

@@ -19,10 +19,15 @@ use crate::{KeyError, MemberSecrets, Secret, encryption, kaspawallet::Seat};
 #[derive(Deserialize, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Backup {
+    /// The group's name, not its id.
     pub group: String,
+    /// The member's name in the group.
     pub member: String,
+    /// The Kaspa network that the keys are for.
     pub network: Network,
+    /// The public key of the signing key, in hex. [`Backup::open`] compares the secret with it.
     pub public_key: String,
+    /// The public key of the transport key, in hex. [`Backup::open`] compares the secret with it.
     pub transport_id: String,
     /// Set when the group is made. Its coins can be spent only with the public keys of all members.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -37,8 +42,11 @@ pub struct Backup {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct PublicWallet {
+    /// The group's Kaspa address.
     pub address: String,
+    /// The number of signatures that a transaction needs.
     pub threshold: u8,
+    /// The entries of all members, including those in other clusters.
     pub members: Vec<Entry>,
 }
 
@@ -46,9 +54,13 @@ pub struct PublicWallet {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Entry {
+    /// The member's name in the group.
     pub name: String,
+    /// The Kaspa network that the member's keys are for.
     pub network: Network,
+    /// The member's key in the group's script, in hex.
     pub public_key: String,
+    /// The Ed25519 public key of the member's messages, in hex.
     pub transport_id: String,
     /// Where members in other clusters reach its gossip port, as `host:port`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -88,20 +100,43 @@ struct Derivation {
 /// Why a backup could not be written or opened. No text contains a secret.
 #[derive(Debug, thiserror::Error)]
 pub enum BackupError {
+    /// A file is at this path already. It is left as it is.
     #[error("the backup {} exists already and is never overwritten", .0.display())]
     Exists(PathBuf),
+    /// The file could not be made, synced or replaced.
     #[error("could not write the backup {}", file.display())]
-    Write { file: PathBuf, source: io::Error },
+    Write {
+        /// The path of the backup, or of the temporary file that replaces it.
+        file: PathBuf,
+        /// The error of the operating system.
+        source: io::Error,
+    },
+    /// The file could not be read as UTF-8 text.
     #[error("could not read the backup {}", file.display())]
-    Read { file: PathBuf, source: io::Error },
+    Read {
+        /// The path of the backup.
+        file: PathBuf,
+        /// The error of the read.
+        source: io::Error,
+    },
+    /// The file is not YAML with the fields of a backup.
     #[error("{} is not a backup of a member's keys{}", file.display(), place(.line))]
-    Shape { file: PathBuf, line: Option<usize> },
+    Shape {
+        /// The path of the file.
+        file: PathBuf,
+        /// The line of the mistake, counted from 1. `None` if the parser names no place.
+        line: Option<usize>,
+    },
+    /// The keys are encrypted, and the caller gave no passphrase.
     #[error("the backup is encrypted, so it needs its passphrase")]
     PassphraseNeeded,
+    /// The keys could not be decrypted. A wrong passphrase and a changed file look the same.
     #[error("the passphrase is wrong, or the backup was changed")]
     WrongPassphrase,
+    /// The secrets cannot be parsed, or do not match the public key and the transport id in the file.
     #[error("the keys in the backup are not those of the member that it names")]
     OtherKeys,
+    /// The signing secret in the backup is not a valid key.
     #[error(transparent)]
     Key(#[from] KeyError),
 }
@@ -142,6 +177,7 @@ impl Backup {
         })
     }
 
+    /// Whether [`Backup::open`] needs a passphrase.
     pub fn is_encrypted(&self) -> bool {
         matches!(self.keys, Kept::Encrypted(_))
     }
@@ -160,6 +196,7 @@ impl Backup {
         if is_same { Ok(secrets) } else { Err(BackupError::OtherKeys) }
     }
 
+    /// Reads a backup file. It needs no passphrase, because only [`Backup::open`] decrypts and checks the keys.
     pub fn read(file: &Path) -> Result<Self, BackupError> {
         let text = fs::read_to_string(file)
             .map(Zeroizing::new)

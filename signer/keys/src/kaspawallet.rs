@@ -40,6 +40,7 @@ pub struct AddressPath(DerivationPath);
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct Seat {
+    /// The wallet's Kaspa address that the group takes over.
     pub address: String,
     /// The key's position in the script, counted from 1.
     pub position: usize,
@@ -48,45 +49,71 @@ pub struct Seat {
 /// Why a wallet cannot be taken over. No text quotes the file.
 #[derive(Debug, thiserror::Error)]
 pub enum ImportError {
+    /// The wallet's `keys.json` could not be read.
     #[error("could not read {}", file.display())]
-    Read { file: PathBuf, source: io::Error },
+    Read {
+        /// The path that `--from-kaspawallet` names.
+        file: PathBuf,
+        /// The error of the operating system.
+        source: io::Error,
+    },
+    /// The file is not JSON of a known version, or one of its extended public keys is invalid.
     #[error("the file is not a keys.json of kaspawallet in version 0 or 1")]
     Shape,
+    /// The text is not a derivation path of three steps, or one of the steps is hardened.
     #[error("a path is m/COSIGNER/CHAIN/INDEX; the first address of the first cosigner has m/0/0/1")]
     Path,
+    /// The file says that the wallet uses ECDSA.
     #[error("the wallet signs with ECDSA, and signers support only Schnorr")]
     Ecdsa,
+    /// The file has only one public key.
     #[error("the wallet has a single key and no multisig script: send its coins to a new group")]
     SingleKey,
+    /// The prefix of an extended public key does not fit this network, which the caller named.
     #[error("the wallet is not for {0}: check --network")]
     OtherNetwork(Network),
+    /// The file's keys and its number of signatures do not make a valid wallet.
     #[error(transparent)]
     Wallet(#[from] WalletError),
+    /// The file has no encrypted mnemonic.
     #[error("the file has only public keys: use the keys.json of a cosigner")]
     WatchOnly,
+    /// `--first-start` is missing on mainnet or testnet, where it has no default.
     #[error(
         "add --first-start YYYY-MM-DDThh:mm:ssZ: when signers start with this wallet for the very first \
          time. If they have run before, it must be that earlier time, or the group may pay old events again"
     )]
     FirstStart,
+    /// `--first-start` is more than seven days ahead of this machine's clock.
     #[error("--first-start is more than a week ahead: check the date, or take the key closer to the start")]
     FirstStartTooLate,
+    /// No password file was named, and the prompt on the terminal failed.
     #[error("could not ask for the wallet's password: use --password-file")]
     Ask(#[source] io::Error),
+    /// The password does not decrypt a mnemonic in a file of version 1.
     #[error("the wallet's password is wrong")]
     WrongPassword,
+    /// The password does not decrypt a mnemonic in a file of version 0, with any thread count from 1 to 255.
     #[error("the wallet's password is wrong: it opens this old file with no number of threads")]
     WrongPasswordOrThreads,
+    /// A mnemonic was decrypted, but it is invalid, or its key is not in the wallet's script.
     #[error("a mnemonic in the file has not 12 or 24 words, or belongs to none of the file's public keys")]
     StrangeMnemonic,
+    /// The caller chose none of several keys, or a position that the file has no key for. The value lists the positions
+    /// that it has, counted from 1.
     #[error("the file has the keys at the positions {0:?}: choose one with --position")]
     Position(Vec<usize>),
+    /// The password file could not be read, or the derived secret is not a valid key.
     #[error(transparent)]
     Key(#[from] KeyError),
+    /// The path names a cosigner that the wallet does not have, or a chain above 1.
     #[error(
         "the wallet has no such path: in m/COSIGNER/CHAIN/INDEX, COSIGNER is from 0 to {last_cosigner}, and CHAIN is 0 or 1"
     )]
-    NoSuchPath { last_cosigner: usize },
+    NoSuchPath {
+        /// The highest cosigner that a path may name, counted from 0.
+        last_cosigner: usize,
+    },
 }
 
 #[derive(Deserialize)]

@@ -19,14 +19,17 @@ impl MemberSecrets {
         Self { signing: Secret::generate(network), transport: Secret::generate(network) }
     }
 
+    /// Pairs two existing secrets. It does not check that they are valid keys, or for the same network.
     pub fn new(signing: Secret, transport: Secret) -> Self {
         Self { signing, transport }
     }
 
+    /// The secret of the key that signs transactions.
     pub fn signing(&self) -> &Secret {
         &self.signing
     }
 
+    /// The secret of the key that signs messages to peers.
     pub fn transport(&self) -> &Secret {
         &self.transport
     }

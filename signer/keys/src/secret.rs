@@ -62,10 +62,12 @@ impl Secret {
         Self { born: Some(UnixSeconds(seconds)), ..self }
     }
 
+    /// The date of the key: since when it signs for a group. `None` if that is not known.
     pub fn born(&self) -> Option<UnixSeconds> {
         self.born
     }
 
+    /// The only network that the key may sign for. With `None`, no signer refuses it because of its network.
     pub fn network(&self) -> Option<Network> {
         self.network
     }

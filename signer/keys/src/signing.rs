@@ -44,6 +44,7 @@ impl SigningKey {
         Ok(Self { pair, origin: origin.to_owned(), born: secret.born(), network: secret.network() })
     }
 
+    /// The date of the key: nothing was promised with it before. `None` if its file has no line `born`.
     pub fn born(&self) -> Option<UnixSeconds> {
         self.born
     }

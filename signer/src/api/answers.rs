@@ -17,13 +17,19 @@ use serde::Serialize;
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Identity {
+    /// The name of the member that this signer runs for.
     pub member: String,
+    /// The member's public key in the group's script, in hex.
     pub public_key: String,
+    /// The Ed25519 public key by which peers check the member's messages.
     pub transport_id: TransportId,
+    /// The Kaspa network that the group pays on. Approvers sign it with each request.
     pub network: Network,
+    /// The id of the group. Approvers sign it with each request.
     pub group: GroupId,
     /// The address at which the group can be paid.
     pub address: String,
+    /// The version of the signer's program.
     pub version: &'static str,
     /// Names of the members in script order.
     #[serde(skip)]
@@ -200,6 +206,7 @@ struct MemberAnswer {
 }
 
 impl EventAnswer {
+    /// Makes the answer from the core's view, with members by name. [`Self::explained`] adds the explanation.
     pub fn new(view: SessionView, identity: &Identity) -> Self {
         let SessionView {
             event,

@@ -23,7 +23,10 @@ pub enum Access {
     /// Callers with a token of the newest tokens file. Nobody until such a file could be read.
     Tokens(watch::Receiver<Option<Tokens>>),
     /// Everybody who reaches the port. With `orders` they may also give orders, which is only for coins without value.
-    Open { orders: bool },
+    Open {
+        /// Whether callers may also halt the signer and give it other orders.
+        orders: bool,
+    },
     /// Everybody who can use the socket in the signer's data folder. They can read the keys as well.
     Socket,
 }

@@ -19,8 +19,10 @@ pub struct Copies<W = io::Stdout> {
 /// Why a copy lacks entries.
 #[derive(Debug, thiserror::Error)]
 pub enum CopyError {
+    /// The daily files could not be written. If both copies fail, this is the error that is returned.
     #[error(transparent)]
     Files(#[from] FilesError),
+    /// The copy on standard output failed.
     #[error(transparent)]
     Stdout(#[from] StdoutError),
 }

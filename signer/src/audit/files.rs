@@ -44,16 +44,46 @@ pub struct Files {
 /// Why lines could not be written.
 #[derive(Debug, thiserror::Error)]
 pub enum FilesError {
+    /// The search for the last line failed, or the room on the volume could not be measured.
     #[error("could not read the audit files in {}", dir.display())]
-    Read { dir: PathBuf, source: io::Error },
+    Read {
+        /// The folder of the daily files.
+        dir: PathBuf,
+        /// The error of the operating system.
+        source: io::Error,
+    },
+    /// Today's file could not be made or opened.
     #[error("could not make an audit file in {}", dir.display())]
-    Open { dir: PathBuf, source: InitError },
+    Open {
+        /// The folder of the daily files.
+        dir: PathBuf,
+        /// The error of the rolling appender.
+        source: InitError,
+    },
+    /// Lines could not be appended or synced. A part of a line may be in the file until the next call removes it.
     #[error("could not write to the audit file in {}", dir.display())]
-    Write { dir: PathBuf, source: io::Error },
+    Write {
+        /// The folder of the daily files.
+        dir: PathBuf,
+        /// The error of the operating system.
+        source: io::Error,
+    },
+    /// The lines are on the disk, but the file that names the last one could not be replaced.
     #[error("could not write {}", file.display())]
-    LastLine { file: PathBuf, source: io::Error },
+    LastLine {
+        /// The path of that file in the data folder.
+        file: PathBuf,
+        /// The error of the operating system.
+        source: io::Error,
+    },
+    /// Only the reserve of the volume is free, so the lines wait in the store.
     #[error("{room} on the volume of {}: the rest is kept for other things than audit files", dir.display())]
-    Room { dir: PathBuf, room: Room },
+    Room {
+        /// The folder of the daily files.
+        dir: PathBuf,
+        /// The room that was measured on its volume.
+        room: Room,
+    },
 }
 
 /// The part of a line that says which entry it is.

@@ -26,7 +26,9 @@ const PAGE: usize = 256;
 /// bytes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Line {
+    /// The [`FORMAT`] of the program that wrote the line.
     pub format: u32,
+    /// The entry's place in the log, counted from 1.
     pub entry: u64,
     /// In UTC. None if the entry cannot be read.
     pub time: Option<String>,
@@ -35,8 +37,11 @@ pub struct Line {
     /// The details of the fact.
     #[serde(flatten)]
     pub details: Map<String, Value>,
+    /// The hash of the previous entry, or all zeros in the first one. None if the entry cannot be read.
     pub before: Option<AuditHash>,
+    /// The hash of the stored entry. The next line has it as `before`.
     pub hash: AuditHash,
+    /// The stored entry, in hex.
     pub bytes: String,
 }
 

@@ -22,7 +22,9 @@ const MAX_FOUND_BYTES: usize = 512 * 1024;
 pub struct Search {
     /// Only those with a higher number.
     pub after: u64,
+    /// Only those from the first entry on that was written at this time or later. `None` sets no bound.
     pub since: Option<UnixSeconds>,
+    /// Only those about this event. `None` takes all entries, also those about no event.
     pub event: Option<EventKey>,
     /// The proposals for that event which earlier pages have shown as approved.
     pub proposals: BTreeSet<ProposalId>,

@@ -25,8 +25,10 @@ pub struct Stdout<W = io::Stdout> {
 /// Why lines could not be written.
 #[derive(Debug, thiserror::Error)]
 pub enum StdoutError {
+    /// Standard output did not take the lines. The next call repeats the whole page.
     #[error("could not write the audit log to standard output")]
     Write(#[source] io::Error),
+    /// The lines are written, but the store did not record that. A restart may repeat them.
     #[error("could not record how far the audit log is on standard output")]
     Mark(#[source] StoreError),
 }

@@ -20,6 +20,7 @@ use failsafe::{
 pub struct BreakerSettings {
     /// Failures in a row.
     pub opens_after: u32,
+    /// How long no call is let through before the trial begins. The default is 30 seconds.
     pub open_for: Duration,
     /// Answers in a row, of one caller at a time.
     pub closes_after: u32,
@@ -28,9 +29,11 @@ pub struct BreakerSettings {
 /// The state of a breaker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum BreakerState {
+    /// All calls are let through.
     Closed,
     /// One caller at a time.
     Trial,
+    /// No call is let through until [`BreakerSettings::open_for`] has passed.
     Open,
 }
 
@@ -84,6 +87,7 @@ impl Breaker {
         Self { machine, phase, settings, endpoint: endpoint.to_owned(), connection }
     }
 
+    /// The present state. It changes from open to trial only in [`Breaker::admit`], not by time alone.
     pub fn state(&self) -> BreakerState {
         self.phase().state()
     }

@@ -5,20 +5,54 @@ use std::time::Duration;
 /// Why a call to a Kaspa node failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NodeError {
+    /// The circuit breaker did not let the call through, so nothing was sent.
     #[error("no kaspa node has answered lately, so none is asked now")]
     Rejected,
+    /// No connection to the node could be opened.
     #[error("could not reach kaspa node {endpoint}: {text}")]
-    Unreachable { endpoint: String, text: String },
+    Unreachable {
+        /// The URL of the node.
+        endpoint: String,
+        /// The error text of the gRPC client.
+        text: String,
+    },
+    /// The call timed out. The node may still have carried it out.
     #[error("kaspa node {endpoint} did not answer {method} within {} ms", limit.as_millis())]
-    Silent { endpoint: String, method: &'static str, limit: Duration },
+    Silent {
+        /// The URL of the node.
+        endpoint: String,
+        /// The name of the RPC call.
+        method: &'static str,
+        /// How long the signer waited.
+        limit: Duration,
+    },
+    /// The call returned an error, from the node or from a broken connection.
     #[error("kaspa node refused {method}: {text}")]
-    Refused { method: &'static str, text: String, refusal: Refusal },
+    Refused {
+        /// The name of the RPC call.
+        method: &'static str,
+        /// The error text of the node or of its client.
+        text: String,
+        /// The meaning of that text, as [`Refusal::of_text`] reads it.
+        refusal: Refusal,
+    },
+    /// The answer lacks a field that the signer needs.
     #[error("kaspa node's answer to {method} has no {field}")]
-    Incomplete { method: &'static str, field: &'static str },
+    Incomplete {
+        /// The name of the RPC call.
+        method: &'static str,
+        /// The field that is missing.
+        field: &'static str,
+    },
+    /// No node is configured, or the node is on another network, has no UTXO index, or is behind. The value says which.
     #[error("kaspa node is not ready: {0}")]
     NotReady(&'static str),
+    /// The date of this member's key is so far ahead that the signer does not read the chain yet.
     #[error("the date of this member's key is in the future, so it waits until the chain reaches {until}")]
-    KeyFromFuture { until: String },
+    KeyFromFuture {
+        /// The time of the chain at which reading begins, as text in UTC.
+        until: String,
+    },
 }
 
 /// A node's refusal, as far as it matters to us.
@@ -30,6 +64,7 @@ pub enum Refusal {
     Unprintable,
     /// It is still building its view of the chain.
     Starting,
+    /// Its mempool has this transaction already.
     InMempool,
     /// This comes from a cache of the node, so it does not prove that the chain has the transaction.
     AlreadyAccepted,
@@ -43,6 +78,7 @@ pub enum Refusal {
     Full,
     /// The connection broke.
     Connection,
+    /// The text is none of those that [`Refusal::of_text`] knows.
     Other,
 }
 

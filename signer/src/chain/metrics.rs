@@ -37,11 +37,15 @@ pub struct NodeHealth {
     pub endpoint: String,
     /// The last round of questions was answered in time.
     pub answers: bool,
+    /// The node is on the group's network.
     pub network_ok: bool,
+    /// The node runs with `--utxoindex`, which the signer needs to read the group's coins.
     pub utxo_index: bool,
+    /// The node itself says that it is synced.
     pub synced: bool,
     /// All that it knows of the chain has been read, up to its last block.
     pub is_read: bool,
+    /// The DAA score of the node's virtual block; 0 before the first answer.
     pub virtual_daa: u64,
     /// When the last block that it showed was made. None before it has shown one.
     pub last_block: Option<UnixSeconds>,

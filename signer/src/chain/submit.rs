@@ -20,9 +20,19 @@ const LIMIT: Duration = Duration::from_secs(5);
 #[derive(Clone, Debug)]
 pub enum Submission {
     /// A transaction of the group. With `replaces`, it may replace one that spends the same coin for a lower fee.
-    Signed { transaction: SignedTransaction, replaces: bool },
+    Signed {
+        /// The transaction with the signatures of all its inputs.
+        transaction: SignedTransaction,
+        /// Whether the node is first asked to replace by fee. If it has nothing to replace, a plain submit follows.
+        replaces: bool,
+    },
     /// A transaction that was accepted before, as [`kaspa::encode`] wrote it.
-    Body { transaction: TransactionId, body: Vec<u8> },
+    Body {
+        /// The id that the body must have. If it has another one, nothing is sent.
+        transaction: TransactionId,
+        /// The encoded transaction, with its signatures.
+        body: Vec<u8>,
+    },
 }
 
 /// Submits transactions; clones share connections.

@@ -17,9 +17,13 @@ const CALLS: usize = 21;
 /// The result of the test.
 #[derive(Clone, Debug)]
 pub struct Trial {
+    /// The version of the node's program, as the node reports it.
     pub version: String,
+    /// The name of the node's network. The test does not compare it with the group's.
     pub network: String,
+    /// Whether the node runs with `--utxoindex`, which a signer needs.
     pub utxo_index: bool,
+    /// Whether the node itself says that it is synced.
     pub synced: bool,
     /// The median time of a small call.
     pub latency: Duration,

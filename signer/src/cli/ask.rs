@@ -46,8 +46,15 @@ pub struct Whom {
 
 /// How a command reaches a signer's API.
 pub enum Way {
+    /// Over the Unix socket at this path in the signer's data folder. It needs no token.
     Socket(PathBuf),
-    Address { api: HostPort, token: Option<Token> },
+    /// Over TCP, in plain HTTP.
+    Address {
+        /// The address of the API's port.
+        api: HostPort,
+        /// The bearer token. With `None`, requests have no `Authorization` header.
+        token: Option<Token>,
+    },
 }
 
 /// A bearer token, which is wiped when it is dropped.

@@ -41,6 +41,7 @@ pub struct Meeting {
     pub reaches_us: bool,
     /// The time for a packet there and back, if this member could dial it.
     pub reached_in: Option<Duration>,
+    /// What the peer says about itself. `None` if there was no connection, or no valid hello came in time.
     pub hello: Option<Hello>,
 }
 

@@ -138,6 +138,8 @@ impl GroupGauges {
         self.quarantined_since.set(view.quarantine.as_ref().map(|quarantine| quarantine.since.0));
     }
 
+    /// Shows how many events are open in each state, and when the oldest was first seen. A state that is not in the map
+    /// shows 0 and no time.
     pub fn show_events(&self, open: &BTreeMap<OpenState, OpenEvents>) {
         for state in OpenState::ALL {
             let (events, label) = (open.get(&state), [state.as_str()]);

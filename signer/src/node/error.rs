@@ -13,29 +13,50 @@ use crate::{
 /// The reason why a signer did not start, or ended.
 #[derive(Debug, thiserror::Error)]
 pub enum RunError {
+    /// The members and settings in the configuration do not make a valid group.
     #[error("the configured group is not valid")]
     Group(#[source] GroupError),
+    /// The configuration could not be read, or is not valid.
     #[error(transparent)]
     Config(#[from] ConfigError),
+    /// The configuration's `member` has this name, but no member of the group has it.
     #[error("the group has no member named {0}")]
     NoSuchMember(String),
+    /// A key could not be loaded, or is not this member's key on this network.
     #[error(transparent)]
     Key(#[from] KeyError),
+    /// The policy file cannot be used at the start. A bad file later on leaves the old policy in force.
     #[error("the policy cannot be taken")]
     Policy(#[from] PolicyError),
+    /// The store could not be opened, or failed while the signer ran.
     #[error(transparent)]
     Store(#[from] StoreError),
+    /// The store opened, but the core could not load its records.
     #[error("the store's records cannot be read")]
     Records(#[source] RecordError),
+    /// The endpoint for peers could not be started.
     #[error(transparent)]
     Gossip(#[from] GossipError),
+    /// The TCP port of the API or the admin port could not be opened.
     #[error("could not listen on {listen}")]
-    Listen { listen: std::net::SocketAddr, source: std::io::Error },
+    Listen {
+        /// The configured address.
+        listen: std::net::SocketAddr,
+        /// The error of the operating system.
+        source: std::io::Error,
+    },
+    /// The signer has no permission to make the socket for commands in its data folder.
     #[error("this user may not write to the data folder {}: check the pod's user and fsGroup", folder.display())]
-    DataFolder { folder: PathBuf, source: std::io::Error },
+    DataFolder {
+        /// The configured data folder.
+        folder: PathBuf,
+        /// The error of the operating system.
+        source: std::io::Error,
+    },
     /// A panic, or an end that nobody asked for.
     #[error("{0} ended by itself")]
     Ended(&'static str),
+    /// A metric could not be registered. That is a fault of the program.
     #[error("two metrics have one name")]
     Metrics(#[from] prometheus::Error),
 }
@@ -43,23 +64,48 @@ pub enum RunError {
 /// Why a policy file cannot be used in this group.
 #[derive(Debug, thiserror::Error)]
 pub enum PolicyError {
+    /// The file cannot be read or parsed, or its rules do not fit this group.
     #[error(transparent)]
     File(#[from] ConfigError),
+    /// An address in the policy is not a Kaspa address of the group's network.
     #[error("{}, key destinations.allow or successor", file.display())]
-    Address { file: PathBuf, source: igra_tx::AddressError },
+    Address {
+        /// The path of the policy file.
+        file: PathBuf,
+        /// What is wrong with the address.
+        source: igra_tx::AddressError,
+    },
+    /// An approver of a source has a public key that cannot be used.
     #[error("{}, key sources", file.display())]
-    Source { file: PathBuf, source: VerifierError },
+    Source {
+        /// The path of the policy file.
+        file: PathBuf,
+        /// Names the approver.
+        source: VerifierError,
+    },
+    /// On testnet, a source pays without approvals while the API needs no token.
     #[error(
         "{}, key sources: {name} has trustIngress, and api.auth is none, so anybody who reaches the port could pay: use \
          tokens, or name approvers",
         file.display()
     )]
-    OpenDoor { file: PathBuf, name: String },
+    OpenDoor {
+        /// The path of the policy file.
+        file: PathBuf,
+        /// The name of the first source with `trustIngress`.
+        name: String,
+    },
+    /// On mainnet, a source pays without approvals. That is refused even if the API needs tokens.
     #[error(
         "{}, key sources: {name} has trustIngress, which is for tests and not for mainnet: name approvers",
         file.display()
     )]
-    MainnetIngress { file: PathBuf, name: String },
+    MainnetIngress {
+        /// The path of the policy file.
+        file: PathBuf,
+        /// The name of the first source with `trustIngress`.
+        name: String,
+    },
 }
 
 /// The configuration must be corrected. Another start alone does not help.

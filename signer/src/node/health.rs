@@ -40,19 +40,25 @@ pub struct Check {
     /// `start` until the loop turns, and then `storage`, `kaspa-node`, `gossip`, `alarm`, `quarantine`, `successor`,
     /// `predecessor`, `policy`, `tokens`, `memory`, `audit` and `clock`.
     pub name: &'static str,
+    /// The result. One check that fails makes the signer not ready.
     pub status: CheckStatus,
+    /// What the check found, for people.
     pub message: String,
     /// The same for programs.
     pub details: Map<String, Value>,
+    /// How long the check itself took.
     pub latency_ms: u64,
 }
 
+/// The result of one check. `/health` reports the worst of them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum CheckStatus {
+    /// The part works, and needs no attention.
     Pass,
     /// It works, but somebody should look at it.
     Warn,
+    /// The part does not work, and `/health/ready` fails.
     Fail,
 }
 

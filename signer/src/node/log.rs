@@ -12,7 +12,9 @@ use crate::{
 
 /// The log of this process, and the file with its settings.
 pub struct WatchedLog {
+    /// The running log that takes the new level and format.
     pub log: Log,
+    /// The configuration file. If it names a separate file for the log settings, that one is watched instead.
     pub file: PathBuf,
 }
 

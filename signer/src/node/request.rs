@@ -30,76 +30,109 @@ pub type RuleNames = Arc<[String]>;
 pub enum Request {
     /// An event that a source verified here. Answered when everything that follows from it is on the disk.
     Submit {
+        /// The event to take into the records.
         event: Box<ProvenEvent>,
+        /// Gets what became of the event, or why the loop did not take it.
         answer: oneshot::Sender<Result<Submitted, NoAnswer>>,
     },
     /// Asks what would happen to an event now. Nothing is kept.
     Simulate {
+        /// The event to judge under the present policy.
         event: Box<ProvenEvent>,
+        /// Gets the forecast, and the names of the volume rules that it refers to.
         answer: oneshot::Sender<(Forecast, RuleNames)>,
     },
+    /// Asks how much of each volume is used and free now.
     Budgets {
+        /// Gets the budgets in the policy's order, and the names of their rules.
         answer: oneshot::Sender<(Vec<BudgetView>, RuleNames)>,
     },
+    /// Asks for the state of one event, also one that has ended.
     Session {
+        /// The event to look up.
         key: EventKey,
+        /// Gets `None` if this signer does not know the event.
         answer: oneshot::Sender<Option<SessionView>>,
     },
     /// An event, and why it is in its present state.
     Explain {
+        /// The event to explain.
         key: EventKey,
+        /// Gets `None` if this signer does not know the event.
         answer: oneshot::Sender<Option<(SessionView, Explanation)>>,
     },
     /// At most `limit` events with keys above `after`, in order of keys. With `open` only those that have not ended.
     Sessions {
+        /// The last key of the previous page. `None` asks for the first page.
         after: Option<EventKey>,
+        /// The most events in the answer.
         limit: usize,
+        /// Whether to leave out the events that have ended.
         open: bool,
+        /// Gets the page. It is empty if no event follows.
         answer: oneshot::Sender<Vec<SessionView>>,
     },
+    /// Asks how this signer sees the group now: its members, its coins, and halt or quarantine.
     Group {
+        /// Gets the view, with members by index.
         answer: oneshot::Sender<GroupView>,
     },
     /// The group and its payments at a glance.
     Overview {
+        /// Gets the overview that the group's page shows.
         answer: oneshot::Sender<Overview>,
     },
     /// At most `limit` ended events with keys above `after`, in order of keys, and the DAA score up to which this
     /// member knows all of them.
     History {
+        /// The last key of the previous page. `None` asks for the first page.
         after: Option<EventKey>,
+        /// The most events in the answer.
         limit: usize,
+        /// Gets that DAA score, or the reason why the history is incomplete, and the page.
         answer: oneshot::Sender<(Result<u64, Incomplete>, Vec<EndedEvent>)>,
     },
     /// Closed and cancelled events, in the same way.
     Closed {
+        /// The last key of the previous page. `None` asks for the first page.
         after: Option<EventKey>,
+        /// The most events in the answer.
         limit: usize,
+        /// Gets the page. It is empty if no event follows.
         answer: oneshot::Sender<Vec<ClosedEvent>>,
     },
     /// A page of the audit log. Answered with an error if the store cannot be read there.
     Audit {
+        /// Selects the entries, and says where the page begins.
         search: Search,
+        /// Gets the page, or the text of the store's error.
         answer: oneshot::Sender<Result<Found, String>>,
     },
     /// Copies the store into a new folder. Answered with an error if that fails.
     BackUp {
+        /// The folder for the copy. It must not exist yet, and must not be inside the store.
         folder: PathBuf,
+        /// Gets `Ok` when the copy is complete, or the text of the error.
         answer: oneshot::Sender<Result<(), String>>,
     },
     /// Compacts the store's files. Answered when that has begun.
     Compact {
+        /// Gets no result, because the compaction goes on after the answer.
         answer: oneshot::Sender<()>,
     },
     /// Whether an event that is unknown or closed here may have been paid or approved all the same.
     MayHaveMissed {
+        /// The event to ask about.
         key: EventKey,
+        /// Gets `true` if this signer cannot rule that out.
         answer: oneshot::Sender<bool>,
     },
     /// An administrator's order. Answered when everything that follows from it is on the disk, or with the reason why
     /// it has no effect.
     Order {
+        /// The order as an input of the core.
         input: Box<Input>,
+        /// Gets `Ok` if the core took the order, or the reason why it ignored it.
         answer: oneshot::Sender<Result<(), Ignored>>,
     },
 }
@@ -119,6 +152,7 @@ pub enum NoAnswer {
     /// Another try may work soon.
     #[error("too many requests wait")]
     Busy,
+    /// The loop has closed its queue, or dropped the request without an answer.
     #[error("the signer is stopping")]
     Stopping,
     /// The loop may still take the request.

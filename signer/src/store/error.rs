@@ -11,48 +11,136 @@ const LOST_VOLUME: &str = "Treat its volume as lost: keep a copy of the folder, 
 /// An error of the store.
 #[derive(Debug, thiserror::Error)]
 pub enum StoreError {
+    /// The store's folder could not be made.
     #[error("could not make the folder {}", dir.display())]
-    Folder { dir: PathBuf, source: std::io::Error },
+    Folder {
+        /// The folder of the store.
+        dir: PathBuf,
+        /// The error of the operating system.
+        source: std::io::Error,
+    },
+    /// RocksDB could not take the store's lock file.
     #[error("the store in {} is in use by another process: a store is for one signer only", dir.display())]
-    InUse { dir: PathBuf },
+    InUse {
+        /// The folder of the store.
+        dir: PathBuf,
+    },
+    /// A reader found no store. Only opening for writing makes a new one.
     #[error("there is no store in {}", dir.display())]
-    Missing { dir: PathBuf },
+    Missing {
+        /// The folder in which the reader looked.
+        dir: PathBuf,
+    },
+    /// The running signer changed the store's files each time a reader tried to open them.
     #[error("the signer is rewriting its store in {}: try again", dir.display())]
-    Busy { dir: PathBuf },
+    Busy {
+        /// The folder of the store.
+        dir: PathBuf,
+    },
+    /// RocksDB did not open the store, and no other variant names the cause.
     #[error("could not open the store in {}", dir.display())]
-    Open { dir: PathBuf, source: rocksdb::Error },
+    Open {
+        /// The folder of the store.
+        dir: PathBuf,
+        /// The error of RocksDB.
+        source: rocksdb::Error,
+    },
+    /// A file of the store is corrupt or gone. Another try does not help.
     #[error("the store in {} is damaged. {LOST_VOLUME}. The damage", dir.display())]
-    Damaged { dir: PathBuf, source: rocksdb::Error },
+    Damaged {
+        /// The folder of the store.
+        dir: PathBuf,
+        /// The error of RocksDB, which describes the damage.
+        source: rocksdb::Error,
+    },
+    /// A newer program wrote the store.
     #[error("the store in {} has schema {found}, and this program knows up to {known}: use a newer program", dir.display())]
-    NewerSchema { dir: PathBuf, found: u32, known: u32 },
+    NewerSchema {
+        /// The folder of the store.
+        dir: PathBuf,
+        /// The schema of the store.
+        found: u32,
+        /// The highest schema that this program reads.
+        known: u32,
+    },
+    /// The store belongs to another network, group or member, or to a group with another predecessor.
     #[error(
         "the store in {} belongs to {what} {found}, and this signer is configured for {what} {expected}: use the store of this \
          {what}, or an empty volume if it has none yet",
         dir.display()
     )]
-    Other { dir: PathBuf, what: &'static str, found: String, expected: String },
+    Other {
+        /// The folder of the store.
+        dir: PathBuf,
+        /// The first of these that differs, in words for the error's text.
+        what: &'static str,
+        /// Its value in the store.
+        found: String,
+        /// Its value by the configuration.
+        expected: String,
+    },
+    /// The quorum, a depth or the dust limit differs from the one that the store was made with.
     #[error(
         "the store in {} was made with {field} {found}, and the configuration says {expected}: it cannot change in a \
          group that has promised anything",
         dir.display()
     )]
-    Terms { dir: PathBuf, field: &'static str, found: u64, expected: u64 },
+    Terms {
+        /// The folder of the store.
+        dir: PathBuf,
+        /// The name of the first setting that differs, as the configuration spells it.
+        field: &'static str,
+        /// Its value in the store.
+        found: u64,
+        /// Its value in the configuration.
+        expected: u64,
+    },
+    /// The store's schema or identity is missing, or cannot be parsed.
     #[error("the store in {} does not say whose it is. If this folder was the signer's store, it is damaged. {LOST_VOLUME}", dir.display())]
-    Nameless { dir: PathBuf },
+    Nameless {
+        /// The folder of the store.
+        dir: PathBuf,
+    },
+    /// The file that marks the store as a backup, or as one that has lost synced writes, could not be removed.
     #[error("could not remove the marker {}", file.display())]
-    Marker { file: PathBuf, source: std::io::Error },
+    Marker {
+        /// The path of the marker, in the store's folder.
+        file: PathBuf,
+        /// The error of the operating system.
+        source: std::io::Error,
+    },
+    /// A small file that tracks the store's synced writes could not be read, written or synced.
     #[error("could not use the file {}", file.display())]
-    Note { file: PathBuf, source: std::io::Error },
+    Note {
+        /// The path of that file, in the store's folder.
+        file: PathBuf,
+        /// The error of the operating system.
+        source: std::io::Error,
+    },
+    /// The folder for a backup exists already, is inside the store, or has no name.
     #[error("cannot make a backup in {}: name a folder that does not exist yet and is not in the store", dir.display())]
-    NoPlace { dir: PathBuf },
+    NoPlace {
+        /// The folder that the caller named.
+        dir: PathBuf,
+    },
+    /// A file operation failed while a backup was made.
     #[error("could not make the backup {}", dir.display())]
-    Copy { dir: PathBuf, source: std::io::Error },
+    Copy {
+        /// The folder of the backup.
+        dir: PathBuf,
+        /// The cause of the failure.
+        source: std::io::Error,
+    },
+    /// RocksDB failed to read from the open store.
     #[error("could not read the store")]
     Read(#[source] rocksdb::Error),
+    /// RocksDB failed to write or to sync. The data may or may not be on the disk.
     #[error("could not write to the store")]
     Write(#[source] rocksdb::Error),
+    /// The health check found that RocksDB has stopped all writes, so a write would wait without end.
     #[error("the store takes no writes after an error of its disk")]
     Stopped,
+    /// The blocking task that worked on the store panicked or was cancelled. Its result is unknown.
     #[error("the write was interrupted")]
     Interrupted,
 }

@@ -17,7 +17,9 @@ const IDENTITY_KEY: &[u8] = b"identity";
 /// The network, group and member that a store belongs to, from the day it is made.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Identity {
+    /// The Kaspa network. A signer on another network cannot open the store.
     pub network: Network,
+    /// The group's id. A signer of another group cannot open the store.
     pub group: GroupId,
     /// The member's public key in hex, because names may change.
     pub member_key: String,
@@ -35,8 +37,11 @@ pub struct Identity {
 /// promises.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Terms {
+    /// The number of approvals that a certificate needs.
     pub quorum: u8,
+    /// The depths from which coins may be spent, and from which transactions are settled and final.
     pub depths: Depths,
+    /// Coins below this amount are never an input.
     pub dust_sompi: Sompi,
 }
 

@@ -13,13 +13,16 @@ const DECIMALS: i64 = 8;
 /// The character before the decimals. The other one may separate thousands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum DecimalMark {
+    /// As in `1,250.5`.
     Point,
+    /// As in `1.250,5`.
     Comma,
 }
 
 /// An amount, and how it was written.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Amount {
+    /// The exact value, with `mark` read as the decimal mark. It may be zero.
     pub sompi: Sompi,
     /// Its decimal mark, if it shows one.
     pub mark: Option<DecimalMark>,

@@ -21,6 +21,7 @@ pub struct Row<'a> {
     pub number: usize,
     /// The row as the file has it.
     pub text: &'a str,
+    /// The separator at which the row was split into fields.
     pub delimiter: u8,
     /// Whether the file ends in it, without a line end.
     pub is_unfinished: bool,
@@ -47,6 +48,8 @@ pub fn find<'a>(text: &'a str, fits: impl Fn(&Row<'_>) -> bool) -> Option<(Row<'
 }
 
 impl<'a> Rows<'a> {
+    /// Reads from the first line on, and treats no row as a head. The text must have [plain line
+    /// ends](with_plain_line_ends).
     pub fn new(text: &'a str, delimiter: u8) -> Self {
         let reader = ReaderBuilder::new()
             .delimiter(delimiter)
@@ -85,6 +88,7 @@ impl Row<'_> {
         self.record.get(at).unwrap_or_default().trim()
     }
 
+    /// All fields from left to right, without the blanks around them.
     pub fn fields(&self) -> impl Iterator<Item = &str> {
         self.record.iter().map(str::trim)
     }

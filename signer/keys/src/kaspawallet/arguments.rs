@@ -15,6 +15,7 @@ use crate::{MemberSecrets, Secret, read_password};
 
 const MOST_AHEAD: Duration = Duration::from_secs(7 * 86_400);
 
+/// The options that take a member's signing key from a kaspawallet multisig. Without them, a new key is made.
 #[derive(Args, Debug, Default)]
 pub struct FromKaspawallet {
     /// Take the signing key from this keys.json of a kaspawallet multisig
