@@ -17,7 +17,7 @@ use crate::{Auth, Config, ConfigError, HostPort, Problem, error::join, text};
 const PREFIX: &str = "IGRA_";
 
 /// The keys on the first level of `config.yaml`. Other variables that begin with `IGRA_` belong to other programs.
-const TOP_KEYS: [&str; 24] = [
+const TOP_KEYS: [&str; 25] = [
     "network",
     "signatureScheme",
     "threshold",
@@ -39,6 +39,7 @@ const TOP_KEYS: [&str; 24] = [
     "admin",
     "policyFile",
     "timing",
+    "audit",
     "log",
     "logFormat",
     "logSettingsFile",
@@ -331,6 +332,14 @@ api: {{auth: none}}
         assert_eq!(config.kaspa_node.endpoints, ["grpc://other:1"]);
         assert_eq!(config.timing.view_timeout_ms, 7);
         assert_eq!(config.log.format, crate::LogFormat::Text);
+    }
+
+    #[test]
+    fn every_key_on_the_first_level_can_come_from_the_environment() {
+        let error = serde_yaml::from_str::<Config>("unknown: 1").unwrap_err().to_string();
+        let keys = error.split('`').skip(3).step_by(2);
+
+        assert_eq!(Vec::from_iter(keys.filter(|key| !TOP_KEYS.contains(key))), [""; 0]);
     }
 
     #[test]
