@@ -259,10 +259,11 @@ impl<'a> Reader<'a> {
         for line in lines.iter_mut().filter(|line| line.request.is_ok()) {
             let Some((mark, small)) = self.doubtful.get(&line.number) else { continue };
             if !self.marks.iter().eq([mark]) {
+                let large = small.0.checked_mul(1000).map(|large| Sompi(large).to_string());
                 line.request = Err(format!(
                     "the amount is ambiguous: {small} with --decimal-mark {}, or {} with --decimal-mark {}",
                     mark.name(),
-                    Sompi(small.0 * 1000),
+                    large.as_deref().unwrap_or("more than all KAS"),
                     mark.other().name()
                 ));
             }

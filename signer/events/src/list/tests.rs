@@ -109,6 +109,14 @@ fn capitals_and_invisible_blanks_in_an_address_are_read() {
 }
 
 #[test]
+fn an_ambiguous_amount_whose_other_reading_is_more_than_all_kas_names_no_wrong_number() {
+    let problems = problems("id;address;amount\na;@;1.250e10\n");
+
+    let [(_, why)] = &problems[..] else { panic!("{problems:?}") };
+    assert!(why.contains("12500000000 KAS with") && why.contains("or more than all KAS with"), "{why}");
+}
+
+#[test]
 fn a_mark_before_three_digits_needs_the_users_word_or_another_amount() {
     let first = |rows: &str, decimal_mark| {
         let text = format!("id;address;amount\n{rows}");
