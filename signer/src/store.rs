@@ -182,8 +182,9 @@ fn existing_families(dir: &Path) -> Result<Vec<String>, StoreError> {
 
 fn open_error(dir: &Path, source: rocksdb::Error) -> StoreError {
     let dir = dir.to_owned();
-    // RocksDB has no special kind of error for this, but its text names the lock file.
-    let held = source.kind() == ErrorKind::IOError && source.as_ref().contains("LOCK");
+    // RocksDB has no special kind of error for this, so its text has to be read.
+    let says = |words: &str| source.as_ref().contains(words);
+    let held = source.kind() == ErrorKind::IOError && (says("While lock file") || says("lock hold by"));
     if held {
         StoreError::InUse { dir }
     } else if error::is_damage(&source) {

@@ -315,3 +315,15 @@ fn promises_outlive_a_killed_process() {
     assert!(kept.len() as u32 > last, "{last} was promised, and {} are kept", kept.len());
     assert_eq!(kept, (0..kept.len() as u32).collect::<Vec<_>>());
 }
+
+#[test]
+fn a_lock_file_that_cannot_be_opened_is_not_taken_for_another_process() {
+    let folder = tempfile::tempdir().unwrap();
+    drop(Store::open(folder.path(), &identity()).unwrap());
+    std::fs::remove_file(folder.path().join("LOCK")).unwrap();
+    std::fs::create_dir(folder.path().join("LOCK")).unwrap();
+
+    let error = Store::open(folder.path(), &identity()).err().unwrap();
+
+    assert!(matches!(error, StoreError::Open { .. }), "{error:?}");
+}
