@@ -80,6 +80,9 @@ struct Sim {
     /// Print everything that happens.
     #[arg(long)]
     trace: bool,
+    /// Print a hash of each run. A change that only moves code leaves all of them as they are.
+    #[arg(long)]
+    fingerprints: bool,
 }
 
 #[derive(Args, Debug)]
@@ -97,6 +100,9 @@ struct Bench {
     /// Measure the operator instead, on a real API server. Numbers of groups may follow [default: 1 10 100 1000].
     #[arg(long, conflicts_with = "group_only")]
     operator: bool,
+    /// Measure only single steps, and pass the arguments to igra-bench: a part, --save-baseline NAME or --baseline NAME.
+    #[arg(long, conflicts_with_all = ["group_only", "operator"])]
+    steps: bool,
     /// Passed to igra-devnet bench.
     #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
     arguments: Vec<String>,
@@ -202,6 +208,7 @@ fn simulate(places: &Places, sim: &Sim) -> Result<()> {
     if let Some(seed) = sim.seed {
         program.args(["--seed", &seed.to_string()]);
     }
+    program.args(sim.fingerprints.then_some("--fingerprints"));
     if sim.trace {
         program.arg("--trace");
     }
@@ -229,6 +236,9 @@ fn measure(places: &Places, bench: &Bench) -> Result<()> {
     }
     streamed(&mut build)?;
     let released = |name: &str| places.target.join("release").join(name);
+    if bench.steps {
+        return streamed(command(released("igra-bench"), &[]).args(&bench.arguments));
+    }
     if !bench.group_only {
         streamed(&mut command(released("igra-bench"), &[]))?;
     }

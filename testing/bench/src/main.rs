@@ -10,12 +10,18 @@ mod pair;
 mod past;
 mod rewards;
 mod simulator;
+mod store;
 mod timing;
 mod tx;
 
+use std::path::PathBuf;
+
+use clap::Parser;
+
 /// All parts, with the names by which one of them can be asked for.
-const PARTS: [(&str, fn()); 7] = [
+const PARTS: [(&str, fn()); 8] = [
     ("tx", tx::benches),
+    ("store", store::benches),
     ("core", core::benches),
     ("coins", coins::benches),
     ("rewards", rewards::benches),
@@ -24,18 +30,26 @@ const PARTS: [(&str, fn()); 7] = [
     ("simulator", simulator::report),
 ];
 
+#[derive(Parser)]
+#[command(about = "Measures the steps of a payment one by one")]
+struct Args {
+    /// Measure only this part.
+    #[arg(value_parser = PARTS.map(|(name, _)| name))]
+    part: Option<String>,
+    #[command(flatten)]
+    baselines: timing::Baselines,
+    /// Only make the payments of the part `past`, and leave their store in this folder.
+    #[arg(long, hide = true)]
+    pay_into: Option<PathBuf>,
+}
+
 fn main() {
-    let mut arguments = std::env::args_os().skip(1);
-    let first = arguments.next();
-    if first.as_ref().is_some_and(|first| first == past::PAY_INTO) {
-        return past::pay_into(&std::path::PathBuf::from(arguments.next().expect("a folder follows")));
+    let Args { part, baselines, pay_into } = Args::parse();
+    if let Some(folder) = pay_into {
+        return past::pay_into(&folder);
     }
-    if first.as_ref().is_some_and(|first| PARTS.iter().all(|(name, _)| first != name)) {
-        eprintln!("there is no such part; the parts are {}", PARTS.map(|(name, _)| name).join(", "));
-        std::process::exit(2);
-    }
-    timing::head();
-    for (_, run) in PARTS.iter().filter(|(name, _)| first.as_ref().is_none_or(|first| first == name)) {
+    timing::begin(baselines);
+    for (_, run) in PARTS.iter().filter(|(name, _)| part.as_ref().is_none_or(|part| part == name)) {
         run();
     }
 }

@@ -28,13 +28,11 @@ const IN_ONE: u64 = 64;
 const COINS: u32 = 32;
 const MEASURED: u64 = 2_000;
 const ME: MemberIndex = MemberIndex(0);
-/// With this argument the program only makes the payments, and leaves their store in a folder.
-pub const PAY_INTO: &str = "--pay-into";
 
 pub fn benches() {
     let folder = env::temp_dir().join(format!("igra-bench-{}", std::process::id()));
     // Another process makes the payments, so that the memory of this one holds only what a start loads.
-    let paid = env::current_exe().and_then(|own| Command::new(own).arg(PAY_INTO).arg(&folder).status());
+    let paid = env::current_exe().and_then(|own| Command::new(own).arg("--pay-into").arg(&folder).status());
     let is_made = paid.as_ref().is_ok_and(|status| status.success());
     if is_made {
         measure(&folder);

@@ -1,4 +1,4 @@
-//! `igra-devnet bench` measures how long a 2-of-3 group on this machine takes from an event to its submitted
+//! `igra-devnet bench` measures how long a group on this machine takes from an event to its submitted
 //! transaction. It compares that with the floor: the time that one check, one synced write, one signature, one hop and
 //! one submission take by themselves.
 
@@ -25,13 +25,14 @@ use igra_tx::{
 use kaspa_grpc_client::GrpcClient;
 use kaspa_rpc_core::{RpcTransaction, api::rpc::RpcApi};
 use secp256k1::{Keypair, Message, SECP256K1, rand::thread_rng};
-use serde::Serialize;
 use serde_json::json;
 use tokio::time::sleep;
 
+pub use crate::percentiles::Percentiles;
 use crate::{
     ApiClient, Fleet, FleetOptions, Node, NodeOptions, Seen,
     load::{self, LoadReport},
+    percentiles::percentiles,
     phases::Phases,
     progress::Progress,
     signer_binary,
@@ -77,13 +78,6 @@ pub struct BenchOptions {
     pub signer_bin: Option<PathBuf>,
 }
 
-/// Times in milliseconds.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
-pub struct Percentiles {
-    pub p50: f64,
-    pub p95: f64,
-}
-
 /// The results of the events that came one after another.
 struct Measured {
     whole: Percentiles,
@@ -91,15 +85,25 @@ struct Measured {
     phases: Vec<(String, f64)>,
 }
 
-/// Measures, prints a table to standard error and JSON to standard output, and stops the programs that it started.
+/// The same as [`run_group`] for a 2-of-3 group.
 pub async fn run(options: BenchOptions, stop: impl Future<Output = ()>) -> anyhow::Result<()> {
+    run_group((2, 3), options, stop).await
+}
+
+/// Measures an m-of-n group, prints a table to standard error and JSON to standard output, and stops the programs that
+/// it started.
+pub async fn run_group(
+    size: (u8, u8),
+    options: BenchOptions,
+    stop: impl Future<Output = ()>,
+) -> anyhow::Result<()> {
     let mut stop = pin!(stop);
     let signer_bin = signer_binary(options.signer_bin.clone())?;
     let node =
         Node::start(NodeOptions { block_interval: Some(BLOCK_INTERVAL), ..NodeOptions::default() }).await?;
     let mut fleet = None;
     let measured = tokio::select! {
-        measured = measure(&options, signer_bin, &node, &mut fleet) => measured,
+        measured = measure(size, &options, signer_bin, &node, &mut fleet) => measured,
         () = &mut stop => Ok(()),
     };
     if let Some(fleet) = fleet {
@@ -110,6 +114,7 @@ pub async fn run(options: BenchOptions, stop: impl Future<Output = ()>) -> anyho
 }
 
 async fn measure(
+    (threshold, members): (u8, u8),
     options: &BenchOptions,
     signer_bin: PathBuf,
     node: &Node,
@@ -127,13 +132,14 @@ async fn measure(
     // Each rate has its own recipient, so that late payments of one rate do not count for the next one.
     let loads: Vec<(u32, String)> = options.load.iter().map(|rate| (*rate, fresh_address())).collect();
     let allow = std::iter::once(&recipient).chain(loads.iter().map(|(_, to)| to)).cloned().collect();
-    let fleet = started.insert(Fleet::start(fleet_options(options, signer_bin, node, allow)).await?);
+    let fleet = started
+        .insert(Fleet::start(fleet_options((threshold, members), options, signer_bin, node, allow)).await?);
     fleet.await_ready(READY_WITHIN).await?;
     let coins = events + options.coins;
     node.fund_many(&fleet.address(), COIN, coins).await?;
     fleet.await_coins(coins, coins_seen_within(coins)).await?;
     let memory = fleet.signers.iter().filter_map(|signer| signer.memory_kib()).max();
-    progress.say(format!("a 2-of-3 group is ready, with {coins} coins"));
+    progress.say(format!("a {threshold}-of-{members} group is ready, with {coins} coins"));
     let floor = floor(fleet, node).await?;
     progress.say("the floor is measured");
     let (mut times, signer) = (Vec::new(), &fleet.signers[0].api);
@@ -170,6 +176,7 @@ fn coins_seen_within(coins: usize) -> Duration {
 }
 
 fn fleet_options(
+    (threshold, members): (u8, u8),
     options: &BenchOptions,
     signer_bin: PathBuf,
     node: &Node,
@@ -177,8 +184,8 @@ fn fleet_options(
 ) -> FleetOptions {
     let batch = BatchRule { wait_ms: Some(options.batch_wait), ..BatchRule::default() };
     FleetOptions {
-        threshold: 2,
-        members: 3,
+        threshold,
+        members,
         quorum: None,
         kaspa_node: node.rpc_url(),
         own_nodes: BTreeMap::new(),
@@ -244,7 +251,7 @@ async fn floor(fleet: &Fleet, node: &Node) -> anyhow::Result<Vec<(&'static str, 
     ])
 }
 
-/// A group like the fleet's, with the key of one of its members.
+/// A 2-of-3 group, with the key of one of its members.
 fn sample_group() -> anyhow::Result<(Group, Keypair, MemberIndex)> {
     let keys: Vec<Keypair> = (0..3).map(|_| Keypair::new(SECP256K1, &mut thread_rng())).collect();
     let member = |(at, key): (usize, &Keypair)| {
@@ -325,15 +332,6 @@ fn repeat(mut work: impl FnMut() -> anyhow::Result<()>) -> anyhow::Result<Percen
     Ok(percentiles(times))
 }
 
-pub(crate) fn percentiles(mut times: Vec<Duration>) -> Percentiles {
-    times.sort();
-    let at = |part: f64| {
-        let index = ((times.len() as f64 * part).ceil() as usize).clamp(1, times.len()) - 1;
-        times[index].as_secs_f64() * 1000.0
-    };
-    Percentiles { p50: at(0.5), p95: at(0.95) }
-}
-
 fn report(
     events: usize,
     measured: &Measured,
@@ -388,21 +386,4 @@ fn report(
         "profile": profile,
     });
     println!("{result}");
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn percentiles_are_taken_from_the_sorted_times() {
-        let times = (1..=100).rev().map(Duration::from_millis).collect();
-
-        assert_eq!(percentiles(times), Percentiles { p50: 50.0, p95: 95.0 });
-    }
-
-    #[test]
-    fn one_time_is_every_percentile() {
-        assert_eq!(percentiles(vec![Duration::from_millis(3)]), Percentiles { p50: 3.0, p95: 3.0 });
-    }
 }

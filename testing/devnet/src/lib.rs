@@ -18,6 +18,7 @@ pub mod load;
 mod memory;
 mod miner;
 mod node;
+mod percentiles;
 mod phases;
 pub mod prepare;
 pub mod progress;

@@ -19,8 +19,8 @@ use tokio::{
 use crate::{
     ApiClient, Fleet, Node,
     arrivals::Arrivals,
-    bench::{Percentiles, percentiles},
     fleet::cpu_time,
+    percentiles::{Percentiles, percentiles},
     progress::Progress,
 };
 

@@ -81,6 +81,12 @@ struct UpCommand {
 
 #[derive(Args)]
 struct BenchCommand {
+    /// How many members must sign a payment.
+    #[arg(long, default_value_t = 2)]
+    threshold: u8,
+    /// How many members the group has.
+    #[arg(long, default_value_t = 3)]
+    members: u8,
     /// Number of events that come one after another.
     #[arg(long, default_value_t = 50)]
     events: usize,
@@ -165,9 +171,18 @@ async fn main() -> ExitCode {
             up::run(UpOptions { keep, signer_bin, folder }, stop_signal()).await
         }
         Command::Bench(command) => {
-            let BenchCommand { events, load, load_seconds, batch_wait, coins, signer_bin } = command;
+            let BenchCommand {
+                threshold,
+                members,
+                events,
+                load,
+                load_seconds,
+                batch_wait,
+                coins,
+                signer_bin,
+            } = command;
             let options = BenchOptions { events, load, load_seconds, batch_wait, coins, signer_bin };
-            bench::run(options, stop_signal()).await
+            bench::run_group((threshold, members), options, stop_signal()).await
         }
         Command::Attack(command) => {
             let AttackCommand { only, seconds, signer_bin } = command;
