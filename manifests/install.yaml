@@ -154,6 +154,7 @@ spec:
               approvers:
                 description: Keys that can approve payment requests. Each source names the approvers that count for it.
                 items:
+                  description: A named key that can sign payment requests. It counts only for the sources that name it.
                   properties:
                     name:
                       description: Sources and requests name the approver by this name.
@@ -288,8 +289,8 @@ spec:
                 type: object
               internalFees:
                 description: |-
-                  A limit on the fees of consolidations, and of sweeps that spend coins of an earlier sweep. By default 10 KAS in
-                  24 hours.
+                  A limit on the fees of consolidations, of merges of coins that a payment needs, and of sweeps that spend coins
+                  of an earlier sweep. By default 10 KAS in 24 hours.
                 properties:
                   max:
                     description: The most that these transactions may cost within the window, in KAS.
@@ -312,9 +313,10 @@ spec:
               sources:
                 description: The sources that may ask for payments.
                 items:
+                  description: A source that may ask for payments. Set exactly one of `api`, `hyperlane` and `layerzero`.
                   properties:
                     api:
-                      description: The approvers of this source's requests.
+                      description: Set this for a source of requests that clients send to the API. It says which approvers must sign them.
                       properties:
                         approvals:
                           default: 0
@@ -363,8 +365,9 @@ spec:
                         rule: '!self.trustIngress || !has(self.withoutToken) || !self.withoutToken'
                     deadline:
                       description: |-
-                        The deadline of events that have none of their own: how long after first seeing an event a member may still
-                        approve it for the first time. At most `720h`, which is the default for a bridge. For `api` it is `24h`.
+                        How long after first seeing an event a member may still approve it for the first time. If a request has its own
+                        deadline, the earlier of the two counts. At most `720h`, which is the default for a bridge. For `api` the
+                        default is `24h`.
                       maxLength: 24
                       type: string
                       x-kubernetes-validations:
@@ -373,7 +376,7 @@ spec:
                       - message: deadline is at most 720h, which is 30 days
                         rule: '!self.matches(''^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$'') || self == '''' || duration(self) <= duration(''720h'')'
                     hyperlane:
-                      description: Hyperlane messages from one contract. Write all hex in quotes.
+                      description: Set this for a source of Hyperlane messages from one contract. Write all hex in quotes.
                       properties:
                         decimals:
                           description: 'With the decoder `warp`: how many decimals the amounts in the messages have.'
@@ -492,7 +495,9 @@ spec:
                         reason: FieldValueInvalid
                         rule: has(self.exit) == (self.decoder in ["igra-exit"])
                     layerzero:
-                      description: LayerZero v2 packets from one token contract. LayerZero has no endpoint for Kaspa yet. Write all hex in quotes.
+                      description: |-
+                        Set this for a source of LayerZero v2 packets from one token contract. LayerZero has no endpoint for Kaspa yet.
+                        Write all hex in quotes.
                       properties:
                         confirmations:
                           description: The fewest confirmations on the other chain that an attestation may state.
@@ -554,6 +559,7 @@ spec:
                         verifiers:
                           description: The verifiers (DVNs). Each one that is not optional must attest a packet.
                           items:
+                            description: A LayerZero verifier (DVN). It attests a packet when enough of its keys sign.
                             properties:
                               name:
                                 description: The name that its attestations give.
@@ -649,6 +655,7 @@ spec:
               volumes:
                 description: Limits on how much may be paid within a time window. A payment needs room in all of them.
                 items:
+                  description: A limit on how much may be paid within a time window. A payment is held until the window has room for it.
                   properties:
                     limit:
                       description: The most that may be paid within the window, in KAS.
@@ -816,6 +823,7 @@ spec:
               approvals:
                 description: The signatures. `igra approve` adds one.
                 items:
+                  description: One approver's signature of the request.
                   properties:
                     approver:
                       description: The approver's name in the policy.
@@ -1028,7 +1036,7 @@ spec:
             description: An m-of-n Kaspa multisig wallet and its signers.
             properties:
               api:
-                description: The HTTP API of the members, and the Service in front of them.
+                description: 'The HTTP API of the members, and the Service in front of them. Set either `tokensSecretRef` or `auth: none`.'
                 properties:
                   auth:
                     description: With `none`, everyone who can reach the port may call the API. Set either this or `tokensSecretRef`.
@@ -1978,7 +1986,10 @@ spec:
                   reason: FieldValueForbidden
                   rule: self == oldSelf
               networkPolicy:
-                description: The signers' NetworkPolicy. They may connect only to DNS, to the ports of their Kaspa nodes, and to each other.
+                description: |-
+                  The signers' NetworkPolicy. They may connect only to DNS, to the ports of their Kaspa nodes, and to each other.
+                  If the group has remote members, the signers may also reach every UDP port and the API's TCP port of any host,
+                  and every host may reach their gossip port.
                 properties:
                   apiFrom:
                     description: The clients that may connect to the API, written as `from` in a NetworkPolicy. By default everybody.
@@ -2772,7 +2783,9 @@ spec:
                 minimum: 1
                 type: integer
               resources:
-                description: CPU and memory of a signer's container.
+                description: |-
+                  CPU and memory of each local member that has no `resources` of its own. By default a member requests `50m` of
+                  CPU and `64Mi` of memory, and its memory is limited to `512Mi`.
                 properties:
                   limits:
                     description: The most that the container may use.
@@ -3004,6 +3017,7 @@ spec:
               members:
                 description: One line for each local member.
                 items:
+                  description: The state of one local member, as its pod and its signer report it.
                   properties:
                     gossipAddress:
                       description: The address at which other clusters reach it, with `gossip.expose`. `NODE` stands for any machine of the cluster.
@@ -3073,7 +3087,7 @@ spec:
                 description: m and n, for example `2-of-3`.
                 type: string
               tolerates:
-                description: How many faulty members the group tolerates.
+                description: How many members may be stopped, and how many may lie. It follows from m, n and the quorum.
                 properties:
                   lying:
                     description: How many members may lie without causing a second payment.

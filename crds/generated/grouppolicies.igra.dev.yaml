@@ -73,6 +73,7 @@ spec:
               approvers:
                 description: Keys that can approve payment requests. Each source names the approvers that count for it.
                 items:
+                  description: A named key that can sign payment requests. It counts only for the sources that name it.
                   properties:
                     name:
                       description: Sources and requests name the approver by this name.
@@ -207,8 +208,8 @@ spec:
                 type: object
               internalFees:
                 description: |-
-                  A limit on the fees of consolidations, and of sweeps that spend coins of an earlier sweep. By default 10 KAS in
-                  24 hours.
+                  A limit on the fees of consolidations, of merges of coins that a payment needs, and of sweeps that spend coins
+                  of an earlier sweep. By default 10 KAS in 24 hours.
                 properties:
                   max:
                     description: The most that these transactions may cost within the window, in KAS.
@@ -231,9 +232,10 @@ spec:
               sources:
                 description: The sources that may ask for payments.
                 items:
+                  description: A source that may ask for payments. Set exactly one of `api`, `hyperlane` and `layerzero`.
                   properties:
                     api:
-                      description: The approvers of this source's requests.
+                      description: Set this for a source of requests that clients send to the API. It says which approvers must sign them.
                       properties:
                         approvals:
                           default: 0
@@ -282,8 +284,9 @@ spec:
                         rule: '!self.trustIngress || !has(self.withoutToken) || !self.withoutToken'
                     deadline:
                       description: |-
-                        The deadline of events that have none of their own: how long after first seeing an event a member may still
-                        approve it for the first time. At most `720h`, which is the default for a bridge. For `api` it is `24h`.
+                        How long after first seeing an event a member may still approve it for the first time. If a request has its own
+                        deadline, the earlier of the two counts. At most `720h`, which is the default for a bridge. For `api` the
+                        default is `24h`.
                       maxLength: 24
                       type: string
                       x-kubernetes-validations:
@@ -292,7 +295,7 @@ spec:
                       - message: deadline is at most 720h, which is 30 days
                         rule: '!self.matches(''^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$'') || self == '''' || duration(self) <= duration(''720h'')'
                     hyperlane:
-                      description: Hyperlane messages from one contract. Write all hex in quotes.
+                      description: Set this for a source of Hyperlane messages from one contract. Write all hex in quotes.
                       properties:
                         decimals:
                           description: 'With the decoder `warp`: how many decimals the amounts in the messages have.'
@@ -411,7 +414,9 @@ spec:
                         reason: FieldValueInvalid
                         rule: has(self.exit) == (self.decoder in ["igra-exit"])
                     layerzero:
-                      description: LayerZero v2 packets from one token contract. LayerZero has no endpoint for Kaspa yet. Write all hex in quotes.
+                      description: |-
+                        Set this for a source of LayerZero v2 packets from one token contract. LayerZero has no endpoint for Kaspa yet.
+                        Write all hex in quotes.
                       properties:
                         confirmations:
                           description: The fewest confirmations on the other chain that an attestation may state.
@@ -473,6 +478,7 @@ spec:
                         verifiers:
                           description: The verifiers (DVNs). Each one that is not optional must attest a packet.
                           items:
+                            description: A LayerZero verifier (DVN). It attests a packet when enough of its keys sign.
                             properties:
                               name:
                                 description: The name that its attestations give.
@@ -568,6 +574,7 @@ spec:
               volumes:
                 description: Limits on how much may be paid within a time window. A payment needs room in all of them.
                 items:
+                  description: A limit on how much may be paid within a time window. A payment is held until the window has room for it.
                   properties:
                     limit:
                       description: The most that may be paid within the window, in KAS.

@@ -1,7 +1,7 @@
 //! The custom resources of Igra. A [`SignerGroup`] is an m-of-n wallet and its members. A [`GroupPolicy`] says what the
 //! group may pay, and who may ask. A [`PaymentRequest`] asks for one payment. The crate also has their conditions and
 //! reasons, and the definitions for the API server.
-#![warn(missing_docs)]
+#![deny(missing_docs)]
 
 mod bridges;
 mod group;

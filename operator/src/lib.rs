@@ -2,7 +2,7 @@
 //!
 //! [`validate`] and [`build`] are pure functions that use no client. The operator needs no right to read Secrets,
 //! because only the signers' pods mount the keys.
-#![warn(missing_docs)]
+#![deny(missing_docs)]
 
 pub mod admin;
 pub mod apply;

@@ -2,7 +2,7 @@
 //!
 //! `igra-core` decides what may be paid. The modules here are the edges: they turn what happens outside into inputs for
 //! the core, and carry out its effects. The loop in [`node`] connects them. Edges do not know each other.
-#![warn(missing_docs)]
+#![deny(missing_docs)]
 
 pub mod api;
 pub mod audit;

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Result, bail};
 
 use crate::chart_readme;
+use crate::fields_page;
 use crate::places::{self, Places};
 use crate::programs::{command, output};
 use crate::progress::say;
@@ -43,7 +44,7 @@ pub fn run(places: &Places, tools: &Tools, check: bool) -> Result<()> {
     Ok(())
 }
 
-/// The custom resource definitions, as plain files and as templates of the chart. The operator writes them.
+/// The custom resource definitions, as plain files, as templates of the chart, and as a page of the manual.
 fn custom_resources(places: &Places) -> Result<Vec<Generated>> {
     let scratch = places.scratch("generated")?;
     let (plain, chart) = (scratch.join("plain"), scratch.join("chart"));
@@ -52,6 +53,10 @@ fn custom_resources(places: &Places) -> Result<Vec<Generated>> {
     let mut files = files_of(&plain, &places.root.join("crds/generated"))?;
     let templates = "templates/crds";
     files.extend(files_of(&chart.join(templates), &chart_folder(places).join(templates))?);
+    files.push(Generated {
+        file: places.root.join("docs/reference/fields.md"),
+        text: fields_page::text(&plain)?,
+    });
     places::remove(&scratch)?;
     Ok(files)
 }

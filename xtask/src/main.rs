@@ -9,6 +9,7 @@ mod coverage;
 mod demo;
 mod earlier;
 mod far;
+mod fields_page;
 mod first_day;
 mod fuzz;
 mod generate;

@@ -35,7 +35,7 @@ fn no_part_uses_another_part() {
     let folders = fs::read_dir("src/parts").unwrap().map(|entry| entry.unwrap().path());
     for (file, imports) in folders.filter(|path| path.is_dir()).flat_map(|part| imports_in(&part)) {
         let is_top = file.ends_with("mod.rs");
-        assert!(!names(&imports, "parts") && !(is_top && names(&imports, "super")), "{}", file.display());
+        assert!(!(names(&imports, "parts") || is_top && names(&imports, "super")), "{}", file.display());
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! Signing keys exist only in this crate. Other code can ask a key for signatures, but cannot read it. It has no
 //! `Clone`, `Debug` or `Serialize`, and is wiped when it is dropped.
-#![warn(missing_docs)]
+#![deny(missing_docs)]
 
 mod approver;
 mod backup;

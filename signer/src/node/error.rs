@@ -68,7 +68,7 @@ pub enum PolicyError {
     #[error(transparent)]
     File(#[from] ConfigError),
     /// An address in the policy is not a Kaspa address of the group's network.
-    #[error("{}, key destinations.allow or successor", file.display())]
+    #[error("{}, key destinations or successor", file.display())]
     Address {
         /// The path of the policy file.
         file: PathBuf,

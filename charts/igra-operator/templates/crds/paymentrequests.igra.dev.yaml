@@ -63,6 +63,7 @@ spec:
               approvals:
                 description: The signatures. `igra approve` adds one.
                 items:
+                  description: One approver's signature of the request.
                   properties:
                     approver:
                       description: The approver's name in the policy.

@@ -71,7 +71,7 @@ spec:
             description: An m-of-n Kaspa multisig wallet and its signers.
             properties:
               api:
-                description: The HTTP API of the members, and the Service in front of them.
+                description: 'The HTTP API of the members, and the Service in front of them. Set either `tokensSecretRef` or `auth: none`.'
                 properties:
                   auth:
                     description: With `none`, everyone who can reach the port may call the API. Set either this or `tokensSecretRef`.
@@ -1021,7 +1021,10 @@ spec:
                   reason: FieldValueForbidden
                   rule: self == oldSelf
               networkPolicy:
-                description: The signers' NetworkPolicy. They may connect only to DNS, to the ports of their Kaspa nodes, and to each other.
+                description: |-
+                  The signers' NetworkPolicy. They may connect only to DNS, to the ports of their Kaspa nodes, and to each other.
+                  If the group has remote members, the signers may also reach every UDP port and the API's TCP port of any host,
+                  and every host may reach their gossip port.
                 properties:
                   apiFrom:
                     description: The clients that may connect to the API, written as `from` in a NetworkPolicy. By default everybody.
@@ -1815,7 +1818,9 @@ spec:
                 minimum: 1
                 type: integer
               resources:
-                description: CPU and memory of a signer's container.
+                description: |-
+                  CPU and memory of each local member that has no `resources` of its own. By default a member requests `50m` of
+                  CPU and `64Mi` of memory, and its memory is limited to `512Mi`.
                 properties:
                   limits:
                     description: The most that the container may use.
@@ -2047,6 +2052,7 @@ spec:
               members:
                 description: One line for each local member.
                 items:
+                  description: The state of one local member, as its pod and its signer report it.
                   properties:
                     gossipAddress:
                       description: The address at which other clusters reach it, with `gossip.expose`. `NODE` stands for any machine of the cluster.
@@ -2116,7 +2122,7 @@ spec:
                 description: m and n, for example `2-of-3`.
                 type: string
               tolerates:
-                description: How many faulty members the group tolerates.
+                description: How many members may be stopped, and how many may lie. It follows from m, n and the quorum.
                 properties:
                   lying:
                     description: How many members may lie without causing a second payment.

@@ -134,7 +134,7 @@ impl Row {
     }
 
     pub(crate) fn comparison(comparison: Comparison) -> Self {
-        let row = Self::promise(Family::Meta, COMPARISON.to_vec(), &comparison);
+        let row = Self::promise(Family::Meta, COMPARISON, &comparison);
         Self { value: row.value.filter(|_| comparison != Comparison::Over), ..row }
     }
 

@@ -1,4 +1,4 @@
-//! Measures how many bytes a payment leaves on the disk for ever. `docs/guides/sizing.md` has the numbers.
+//! Measures how many bytes a payment leaves on the disk for ever. `docs/performance.md` has the numbers.
 
 use super::*;
 

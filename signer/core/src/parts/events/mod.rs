@@ -43,6 +43,7 @@ pub(crate) struct Events {
 }
 
 /// How an event stands at this signer.
+#[expect(clippy::large_enum_variant, reason = "it is matched at once, and never kept")]
 pub(crate) enum Stage<'a> {
     Unknown,
     Open(&'a Session),
