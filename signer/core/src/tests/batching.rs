@@ -321,12 +321,7 @@ fn events_that_cannot_stay_together_are_not_proposed_on_one_coin() {
 /// A proposal for several events from the coin of 30 KAS.
 fn batch_of(signer: &Signer, events: &[VerifiedEvent]) -> Proposal {
     let coins = [coin(&signer.group, 30, 30)];
-    let view = ChainView {
-        virtual_daa: 100,
-        coins: coins.into_iter().map(|coin| (coin.outpoint, coin)).collect(),
-        own: BTreeSet::new(),
-        fee_rate: FeeRate::new(100),
-    };
+    let view = view_of(100, coins);
     let payments: Vec<_> = events.iter().map(|event| event.payment.clone()).collect();
     draft(&signer.group, &view, &payments).unwrap()
 }

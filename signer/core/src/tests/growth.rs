@@ -15,12 +15,7 @@ fn bytes_for_each_of(payments: u64) -> usize {
             (0..payments).map(|id| event(round * 100 + id)).map(signed).collect();
         events.iter().for_each(|event| drop(signer.take(Input::Event(event.clone()))));
         let coin = coins[round as usize - 1].clone();
-        let view = ChainView {
-            virtual_daa: 100,
-            coins: [(coin.outpoint, coin)].into(),
-            own: BTreeSet::new(),
-            fee_rate: FeeRate::new(100),
-        };
+        let view = view_of(100, [coin]);
         let payments: Vec<_> = events.into_iter().map(|event| event.payment).collect();
         let proposal = draft(&signer.group, &view, &payments).unwrap();
         signer.hear(0, &propose(0, &proposal));

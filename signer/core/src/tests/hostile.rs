@@ -1,48 +1,15 @@
 //! Tests that a lying or forgetful member, or a damaged disk, does no harm.
 
-use std::collections::BTreeSet;
-
-use igra_group::MemberIndex;
-use igra_tx::{ChainView, FeeRate, Proposal};
-
+use super::*;
 use crate::{
-    Alarm, Effect, Family, Ignored, Input, MessageKind, Note, Policy, Records, RefusalCode, To,
-    VerifiedEvent, Volume, VolumeScope, VolumeWindow,
-    messages::{Announce, Approve, Body, Header, Message, Propose, Refuse, Status},
-    tests::kit::{Signer, coin, draft, event, event_of, partial, policy, sign_as},
+    Records,
+    messages::{Announce, Body, Header},
+    tests::kit::sign_as,
 };
-
-const Q2: u8 = 2;
-const Q3: u8 = 3;
-
-fn proposal_from(signer: &Signer, event: &VerifiedEvent, kas: u64) -> Proposal {
-    let coin = coin(&signer.group, kas as u8, kas);
-    let view = ChainView {
-        virtual_daa: 100,
-        coins: [(coin.outpoint, coin)].into(),
-        own: BTreeSet::new(),
-        fee_rate: FeeRate::new(100),
-    };
-    let payment = std::slice::from_ref(&event.payment);
-    draft(&signer.group, &view, payment).unwrap()
-}
 
 /// An approval that names this event, whether the proposal pays it or not.
 fn approval_naming(signer: &Signer, from: u8, proposal: &Proposal, named: &VerifiedEvent) -> Message {
-    let at_once = signer.group.quorum().get() == 2;
-    let signed = || partial(&signer.group, MemberIndex(from), proposal).signatures;
-    Message::Approve(Approve {
-        proposal: proposal.id(),
-        events: vec![named.payment.event],
-        config: signer.group.config_digest(),
-        promise: 1,
-        view: 0,
-        signatures: at_once.then(signed),
-    })
-}
-
-fn propose(proposal: &Proposal) -> Message {
-    Message::Propose(Propose { view: 0, proposal: borsh::to_vec(proposal).unwrap() })
+    approval_with(signer, from, proposal, vec![key(named)])
 }
 
 #[test]
@@ -54,7 +21,7 @@ fn the_signers_own_approval_binds_even_if_the_proposal_came_before_the_event() {
     signer.hear(2, &approval_naming(&signer, 2, &first, &known));
     signer.hear(2, &Message::Body(Body { proposal: borsh::to_vec(&first).unwrap() }));
     signer.take(Input::Event(late.clone()));
-    signer.hear(0, &propose(&first));
+    signer.hear(0, &propose(0, &first));
     assert_eq!(signer.coordinator.facts().own_approvals(&late.payment.event).count(), 1);
 
     let elsewhere = proposal_from(&signer, &late, 20);
@@ -69,7 +36,7 @@ fn an_approval_is_ignored_if_it_names_an_event_that_the_proposal_does_not_pay() 
     signer.take(Input::Event(paid.clone()));
     signer.take(Input::Event(other.clone()));
     let proposal = proposal_from(&signer, &paid, 10);
-    signer.hear(0, &propose(&proposal));
+    signer.hear(0, &propose(0, &proposal));
 
     let step = signer.hear(2, &approval_naming(&signer, 2, &proposal, &other));
 
@@ -83,7 +50,7 @@ fn a_store_that_has_an_approval_without_its_proposal_is_damaged() {
     let mut signer = Signer::new(1, Q2);
     signer.take(Input::Event(event(1)));
     let proposal = proposal_from(&signer, &event(1), 10);
-    signer.hear(0, &propose(&proposal));
+    signer.hear(0, &propose(0, &proposal));
     let kept = |family: &Family| *family != Family::Proposal;
     let rows = signer.rows.iter().filter(|((family, _), _)| kept(family));
 
@@ -141,7 +108,7 @@ fn a_deadline_that_passes_while_the_signature_is_made_ends_the_approval() {
     late.deadline = Some(signer.now.utc);
     signer.take(Input::Event(late.clone()));
     let proposal = proposal_from(&signer, &late, 10);
-    signer.hear_unsigned(0, &propose(&proposal));
+    signer.hear_unsigned(0, &propose(0, &proposal));
 
     signer.now.utc.0 += 1;
     let step = signer.take(Input::Signed(partial(&signer.group, signer.me, &proposal)));
@@ -160,7 +127,7 @@ fn a_failed_signature_frees_its_volume_halts_the_signer_and_raises_an_alarm() {
     signer.take(Input::Event(event(2)));
     let state = |signer: &Signer| signer.coordinator.session(&event(2).payment.event).unwrap().state;
     let proposal = proposal_from(&signer, &event(1), 10);
-    signer.hear_unsigned(0, &propose(&proposal));
+    signer.hear_unsigned(0, &propose(0, &proposal));
     assert_eq!(state(&signer), crate::SessionState::Held);
 
     let failed = Input::SignFailed { proposal: proposal.id(), reason: "no key".to_owned() };
@@ -213,7 +180,7 @@ fn a_peer_is_asked_only_once_between_exchanges_about_approvals_that_name_no_even
 }
 
 #[test]
-fn an_offer_is_forgotten_if_its_only_approval_names_an_event_that_it_does_not_pay() {
+fn a_proposal_is_forgotten_if_its_only_approval_names_an_event_that_it_does_not_pay() {
     let mut signer = Signer::new(1, Q3);
     signer.take(Input::Event(event(1)));
     let proposal = proposal_from(&signer, &event(2), 10);
@@ -231,7 +198,7 @@ fn an_event_keeps_a_bounded_number_of_proposals_and_never_loses_the_signers_own_
     let mut signer = Signer::new(1, Q3);
     signer.take(Input::Event(event(1)));
     let own = proposal_from(&signer, &event(1), 10);
-    signer.hear(0, &propose(&own));
+    signer.hear(0, &propose(0, &own));
     for view in 1..=400u64 {
         // Each view's proposer proposes another coin. None is approved, as they share no input with the approved
         // proposal.
@@ -249,7 +216,7 @@ fn a_refusal_is_forgotten_once_its_coin_is_gone() {
     let mut signer = Signer::new(1, Q2);
     signer.take(Input::Event(event(1)));
     let proposal = proposal_from(&signer, &event(1), 10);
-    signer.hear(0, &propose(&proposal));
+    signer.hear(0, &propose(0, &proposal));
     let outpoints: Vec<_> = proposal.outpoints().into_iter().collect();
     let refuse = Refuse {
         proposal: proposal.id(),
@@ -276,7 +243,7 @@ fn amounts_spent_before_every_window_are_forgotten_with_their_rows_and_reserved_
         signer.take(Input::Event(event(id)));
         proposal_from(&signer, &event(id), id * 10)
     });
-    signer.hear(0, &propose(&proposals[2]));
+    signer.hear(0, &propose(0, &proposals[2]));
     signer.accept(1, 100, 130, &[&proposals[0]]);
     let (paid_at, week) = (signer.now.utc, 7 * 86_400);
     let used = |signer: &Signer| signer.coordinator.budgets(paid_at)[0].used;
@@ -320,7 +287,7 @@ fn the_amount_that_the_final_transaction_paid_is_remembered_and_counted() {
     signer.take(Input::Event(event(1)));
     let other = event_of(1, 700_000_000);
     let proposal = proposal_from(&signer, &other, 10);
-    assert_eq!(signer.hear(0, &propose(&proposal)).refusals(), [RefusalCode::Check]);
+    assert_eq!(signer.hear(0, &propose(0, &proposal)).refusals(), [RefusalCode::Check]);
 
     let step = signer.accept(1, 100, 130, &[&proposal]);
 
@@ -328,4 +295,29 @@ fn the_amount_that_the_final_transaction_paid_is_remembered_and_counted() {
     assert_eq!(signer.coordinator.session(&key).unwrap().amount, Some(other.payment.amount));
     assert_eq!(signer.coordinator.budgets(signer.now.utc)[0].used, other.payment.amount);
     assert!(step.effects.contains(&Effect::Note(Note::Replayed { event: key, from: None })), "{step:?}");
+}
+
+#[test]
+fn payments_that_name_no_event_count_among_the_proposals_without_events() {
+    let (mut signer, event) = approver(Q2);
+    for daa_score in 0..200 {
+        let mut proposal = Proposal { events: Vec::new(), ..proposal_from(&signer, &event, 10) };
+        proposal.inputs[0].daa_score = daa_score;
+        signer.hear(2, &propose(2, &proposal));
+    }
+    assert_eq!(signer.coordinator.proposals.by_id.len(), 64);
+}
+
+#[test]
+fn an_approval_that_is_dropped_or_forgotten_takes_no_room_in_any_round() {
+    let (mut signer, paid, proposal) = approved(Q3);
+    signer.take(Input::Event(event(2)));
+    let invented = proposal_from(&signer, &event(3), 20);
+    signer.hear(2, &approval_with(&signer, 2, &invented, vec![key(&paid), key(&event(2))]));
+    signer.hear(2, &approval_with(&signer, 2, &proposal, Vec::new()));
+    assert_eq!(signer.coordinator.proposals.internal.known.len(), 0);
+
+    signer.accept(1, 100, 130, &[&proposal]);
+
+    assert_eq!(signer.coordinator.proposals.rounds[&key(&event(2))].known.len(), 0);
 }

@@ -137,18 +137,7 @@ fn the_groups_own_change_is_not_lost_but_the_missing_coin_of_its_transaction_is(
     let small = event_of(2, 200_000_000);
     signer.take(Input::Event(small.clone()));
     signer.accept(1, 96, 97, &[&first]);
-    let mut change = coin(&signer.group, 40, 4);
-    change.outpoint = Outpoint { transaction: first.transaction_id(), index: 1 };
-    change.amount = first.outputs[1].amount;
-    let view = ChainView {
-        virtual_daa: 120,
-        coins: [(change.outpoint, change.clone())].into(),
-        own: [first.transaction_id()].into(),
-        fee_rate: FeeRate::new(100),
-    };
-    let second = draft(&signer.group, &view, std::slice::from_ref(&small.payment)).unwrap();
-    signer.wallet(vec![change]);
-    signer.hear(0, &propose(0, &second));
+    let second = approve_from_change(&mut signer, &first, &small);
     assert_eq!(signer.coordinator.facts().own_approvals(&key(&small)).count(), 1);
     signer.reorganise(1, 98);
 

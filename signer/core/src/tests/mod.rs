@@ -56,7 +56,7 @@ mod volumes;
 use std::collections::BTreeSet;
 
 use igra_group::{ConfigDigest, MemberIndex, Sompi};
-use igra_tx::{ChainView, EventKey, FeeRate, Outpoint, Proposal, verify_partial};
+use igra_tx::{ChainView, Coin, EventKey, FeeRate, Outpoint, Proposal, verify_partial};
 
 use crate::{
     Alarm, ChainUpdate, DenialCode, Effect, EvidenceFault, Family, Ignored, Input, Intake, MessageKind, Note,
@@ -65,7 +65,7 @@ use crate::{
         Approve, Certificate, Digest, Entry, Hello, KnownProposal, Message, PartialMessage, Propose, Refuse,
         Standing, Status,
     },
-    tests::kit::{Signer, coin, draft, event, event_of, partial, policy, tip_at},
+    tests::kit::{Signer, coin, draft, event, event_of, partial, policy, tip_at, view_of},
 };
 
 const Q2: u8 = 2;
@@ -78,12 +78,7 @@ fn key(event: &VerifiedEvent) -> EventKey {
 /// A proposal for an event that spends one coin of the given size, as another member may draft it.
 fn proposal_from(signer: &Signer, event: &VerifiedEvent, kas: u64) -> Proposal {
     let coins = [coin(&signer.group, kas as u8, kas)];
-    let view = ChainView {
-        virtual_daa: 100,
-        coins: coins.into_iter().map(|coin| (coin.outpoint, coin)).collect(),
-        own: BTreeSet::new(),
-        fee_rate: FeeRate::new(100),
-    };
+    let view = view_of(100, coins);
     draft(&signer.group, &view, std::slice::from_ref(&event.payment)).unwrap()
 }
 
@@ -102,6 +97,12 @@ fn approve(signer: &Signer, from: u8, promise: u64, proposal: &Proposal) -> Mess
         view: 0,
         signatures: at_once.then(signed),
     })
+}
+
+/// An approval that names these events, whatever the proposal pays.
+fn approval_with(signer: &Signer, from: u8, proposal: &Proposal, events: Vec<EventKey>) -> Message {
+    let Message::Approve(approve) = approve(signer, from, 1, proposal) else { unreachable!("it approves") };
+    Message::Approve(Approve { events, ..approve })
 }
 
 /// A signer that is not the proposer of view 0 and knows an event.
@@ -145,4 +146,19 @@ fn assembled() -> (Signer, VerifiedEvent, Proposal) {
     let step = signer.hear(0, &approve(&signer, 0, 1, &proposal));
     assert!(step.writes.iter().any(|row| row.family == Family::Outbox && row.promise), "{step:?}");
     (signer, event, proposal)
+}
+
+/// The signer approves a payment of the event from the change of an accepted proposal.
+fn approve_from_change(signer: &mut Signer, first: &Proposal, event: &VerifiedEvent) -> Proposal {
+    let outpoint = Outpoint { transaction: first.transaction_id(), index: 1 };
+    let change = Coin { outpoint, amount: first.outputs[1].amount, ..coin(&signer.group, 40, 4) };
+    let view = ChainView { own: [first.transaction_id()].into(), ..view_of(120, [change.clone()]) };
+    let second = draft(&signer.group, &view, std::slice::from_ref(&event.payment)).unwrap();
+    signer.wallet(vec![change]);
+    signer.hear(0, &propose(0, &second));
+    second
+}
+
+fn causes(signer: &Signer) -> Vec<crate::QuarantineCause> {
+    signer.coordinator.view().quarantine.into_iter().flat_map(|view| view.causes).collect()
 }

@@ -152,18 +152,7 @@ fn a_proposal_is_dead_if_the_parent_of_its_parent_is_dead() {
     let small = event_of(2, 200_000_000);
     signer.take(Input::Event(small.clone()));
     signer.accept(2, 96, 97, &[&first]);
-    let mut change = coin(&signer.group, 40, 4);
-    change.outpoint = Outpoint { transaction: first.transaction_id(), index: 1 };
-    change.amount = first.outputs[1].amount;
-    let view = ChainView {
-        virtual_daa: 120,
-        coins: [(change.outpoint, change.clone())].into(),
-        own: [first.transaction_id()].into(),
-        fee_rate: FeeRate::new(100),
-    };
-    let second = draft(&signer.group, &view, std::slice::from_ref(&small.payment)).unwrap();
-    signer.wallet(vec![change]);
-    signer.hear(0, &propose(0, &second));
+    let second = approve_from_change(&mut signer, &first, &small);
     assert_eq!(signer.coordinator.facts().own_approvals(&key(&small)).count(), 1);
     assert_eq!(parents_on_disk(&signer), 2);
     signer.reorganise(2, 97);

@@ -7,11 +7,6 @@ use crate::{
     records::{Gap, Known},
 };
 
-fn causes(signer: &Signer) -> Vec<QuarantineCause> {
-    let quarantine = signer.coordinator.readiness.quarantine.as_ref();
-    quarantine.map(|quarantine| quarantine.causes.iter().copied().collect()).unwrap_or_default()
-}
-
 fn show_promise(signer: &mut Signer, epoch: u64, number: u64, proposal: &Proposal) -> Step {
     let approval = approve(signer, signer.me.0, number, proposal);
     let envelope = signer.envelope_in(epoch, signer.me.0, &approval);

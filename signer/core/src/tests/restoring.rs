@@ -40,10 +40,6 @@ fn nobody_answers(signer: &mut Signer) {
     (0..8).for_each(|_| drop(signer.after(TIMING.catch_up.0)));
 }
 
-fn causes(signer: &Signer) -> Vec<QuarantineCause> {
-    signer.coordinator.view().quarantine.into_iter().flat_map(|view| view.causes).collect()
-}
-
 /// A request as the verifier passes it on: its evidence begins with its source and its id.
 fn request(number: u64, id: &str) -> VerifiedEvent {
     let bytes = borsh::to_vec(&(1u8, "test", id)).unwrap();

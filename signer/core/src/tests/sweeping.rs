@@ -18,12 +18,7 @@ fn coins(signer: &Signer) -> Vec<Coin> {
 }
 
 fn drafted(signer: &Signer, coins: &[Coin], purpose: Purpose<'_>, tags: &[Tag]) -> Proposal {
-    let view = ChainView {
-        virtual_daa: 1_000,
-        coins: coins.iter().map(|coin| (coin.outpoint, coin.clone())).collect(),
-        own: BTreeSet::new(),
-        fee_rate: FeeRate::new(100),
-    };
+    let view = view_of(1_000, coins.iter().cloned());
     let (tags, avoid) = (tags.iter().copied().collect(), BTreeSet::new());
     let limits = &policy().fee;
     let order = Draft { purpose, tags: &tags, limits, avoid: &avoid, must_share: &[] };

@@ -276,12 +276,7 @@ fn busy(payments: u8, in_one: u64) -> (Signer, Vec<Proposal>) {
         let first = place as u64 * in_one;
         let events: Vec<VerifiedEvent> = (first..first + in_one).map(with_long_evidence).collect();
         events.iter().for_each(|event| drop(signer.take(Input::Event(event.clone()))));
-        let view = ChainView {
-            virtual_daa: 100,
-            coins: [(coin.outpoint, coin)].into(),
-            own: BTreeSet::new(),
-            fee_rate: FeeRate::new(100),
-        };
+        let view = view_of(100, [coin]);
         let payments: Vec<_> = events.into_iter().map(|event| event.payment).collect();
         let proposal = draft(&signer.group, &view, &payments).unwrap();
         signer.hear(0, &propose(0, &proposal));
@@ -329,4 +324,17 @@ fn the_memory_that_events_take_is_estimated_and_an_accepted_one_takes_little() {
         let after = estimate(&signer);
         assert!(after * 2 < before);
     }
+}
+
+#[test]
+fn a_false_approval_does_not_tie_a_promise_that_comes_back_to_another_event() {
+    let (mut signer, paid, proposal) = unloaded();
+    signer.take(Input::Event(event(2)));
+    signer.hear(2, &approval_with(&signer, 2, &proposal, vec![key(&event(2))]));
+    signer.reorganise(1, 203);
+
+    signer.take(Input::Cancel { event: key(&event(2)), by: "an administrator".to_owned() });
+
+    assert_eq!(signer.coordinator.facts().own_approvals(&key(&paid)).count(), 1);
+    assert_eq!(shown(&signer, &paid).approvals, [signer.me]);
 }

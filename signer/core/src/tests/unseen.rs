@@ -48,12 +48,7 @@ fn change(signer: &Signer, proposal: &Proposal, daa_score: u64) -> Coin {
 fn signed_without_change(events: &[VerifiedEvent]) -> (Signer, Proposal) {
     let mut signer = Signer::new(1, Q2);
     events.iter().for_each(|event| drop(signer.take(Input::Event(event.clone()))));
-    let view = ChainView {
-        virtual_daa: 100,
-        coins: coins(&signer, &[10]).into_iter().map(|coin| (coin.outpoint, coin)).collect(),
-        own: BTreeSet::new(),
-        fee_rate: FeeRate::new(100),
-    };
+    let view = view_of(100, coins(&signer, &[10]));
     let payments: Vec<_> = events.iter().map(|event| event.payment.clone()).collect();
     let proposal = draft(&signer.group, &view, &payments).unwrap();
     assert_eq!(proposal.outputs.len(), events.len());
@@ -109,12 +104,7 @@ fn a_payment_is_final_once_a_final_transaction_spends_its_change() {
     signer.accept(1, 200, 205, &[&payment]);
     over_the_weekend(&mut signer);
     let coin = change(&signer, &payment, 200);
-    let view = ChainView {
-        virtual_daa: MONDAY,
-        coins: [(coin.outpoint, coin)].into(),
-        own: [payment.transaction_id()].into(),
-        fee_rate: FeeRate::new(100),
-    };
+    let view = ChainView { own: [payment.transaction_id()].into(), ..view_of(MONDAY, [coin]) };
     let next = draft(&signer.group, &view, &[event_of(2, 100_000_000).payment]).unwrap();
 
     signer.accept(2, MONDAY + 5, MONDAY + 10, &[&next]);

@@ -7,12 +7,7 @@ use igra_tx::{Draft, ProposalKind, Purpose};
 /// A void of an event that spends the coin of this size.
 fn void_of(signer: &Signer, event: &VerifiedEvent, kas: u64) -> Proposal {
     let coin = coin(&signer.group, kas as u8, kas);
-    let view = ChainView {
-        virtual_daa: 100,
-        coins: [(coin.outpoint, coin)].into(),
-        own: BTreeSet::new(),
-        fee_rate: FeeRate::new(100),
-    };
+    let view = view_of(100, [coin]);
     let (tags, avoid, limits) = (BTreeSet::new(), BTreeSet::new(), policy().fee);
     let events = [key(event)];
     let order = Draft {

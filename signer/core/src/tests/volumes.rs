@@ -135,12 +135,7 @@ fn a_member_that_approves_a_paid_event_once_more_takes_no_payment_out_of_the_vol
     assert!(signer.coordinator.chain.link(&key(&event(1))).is_none(), "the payment is long final");
     // The payment spent this coin, so the member's proposal is dead when it comes.
     let spent = coin(&signer.group, 10, 30);
-    let view = ChainView {
-        virtual_daa: 100,
-        coins: [(spent.outpoint, spent)].into(),
-        own: BTreeSet::new(),
-        fee_rate: FeeRate::new(100),
-    };
+    let view = view_of(100, [spent]);
     let both = draft(&signer.group, &view, &[event(1).payment, event(2).payment]).unwrap();
     signer.hear(0, &approve(&signer, 0, 1, &both));
     let step =

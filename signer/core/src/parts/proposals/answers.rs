@@ -17,12 +17,10 @@ impl Proposals {
         envelope: Vec<u8>,
     ) -> Result<(), Ignored> {
         let (id, events, signatures) = (approve.proposal, approve.events.clone(), approve.signatures.clone());
-        let heard = self.by_id.entry(id).or_default();
-        if heard.approvals.contains_key(&from) {
+        if self.by_id.get(&id).is_some_and(|heard| heard.approvals.contains_key(&from)) {
             return Err(Ignored::Duplicate);
         }
-        heard.approvals.insert(from, Promise { envelope, events, signatures });
-        self.change_rounds(&approve.events, |round| _ = round.known.insert(id));
+        self.change(id, |heard| _ = heard.approvals.insert(from, Promise { envelope, events, signatures }));
         Ok(())
     }
 
@@ -51,13 +49,9 @@ impl Proposals {
         }
     }
 
-    /// Drops an approval that does not match its proposal, and its traces at the events that it named.
+    /// Drops an approval that does not match the body of its proposal.
     pub(crate) fn drop_approval(&mut self, id: ProposalId, member: MemberIndex) {
-        let Some(heard) = self.by_id.get_mut(&id) else { return };
-        let Some(promise) = heard.approvals.remove(&member) else { return };
-        for event in promise.events.iter().filter(|event| !heard.events().contains(event)) {
-            self.rounds.get_mut(event).map(|round| round.known.remove(&id));
-        }
+        self.by_id.get_mut(&id).map(|heard| heard.approvals.remove(&member));
     }
 
     /// Verifies and keeps the partial of another member, with its message if it came in one of its own.

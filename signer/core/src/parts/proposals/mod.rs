@@ -65,6 +65,12 @@ impl HeardProposal {
     pub(crate) fn events(&self) -> &[EventKey] {
         self.body.as_ref().map_or(&[], |body| &body.events)
     }
+
+    /// The events of its body, or those that each approval names while the body is not here.
+    fn named(&self) -> impl Iterator<Item = &[EventKey]> {
+        let claimed = self.approvals.values().filter(|_| self.body.is_none()).map(|promise| &promise.events);
+        self.body.iter().map(|body| &body.events).chain(claimed).map(Vec::as_slice)
+    }
 }
 
 impl Proposals {
@@ -130,33 +136,41 @@ impl Proposals {
         self.by_id.entry(id).or_default().assembled = Some(transaction);
     }
 
-    /// Adds the body of a proposal.
+    /// Adds the body of a proposal. From now on only the body says in which rounds the proposal is, so approvals that
+    /// name other events are dropped.
     pub(crate) fn adopt(&mut self, id: ProposalId, proposal: Proposal) {
         for outpoint in proposal.outpoints() {
             self.by_coin.entry(outpoint).or_default().insert(id);
         }
         for event in &proposal.events {
             self.by_event.entry(*event).or_default().insert(id);
-            self.rounds.get_mut(event).map(|round| round.known.insert(id));
         }
-        match proposal.kind.names_events() {
-            true => self.internal.known.remove(&id),
-            false => self.internal.known.insert(id),
-        };
-        let heard = self.by_id.entry(id).or_default();
-        (heard.transaction, heard.body) = (Some(proposal.transaction_id()), Some(proposal));
+        self.change(id, |heard| {
+            heard.approvals.retain(|_, promise| promise.events == proposal.events);
+            (heard.transaction, heard.body) = (Some(proposal.transaction_id()), Some(proposal));
+        });
     }
 
     pub(crate) fn forget(&mut self, id: &ProposalId) {
-        self.internal.known.remove(id);
-        let Some(body) = self.by_id.remove(id).and_then(|heard| heard.body) else { return };
-        for outpoint in body.outpoints() {
-            unlist(&mut self.by_coin, outpoint, id);
+        let Some(heard) = self.by_id.remove(id) else { return };
+        heard.named().for_each(|events| self.change_rounds(events, |round| _ = round.known.remove(id)));
+        let Some(body) = heard.body else { return };
+        body.outpoints().into_iter().for_each(|outpoint| unlist(&mut self.by_coin, outpoint, id));
+        body.events.into_iter().for_each(|event| unlist(&mut self.by_event, event, id));
+    }
+
+    /// Changes what names the events of a proposal, and keeps the proposal in exactly the rounds of those events.
+    fn change(&mut self, id: ProposalId, change: impl FnOnce(&mut HeardProposal)) {
+        let mut heard = self.by_id.remove(&id).unwrap_or_default();
+        let had_body = heard.body.is_some();
+        if !had_body {
+            heard.named().for_each(|events| self.change_rounds(events, |round| _ = round.known.remove(&id)));
         }
-        for event in body.events {
-            self.rounds.get_mut(&event).map(|round| round.known.remove(id));
-            unlist(&mut self.by_event, event, id);
+        change(&mut heard);
+        if !had_body {
+            heard.named().for_each(|events| self.change_rounds(events, |round| _ = round.known.insert(id)));
         }
+        self.by_id.insert(id, heard);
     }
 
     /// Keeps a proposal until the verifier has answered for this event.

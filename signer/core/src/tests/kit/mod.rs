@@ -490,6 +490,12 @@ impl Step {
     }
 }
 
+/// What a node shows at this DAA score, if the group has these coins and made none of them.
+pub(crate) fn view_of(virtual_daa: u64, coins: impl IntoIterator<Item = Coin>) -> igra_tx::ChainView {
+    let coins = coins.into_iter().map(|coin| (coin.outpoint, coin)).collect();
+    igra_tx::ChainView { virtual_daa, coins, own: Default::default(), fee_rate: FeeRate::new(100) }
+}
+
 /// The proposal that any member drafts for these payments from these coins.
 pub(crate) fn draft(
     group: &Group,
