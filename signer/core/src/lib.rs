@@ -10,22 +10,26 @@
 //!
 //! | step | what happens | where |
 //! |---|---|---|
-//! | take | A verified event is checked, written to disk and announced. Each member verifies it again. | `flows/events` |
+//! | take | An event that `igra-events` verified is written to disk and announced. Each member verifies it again. | `flows/events` |
 //! | propose | Members take turns, called *views*. The one whose turn it is drafts a transaction. | `flows/proposing` |
 //! | check | Each member asks its policy, its Kaspa node and its earlier approvals. | `gate` |
 //! | approve | With the gate's permit, it writes an approval and then sends it. If q = m, its signature goes along. | `flows/signing` |
 //! | sign | If q > m, it signs once q approvals are on its disk. The gate is asked again. | `flows/signing` |
-//! | submit | A member with m signatures submits the transaction until it is accepted or *dead*. | `flows/submission.rs` |
+//! | submit | A member with m signatures submits the transaction until the chain accepts it or it is dead. | `flows/submission.rs` |
 //! | follow | The chain accepts it, and may take it back. Once it is final, the event has ended for ever. | `flows/chain` |
 //!
-//! No event is paid twice, because of the [anchor rule](anchor_rule): a member approves another transaction for an event
-//! only if it shares a coin with each one that the member approved before, or if that one is dead.
+//! A transaction is *dead* once a final one has spent one of its coins. A request that expires or is cancelled takes the
+//! same steps, and ends with a *void*: a transaction that names it and pays nobody.
+//!
+//! The [anchor rule](anchor_rule) prevents a second payment: a member approves another transaction for an event only if
+//! it shares a coin with each live one that the member approved before. Any two quorums share a member, so the chain can
+//! accept only one. `docs/threat-model.md` says what this assumes.
 //!
 //! # The folders
 //!
-//! `coordinator.rs` passes each input to a **flow**. Flows act: they ask the **facts** and the **gate**, which only read,
-//! and tell the **parts**, each of which changes only its own state. **Reports** show that state to people. Below them
-//! all is plain data: `step`, `records`, `messages` and `values`.
+//! `coordinator.rs` passes each input on. **Flows** act: they ask the **facts** and the **gate**, which only read, and tell
+//! the **parts**, each of which changes only its own state. **Reports** show that state. Below them all are `step`,
+//! `records`, `messages` and `values`: what goes in and out, onto the disk and over the wire.
 //!
 //! # Quick start
 //!
@@ -74,6 +78,9 @@
 //!
 //! // First make the writes durable. Then perform the effects in their order.
 //! assert!(!step.writes.is_empty() && !step.effects.is_empty());
+//! coordinator.committed();
+//! // It wants an `Input::Tick` at this time.
+//! assert!(coordinator.next_deadline().is_some());
 //! ```
 //!
 //! The examples in `signer/core/examples` continue from here and show complete payments.

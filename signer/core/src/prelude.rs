@@ -1,5 +1,4 @@
 //! The names that nearly every part, fact and flow uses: ids, plain values, messages, records, and the content of a step.
-//! Parts and facts are always imported by name, so the head of a file shows which of them it depends on.
 
 pub(crate) use std::collections::{BTreeMap, BTreeSet};
 

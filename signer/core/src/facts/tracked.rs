@@ -154,3 +154,12 @@ impl<'a, R: Rules> Facts<'a, R> {
         loose.iter().map(|tracked| tracked.id).collect()
     }
 }
+
+impl<R: Rules> Facts<'_, R> {
+    /// Whether another accepted transaction spends one of its coins.
+    pub(crate) fn is_outspent(&self, tracked: &Tracked) -> bool {
+        let Some(body) = tracked.body() else { return false };
+        let spender = |outpoint: &Outpoint| self.chain.spent.get(outpoint).copied();
+        body.inputs.iter().filter_map(|coin| spender(&coin.outpoint)).any(|by| Some(by) != tracked.assembled)
+    }
+}

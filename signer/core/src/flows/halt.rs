@@ -1,4 +1,4 @@
-//! Raises alarms, and takes the orders to halt and to go on.
+//! Raises alarms, which may halt this signer, and clears a halt.
 
 use crate::{coordinator::Coordinator, prelude::*};
 
@@ -16,10 +16,5 @@ impl<R: Rules> Coordinator<R> {
         self.intervene(InterventionKind::HaltCleared, halt.text, reason);
         self.turns.recheck_all();
         Ok(())
-    }
-
-    pub(crate) fn intervene(&mut self, kind: InterventionKind, about: String, reason: String) {
-        self.readiness
-            .intervene(Intervention { utc: self.setup.now.utc, kind, about, reason }, &mut self.out);
     }
 }

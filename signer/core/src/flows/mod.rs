@@ -4,6 +4,7 @@ mod audit;
 mod chain;
 mod events;
 mod halt;
+mod interventions;
 mod moving;
 mod peers;
 mod policy;

@@ -7,21 +7,6 @@ use crate::{
 };
 
 impl<R: Rules> Facts<'_, R> {
-    /// Judges the purpose and the fee of a proposal that names no event.
-    pub(crate) fn judge_internal(&self, proposal: &Proposal) -> Result<(), Refusal> {
-        match proposal.kind {
-            ProposalKind::Sweep => self.judge_sweep(proposal)?,
-            ProposalKind::Consolidate if self.needs_merge() => {}
-            ProposalKind::Consolidate => self.may_consolidate()?,
-            // The check of the transaction looks at the address that it pays.
-            ProposalKind::Migrate => {}
-            ProposalKind::Pay | ProposalKind::Void => {
-                return Err(Refusal::new(RefusalCode::Check, "kind"));
-            }
-        }
-        self.judge_internal_fee(proposal)
-    }
-
     /// A consolidation is allowed if there are many coins, fees are low, and no payment waits.
     pub(crate) fn may_consolidate(&self) -> Result<(), Refusal> {
         let refused = |detail: &str| Err(Refusal::new(RefusalCode::Policy, detail));
@@ -83,7 +68,7 @@ impl<R: Rules> Facts<'_, R> {
 
     /// Checks that each input but one lacks a tag that the sweep brings and that is served here. Other tags in the
     /// sweep do no harm. So no member can make the group sweep forever.
-    fn judge_sweep(&self, proposal: &Proposal) -> Result<(), Refusal> {
+    pub(crate) fn judge_sweep(&self, proposal: &Proposal) -> Result<(), Refusal> {
         let tags: BTreeSet<Tag> =
             proposal.tags().intersection(&self.readiness.served_tags()).copied().collect();
         let moves = self.moves(&tags, |_| true);

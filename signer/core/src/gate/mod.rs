@@ -1,5 +1,5 @@
-//! Decides whether this signer approves or signs a proposal. No signature is asked for or kept without a [`Permit`],
-//! and only this module can make one.
+//! Decides whether this signer approves or signs a proposal. The key is asked only with a [`Permit`], and the
+//! promises record an approval or a signature only with one. Only this module can make it.
 //!
 //! | the gate asks | first | signed, q = m | around a partial, q > m |
 //! |---|---|---|---|

@@ -1,6 +1,6 @@
 //! The proof that a proposal has passed the gate.
 
-use crate::prelude::*;
+use igra_tx::{Proposal, ProposalId};
 
 /// When the gate is asked about a proposal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -6,12 +6,15 @@ impl<R: Rules> Facts<'_, R> {
     /// Checks the purpose of a proposal: all its events together, or what the group does with its own coins.
     pub(crate) fn judge_purpose(&self, proposal: &Proposal) -> Result<(), Refusal> {
         match proposal.kind {
-            ProposalKind::Pay => self.judge_payments(&proposal.events),
-            ProposalKind::Void => self.judge_voids(&proposal.events),
-            ProposalKind::Consolidate | ProposalKind::Sweep | ProposalKind::Migrate => {
-                self.judge_internal(proposal)
-            }
+            ProposalKind::Pay => return self.judge_payments(&proposal.events),
+            ProposalKind::Void => return self.judge_voids(&proposal.events),
+            ProposalKind::Sweep => self.judge_sweep(proposal)?,
+            ProposalKind::Consolidate if self.needs_merge() => {}
+            ProposalKind::Consolidate => self.may_consolidate()?,
+            // The check of the transaction looks at the address that it pays.
+            ProposalKind::Migrate => {}
         }
+        self.judge_internal_fee(proposal)
     }
 
     /// Checks the events of an approved proposal: none has ended, and this signer objects to none.

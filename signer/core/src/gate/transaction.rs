@@ -11,7 +11,7 @@ impl<R: Rules> Facts<'_, R> {
     /// Checks the transaction itself: form, coins, outputs, fee and mass. Its signatures must not serve another purpose
     /// too.
     pub(crate) fn judge_transaction(&self, proposal: &Proposal) -> Result<(), Refusal> {
-        let payments = self.payments_of(proposal);
+        let payments = self.events.payments(&proposal.events);
         let terms = self.terms(proposal, &payments);
         check(&self.setup.group, &self.chain.view, proposal, &terms).map_err(|error| Refusal {
             outpoints: error.outpoints(),
@@ -30,7 +30,7 @@ impl<R: Rules> Facts<'_, R> {
 
     /// Checks form, outputs, fee and mass against the present policy.
     pub(crate) fn judge_transaction_again(&self, proposal: &Proposal) -> Result<(), Refusal> {
-        let payments = self.payments_of(proposal);
+        let payments = self.events.payments(&proposal.events);
         let terms = self.terms(proposal, &payments);
         check_again(&self.setup.group, proposal, &terms)
             .map_err(|error| Refusal::new(RefusalCode::Check, error.code()))
@@ -43,12 +43,6 @@ impl<R: Rules> Facts<'_, R> {
             successor: self.successor(),
             limits: &self.policy.rules.fee,
         }
-    }
-
-    /// The payments that were verified here for the events of a proposal.
-    fn payments_of(&self, proposal: &Proposal) -> Vec<Payment> {
-        let sessions = proposal.events.iter().filter_map(|event| self.events.sessions.get(event));
-        sessions.map(|session| session.event.payment.clone()).collect()
     }
 
     /// Refuses the same transaction under another kind or for other events, because one set of signatures must not
@@ -72,10 +66,7 @@ impl<R: Rules> Facts<'_, R> {
     /// accepts only one of two signed transactions that share a coin, and the events of the other one then wait until
     /// it is dead. With a longer reservation, a promise that comes to nothing could hold up everything else.
     pub(crate) fn refuse_reserved(&self, proposal: &Proposal) -> Result<(), Refusal> {
-        let round = self.setup.round();
-        let is_fresh = |tracked: &Tracked| {
-            tracked.own.is_some_and(|own| self.turns.views.view <= own.approval.view.saturating_add(round))
-        };
+        let is_fresh = |tracked: &Tracked| tracked.own.is_some_and(|own| self.is_recent(own.approval.view));
         let apart = |tracked: &Tracked| !tracked.events().iter().any(|event| proposal.events.contains(event));
         // A transaction that names no event only reserves its coins once it is signed, and only against proposals that
         // name events. Otherwise such transactions that came to nothing would hold each other's coins forever.

@@ -8,7 +8,8 @@ use strum::{IntoStaticStr, VariantArray};
 /// The version in which records are written. Records of earlier versions can be read.
 pub(crate) const VERSION: u8 = 10;
 
-/// The kind of a row. Each kind has its own column family.
+/// The kind of a row. Each kind has its own column family. Keys in the store contain a kind's position in this
+/// list, so a new kind goes at its end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[derive(IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "snake_case")]

@@ -1,4 +1,4 @@
-//! Shows the state of a coordinator to people and programs. No decision depends on anything here.
+//! Shows the state of a coordinator to people and programs. No step of the core depends on anything here.
 
 pub(crate) mod audit_check;
 pub(crate) mod budgets;

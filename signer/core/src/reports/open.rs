@@ -70,9 +70,7 @@ impl<R: Rules> Coordinator<R> {
             let state = match waiting.next_if_eq(&event) {
                 Some(_) => self.waits_for(session, now),
                 // Nothing moves an event that may have been paid unseen, but its coins may still show its end.
-                None if unseen.contains(event) && now.0 >= session.seen.0.saturating_add(STUCK_AFTER) => {
-                    OpenState::Stuck
-                }
+                None if unseen.contains(event) && is_late(session.seen, now) => OpenState::Stuck,
                 None if unseen.contains(event) => OpenState::InProgress,
                 None => OpenState::Accepted,
             };

@@ -57,7 +57,7 @@ pub enum Ignored {
     UnknownTransaction,
     /// The signature is not needed, or not any more.
     NothingToSign,
-    /// This signer is halted.
+    /// This signer may not make promises now, for example because it is halted or in quarantine.
     Stopped,
     /// The evidence does not fit into a message to the other members.
     TooLarge,

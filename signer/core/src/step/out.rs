@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use igra_group::{MemberIndex, tagged_hash};
+use igra_tx::{ProposalId, SignedTransaction, TransactionId};
 
 use super::{
     alarm::Alarm,
@@ -11,8 +12,10 @@ use super::{
     note::Note,
 };
 use crate::{
+    gate::permit::{Moment, Permit},
     messages::{Header, Heard, Message, MessageKind},
     records::Row,
+    values::Evidence,
 };
 
 const SENT_TAG: &str = "igra.dev 2026 sent message v1";
@@ -39,8 +42,31 @@ impl Out {
         self.step.writes.extend(rows);
     }
 
-    pub(crate) fn perform(&mut self, effect: Effect) {
+    fn perform(&mut self, effect: Effect) {
         self.step.effects.push(effect);
+    }
+
+    /// Asks the key for a signature. There is no other way to make this effect.
+    pub(crate) fn sign(&mut self, permit: Permit) -> (ProposalId, Moment) {
+        let (id, proposal, moment) = permit.spend();
+        self.perform(Effect::Sign { proposal });
+        (id, moment)
+    }
+
+    pub(crate) fn verify(&mut self, from: MemberIndex, evidence: Evidence) {
+        self.perform(Effect::Verify { from, evidence });
+    }
+
+    pub(crate) fn submit(&mut self, transaction: SignedTransaction, replaces: bool) {
+        self.perform(Effect::Submit { transaction, replaces });
+    }
+
+    pub(crate) fn submit_raw(&mut self, transaction: TransactionId, body: Vec<u8>) {
+        self.perform(Effect::SubmitRaw { transaction, body });
+    }
+
+    pub(crate) fn draw(&mut self) {
+        self.perform(Effect::Draw);
     }
 
     pub(crate) fn note(&mut self, note: Note) {

@@ -1,5 +1,4 @@
-//! Decides whether the policy lets the group pay an event. The verdict is a pure function of event, policy, volumes and
-//! time.
+//! The rules of a policy, as plain data. `parts/policy/verdict.rs` applies them.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

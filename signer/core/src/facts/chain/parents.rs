@@ -21,7 +21,7 @@ impl<R: Rules> Facts<'_, R> {
     }
 
     /// Proposals, dead ones included, that spend an output of these transactions or of kept ones that build on them.
-    pub(crate) fn offers_on(
+    pub(crate) fn proposals_on(
         &self,
         ids: impl IntoIterator<Item = TransactionId>,
     ) -> impl Iterator<Item = Tracked<'_>> {
@@ -31,7 +31,7 @@ impl<R: Rules> Facts<'_, R> {
 
     /// Whether a live proposal that this signer approved builds on the transaction.
     pub(crate) fn is_needed(&self, id: &TransactionId) -> bool {
-        self.offers_on([*id]).any(|tracked| tracked.is_live() && tracked.binds())
+        self.proposals_on([*id]).any(|tracked| tracked.is_live() && tracked.binds())
     }
 
     /// Proposals that a transaction at final depth may have made dead. They spend one of its inputs, or build on
@@ -40,6 +40,6 @@ impl<R: Rules> Facts<'_, R> {
         let direct = spends.iter().flat_map(|outpoint| self.spending(outpoint)).map(|tracked| tracked.id);
         let lost = spends.iter().flat_map(|outpoint| self.promises.parents.spending(outpoint));
         let lost: BTreeSet<TransactionId> = lost.filter(|parent| parent != transaction).collect();
-        direct.chain(self.offers_on(lost).map(|tracked| tracked.id)).collect()
+        direct.chain(self.proposals_on(lost).map(|tracked| tracked.id)).collect()
     }
 }

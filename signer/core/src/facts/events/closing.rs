@@ -1,8 +1,8 @@
-//! Closes events that expired or were cancelled or denied, if no approval for them can lead to a payment any more.
+//! Decides when an event is closed: it expired or was cancelled or denied, and no approval can lead to its payment.
 //!
 //! A request first waits for its void (`lapsed.rs`).
 //!
-//! Their sessions would take memory without end, so a short note in the store replaces them. The note has what is
+//! Such sessions would take memory without end, so a short note in the store replaces them. The note has what is
 //! needed to judge the event again if its evidence comes again. It is not a tombstone: other members may have approved
 //! the event without this signer's knowledge. Once one of them shows such an approval, the event is opened again.
 

@@ -1,4 +1,4 @@
-//! Brings requests that were given up to a void, also if nobody approved anything for them.
+//! Decides when a request that expired or was cancelled gets a void, although nobody approved anything for it.
 //!
 //! After a deadline or a cancel, a person may ask for the payment under a new id. A store can be lost or restored, so the
 //! end of the old id has to be on the chain. Members tell each other which requests have lapsed at them. They propose a
@@ -30,11 +30,12 @@ impl<R: Rules> Facts<'_, R> {
     /// Whether a request's deadline has passed. A peer that learnt of it now would give it a new deadline, and might
     /// pay it.
     pub(crate) fn is_overdue(&self, event: &EventKey) -> bool {
-        self.events.sessions.get(event).is_some_and(|session| {
-            self.deadline_of(&session.event, session.dates())
-                .is_some_and(|deadline| deadline < self.setup.now.utc)
-                && self.awaits_only_void(event, session)
-        })
+        let session = self.events.sessions.get(event);
+        session.is_some_and(|session| self.is_past_deadline(session) && self.awaits_only_void(event, session))
+    }
+
+    pub(crate) fn is_past_deadline(&self, session: &Session) -> bool {
+        self.deadline_of(&session.event, session.dates()).is_some_and(|last| last < self.setup.now.utc)
     }
 
     fn awaits_only_void(&self, event: &EventKey, session: &Session) -> bool {

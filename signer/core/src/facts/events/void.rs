@@ -41,10 +41,7 @@ impl<R: Rules> Facts<'_, R> {
         if session.event.evidence.is_of_bridge() {
             return None;
         }
-        if self
-            .deadline_of(&session.event, session.dates())
-            .is_some_and(|deadline| self.setup.now.utc > deadline)
-        {
+        if self.is_past_deadline(session) {
             return Some(VoidReason::DeadlinePassed);
         }
         // The source may have been renamed, and that can be undone.
@@ -81,11 +78,12 @@ impl<R: Rules> Facts<'_, R> {
         }
         match self.void_reason(event) {
             Some(VoidReason::Cancelled) => true,
-            Some(VoidReason::DeadlinePassed) => !self.is_certified(event, ProposalKind::Pay, |_| true),
+            Some(VoidReason::DeadlinePassed | VoidReason::Contradicted) => {
+                !self.is_certified(event, ProposalKind::Pay, |_| true)
+            }
             // Members that see this do not raise the fee of the payment, so a payment that pays too little does not
             // count.
             Some(VoidReason::Unproven) => !self.is_certified(event, ProposalKind::Pay, pays_enough),
-            Some(VoidReason::Contradicted) => !self.is_certified(event, ProposalKind::Pay, |_| true),
             Some(VoidReason::Denied) | None => false,
         }
     }

@@ -5,6 +5,7 @@ use std::{cmp::Reverse, ops::Bound};
 use crate::{
     facts::{Facts, tracked::Tracked},
     parts::{
+        events::Stage,
         peers::catch_up::{MAX_PUSHED, Places},
         proposals::round::INTERNAL,
     },
@@ -26,7 +27,7 @@ impl<R: Rules> Facts<'_, R> {
     }
 
     pub(crate) fn waiting_after(&self, told: Option<EventKey>) -> BTreeSet<EventKey> {
-        let from = told.map_or(Bound::Unbounded, after);
+        let from = told.map_or(Bound::Unbounded, Bound::Excluded);
         self.events.waiting.range((from, Bound::Unbounded)).take(MAX_DIGEST_ENTRIES).copied().collect()
     }
 
@@ -35,7 +36,7 @@ impl<R: Rules> Facts<'_, R> {
         let mut runs: Vec<Vec<EventKey>> = Vec::new();
         for event in events.iter().take(MAX_DIGEST_ENTRIES) {
             let is_next = |last: &EventKey| {
-                self.events.open_keys((after(*last), Bound::Excluded(*event)), 1).is_empty()
+                self.events.open_keys((Bound::Excluded(*last), Bound::Excluded(*event)), 1).is_empty()
             };
             let full = runs.len() == MAX_PAGES;
             match runs.last_mut() {
@@ -113,7 +114,8 @@ impl<R: Rules> Facts<'_, R> {
         }
         if entry.event != INTERNAL && !self.events.sessions.contains_key(&entry.event) {
             let approved = entry.proposals.iter().any(|theirs| theirs.approvals != 0);
-            return approved || !self.stays_closed(&entry.event, &self.stage(&entry.event));
+            let stays_closed = |note| self.stays_closed(&entry.event, &Stage::Closed(note));
+            return approved || !self.archive.closed(&entry.event).is_some_and(stays_closed);
         }
         entry.proposals.iter().any(|theirs| {
             let Some(tracked) = self.tracked(&theirs.proposal) else {
@@ -137,8 +139,9 @@ impl<R: Rules> Facts<'_, R> {
         }
         let mut digests = self.runs(&self.waiting_after(places.waiting), false);
         let told = digests.last().map(|digest| digest.to);
-        places.waiting =
-            told.filter(|told| self.events.waiting.range((after(*told), Bound::Unbounded)).next().is_some());
+        places.waiting = told.filter(|told| {
+            self.events.waiting.range((Bound::Excluded(*told), Bound::Unbounded)).next().is_some()
+        });
         if places.waiting.is_some() {
             return digests;
         }
@@ -153,7 +156,7 @@ impl<R: Rules> Facts<'_, R> {
     }
 
     fn session_after(&self, event: EventKey) -> Option<EventKey> {
-        self.events.open_keys((after(event), Bound::Unbounded), 1).first().copied()
+        self.events.open_keys((Bound::Excluded(event), Bound::Unbounded), 1).first().copied()
     }
 
     /// Events of accepted transactions that are not settled. It continues where the last exchange ended.
@@ -169,10 +172,6 @@ impl<R: Rules> Facts<'_, R> {
         *place = last.filter(|_| rest.next().is_some());
         events
     }
-}
-
-fn after(event: EventKey) -> Bound<EventKey> {
-    Bound::Excluded(event)
 }
 
 fn bits(members: impl Iterator<Item = MemberIndex>) -> u16 {

@@ -54,7 +54,6 @@ impl<R: Rules> Facts<'_, R> {
             batch.len() < most
                 && (self.waits_behind_until().is_some()
                     || self.batch_ready_at(&batch[0]) > self.setup.now.monotonic)
-                && most > 1
         };
         batches.retain(|batch| !waits(batch));
         batches.extend(alone.into_iter().map(|event| vec![event]));
@@ -63,10 +62,8 @@ impl<R: Rules> Facts<'_, R> {
 
     /// Whether more members than the group can spare refused the event by name within the last round of views.
     fn was_refused(&self, event: &EventKey) -> bool {
-        let round = self.setup.round();
-        let recent = |view: &&u64| self.turns.views.view <= view.saturating_add(round);
         let refused = self.proposals.rounds.get(event).map(|round| &round.refused_by_name);
-        refused.is_some_and(|by| by.values().filter(recent).count() > self.can_spare())
+        refused.is_some_and(|by| by.values().filter(|view| self.is_recent(**view)).count() > self.can_spare())
     }
 
     /// How many members may refuse a proposal before it is replaced. After a view without success this is 0, because

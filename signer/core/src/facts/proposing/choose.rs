@@ -79,8 +79,7 @@ impl<R: Rules> Facts<'_, R> {
 
     /// Members that refused it within the last round of views.
     fn refusing(&self, tracked: &Tracked) -> impl Iterator<Item = MemberIndex> {
-        let is_recent = |view: u64| self.turns.views.view <= view.saturating_add(self.setup.round());
-        tracked.refusals.iter().filter(move |(_, view)| is_recent(**view)).map(|(member, _)| *member)
+        tracked.refusals.iter().filter(|(_, view)| self.is_recent(**view)).map(|(member, _)| *member)
     }
 
     /// Members with a live approval for one of its events that shares no input with this proposal.

@@ -15,8 +15,7 @@ impl<R: Rules> Facts<'_, R> {
         avoid: &BTreeSet<Outpoint>,
         must_share: &[&Proposal],
     ) -> Result<Proposal, DraftError> {
-        let sessions = events.iter().filter_map(|event| self.events.sessions.get(event));
-        let payments: Vec<Payment> = sessions.map(|session| session.event.payment.clone()).collect();
+        let payments = self.events.payments(events);
         let purpose = if self.exit_prefix_of_all(events).is_some() { Purpose::Exit } else { Purpose::Pay };
         self.draft(purpose(&payments), avoid, must_share)
     }

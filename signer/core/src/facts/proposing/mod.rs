@@ -8,4 +8,5 @@ pub(crate) mod exits;
 pub(crate) mod held_coins;
 pub(crate) mod internal;
 pub(crate) mod merge;
+pub(crate) mod shortage;
 pub(crate) mod turns;

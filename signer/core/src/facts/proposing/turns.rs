@@ -1,9 +1,6 @@
 //! Says whose turn it is, and whether an event still needs a proposal.
 
-use crate::{
-    facts::{Facts, tracked::Tracked},
-    prelude::*,
-};
+use crate::{facts::Facts, prelude::*};
 
 impl<R: Rules> Facts<'_, R> {
     /// The sum of the coins that signed transactions spend and accepted ones do not spend yet. No proposer can propose
@@ -44,11 +41,9 @@ impl<R: Rules> Facts<'_, R> {
         })
     }
 
-    /// Whether another accepted transaction spends one of its coins.
-    pub(crate) fn is_outspent(&self, tracked: &Tracked) -> bool {
-        let Some(body) = tracked.body() else { return false };
-        let spender = |outpoint: &Outpoint| self.chain.spent.get(outpoint).copied();
-        body.inputs.iter().filter_map(|coin| spender(&coin.outpoint)).any(|by| Some(by) != tracked.assembled)
+    /// Whether a view is within the last round of views.
+    pub(crate) fn is_recent(&self, view: u64) -> bool {
+        self.turns.views.view <= view.saturating_add(self.setup.round())
     }
 
     pub(crate) fn is_my_turn(&self) -> bool {

@@ -48,7 +48,7 @@ impl<R: Rules> Facts<'_, R> {
 
     pub(crate) fn is_known(&self, transaction: &TransactionId) -> bool {
         self.accepted(transaction).is_some()
-            || self.all_tracked().any(|tracked| tracked.transaction == Some(*transaction))
+            || self.proposals.by_id.values().any(|heard| heard.transaction == Some(*transaction))
     }
 }
 

@@ -8,7 +8,7 @@ impl<R: Rules> Coordinator<R> {
     pub(crate) fn keep_dropped(&mut self, id: TransactionId, record: &ChainRecord) {
         let approved = self.facts().is_needed(&id);
         let known = self.promises.parents.by_id.get(&id).is_some_and(|parent| parent.recorded || !approved);
-        if !known && (approved || self.facts().offers_on([id]).next().is_some()) {
+        if !known && (approved || self.facts().proposals_on([id]).next().is_some()) {
             let (record, by_group) = (ParentRecord::of(record), record.by_group);
             self.promises.parents.keep(id, record, approved, by_group, &mut self.archive, &mut self.out);
         }
@@ -23,7 +23,7 @@ impl<R: Rules> Coordinator<R> {
             if self.facts().is_needed(&id) {
                 wanted
                     .extend(self.promises.parents.by_id.get(&id).map(|parent| (parent.record.daa_score, id)));
-            } else if self.facts().offers_on([id]).any(|tracked| tracked.is_live()) {
+            } else if self.facts().proposals_on([id]).any(|tracked| tracked.is_live()) {
                 self.promises.parents.note_back(&id);
             } else {
                 self.promises.parents.forget(&id, &mut self.out);
@@ -33,7 +33,7 @@ impl<R: Rules> Coordinator<R> {
             let body = self.promises.parents.attempt(transaction, &self.setup, &self.archive);
             // The outbox submits the transactions that this signer combined itself.
             if let Some(body) = body.filter(|_| !self.outbox.contains(&transaction)) {
-                self.out.perform(Effect::SubmitRaw { transaction, body });
+                self.out.submit_raw(transaction, body);
             }
         }
     }

@@ -3,12 +3,7 @@
 //! A signer with an empty store takes over the events that were closed elsewhere. Otherwise a cancelled request would
 //! be new there. It takes them as objections and not as ended events, because no transaction paid or voided them.
 
-use borsh::BorshSerialize;
-use igra_group::{Digest, tagged_hash};
-
 use crate::{coordinator::Coordinator, prelude::*};
-
-const PAGE_TAG: &str = "igra.dev 2026 history page v1";
 
 impl<R: Rules> Coordinator<R> {
     /// Cancels an event, also one that this signer does not have. A denied event is not kept, but its evidence stays valid,
@@ -23,7 +18,7 @@ impl<R: Rules> Coordinator<R> {
             self.setup.now.utc,
             Some(Cancelled { by: by.clone(), utc: self.setup.now.utc }),
         );
-        self.out.write(self.archive.keep(Row { promise: true, ..Row::closed(&event, &note) }));
+        self.write_closed(&event, &note);
         self.out.note(Note::Cancelled { event, by });
         Ok(())
     }
@@ -57,26 +52,14 @@ impl<R: Rules> Coordinator<R> {
                 },
                 None => self.closed_now(payload, first_seen, cancelled),
             };
-            // The administrator gets a confirmation, so this row must be durable.
-            self.out.write(self.archive.keep(Row { promise: true, ..Row::closed(&event, &note) }));
+            self.write_closed(&event, &note);
         }
         Ok(())
     }
 
-    /// Records that an administrator gave a page of events that must not be paid. A list may have thousands of pages.
-    /// Each has an entry in the audit log, and the interventions keep only the last one.
-    pub(crate) fn note_page<T: BorshSerialize>(
-        &mut self,
-        kind: InterventionKind,
-        page: &[T],
-        reason: String,
-    ) {
-        if page.is_empty() {
-            return;
-        }
-        let hash = Digest(tagged_hash(PAGE_TAG, &borsh::to_vec(page).expect("a vector takes all bytes")));
-        self.readiness.forget_last_intervention(kind, &reason);
-        self.intervene(kind, format!("a page of {} events with hash {hash}", page.len()), reason);
+    /// The administrator gets a confirmation, so the note must be durable.
+    fn write_closed(&mut self, event: &EventKey, note: &Closed) {
+        self.out.write(self.archive.keep(Row { promise: true, ..Row::closed(event, note) }));
     }
 
     fn closed_now(&self, payload: PayloadHash, seen: UnixSeconds, cancelled: Option<Cancelled>) -> Closed {
@@ -107,8 +90,7 @@ impl<R: Rules> Coordinator<R> {
             return Err(Ignored::Duplicate);
         }
         note.objection.cancelled = Some(Cancelled { by: by.clone(), utc: self.setup.now.utc });
-        // The administrator gets a confirmation, so this row must be durable.
-        self.out.write(self.archive.keep(Row { promise: true, ..Row::closed(&event, &note) }));
+        self.write_closed(&event, &note);
         self.out.note(Note::Cancelled { event, by });
         Ok(())
     }

@@ -1,6 +1,9 @@
 //! Makes the proposals for waiting events when it is this signer's turn.
 
-use crate::{coordinator::Coordinator, parts::turns::recheck::SLICE, prelude::*};
+use crate::{
+    coordinator::Coordinator, facts::proposing::shortage::with_remedy, parts::turns::recheck::SLICE,
+    prelude::*,
+};
 
 impl<R: Rules> Coordinator<R> {
     /// The fresh events that have waited longest, of those that have no proposal in this view yet.
@@ -19,7 +22,7 @@ impl<R: Rules> Coordinator<R> {
         open
     }
 
-    /// Offers proposals for these events: one for each event that has approvals, and batches for the fresh ones.
+    /// Makes proposals for these events: one for each event that has approvals, and batches for the fresh ones.
     pub(crate) fn propose_all(&mut self, open: Vec<EventKey>) {
         let (fresh, bound): (Vec<EventKey>, Vec<EventKey>) =
             open.into_iter().partition(|event| self.facts().is_fresh(event));
@@ -80,7 +83,7 @@ impl<R: Rules> Coordinator<R> {
         }
     }
 
-    /// Offers one void for requests that have lapsed without an approval.
+    /// Proposes one void for requests that have lapsed without an approval.
     pub(crate) fn propose_void(&mut self) {
         let is_due = |event: &EventKey| {
             self.facts().is_fresh(event)
@@ -95,7 +98,7 @@ impl<R: Rules> Coordinator<R> {
         self.propose_or_say_why(&events, drafted);
     }
 
-    /// Offers the proposal for these events, or remembers why there is none.
+    /// Sends the proposal for these events, or remembers why there is none.
     fn propose_or_say_why(&mut self, events: &[EventKey], chosen: Result<Proposal, DraftError>) {
         match chosen {
             Ok(proposal) => self.propose(proposal),
@@ -134,30 +137,4 @@ impl<R: Rules> Coordinator<R> {
             self.out.note(Note::DraftFailed { event: *event, reason: error.to_string() });
         }
     }
-}
-
-/// Why a draft failed and what would help, as the end of a sentence.
-pub(crate) fn with_remedy(error: &igra_tx::DraftError) -> String {
-    use igra_tx::DraftError as E;
-    let remedy = match error {
-        E::NotEnoughFunds { .. } | E::TooManyCoins { .. } => {
-            "it goes on when other transactions have freed their coins, or when the group gets another coin"
-        }
-        E::FeeOverLimit { .. } => "`fee` in the policy has to allow more",
-        E::MassOverLimit { which: "storage", .. } => {
-            "the payment or its change is too small for the coins that are free, so it goes on when the group has another one"
-        }
-        E::AnchorGone(_) | E::TooManyAnchors => {
-            "it goes on when the transactions that took the coins of its approvals are final"
-        }
-        E::MassOverLimit { .. }
-        | E::Payments(_)
-        | E::SameEvent(_)
-        | E::NoChange
-        | E::ZeroAmount(_)
-        | E::Recipient(_)
-        | E::Overflow
-        | E::TooFewCoins(_) => "members try again whenever the group's coins or the policy change",
-    };
-    format!("{error}: {remedy}")
 }

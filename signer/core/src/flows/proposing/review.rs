@@ -2,9 +2,7 @@
 
 use std::cell::OnceCell;
 
-use igra_tx::{Funds, Young};
-
-use crate::{coordinator::Coordinator, prelude::*};
+use crate::{coordinator::Coordinator, facts::proposing::shortage::shortage, prelude::*};
 
 /// Which voids may be proposed now. One review finds that out at most once.
 #[derive(Default)]
@@ -135,31 +133,5 @@ impl<R: Rules> Coordinator<R> {
             amount <= funds.rewards.most_without && funds.at_once.is_some_and(|at_once| amount > at_once.now);
         self.turns.set_needs_merge(*event, needs_merge);
         is_enough
-    }
-}
-
-/// The longest wait comes first.
-fn shortage(
-    funds: &Funds,
-    amount: Sompi,
-    available: Sompi,
-    obstacle: impl FnOnce() -> Option<String>,
-) -> Option<Shortage> {
-    let young = |rewards, Young { sum, blocks, .. }| Some(Shortage::Young { rewards, sum, blocks });
-    if amount > funds.most {
-        return Some(Shortage::Missing { usable: funds.usable, most: funds.everything });
-    }
-    if amount > funds.rewards.most_without {
-        return young(true, funds.rewards);
-    }
-    if amount > funds.deposits.most_without {
-        return young(false, funds.deposits);
-    }
-    match funds.at_once.filter(|at_once| amount > at_once.now) {
-        Some(at_once) if amount > at_once.soon => {
-            Some(Shortage::SmallCoins { at_once: at_once.coins, obstacle: obstacle() })
-        }
-        Some(_) => Some(Shortage::UnderWay),
-        None => (amount > available).then_some(Shortage::UnderWay),
     }
 }

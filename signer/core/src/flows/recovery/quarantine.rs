@@ -91,7 +91,11 @@ impl<R: Rules> Coordinator<R> {
 
     pub(crate) fn refresh_tags(&mut self) {
         let final_depth = self.setup.group.depths().final_;
-        if self.readiness.refresh_tags(self.chain.tip_daa, final_depth, |member| self.peers.is_up(member)) {
+        if self
+            .readiness
+            .active_tags()
+            .refresh(self.chain.tip_daa, final_depth, |member| self.peers.is_up(member))
+        {
             self.turns.recheck_all();
         }
     }

@@ -1,6 +1,8 @@
 //! Approves or refuses a proposal, and remembers the refusals of all members.
 
-use crate::{coordinator::Coordinator, gate::permit::Moment, prelude::*};
+use crate::{
+    coordinator::Coordinator, gate::permit::Moment, parts::proposals::answers::MAX_DETAIL, prelude::*,
+};
 
 impl<R: Rules> Coordinator<R> {
     pub(crate) fn on_refuse(&mut self, from: MemberIndex, refuse: Refuse) -> Result<(), Ignored> {
@@ -8,7 +10,7 @@ impl<R: Rules> Coordinator<R> {
         self.proposals.by_id.get(&refuse.proposal).ok_or(Ignored::UnknownProposal)?;
         self.take_refusal(from, &refuse);
         let Refuse { proposal, code, mut detail, .. } = refuse;
-        detail.truncate(detail.char_indices().nth(100).map_or(detail.len(), |(at, _)| at));
+        detail.truncate(detail.char_indices().nth(MAX_DETAIL).map_or(detail.len(), |(at, _)| at));
         self.out.note(Note::PeerRefused { from, proposal, code, detail });
         Ok(())
     }

@@ -9,7 +9,6 @@ use crate::{
 
 // The most proposals of one event that this signer knows only from approvals of one member.
 const MAX_TOLD: usize = 16;
-const MAX_EVENTS: usize = igra_tx::MAX_PAYMENTS;
 
 impl<R: Rules> Coordinator<R> {
     /// Takes an approval that came inside another message, or from the store.
@@ -41,7 +40,7 @@ impl<R: Rules> Coordinator<R> {
         self.turns.views.report_at_least(from, approve.view);
         let most_signatures = if self.setup.signs_at_once() { MAX_INPUTS } else { 0 };
         let signatures = approve.signatures.as_ref().map_or(0, Vec::len);
-        if approve.events.len() > MAX_EVENTS || signatures > most_signatures {
+        if approve.events.len() > igra_tx::MAX_PAYMENTS || signatures > most_signatures {
             return Err(Ignored::Malformed(MessageKind::Approve));
         }
         let internal = approve.events.is_empty();

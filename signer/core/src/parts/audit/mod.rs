@@ -3,7 +3,7 @@
 pub(crate) mod heads;
 pub(crate) mod refusals;
 
-use std::collections::VecDeque;
+use std::{borrow::Cow, collections::VecDeque};
 
 use crate::prelude::*;
 
@@ -31,7 +31,7 @@ pub(crate) struct Audit {
 /// Entries that continue the log.
 pub(crate) struct Entries {
     log: AuditLog,
-    refusals: Refusals,
+    refusals: Option<Refusals>,
     rows: Vec<Row>,
 }
 
@@ -68,26 +68,28 @@ impl Audit {
         facts: impl Iterator<Item = AuditFact<'a>>,
         utc: UnixSeconds,
     ) -> Entries {
-        let (mut log, mut refusals, mut rows) = (self.log, self.refusals.clone(), Vec::new());
+        let (mut log, mut refusals, mut rows) = (self.log, Cow::Borrowed(&self.refusals), Vec::new());
         if let Some((digest, fact)) = policy.filter(|(digest, _)| log.policy != Some(*digest)) {
             log.policy = Some(digest);
             rows.push(log.append(utc, fact));
         }
-        let counted = refusals.begin_day(utc);
+        let counted = if refusals.is_of_day(utc) { Vec::new() } else { refusals.to_mut().begin_day(utc) };
         let mut counts_changed = !counted.is_empty();
         let is_kept = |fact: &AuditFact<'_>| {
             let AuditFact::Refused { event, .. } = fact else { return true };
             counts_changed = true;
-            refusals.count(&event.source)
+            refusals.to_mut().count(&event.source)
         };
         rows.extend(counted.into_iter().chain(facts.filter(is_kept)).map(|fact| log.append(utc, fact)));
         rows.extend(counts_changed.then(|| Row::refusals(&refusals)));
         rows.extend((log != self.log).then(|| Row::audit_log(&log)));
+        let refusals = if let Cow::Owned(changed) = refusals { Some(changed) } else { None };
         Entries { log, refusals, rows }
     }
 
     pub(crate) fn write(&mut self, Entries { log, refusals, rows }: Entries, out: &mut Out) {
-        (self.log, self.refusals) = (log, refusals);
+        self.log = log;
+        refusals.into_iter().for_each(|changed| self.refusals = changed);
         out.write_all(rows);
         // A synced batch also makes all earlier writes durable.
         if out.step.writes.iter().any(|row| row.promise) {

@@ -7,15 +7,15 @@ const MAX_WHOLE: u64 = 100;
 const DAY: u64 = 86_400;
 
 impl Refusals {
-    /// Begins another day if the last one is over. Returns an entry for each source of which the log does not have all
+    /// Whether the counts are of this day. The clock may also have been set back.
+    pub(super) fn is_of_day(&self, now: UnixSeconds) -> bool {
+        self.day == now.0 / DAY
+    }
+
+    /// Begins another day. Returns an entry for each source of which the log does not have all
     /// refused events of the last day.
     pub(super) fn begin_day(&mut self, now: UnixSeconds) -> Vec<AuditFact<'static>> {
-        let day = now.0 / DAY;
-        // The clock may also have been set back.
-        if day == self.day {
-            return Vec::new();
-        }
-        let last = std::mem::replace(self, Self { day, counts: BTreeMap::new() });
+        let last = std::mem::replace(self, Self { day: now.0 / DAY, counts: BTreeMap::new() });
         let midnight = UnixSeconds(last.day.saturating_mul(DAY));
         let more = |(source, count): (SourceName, u64)| {
             let count = count.checked_sub(MAX_WHOLE).filter(|more| *more > 0)?;

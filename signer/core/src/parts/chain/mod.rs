@@ -101,8 +101,7 @@ impl Chain {
     /// Drops the cached sum if the wallet shows coins of this transaction. The depth that a coin needs depends on
     /// whether the group made it.
     fn judge_coins_of(&mut self, transaction: &TransactionId) {
-        let coin = |index| Outpoint { transaction: *transaction, index };
-        if self.view.coins.range(coin(0)..=coin(u32::MAX)).next().is_some() {
+        if self.view.coins.range(outputs_of(transaction)).next().is_some() {
             (self.fit, self.funds) = (None, None);
         }
     }
@@ -257,7 +256,7 @@ impl Chain {
 
     fn deepest(&self, places: &BTreeSet<(u64, TransactionId)>, depth: u64) -> Option<TransactionId> {
         let deepest = places.first().filter(|(daa, _)| self.is_deep(*daa, depth));
-        deepest.filter(|place| !self.is_unconfirmed(place)).map(|(_, id)| *id)
+        deepest.filter(|place| !self.unconfirmed.contains(place)).map(|(_, id)| *id)
     }
 
     pub(crate) fn set_to_judge(&mut self, is_more: bool) {

@@ -49,9 +49,4 @@ impl Chain {
         let place = self.accepted.get(id).map(|record| (record.daa_score, *id));
         place.is_some_and(|place| self.unconfirmed.remove(&place))
     }
-
-    /// Whether the node has not shown a transaction again yet. It is neither settled nor final before that.
-    pub(crate) fn is_unconfirmed(&self, place: &(u64, TransactionId)) -> bool {
-        self.unconfirmed.contains(place)
-    }
 }

@@ -54,11 +54,8 @@ impl Chain {
 
     /// The sum of the coins that can be spent now.
     pub(crate) fn spendable_sum(&self, group: &Group) -> Sompi {
-        self.available.unwrap_or_else(|| self.spendable_sum_anew(group))
-    }
-
-    fn spendable_sum_anew(&self, group: &Group) -> Sompi {
-        sum(self.view.spendable(group).filter(|coin| !self.leaving.contains(&coin.outpoint)))
+        let anew = || sum(self.view.spendable(group).filter(|coin| !self.leaving.contains(&coin.outpoint)));
+        self.available.unwrap_or_else(anew)
     }
 
     pub(crate) fn set_on_its_way(&mut self, sum: Option<Sompi>) {

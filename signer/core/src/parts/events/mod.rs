@@ -181,4 +181,10 @@ impl Events {
         let by: &TransactionId = self.disputed.get(event)?;
         Some(Denial::new(DenialCode::Disputed, "history", by, "an event that nobody says has ended"))
     }
+
+    /// The payments that were verified here for these events.
+    pub(crate) fn payments(&self, events: &[EventKey]) -> Vec<Payment> {
+        let sessions = events.iter().filter_map(|event| self.sessions.get(event));
+        sessions.map(|session| session.event.payment.clone()).collect()
+    }
 }

@@ -72,7 +72,7 @@ impl Proofs {
 
     pub(super) fn ask(&mut self, event: &VerifiedEvent, setup: &Setup<impl Rules>, out: &mut Out) {
         self.asked.insert(evidence_hash(&event.evidence), (event.payment.event, setup.now.monotonic));
-        out.perform(Effect::Verify { from: setup.me, evidence: event.evidence.clone() });
+        out.verify(setup.me, event.evidence.clone());
     }
 
     pub(super) fn is_policy_new(&self, now: Millis) -> bool {

@@ -49,7 +49,7 @@ impl Verifying {
             return Err(Ignored::TooMany);
         }
         self.since.insert(hash, now);
-        out.perform(Effect::Verify { from, evidence });
+        out.verify(from, evidence);
         Ok(())
     }
 

@@ -4,7 +4,7 @@ use crate::prelude::*;
 
 // Maximum number of events that one member may name without enough others. A member that names more is ignored.
 const MAX_DISPUTED: usize = 1 << 17;
-// A signer that can go on without an answer stops asking after the same number of rounds, and pauses this long.
+// A signer that can go on without an answer stops asking after some rounds, and pauses this long.
 const REST: Millis = Millis(3_600_000);
 
 /// The answers of the members about one interval so far.

@@ -112,7 +112,7 @@ impl Outbox {
         let submission = self.by_id.get_mut(id).expect("a transaction that is due is in the outbox");
         (submission.next, submission.replacing) = (setup.retry_at(submission.attempts), replaces);
         submission.attempts += 1;
-        out.perform(Effect::Submit { transaction: submission.record.transaction.clone(), replaces });
+        out.submit(submission.record.transaction.clone(), replaces);
         self.schedule(id);
     }
 

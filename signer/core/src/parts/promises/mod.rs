@@ -45,13 +45,12 @@ pub(crate) struct Promises {
 impl Promises {
     /// Asks the key for a signature.
     pub(crate) fn ask_key(&mut self, permit: Permit, out: &mut Out) {
-        let (id, proposal, moment) = permit.spend();
+        let (id, moment) = out.sign(permit);
         let answered = match moment {
             Moment::First { view } | Moment::Signed { view } => Moment::Signed { view },
             Moment::Partial => Moment::Partial,
         };
         self.asked.insert(id, answered);
-        out.perform(Effect::Sign { proposal });
     }
 
     /// Notes that the key has answered.
@@ -90,12 +89,15 @@ impl Promises {
 
     /// Records the partial that follows a certificate.
     pub(crate) fn sign(&mut self, permit: Permit, partial: Partial, archive: &mut Archive, out: &mut Out) {
-        let (id, proposal, _) = permit.spend();
+        let (id, proposal, Moment::Partial) = permit.spend() else {
+            panic!("the permit for an approval does not allow a partial after it");
+        };
         self.write_partial(&proposal, partial, archive, out);
         out.note(Note::PartialMade { proposal: id });
     }
 
     fn write_partial(&mut self, proposal: &Proposal, partial: Partial, archive: &mut Archive, out: &mut Out) {
+        assert_eq!(partial.proposal, proposal.id(), "a permit holds for one proposal");
         out.write(Row::partial(&partial));
         out.write(archive.keep(Row::signed(&proposal.transaction_id(), &partial.proposal)));
         self.load_partial(partial);

@@ -6,7 +6,7 @@ use super::{Promise, Proposals};
 use crate::prelude::*;
 
 // So many characters of the cause of a refusal are kept.
-const MAX_DETAIL: usize = 100;
+pub(crate) const MAX_DETAIL: usize = 100;
 
 impl Proposals {
     /// Adds the approval of another member. It counts only if [`Self::check_approval`] passes.

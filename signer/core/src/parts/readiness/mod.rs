@@ -1,4 +1,4 @@
-//! Decides whether this signer may promise anything at all: halt, handshake, quarantine, and the move between groups.
+//! Holds what keeps this signer from making promises: halt, handshake, quarantine, and the move between groups.
 
 pub(crate) mod halt;
 pub(crate) mod moving;

@@ -6,7 +6,7 @@
 
 use igra_group::tagged_hash;
 
-use super::Readiness;
+use super::{Readiness, tags::ActiveTags};
 use crate::prelude::*;
 
 const TAG_TAG: &str = "igra.dev 2026 washing tag v1";
@@ -46,7 +46,7 @@ impl Readiness {
     pub(crate) fn draw_due(&mut self, out: &mut Out) {
         if self.quarantine.as_ref().is_some_and(|quarantine| quarantine.tag.is_none()) && !self.drawing {
             self.drawing = true;
-            out.perform(Effect::Draw);
+            out.draw();
         }
     }
 
@@ -89,18 +89,7 @@ impl Readiness {
         out.write(Row::past(&self.past));
     }
 
-    /// Notes the tag that a member asks for in its hello.
-    pub(crate) fn note_tag(&mut self, member: MemberIndex, tag: Option<Tag>) {
-        self.active_tags.ask(member, tag);
-    }
-
-    /// See [`ActiveTags::refresh`](super::tags::ActiveTags::refresh).
-    pub(crate) fn refresh_tags(
-        &mut self,
-        tip_daa: u64,
-        final_depth: u64,
-        is_up: impl Fn(&MemberIndex) -> bool,
-    ) -> bool {
-        self.active_tags.refresh(tip_daa, final_depth, is_up)
+    pub(crate) fn active_tags(&mut self) -> &mut ActiveTags {
+        &mut self.active_tags
     }
 }

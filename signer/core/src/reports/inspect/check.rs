@@ -1,19 +1,12 @@
 //! Checks a store for faults that its data alone can show. Each record must be readable and in its place, no promise
 //! may be missing, each index must be right, and no two promises may contradict each other.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use igra_group::{Group, MemberIndex};
-use igra_tx::{EventKey, Outpoint, Partial, Proposal, ProposalId, TransactionId, verify_partial};
+use igra_tx::verify_partial;
 use serde::Serialize;
 
 use crate::{
     gate::anchor::{Earlier, anchor_rule},
-    records::{
-        ApprovalRecord, ChainRecord, Family, Journal, OutboxRecord, RecordError, Tombstone, accepted_id,
-        check_row, dead_key, each_row, events_of, has_live_index, is_live, past_promise, read_all, read_row,
-        signed_key, spend_key,
-    },
+    prelude::*,
 };
 
 /// Maximum number of faults that are reported.

@@ -1,16 +1,9 @@
 //! Collects everything that a store has about one event.
 
-use igra_tx::{EventKey, ProposalId, TransactionId};
 use serde::{Deserialize, Serialize};
 
 use super::promises::PromiseView;
-use crate::{
-    records::{
-        ApprovalRecord, EventRecord, Family, Journal, RecordError, Rows, accepted_key, dead_key,
-        disputed_key, each_row, read_all, read_row, signed_key,
-    },
-    values::VerifiedEvent,
-};
+use crate::prelude::*;
 
 /// The records of one event.
 #[derive(Clone, Debug, PartialEq, Eq)]

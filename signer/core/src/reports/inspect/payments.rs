@@ -1,17 +1,8 @@
 //! Adds up the group's payments of each day, from the store of this signer.
 
-use std::collections::BTreeMap;
-
-use igra_group::Sompi;
-use igra_tx::{EventKey, ProposalKind};
 use serde::Serialize;
 
-use crate::{
-    records::{
-        Family, Journal, RecordError, Tombstone, VolumeEntry, VolumeState, each_row, paid_place, read_all,
-    },
-    values::UnixSeconds,
-};
+use crate::prelude::*;
 
 const SECONDS_PER_DAY: u64 = 86_400;
 

@@ -1,15 +1,8 @@
 //! Lists the approvals in a signer's store, and what became of them.
 
-use igra_group::Sompi;
-use igra_tx::{EventKey, Proposal, ProposalId, ProposalKind, TransactionId};
 use serde::{Serialize, Serializer};
 
-use crate::{
-    records::{
-        ApprovalRecord, ChainRecord, Family, Journal, RecordError, accepted_key, dead_key, read_all, read_row,
-    },
-    values::UnixSeconds,
-};
+use crate::prelude::*;
 
 /// One approval of this signer, and what became of it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -1,0 +1,57 @@
+//! Says why the wallet cannot pay an event now, and what would help.
+
+use igra_tx::{Funds, Young};
+
+use crate::prelude::*;
+
+/// The longest wait comes first.
+pub(crate) fn shortage(
+    funds: &Funds,
+    amount: Sompi,
+    available: Sompi,
+    obstacle: impl FnOnce() -> Option<String>,
+) -> Option<Shortage> {
+    let young = |rewards, Young { sum, blocks, .. }| Some(Shortage::Young { rewards, sum, blocks });
+    if amount > funds.most {
+        return Some(Shortage::Missing { usable: funds.usable, most: funds.everything });
+    }
+    if amount > funds.rewards.most_without {
+        return young(true, funds.rewards);
+    }
+    if amount > funds.deposits.most_without {
+        return young(false, funds.deposits);
+    }
+    match funds.at_once.filter(|at_once| amount > at_once.now) {
+        Some(at_once) if amount > at_once.soon => {
+            Some(Shortage::SmallCoins { at_once: at_once.coins, obstacle: obstacle() })
+        }
+        Some(_) => Some(Shortage::UnderWay),
+        None => (amount > available).then_some(Shortage::UnderWay),
+    }
+}
+
+/// Why a draft failed and what would help, as the end of a sentence.
+pub(crate) fn with_remedy(error: &igra_tx::DraftError) -> String {
+    use igra_tx::DraftError as E;
+    let remedy = match error {
+        E::NotEnoughFunds { .. } | E::TooManyCoins { .. } => {
+            "it goes on when other transactions have freed their coins, or when the group gets another coin"
+        }
+        E::FeeOverLimit { .. } => "`fee` in the policy has to allow more",
+        E::MassOverLimit { which: "storage", .. } => {
+            "the payment or its change is too small for the coins that are free, so it goes on when the group has another one"
+        }
+        E::AnchorGone(_) | E::TooManyAnchors => {
+            "it goes on when the transactions that took the coins of its approvals are final"
+        }
+        E::MassOverLimit { .. }
+        | E::Payments(_)
+        | E::SameEvent(_)
+        | E::NoChange
+        | E::ZeroAmount(_)
+        | E::Recipient(_)
+        | E::Overflow
+        | E::TooFewCoins(_) => "members try again whenever the group's coins or the policy change",
+    };
+    format!("{error}: {remedy}")
+}

@@ -1,0 +1,31 @@
+//! Records the orders of administrators that overrule what this signer knows.
+
+use borsh::BorshSerialize;
+use igra_group::{Digest, tagged_hash};
+
+use crate::{coordinator::Coordinator, prelude::*};
+
+const PAGE_TAG: &str = "igra.dev 2026 history page v1";
+
+impl<R: Rules> Coordinator<R> {
+    pub(crate) fn intervene(&mut self, kind: InterventionKind, about: String, reason: String) {
+        self.readiness
+            .intervene(Intervention { utc: self.setup.now.utc, kind, about, reason }, &mut self.out);
+    }
+
+    /// Records that an administrator gave a page of events that must not be paid. A list may have thousands of pages.
+    /// Each has an entry in the audit log, and the interventions keep only the last one.
+    pub(crate) fn note_page<T: BorshSerialize>(
+        &mut self,
+        kind: InterventionKind,
+        page: &[T],
+        reason: String,
+    ) {
+        if page.is_empty() {
+            return;
+        }
+        let hash = Digest(tagged_hash(PAGE_TAG, &borsh::to_vec(page).expect("a vector takes all bytes")));
+        self.readiness.forget_last_intervention(kind, &reason);
+        self.intervene(kind, format!("a page of {} events with hash {hash}", page.len()), reason);
+    }
+}
