@@ -7,7 +7,7 @@ Both signs are inside lists that an update replaces as a whole. A label would su
 {{- if or .Values.crds.enabled .Values.admission.deletionGuards .Values.admission.operatorBounds }}
 {{- $keep := .Values.crds.keep }}
 {{- $release := printf "%s.%s" (include "igra-operator.name" .) .Release.Namespace }}
-{{- $way := "Read \"Go back\" in docs/guides/changes.md. To accept the loss, first run: kubectl delete validatingadmissionpolicybinding" }}
+{{- $way := "Read \"Go back\" in docs/guides/upgrade.md. To accept the loss, first run: kubectl delete validatingadmissionpolicybinding" }}
 {{- include "igra-operator.admission" (dict "root" . "name" "older-definition" "keep" $keep) }}
 spec:
   matchConstraints:
