@@ -140,11 +140,13 @@ pub struct SignerGroupSpec {
     /// The log of each local member. A change takes effect within about a minute, without a restart.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub log: Option<LogSpec>,
-    /// Copies of each local member's audit log outside of its volume. A change takes effect when a pod is replaced.
+    /// Copies of each local member's audit log, on standard output or in files on its volume. After a change the
+    /// operator restarts the members one after another.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub audit: Option<AuditSpec>,
     /// How deep in the chain a transaction must be before it counts. Cannot be changed, because members with different
-    /// depths could pay an event twice.
+    /// depths could pay an event twice. By default `coin` is 100, `deposit` and `settled` are 1000, and `final` is
+    /// 36000. The chain grows by about ten a second.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub depths: Option<DepthsSpec>,
     /// The group whose coins move to this one. The members of this group sign nothing until the coins have moved, and

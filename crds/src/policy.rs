@@ -261,11 +261,11 @@ pub enum ApproverSchemeName {
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct FeeSpec {
-    /// The highest fee rate: sompi for each gram of a transaction's mass.
+    /// The highest fee rate: sompi for each gram of a transaction's mass. By default 1000.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1_000_000))]
     pub max_sompi_per_gram: Option<u32>,
-    /// The highest fee of one transaction, in KAS.
+    /// The highest fee of one transaction, in KAS. By default 1 KAS.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 20))]
     #[x_kube(validation = rules::kas("max"))]

@@ -10,16 +10,23 @@ use crate::places;
 
 const KINDS: [&str; 3] = ["signergroups", "grouppolicies", "paymentrequests"];
 /// Kubernetes defines what is inside these.
-const OF_KUBERNETES: [&str; 9] = [
+const OF_KUBERNETES: [&str; 10] = [
     "affinity",
     "apiFrom",
     "conditions",
     "extraEgress",
     "imagePullSecrets",
+    "metricsFrom",
     "resources",
     "securityContext",
     "tolerations",
     "topologySpreadConstraints",
+];
+/// Objects whose fields have rows in another place, each with a sentence that says where.
+const ELSEWHERE: [(&str, &str); 3] = [
+    ("members[].local.pod", "It has the same fields as `pod`."),
+    ("sources[].hyperlane", "[The policy](policy.md#bridges) lists its fields."),
+    ("sources[].layerzero", "[The policy](policy.md#bridges) lists its fields."),
 ];
 
 /// The page for the definitions in a folder.
@@ -52,12 +59,15 @@ fn rows(object: &Value, prefix: &str, page: &mut String) -> Result<()> {
         {
             kind.push_str("; required");
         }
-        let words: Vec<&str> = field["description"].as_str().unwrap_or_default().split_whitespace().collect();
-        writeln!(page, "| `{prefix}{name}` | {kind} | {} |", words.join(" ").replace('|', "\\|"))?;
+        let path = format!("{prefix}{name}");
+        let pointer = ELSEWHERE.into_iter().find(|(place, _)| *place == path).map(|(_, sentence)| sentence);
+        let description = field["description"].as_str().unwrap_or_default();
+        let words: Vec<&str> = description.split_whitespace().chain(pointer).collect();
+        writeln!(page, "| `{path}` | {kind} | {} |", words.join(" ").replace('|', "\\|"))?;
         match field.get("items") {
-            _ if OF_KUBERNETES.contains(&name.as_str()) || name.ends_with("Ref") => {}
-            Some(items) => rows(items, &format!("{prefix}{name}[]."), page)?,
-            None => rows(field, &format!("{prefix}{name}."), page)?,
+            _ if pointer.is_some() || OF_KUBERNETES.contains(&name.as_str()) || name.ends_with("Ref") => {}
+            Some(items) => rows(items, &format!("{path}[]."), page)?,
+            None => rows(field, &format!("{path}."), page)?,
         }
     }
     Ok(())
@@ -101,5 +111,15 @@ mod tests {
             "| `members[].role` | `a`, `b`; required |  |",
         ];
         assert!(page.lines().eq(lines), "{page}");
+    }
+
+    #[test]
+    fn an_object_that_is_described_elsewhere_has_one_row_that_says_where() {
+        let pod = json!({ "type": "object", "description": "A pod.", "properties": { "labels": {} } });
+        let mut page = String::new();
+
+        rows(&json!({ "properties": { "pod": pod } }), "members[].local.", &mut page).unwrap();
+
+        assert_eq!(page, "| `members[].local.pod` | object | A pod. It has the same fields as `pod`. |\n");
     }
 }
