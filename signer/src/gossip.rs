@@ -1,7 +1,7 @@
 //! Sends signed messages to the other members and receives theirs, over a stream to each peer and over iroh-gossip.
 //!
-//! Streams are the reliable path: one connection to each peer, opened again when it breaks. Gossip is there for peers
-//! that this signer cannot reach itself, and nothing depends on it. Incoming messages pass a filter, which looks only
+//! Streams are the reliable path: one connection to each peer, opened again when it breaks. Gossip is used only while
+//! a peer has no such connection, and nothing depends on it. Incoming messages pass a filter, which looks only
 //! at their size and rate, and arrive as [`Input::Received`]. The core checks who signed them and what they say.
 //! [`Input::PeerUp`] and [`Input::PeerDown`] say which peers can be reached.
 
@@ -201,7 +201,9 @@ impl GossipHandle {
             }
             To::All => {
                 self.links.values().for_each(|link| self.queue(link, &envelope));
-                self.queue(&self.topic, &envelope);
+                if self.peers.borrow().connected.len() < self.links.len() {
+                    self.queue(&self.topic, &envelope);
+                }
             }
         }
     }

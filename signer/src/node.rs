@@ -242,14 +242,17 @@ impl Signer {
     fn input(&mut self, input: Input, turn: &mut Turn) -> Option<Ignored> {
         let start = Instant::now();
         let message = if let Input::Received(envelope) = &input { claimed(envelope) } else { None };
-        let step = self.coordinator.handle(self.clock.now(), input);
+        let mut step = self.coordinator.handle(self.clock.now(), input);
         if let Some(reason) = &step.ignored {
             log_ignored(reason, message, &self.performer.group);
         }
         if step.effects.iter().any(is_verdict) {
             self.metrics.proposal_validation.observe(start.elapsed().as_secs_f64());
         }
-        turn.add(step, &self.metrics)
+        let answers = self.performer.verify_all(&mut step.effects);
+        let ignored = turn.add(step, &self.metrics);
+        answers.into_iter().for_each(|answer| drop(self.input(answer, turn)));
+        ignored
     }
 
     fn request(&mut self, request: Request, turn: &mut Turn) {

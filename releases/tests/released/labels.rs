@@ -26,11 +26,6 @@ fn every_variant_keeps_its_name() {
          own_log_cut refused_more",
     );
     keeps(
-        &igra_core::Family::ALL.map(|variant| variant.name()),
-        "meta event approval proposal certificate partial outbox volume chain tombstone held ring live \
-         spend paid audit",
-    );
-    keeps(
         &igra_core::OpenState::ALL.map(|variant| variant.as_str()),
         "in_progress held lacks_funds funds_under_way refused stuck accepted",
     );
@@ -73,6 +68,14 @@ fn every_variant_keeps_its_name() {
          undecodable_body",
     );
     keeps(&igra_group::Network::ALL.map(|variant| variant.as_str()), "mainnet testnet-10 devnet simnet");
+}
+
+#[test]
+fn every_family_keeps_its_position_because_keys_contain_it() {
+    let names = igra_core::Family::ALL.map(|family| family.name()).join(" ");
+    let released = "meta event approval proposal certificate partial outbox volume chain tombstone held ring live \
+                    spend paid audit";
+    assert!(names.starts_with(released), "{names}");
 }
 
 fn keeps(names: &[&str], released: &str) {

@@ -96,6 +96,9 @@ impl<R: Rules> Coordinator<R> {
     /// If many events wait, only a tick goes on with the pass over all of them. The loop sends one after each batch of
     /// inputs, so the pass costs the same however many inputs come.
     pub(crate) fn advance(&mut self, is_tick: bool) {
+        if is_tick {
+            self.announce_rest();
+        }
         self.finalise();
         self.judge_rest();
         self.catch_up_due();
@@ -123,6 +126,7 @@ impl<R: Rules> Coordinator<R> {
         let has_finals = self.chain.to_judge || self.chain.next_final(self.setup.final_depth()).is_some();
         let deadlines = [
             (has_finals || !self.turns.to_recheck.is_idle()).then_some(now),
+            (!self.events.unannounced.is_empty()).then_some(now),
             self.facts().has_to_catch_up().then_some(self.peers.catch_up.next),
             self.turns.views.deadline(&self.setup.group, &self.setup.timing),
             self.facts().batch_deadline(),

@@ -1,6 +1,6 @@
 //! Hashes with domain tags. Each kind of hash has its own tag, so a hash of one kind never equals a hash of another.
 
-use std::{borrow::Cow, fmt, str::FromStr};
+use std::{borrow::Cow, cmp::Ordering, fmt, str::FromStr};
 
 use borsh::{BorshDeserialize, BorshSerialize};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
@@ -12,12 +12,30 @@ pub fn tagged_hash(tag: &'static str, bytes: &[u8]) -> [u8; 32] {
 }
 
 /// A 32-byte hash. Its text form is lower-case hex.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize, BorshDeserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, BorshSerialize, BorshDeserialize)]
 pub struct Digest(pub [u8; 32]);
+
+/// The order of the bytes. Maps compare hashes very often, and the first eight bytes nearly always decide.
+impl Ord for Digest {
+    #[inline]
+    fn cmp(&self, other: &Self) -> Ordering {
+        let start = |digest: &Self| digest.0.first_chunk().copied().map(u64::from_be_bytes);
+        start(self).cmp(&start(other)).then_with(|| self.0.cmp(&other.0))
+    }
+}
+
+impl PartialOrd for Digest {
+    #[inline]
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
 
 impl fmt::Display for Digest {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&hex::encode(self.0))
+        let mut digits = [0; 64];
+        hex::encode_to_slice(self.0, &mut digits).expect("32 bytes have 64 digits");
+        f.write_str(str::from_utf8(&digits).expect("digits are text"))
     }
 }
 
@@ -130,6 +148,15 @@ mod tests {
         for other in ["", &text[2..], &text.to_uppercase(), &format!("{text}00"), &format!(" {}", &text[1..])]
         {
             assert!(other.parse::<Digest>().is_err(), "{other}");
+        }
+    }
+
+    #[test]
+    fn digests_are_in_the_order_of_their_bytes_as_keys_in_a_store_are() {
+        let with = |at: usize, byte: u8| std::array::from_fn(|place| if place == at { byte } else { 7 });
+        let all: Vec<[u8; 32]> = (0..32).flat_map(|at| [0, 7, 255].map(|byte| with(at, byte))).collect();
+        for (one, other) in all.iter().flat_map(|one| all.iter().map(move |other| (one, other))) {
+            assert_eq!(Digest(*one).cmp(&Digest(*other)), one.cmp(other));
         }
     }
 

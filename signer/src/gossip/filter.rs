@@ -8,7 +8,7 @@ use std::{
 };
 
 use governor::{DefaultDirectRateLimiter, DefaultKeyedRateLimiter, Quota, RateLimiter};
-use igra_core::Input;
+use igra_core::{Input, messages::weight};
 use igra_group::MemberIndex;
 use tokio::sync::mpsc;
 
@@ -18,10 +18,11 @@ use super::{
 };
 
 /// Messages a second from one member, and how many at once. A session of fifteen members needs some hundred messages.
-/// An API that takes a thousand events a second announces each of them by itself. Opening a message takes about 60 µs.
+/// Opening a message takes about 60 µs.
 const MEMBER_RATE: (u32, u32) = (2_000, 8_000);
 /// The same for all members together.
 const TOTAL_RATE: (u32, u32) = (6_000, 24_000);
+const WITHIN_BURST: &str = "no message weighs more than may come at once";
 
 /// A message comes by stream and by gossip within this time. If it comes again later, the core gets it, because it may
 /// have a use for it by then.
@@ -50,11 +51,12 @@ impl Filter {
     /// Takes a message from a stream. If a member sends too fast, this waits, and so the sender has to wait as well.
     pub(super) async fn stream(&self, from: MemberIndex, message: Vec<u8>) {
         self.metrics.received(Path::Stream);
-        if self.member.check_key(&from).is_err() {
+        let weight = weight(&message);
+        if !matches!(self.member.check_key_n(&from, weight), Ok(Ok(()))) {
             self.metrics.limited();
-            self.member.until_key_ready(&from).await;
+            self.member.until_key_n_ready(&from, weight).await.expect(WITHIN_BURST);
         }
-        self.total.until_ready().await;
+        self.total.until_n_ready(weight).await.expect(WITHIN_BURST);
         if self.is_new(digest(&message)) {
             // If nobody listens, the loop has ended, and the message does not matter any more.
             let _ = self.inputs.send(Input::Received(message)).await;
@@ -68,7 +70,9 @@ impl Filter {
         if message.len() > MAX_MESSAGE_BYTES {
             return self.metrics.dropped(Dropped::Oversized);
         }
-        if self.member.check_key(&from).is_err() || self.total.check().is_err() {
+        let weight = weight(&message);
+        let member_may = matches!(self.member.check_key_n(&from, weight), Ok(Ok(())));
+        if !member_may || !matches!(self.total.check_n(weight), Ok(Ok(()))) {
             self.metrics.limited();
             return self.metrics.dropped(Dropped::RateLimited);
         }

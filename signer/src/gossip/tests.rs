@@ -160,8 +160,19 @@ async fn a_message_to_one_is_heard_by_that_one_alone() {
 }
 
 #[tokio::test]
-async fn messages_travel_by_gossip_too() {
+async fn messages_travel_by_gossip_too_only_while_a_member_has_no_connection() {
     let (mut nodes, _places) = group(3, false).await;
+    let mut peers = nodes[0].gossip.handle().peers;
+    let is_whole = |peers: &Peers| peers.connected.len() == 2 && peers.neighbours.len() == 2;
+    timeout(PATIENCE, peers.wait_for(is_whole)).await.unwrap().unwrap();
+    for number in 0u8..100 {
+        nodes[0].send(To::All, &[number]);
+        nodes[1].hears(&[number]).await;
+    }
+    assert_eq!(nodes[1].metrics.count(Path::Gossip), 0);
+
+    stop(nodes.split_off(2)).await;
+
     let travelled = async {
         for number in 0u32.. {
             nodes[0].send(To::All, &number.to_be_bytes());
@@ -177,7 +188,8 @@ async fn messages_travel_by_gossip_too() {
 
 #[tokio::test]
 async fn without_gossip_streams_deliver() {
-    let (mut nodes, _places) = group(3, true).await;
+    let (mut nodes, _places) = group(4, true).await;
+    stop(nodes.split_off(3)).await;
     for round in 0u32..20 {
         nodes[0].send(To::All, &round.to_be_bytes());
         for node in &mut nodes[1..] {

@@ -61,6 +61,9 @@ pub(super) fn family(cache: &Cache) -> Options {
     // One full buffer makes a table for each family, so a smaller buffer would make many small tables.
     options.set_write_buffer_size(8 * MIB);
     options.set_arena_block_size(MIB / 2);
+    // Most look-ups ask whether an event has ended, and find nothing. So the buffer has a filter too.
+    options.set_memtable_whole_key_filtering(true);
+    options.set_memtable_prefix_bloom_ratio(0.01);
     options.set_compression_type(DBCompressionType::Lz4);
     options
 }

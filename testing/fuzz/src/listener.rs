@@ -238,6 +238,7 @@ impl Listener {
             Message::Hello(_)
             | Message::Status(_)
             | Message::Announce(_)
+            | Message::Announces(_)
             | Message::Refuse(_)
             | Message::Certificate(_)
             | Message::Final(_)

@@ -101,6 +101,7 @@ impl Checks {
                 Message::Hello(_)
                 | Message::Status(_)
                 | Message::Announce(_)
+                | Message::Announces(_)
                 | Message::Propose(_)
                 | Message::Refuse(_)
                 | Message::Certificate(_)

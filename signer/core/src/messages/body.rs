@@ -11,6 +11,8 @@ use crate::values::{AuditHead, Evidence, PolicyDigest, RefusalCode, SourceName};
 
 /// Maximum number of events in one [`History`]. The others follow page by page.
 pub const MAX_HISTORY_EVENTS: usize = 500;
+/// Maximum number of events in one [`Message::Announces`].
+pub const MAX_ANNOUNCES: usize = 64;
 /// Maximum number of entries in one [`Digest`]. The others follow page by page.
 pub const MAX_DIGEST_ENTRIES: usize = 100;
 
@@ -59,6 +61,8 @@ pub enum Message {
     Reopen(Announce),
     /// The DAA score of the first payment or void that the sender's node showed.
     FirstPaid(u64),
+    /// The same as one [`Self::Announce`] for each, under one signature.
+    Announces(Vec<Announce>),
 }
 
 /// The first message to a peer.
@@ -359,7 +363,7 @@ macro_rules! bodies {
 
 bodies! {
     Hello, Status, Announce, Propose, Approve, Refuse, Certificate, Partial, Final, Hint, Digest, Body,
-    AskHistory, History, Health, Audit, Ability, Lapsed, FormerSources, Reopen, FirstPaid
+    AskHistory, History, Health, Audit, Ability, Lapsed, FormerSources, Reopen, FirstPaid, Announces
 }
 
 /// A member's bit in a [`KnownProposal`].

@@ -1,11 +1,13 @@
 //! Signs a message, and checks the signature of one that came.
 
+use std::num::NonZeroU32;
+
 use borsh::{BorshDeserialize, BorshSerialize};
 use ed25519_dalek::{Signature, VerifyingKey};
 use igra_group::{Group, GroupId, MemberIndex, Network};
 use strum::{IntoStaticStr, VariantNames};
 
-use super::kind::MessageKind;
+use super::{body::MAX_ANNOUNCES, kind::MessageKind};
 
 /// Maximum size of a signed message. The limit of the gossip transport is slightly higher.
 pub const MAX_ENVELOPE_BYTES: usize = 60_000;
@@ -93,6 +95,10 @@ impl OpenError {
 }
 
 impl<'a> Envelope<'a> {
+    fn unverified(bytes: &'a [u8]) -> Option<Self> {
+        Self::read(&bytes[..bytes.len().checked_sub(SIGNATURE_BYTES).filter(|length| *length > 0)?]).ok()
+    }
+
     fn read(message: &'a [u8]) -> Result<Self, OpenError> {
         let size = OpenError::Size(message.len());
         let (mut head, body) = message[1..].split_at_checked(HEADER_BYTES - 1).ok_or(size)?;
@@ -149,9 +155,17 @@ pub fn open(group: &Group, bytes: &[u8]) -> Result<Opened, OpenError> {
 
 /// The sender and the kind that a message claims to have. Nothing is verified, so this is only for logs.
 pub fn claimed(bytes: &[u8]) -> Option<(MemberIndex, MessageKind)> {
-    let message = &bytes[..bytes.len().checked_sub(SIGNATURE_BYTES).filter(|length| *length > 0)?];
-    let Envelope { member, kind, .. } = Envelope::read(message).ok()?;
+    let Envelope { member, kind, .. } = Envelope::unverified(bytes)?;
     Some((MemberIndex(member), borsh::from_slice(&[kind]).ok()?))
+}
+
+/// As how many messages these bytes count for a rate limit. Two events of [`MessageKind::Announces`] cost a receiver
+/// about as much as one that comes alone.
+pub fn weight(bytes: &[u8]) -> NonZeroU32 {
+    let several = Envelope::unverified(bytes).filter(|read| read.kind == MessageKind::Announces as u8);
+    let events =
+        several.and_then(|read| read.body.first_chunk()).map_or(0, |count| u32::from_le_bytes(*count));
+    NonZeroU32::MIN.saturating_add(events.min(MAX_ANNOUNCES as u32) / 2)
 }
 
 fn verify(transport: &[u8; 32], message: &[u8], signature: &[u8]) -> Result<(), OpenError> {

@@ -50,6 +50,8 @@ pub enum MessageKind {
     Reopen,
     /// When the group first paid.
     FirstPaid,
+    /// Several events with their evidence.
+    Announces,
 }
 
 impl MessageKind {

@@ -65,7 +65,12 @@ impl Archive {
         let from = key.map_or(Vec::new(), |key| [key, &[0]].concat());
         let fresh = (Bound::Included((family, from.clone())), Bound::Unbounded);
         let fresh = self.fresh.range(fresh).take_while(|((of, _), _)| *of == family);
-        let fresh: Vec<_> = fresh.map(|((_, key), value)| (key.clone(), value.clone())).collect();
+        let mut kept = 0;
+        let needed = fresh.take_while(|(_, value)| {
+            kept += usize::from(value.is_some());
+            kept <= limit
+        });
+        let fresh: Vec<_> = needed.map(|((_, key), value)| (key.clone(), value.clone())).collect();
         // Each fresh row may delete a stored one, so that many more are read.
         let stored = self.journal.rows_from(family, &from, limit + fresh.len());
         let mut rows: BTreeMap<Vec<u8>, Option<Vec<u8>>> =

@@ -1,6 +1,7 @@
 //! Tests the rules of one coordinator, one by one.
 
 mod ability;
+mod announcing;
 mod approving;
 mod auditing;
 mod batching;

@@ -20,6 +20,12 @@ impl<R: Rules> Facts<'_, R> {
         (open && !refused && until > self.setup.now.monotonic).then_some(until)
     }
 
+    /// Whether the fresh events may be proposed together now: no payment is under way, or they fill a batch.
+    pub(crate) fn may_fill_batch(&self) -> bool {
+        let most = usize::from(self.policy.rules.batch.most);
+        self.waits_behind_until().is_none() || self.turns.unproposed.len() >= most
+    }
+
     /// Whether this signer knows of no live approval for the event.
     pub(crate) fn is_fresh(&self, event: &EventKey) -> bool {
         !self.naming(event).any(|tracked| tracked.has_approvals() || tracked.is_asked)
@@ -44,7 +50,7 @@ impl<R: Rules> Facts<'_, R> {
         let (alone, mut together): (Vec<EventKey>, Vec<EventKey>) =
             fresh.into_iter().partition(|event| self.was_refused(event) || self.is_contested(event));
         // `batch_candidates` has chosen the oldest ones by the same time.
-        together.sort_by_key(|event| (self.exit_prefix(event), self.batch_ready_at(event), *event));
+        together.sort_by_cached_key(|event| (self.exit_prefix(event), self.batch_ready_at(event), *event));
         let kinds = together.chunk_by(|a, b| self.exit_prefix(a) == self.exit_prefix(b));
         let mut batches: Vec<Vec<EventKey>> =
             kinds.flat_map(|kind| kind.chunks(most)).map(<[EventKey]>::to_vec).collect();

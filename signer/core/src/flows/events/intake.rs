@@ -101,7 +101,7 @@ impl<R: Rules> Coordinator<R> {
         }
         self.recheck(key);
         match from {
-            None => self.announce(To::All, &key),
+            None => self.announce_new(key),
             // Ask for proposals and approvals that came here before the event was known.
             Some(peer) if self.peers.catch_up.missed_something(&key) => self.ask(peer, &[key].into()),
             Some(_) => {}
@@ -166,32 +166,5 @@ impl<R: Rules> Coordinator<R> {
         self.events
             .recent
             .add_refused(RefusedEvent { event, denial, utc: self.setup.now.utc }, &mut self.out);
-    }
-
-    pub(crate) fn on_announce(
-        &mut self,
-        from: MemberIndex,
-        Announce { event, evidence }: Announce,
-    ) -> Result<(), Ignored> {
-        match self.facts().stage(&event) {
-            Stage::Unloaded => return Err(Ignored::KnownEvent),
-            Stage::Ended(_) => return Err(Ignored::FinalEvent),
-            closed @ Stage::Closed(_) if self.facts().stays_closed(&event, &closed) => {
-                return Err(Ignored::ClosedEvent);
-            }
-            Stage::Open(session) => {
-                if let Some(payload) = self.facts().other_payment(&event, &evidence) {
-                    self.note_other_payment(&event, from, payload, &evidence);
-                    return Err(Ignored::Replayed);
-                }
-                // Other evidence for a known event may prove another payload, so the verifier has to see it.
-                if session.event.evidence == evidence {
-                    self.note_same_payment(&event, from);
-                    return Err(Ignored::KnownEvent);
-                }
-            }
-            Stage::Closed(_) | Stage::Unknown => {}
-        }
-        self.events.verifying.ask(from, evidence, self.setup.now.monotonic, &mut self.out)
     }
 }

@@ -1,5 +1,6 @@
 //! Takes events in, and closes, cancels or unloads them.
 
+mod announcing;
 mod cancel;
 mod closing;
 mod contradictions;

@@ -117,20 +117,4 @@ impl<R: Rules> Coordinator<R> {
             self.out.send(To::Member(to), &Message::Body(Body { proposal }));
         }
     }
-
-    pub(crate) fn announce(&mut self, to: To, event: &EventKey) {
-        if !self.facts().is_overdue(event) {
-            self.show_evidence(to, event, Message::Announce);
-        } else if self.facts().has_lapsed(event) {
-            self.show_evidence(to, event, Message::Lapsed);
-        }
-    }
-
-    fn show_evidence(&mut self, to: To, event: &EventKey, message: fn(Announce) -> Message) {
-        let known = self.events.sessions.get(event).map(|session| session.event.evidence.clone());
-        let known = known.or_else(|| self.facts().unloaded_event(event).map(|record| record.event.evidence));
-        let Some(evidence) = known else { return };
-        let announce = Announce { event: *event, evidence };
-        self.out.send(to, &message(announce));
-    }
 }

@@ -125,6 +125,7 @@ impl<R: Rules> Coordinator<R> {
         self.know(id, proposal, view);
         events.iter().for_each(|event| self.events.set_blocked(event, None));
         self.out.note(Note::Proposed { kind, events, proposal: id, view });
+        self.announce_rest();
         self.out.send(To::All, &Message::Propose(Propose { view, proposal: encoded }));
         self.send_promises(id);
         self.answer(id, view);

@@ -66,7 +66,9 @@ impl<R: Rules> Coordinator<R> {
             let is_lapsed = |event: &EventKey| self.facts().is_fresh(event) && self.facts().needs_void(event);
             let (lapsed, mut open): (BTreeSet<EventKey>, BTreeSet<EventKey>) =
                 open.into_iter().partition(is_lapsed);
-            open.extend(self.batch_candidates());
+            if goes_on || self.facts().may_fill_batch() {
+                open.extend(self.batch_candidates());
+            }
             self.propose_all(open.into_iter().collect());
             if !lapsed.is_empty() {
                 self.propose_void();

@@ -35,6 +35,9 @@ pub(crate) struct Events {
     /// Known events for which another payment was proven too.
     #[readonly]
     pub contradicted: BTreeSet<EventKey>,
+    /// Events from clients that the other members were not told yet.
+    #[readonly]
+    pub unannounced: Vec<EventKey>,
     pub unloaded: UnloadedEvents,
     pub verifying: Verifying,
     pub proofs: Proofs,
@@ -180,6 +183,14 @@ impl Events {
     pub(crate) fn doubt(&self, event: &EventKey) -> Option<Denial> {
         let by: &TransactionId = self.disputed.get(event)?;
         Some(Denial::new(DenialCode::Disputed, "history", by, "an event that nobody says has ended"))
+    }
+
+    pub(crate) fn announce_later(&mut self, event: EventKey) {
+        self.unannounced.push(event);
+    }
+
+    pub(crate) fn take_unannounced(&mut self) -> Vec<EventKey> {
+        std::mem::take(&mut self.unannounced)
     }
 
     /// The payments that were verified here for these events.

@@ -73,6 +73,11 @@ impl Peers {
         self.known.keys().copied().filter(|member| self.is_up(member)).collect()
     }
 
+    /// Whether all that are up can read [`Message::Announces`]. The versions that can also tell their ability.
+    pub(crate) fn read_announces(&self) -> bool {
+        self.known.values().all(|peer| !peer.up || peer.told.ability.is_some())
+    }
+
     /// Whether a member may have lost records. It says that it is in quarantine, or it has not said hello yet.
     pub(crate) fn may_have_forgotten(&self, member: MemberIndex) -> bool {
         self.known.get(&member).and_then(|peer| peer.hello.as_ref()).is_none_or(|hello| hello.tag.is_some())
@@ -85,13 +90,13 @@ impl Peers {
 
     /// Notes a new message, and keeps it to be shown to its sender later.
     pub(crate) fn note_heard(&mut self, header: &Header, envelope: &[u8], now: UnixSeconds) {
-        use MessageKind::{Ability, FirstPaid, FormerSources, Health, Lapsed, Reopen};
+        use MessageKind::{Ability, Announces, FirstPaid, FormerSources, Health, Lapsed, Reopen};
         let (peer, heard) =
             (self.peer(header.member), Heard { epoch: header.epoch, sequence: header.sequence });
         peer.told.last_heard = Some(now);
         // Members of an earlier version do not know these kinds, which could not show them that they lost their store.
         let is_late_kind =
-            matches!(header.kind, Health | Ability | Lapsed | FormerSources | Reopen | FirstPaid);
+            matches!(header.kind, Health | Ability | Lapsed | FormerSources | Reopen | FirstPaid | Announces);
         if !is_late_kind
             && envelope.len() <= MAX_SHOWN_BYTES
             && peer.newest.as_ref().is_none_or(|(last, _)| *last < heard)

@@ -137,12 +137,14 @@ impl PolicyInForce {
         let since = self.counted_since(tip);
         self.volumes.forget_before(since);
         let since = since.min(daa_score_before(tip, KEPT_AT_LEAST));
-        let rows = archive.after::<VolumeEntry>(
-            Family::Paid,
-            Some(&paid_key(self.volumes.stored_since, &FIRST_EVENT)),
-            most,
-        );
-        for (key, _) in rows.into_iter().take_while(|(key, _)| paid_place(key).0 < since) {
+        let from = paid_key(self.volumes.stored_since, &FIRST_EVENT);
+        let old = |most| {
+            let keys =
+                archive.after::<VolumeEntry>(Family::Paid, Some(&from), most).into_iter().map(|row| row.0);
+            Vec::from_iter(keys.take_while(|key| paid_place(key).0 < since))
+        };
+        // One row shows whether more are worth reading.
+        for key in if old(1).is_empty() { Vec::new() } else { old(most) } {
             self.volumes.stored_since = paid_place(&key).0;
             out.write(archive.keep(Row::forget_paid(key)));
         }

@@ -1,0 +1,97 @@
+//! Shows the evidence of events to other members, and passes theirs to the verifier.
+
+use crate::{
+    coordinator::Coordinator,
+    parts::{events::Stage, turns::recheck::FEW},
+    prelude::*,
+};
+
+impl<R: Rules> Coordinator<R> {
+    /// Tells all members of an event from a client. To sign and to verify a message costs more than all other work for
+    /// an event. So while many events wait, new ones share a message, which the next tick or proposal sends.
+    pub(crate) fn announce_new(&mut self, event: EventKey) {
+        self.events.announce_later(event);
+        let is_busy = self.events.waiting.len() > FEW && self.peers.read_announces();
+        if !is_busy || self.events.unannounced.len() == MAX_ANNOUNCES {
+            self.announce_rest();
+        }
+    }
+
+    pub(crate) fn announce_rest(&mut self) {
+        let events = self.events.take_unannounced();
+        let (mut together, mut bytes) = (Vec::new(), size_of::<u32>());
+        for event in &events {
+            let shares = events.len() > 1 && !self.facts().is_overdue(event);
+            let announce = self.announce_of(event).filter(|announce| {
+                bytes += borsh::object_length(announce).expect("evidence has a length");
+                shares && bytes <= MAX_BODY_BYTES
+            });
+            match announce {
+                Some(announce) => together.push(announce),
+                None => self.announce(To::All, event),
+            }
+        }
+        if !together.is_empty() {
+            self.out.send(To::All, &Message::Announces(together));
+        }
+    }
+
+    pub(crate) fn announce(&mut self, to: To, event: &EventKey) {
+        if !self.facts().is_overdue(event) {
+            self.show_evidence(to, event, Message::Announce);
+        } else if self.facts().has_lapsed(event) {
+            self.show_evidence(to, event, Message::Lapsed);
+        }
+    }
+
+    pub(crate) fn show_evidence(&mut self, to: To, event: &EventKey, message: fn(Announce) -> Message) {
+        if let Some(announce) = self.announce_of(event) {
+            self.out.send(to, &message(announce));
+        }
+    }
+
+    fn announce_of(&self, event: &EventKey) -> Option<Announce> {
+        let known = self.events.sessions.get(event).map(|session| session.event.evidence.clone());
+        let known = known.or_else(|| self.facts().unloaded_event(event).map(|record| record.event.evidence));
+        known.map(|evidence| Announce { event: *event, evidence })
+    }
+
+    pub(crate) fn on_announces(
+        &mut self,
+        from: MemberIndex,
+        announces: Vec<Announce>,
+    ) -> Result<(), Ignored> {
+        if announces.len() > MAX_ANNOUNCES {
+            return Err(Ignored::TooMany);
+        }
+        let heard = announces.into_iter().map(|announce| self.on_announce(from, announce));
+        heard.reduce(Result::or).unwrap_or(Err(Ignored::Malformed(MessageKind::Announces)))
+    }
+
+    pub(crate) fn on_announce(
+        &mut self,
+        from: MemberIndex,
+        Announce { event, evidence }: Announce,
+    ) -> Result<(), Ignored> {
+        match self.facts().stage(&event) {
+            Stage::Unloaded => return Err(Ignored::KnownEvent),
+            Stage::Ended(_) => return Err(Ignored::FinalEvent),
+            closed @ Stage::Closed(_) if self.facts().stays_closed(&event, &closed) => {
+                return Err(Ignored::ClosedEvent);
+            }
+            Stage::Open(session) => {
+                if let Some(payload) = self.facts().other_payment(&event, &evidence) {
+                    self.note_other_payment(&event, from, payload, &evidence);
+                    return Err(Ignored::Replayed);
+                }
+                // Other evidence for a known event may prove another payload, so the verifier has to see it.
+                if session.event.evidence == evidence {
+                    self.note_same_payment(&event, from);
+                    return Err(Ignored::KnownEvent);
+                }
+            }
+            Stage::Closed(_) | Stage::Unknown => {}
+        }
+        self.events.verifying.ask(from, evidence, self.setup.now.monotonic, &mut self.out)
+    }
+}

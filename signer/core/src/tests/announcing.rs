@@ -1,0 +1,95 @@
+//! Tests that events share a message under load, and only where every member can read it.
+
+use super::*;
+use crate::{
+    Step,
+    messages::{Ability, Announce, MAX_ANNOUNCES, MAX_BODY_BYTES, weight},
+};
+
+/// A signer at which many events wait. These peers are of this version, and the others of an earlier one.
+fn busy(me: u8, new_peers: &[u8]) -> Signer {
+    let mut signer = Signer::new(me, Q2);
+    for peer in (0..3).filter(|peer| *peer != me) {
+        signer.take(Input::PeerUp(MemberIndex(peer)));
+    }
+    new_peers.iter().for_each(|peer| drop(signer.hear(*peer, &Message::Ability(Ability { obstacle: 0 }))));
+    (100..108).for_each(|id| assert_eq!(told(&signer.take(Input::Event(event(id)))), [[key(&event(id))]]));
+    signer
+}
+
+/// The events of each message that announces some.
+fn told(step: &Step) -> Vec<Vec<EventKey>> {
+    let events = |(_, message)| match message {
+        Message::Announce(one) => Some(vec![one.event]),
+        Message::Announces(several) => Some(several.iter().map(|one| one.event).collect()),
+        _ => None,
+    };
+    step.sent().into_iter().filter_map(events).collect()
+}
+
+fn announces(ids: std::ops::Range<u64>) -> Message {
+    let announce = |event: VerifiedEvent| Announce { event: key(&event), evidence: event.evidence };
+    Message::Announces(ids.map(event).map(announce).collect())
+}
+
+#[test]
+fn events_that_come_while_many_wait_share_the_message_of_the_next_tick() {
+    let mut signer = busy(1, &[0, 2]);
+    assert!((1..=3).all(|id| told(&signer.take(Input::Event(event(id)))).is_empty()));
+    assert_eq!(signer.coordinator.next_deadline(), Some(signer.now.monotonic));
+
+    assert_eq!(told(&signer.after(0)), [[1, 2, 3].map(|id| key(&event(id)))]);
+    assert!(told(&signer.after(0)).is_empty());
+}
+
+#[test]
+fn each_event_has_a_message_of_its_own_while_a_member_of_an_earlier_version_is_up() {
+    let mut signer = busy(1, &[0]);
+    assert_eq!(signer.take(Input::Event(event(1))).sent_kinds(), [MessageKind::Announce]);
+
+    signer.take(Input::PeerDown(MemberIndex(2)));
+
+    assert_eq!(signer.take(Input::Event(event(2))).sent_kinds(), []);
+}
+
+#[test]
+fn a_proposal_follows_the_announcement_of_its_events() {
+    let mut signer = busy(0, &[1, 2]);
+    let step =
+        (1..100).map(|id| signer.take(Input::Event(event(id)))).find(|step| !step.proposals().is_empty());
+
+    assert_eq!(step.unwrap().sent_kinds()[..2], [MessageKind::Announces, MessageKind::Propose]);
+}
+
+#[test]
+fn every_event_is_announced_once_in_messages_that_are_not_too_large() {
+    for length in [10, 20_000] {
+        let mut signer = busy(1, &[0, 2]);
+        let mut events: Vec<VerifiedEvent> = (200..300).map(event).collect();
+        events.iter_mut().for_each(|event| event.evidence.bytes.resize(length, 0));
+        let mut steps: Vec<Step> =
+            events.iter().map(|event| signer.take(Input::Event(event.clone()))).collect();
+        steps.push(signer.after(0));
+
+        let messages: Vec<Vec<EventKey>> = steps.iter().flat_map(told).collect();
+        assert!(messages.iter().all(|events| events.len() <= MAX_ANNOUNCES));
+        assert!(steps.iter().flat_map(Step::sent).all(|(_, sent)| sent.encode().len() <= MAX_BODY_BYTES));
+        let (mut told, mut keys) = (messages.concat(), Vec::from_iter(events.iter().map(key)));
+        told.sort();
+        keys.sort();
+        assert_eq!(told, keys);
+    }
+}
+
+#[test]
+fn each_unknown_event_of_a_message_goes_to_the_verifier_and_counts_for_the_rate_limit() {
+    let (mut signer, _) = approver(Q2);
+
+    let step = signer.hear(2, &announces(1..5));
+
+    let verified = step.effects.iter().filter(|effect| matches!(effect, Effect::Verify { .. }));
+    assert_eq!((verified.count(), step.ignored()), (3, None));
+    assert_eq!(signer.hear(2, &announces(10..75)).ignored(), Some(Ignored::TooMany));
+    let messages = [Message::Status(Status { view: 9 }), announces(1..5), announces(1..500)];
+    assert_eq!(messages.map(|message| weight(&signer.envelope(2, &message)).get()), [1, 3, 33]);
+}
