@@ -187,6 +187,19 @@ async fn messages_travel_by_gossip_too_only_while_a_member_has_no_connection() {
 }
 
 #[tokio::test]
+async fn members_of_a_large_group_all_become_neighbours_instead_of_pushing_each_other_out() {
+    let (nodes, _places) = group(8, false).await;
+    let neighbours = |node: &Node| node.gossip.handle.peers.borrow().neighbours.len();
+    let at_rest = async {
+        while nodes.iter().any(|node| neighbours(node) < 7) {
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+    };
+    timeout(PATIENCE, at_rest).await.expect("each has seven neighbours");
+    stop(nodes).await;
+}
+
+#[tokio::test]
 async fn without_gossip_streams_deliver() {
     let (mut nodes, _places) = group(4, true).await;
     stop(nodes.split_off(3)).await;

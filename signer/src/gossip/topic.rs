@@ -1,16 +1,21 @@
-//! Follows the group's topic in iroh-gossip, and joins it again whenever a neighbour is lost. iroh-gossip loses
+//! Follows the group's topic in iroh-gossip, and asks lost neighbours to join again. iroh-gossip loses
 //! messages, drops repeated ones and may stop for good. So every wait on it has a time limit, and nothing depends on
 //! it.
 
-use std::{collections::BTreeMap, sync::Arc, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+    time::Duration,
+};
 
 use futures::StreamExt;
-use igra_group::{Group, MemberIndex, tagged_hash};
+use igra_group::{Group, MAX_MEMBERS, MemberIndex, tagged_hash};
 use iroh::{Endpoint, EndpointId};
 use iroh_gossip::{
     TopicId,
     api::{ApiError, Event, GossipSender},
     net::Gossip,
+    proto::HyparviewConfig,
 };
 use tokio::{
     sync::{mpsc, watch},
@@ -52,7 +57,10 @@ pub(super) fn id(group: &Group) -> [u8; 32] {
 
 /// Starts iroh-gossip on the endpoint.
 pub(super) fn start(endpoint: &Endpoint) -> Gossip {
-    Gossip::builder().max_message_size(MAX_GOSSIP_BYTES).spawn(endpoint.clone())
+    // Each peer is asked to join. With fewer places, it would push out another one, which is then asked again.
+    let membership =
+        HyparviewConfig { active_view_capacity: MAX_MEMBERS.into(), ..HyparviewConfig::default() };
+    Gossip::builder().max_message_size(MAX_GOSSIP_BYTES).membership_config(membership).spawn(endpoint.clone())
 }
 
 impl Topic {
@@ -76,7 +84,7 @@ impl Topic {
     ) -> Result<(), ApiError> {
         let (sender, mut events) =
             self.gossip.subscribe(TopicId::from_bytes(self.id), Vec::new()).await?.split();
-        let mut rejoin = interval(REJOIN);
+        let (mut rejoin, mut connected) = (interval(REJOIN), BTreeSet::new());
         loop {
             tokio::select! {
                 event = events.next() => match event {
@@ -89,7 +97,12 @@ impl Topic {
                     }
                 }
                 _ = rejoin.tick() => self.join_missing(&sender).await,
-                Ok(()) = self.peers.changed() => self.join_missing(&sender).await,
+                Ok(()) = self.peers.changed() => {
+                    let before = std::mem::replace(&mut connected, self.peers.borrow().connected.clone());
+                    if !connected.is_subset(&before) {
+                        self.join_missing(&sender).await;
+                    }
+                }
             }
         }
     }
@@ -128,7 +141,7 @@ impl Topic {
 
     /// Asks peers to join that have a link to us but are not neighbours. Their addresses are known to work.
     async fn join_missing(&mut self, sender: &GossipSender) {
-        let peers = self.peers.borrow_and_update().clone();
+        let peers = self.peers.borrow().clone();
         let missing =
             |member: &MemberIndex| peers.connected.contains(member) && !peers.neighbours.contains(member);
         let ids: Vec<_> =
