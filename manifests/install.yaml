@@ -265,14 +265,14 @@ spec:
                 description: Limits on the fees of transactions.
                 properties:
                   max:
-                    description: The highest fee of one transaction, in KAS.
+                    description: The highest fee of one transaction, in KAS. By default 1 KAS.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
                     - message: max is KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
                       rule: self.matches('^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$')
                   maxSompiPerGram:
-                    description: 'The highest fee rate: sompi for each gram of a transaction''s mass.'
+                    description: 'The highest fee rate: sompi for each gram of a transaction''s mass. By default 1000.'
                     format: int64
                     maximum: 1000000
                     minimum: 1
@@ -1104,7 +1104,9 @@ spec:
                 - message: 'set tokensSecretRef, or set auth: none if everyone who can reach the port may call the API'
                   rule: has(self.tokensSecretRef) != has(self.auth)
               audit:
-                description: Copies of each local member's audit log outside of its volume. A change takes effect when a pod is replaced.
+                description: |-
+                  Copies of each local member's audit log, on standard output or in files on its volume. After a change the
+                  operator restarts the members one after another.
                 properties:
                   files:
                     description: |-
@@ -1121,7 +1123,8 @@ spec:
               depths:
                 description: |-
                   How deep in the chain a transaction must be before it counts. Cannot be changed, because members with different
-                  depths could pay an event twice.
+                  depths could pay an event twice. By default `coin` is 100, `deposit` and `settled` are 1000, and `final` is
+                  36000. The chain grows by about ten a second.
                 properties:
                   coin:
                     description: The depth at which the group may spend its own change.
@@ -3609,7 +3612,7 @@ spec:
     reason: Forbidden
     message: >-
       this definition is older than the installed one, so the API server would erase the fields that it lacks, limits
-      among them. Read "Go back" in docs/guides/changes.md. To accept the loss, first run: kubectl delete validatingadmissionpolicybinding older-definition.igra-operator.igra-system
+      among them. Read "Go back" in docs/guides/upgrade.md. To accept the loss, first run: kubectl delete validatingadmissionpolicybinding older-definition.igra-operator.igra-system
 ---
 # Source: igra-operator/templates/admission-rollback.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -3644,7 +3647,7 @@ spec:
     reason: Forbidden
     message: >-
       this older operator ignores the fields of a policy that it does not know, so limits would stop working.
-      Read "Go back" in docs/guides/changes.md. To accept the loss, first run: kubectl delete validatingadmissionpolicybinding older-operator.igra-operator.igra-system
+      Read "Go back" in docs/guides/upgrade.md. To accept the loss, first run: kubectl delete validatingadmissionpolicybinding older-operator.igra-operator.igra-system
 ---
 # Source: igra-operator/templates/admission-bounds.yaml
 apiVersion: admissionregistration.k8s.io/v1

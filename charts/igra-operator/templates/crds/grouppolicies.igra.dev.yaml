@@ -189,14 +189,14 @@ spec:
                 description: Limits on the fees of transactions.
                 properties:
                   max:
-                    description: The highest fee of one transaction, in KAS.
+                    description: The highest fee of one transaction, in KAS. By default 1 KAS.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
                     - message: max is KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
                       rule: self.matches('^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$')
                   maxSompiPerGram:
-                    description: 'The highest fee rate: sompi for each gram of a transaction''s mass.'
+                    description: 'The highest fee rate: sompi for each gram of a transaction''s mass. By default 1000.'
                     format: int64
                     maximum: 1000000
                     minimum: 1

@@ -139,7 +139,9 @@ spec:
                 - message: 'set tokensSecretRef, or set auth: none if everyone who can reach the port may call the API'
                   rule: has(self.tokensSecretRef) != has(self.auth)
               audit:
-                description: Copies of each local member's audit log outside of its volume. A change takes effect when a pod is replaced.
+                description: |-
+                  Copies of each local member's audit log, on standard output or in files on its volume. After a change the
+                  operator restarts the members one after another.
                 properties:
                   files:
                     description: |-
@@ -156,7 +158,8 @@ spec:
               depths:
                 description: |-
                   How deep in the chain a transaction must be before it counts. Cannot be changed, because members with different
-                  depths could pay an event twice.
+                  depths could pay an event twice. By default `coin` is 100, `deposit` and `settled` are 1000, and `final` is
+                  36000. The chain grows by about ten a second.
                 properties:
                   coin:
                     description: The depth at which the group may spend its own change.
