@@ -251,7 +251,9 @@ impl Signer {
         }
         let answers = self.performer.verify_all(&mut step.effects);
         let ignored = turn.add(step, &self.metrics);
-        answers.into_iter().for_each(|answer| drop(self.input(answer, turn)));
+        for answer in answers {
+            let _ = self.input(answer, turn);
+        }
         ignored
     }
 

@@ -43,6 +43,8 @@ impl Performer {
                     self.send(to, kind, (epoch, sequence), &body);
                 }
                 Effect::Relay { to, envelope } => self.gossip.send(to, envelope),
+                // An event of another member needs room. The member sends it again later.
+                Effect::Verify { from, .. } if from != self.me && self.disk.room().is_short() => {}
                 Effect::Verify { from, evidence } => own.push_back(self.verify(from, evidence)),
                 Effect::Sign { proposal } => own.push_back(self.sign(&proposal)),
                 Effect::Submit { transaction, replaces } => {
@@ -59,17 +61,12 @@ impl Performer {
 
     /// Takes out the questions about evidence from peers, and answers them. That shows nothing to anybody, so it need not
     /// wait for the commit. A proposal that follows its events then finds them known.
-    pub(super) fn verify_all(&self, effects: &mut Vec<Effect>) -> Vec<Input> {
+    pub(super) fn verify_all(&self, effects: &mut Vec<Effect>) -> VecDeque<Input> {
         let is_of_peer =
             |effect: &mut Effect| matches!(effect, Effect::Verify { from, .. } if *from != self.me);
-        let answer = |effect| match effect {
-            // An event of another member needs room. The member sends it again later.
-            Effect::Verify { from, evidence } if !self.disk.room().is_short() => {
-                Some(self.verify(from, evidence))
-            }
-            _ => None,
-        };
-        effects.extract_if(.., is_of_peer).filter_map(answer).collect()
+        let mut answers = VecDeque::new();
+        self.perform(effects.extract_if(.., is_of_peer).collect(), &mut answers);
+        answers
     }
 
     fn send(&self, to: To, kind: MessageKind, (epoch, sequence): (u64, u64), body: &[u8]) {

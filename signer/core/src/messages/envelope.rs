@@ -42,7 +42,7 @@ pub struct Header {
 pub struct Opened {
     /// The header. The signature covers it too.
     pub header: Header,
-    /// For [`Message::read`].
+    /// For [`Message::read`](super::Message::read).
     pub body: Vec<u8>,
 }
 
