@@ -19,6 +19,8 @@ use crate::{
 const FAULT_FREE_LIMIT_MS: u64 = 400_000;
 // Long enough for all events of a run to have their turn in the volume's window.
 const VOLUME_LIMIT_MS: u64 = 200_000;
+// Administrators look at an event only after members have had ample time to end it themselves.
+const UNTRACED_MS: u64 = 200_000;
 // The limit for a group and then its successor.
 const SUCCESSORS_LIMIT_MS: u64 = 2 * FAULT_FREE_LIMIT_MS;
 // How long a void may take once everybody sees that the deadline has passed.
@@ -93,6 +95,9 @@ impl<R: Rules> World<R> {
         let coordinators =
             sound.iter().filter_map(|member| Some((*member, self.signers[member].coordinator.as_ref()?)));
         let open = self.checks.unpaid(coordinators, &self.model);
+        if fault_free > UNTRACED_MS {
+            open.iter().for_each(|(member, view)| self.give_up_untraced_coins(*member, view));
+        }
         if fault_free > VOLUME_LIMIT_MS && self.waits_for_volume(&open) {
             return true;
         }

@@ -1,14 +1,15 @@
-//! The actions of administrators: pauses, other policies, other fee bounds, another configuration. All of them are
-//! undone later.
+//! The actions of administrators: pauses, other policies, other fee bounds, another configuration, all undone later;
+//! and orders.
 
-use igra_core::{Input, Policy, rules::Rules};
+use igra_core::{Input, Policy, SessionView, rules::Rules};
 use igra_group::{MemberIndex, Sompi};
+use igra_tx::{Proposal, ProposalId};
 use rand::{Rng, seq::SliceRandom};
 
 use crate::{
     fault::Fault,
     feed::{Fact, policy_of, stranger},
-    keys::name,
+    keys::{DEPTHS, name},
     model::Reason,
     world::{ScheduledEvent, World},
 };
@@ -63,6 +64,21 @@ impl<R: Rules> World<R> {
                 self.model.may_stop(event, Reason::Cancelled);
                 self.input(member, Input::Cancel { event, by: "somebody".to_owned() });
             }
+        }
+    }
+
+    /// An administrator gives up coins that are gone for good, if only proposals of other members need them. A member
+    /// stores where a coin came from only for its own approvals, so it cannot always find this out itself.
+    pub(crate) fn give_up_untraced_coins(&mut self, member: MemberIndex, view: &SessionView) {
+        let body = |id: &ProposalId| self.checks.bodies.get(id);
+        let needs_them =
+            |body: &Proposal| body.inputs.iter().any(|coin| view.missing_coins.contains(&coin.outpoint));
+        let is_gone = |body: &Proposal| needs_them(body) && self.chain.is_dead(body, DEPTHS.final_);
+        if view.missing_for >= Some(DEPTHS.final_)
+            && view.proposal.as_ref().and_then(body).is_some_and(is_gone)
+            && !view.own_approvals.iter().filter_map(body).any(needs_them)
+        {
+            self.input(member, Input::CoinsLost { event: view.event, reason: "spent elsewhere".to_owned() });
         }
     }
 

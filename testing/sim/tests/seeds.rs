@@ -32,6 +32,15 @@ fn a_dead_approval_that_a_restored_member_repeats_breaks_no_promise() {
     assert_eq!(report.violation, None);
 }
 
+/// Its own approval was made under another configuration, so the others do not end the event for it.
+#[test]
+fn a_member_that_cannot_trace_a_vanished_deposit_goes_on_by_its_administrators_word() {
+    let report = run(4750, OmittedRule::None, true);
+    let is_given_up = |line: &String| line.contains("delta") && line.contains("knows proposal a230f4 dead");
+    assert!(report.trace.iter().any(is_given_up), "the seed does not reach the order");
+    assert_eq!(report.violation, None);
+}
+
 fn first_noticed(omitted_rule: OmittedRule) -> Report {
     let mut runs = (0..2_000).map(|seed| run(seed, omitted_rule, false));
     runs.find(|report| report.violation.is_some()).expect("no seed of 2 000 shows the broken rule")
