@@ -38,10 +38,8 @@ impl<R: Rules> Coordinator<R> {
             return Some(Trouble::Away);
         };
         let Some(hello) = &peer.hello else { return Some(Trouble::Starting) };
-        // After another start, the member may run a version that does not say it.
-        let ability = peer.told.ability.filter(|(at, _)| at.epoch >= self.peers.duplicates.epoch(member));
-        let said = match (ability, peer.told.health) {
-            (Some((_, ability)), _) => ability.trouble(),
+        let said = match (self.peers.ability(member), peer.told.health) {
+            (Some(ability), _) => ability.trouble(),
             (None, health) => first_trouble([
                 (health.is_some_and(|health| health.halted), Trouble::Halted),
                 (hello.tag.is_some(), Trouble::Quarantined),

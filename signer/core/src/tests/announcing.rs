@@ -47,9 +47,31 @@ fn each_event_has_a_message_of_its_own_while_a_member_of_an_earlier_version_is_u
     let mut signer = busy(1, &[0]);
     assert_eq!(signer.take(Input::Event(event(1))).sent_kinds(), [MessageKind::Announce]);
 
-    signer.take(Input::PeerDown(MemberIndex(2)));
+    signer.hear(2, &Message::Ability(Ability { obstacle: 0 }));
 
     assert_eq!(signer.take(Input::Event(event(2))).sent_kinds(), []);
+}
+
+#[test]
+fn a_member_that_went_back_to_an_earlier_version_gets_each_event_alone_also_through_a_third_one() {
+    for is_connected in [true, false] {
+        let mut signer = busy(1, &[0, 2]);
+        let hello = signer.envelope_in(2, 2, &Message::Hello(signer.hello()));
+        signer.take(Input::Received(hello));
+        if !is_connected {
+            signer.take(Input::PeerDown(MemberIndex(2)));
+        }
+
+        assert_eq!(told(&signer.take(Input::Event(event(1)))), [[key(&event(1))]]);
+    }
+}
+
+#[test]
+fn events_share_a_message_while_a_member_of_this_version_is_down() {
+    let mut signer = busy(1, &[0, 2]);
+    signer.take(Input::PeerDown(MemberIndex(2)));
+
+    assert!(told(&signer.take(Input::Event(event(1)))).is_empty());
 }
 
 #[test]
@@ -73,6 +95,7 @@ fn every_event_is_announced_once_in_messages_that_are_not_too_large() {
 
         let messages: Vec<Vec<EventKey>> = steps.iter().flat_map(told).collect();
         assert!(messages.iter().all(|events| events.len() <= MAX_ANNOUNCES));
+        assert!(messages.len() <= events.len() / 2 + 1, "two of them fit into a message");
         assert!(steps.iter().flat_map(Step::sent).all(|(_, sent)| sent.encode().len() <= MAX_BODY_BYTES));
         let (mut told, mut keys) = (messages.concat(), Vec::from_iter(events.iter().map(key)));
         told.sort();

@@ -1,17 +1,16 @@
 //! Shows the evidence of events to other members, and passes theirs to the verifier.
 
-use crate::{
-    coordinator::Coordinator,
-    parts::{events::Stage, turns::recheck::FEW},
-    prelude::*,
-};
+use crate::{coordinator::Coordinator, parts::events::Stage, prelude::*};
+
+/// If more events wait than these, new ones share a message.
+const SHARE_ABOVE: usize = 8;
 
 impl<R: Rules> Coordinator<R> {
-    /// Tells all members of an event from a client. To sign and to verify a message costs more than all other work for
-    /// an event. So while many events wait, new ones share a message, which the next tick or proposal sends.
+    /// Tells all members of an event from a client. Each message must be signed and verified. So while many events
+    /// wait, new ones share a message, which the next tick or proposal sends.
     pub(crate) fn announce_new(&mut self, event: EventKey) {
         self.events.announce_later(event);
-        let is_busy = self.events.waiting.len() > FEW && self.peers.read_announces();
+        let is_busy = self.events.waiting.len() > SHARE_ABOVE && self.peers.all_read_announces();
         if !is_busy || self.events.unannounced.len() == MAX_ANNOUNCES {
             self.announce_rest();
         }
@@ -19,20 +18,29 @@ impl<R: Rules> Coordinator<R> {
 
     pub(crate) fn announce_rest(&mut self) {
         let events = self.events.take_unannounced();
-        let (mut together, mut bytes) = (Vec::new(), size_of::<u32>());
+        // The body begins with the number of its events.
+        let most = MAX_BODY_BYTES - size_of::<u32>();
+        let (mut together, mut room) = (Vec::new(), most);
         for event in &events {
             let shares = events.len() > 1 && !self.facts().is_overdue(event);
-            let announce = self.announce_of(event).filter(|announce| {
-                bytes += borsh::object_length(announce).expect("evidence has a length");
-                shares && bytes <= MAX_BODY_BYTES
-            });
-            match announce {
-                Some(announce) => together.push(announce),
-                None => self.announce(To::All, event),
+            let Some(announce) = self.announce_of(event).filter(|_| shares) else {
+                self.announce(To::All, event);
+                continue;
+            };
+            let bytes = borsh::object_length(&announce).expect("evidence has a length");
+            if bytes > room {
+                self.announce_together(std::mem::take(&mut together));
+                room = most;
             }
+            room = room.saturating_sub(bytes);
+            together.push(announce);
         }
-        if !together.is_empty() {
-            self.out.send(To::All, &Message::Announces(together));
+        self.announce_together(together);
+    }
+
+    fn announce_together(&mut self, announces: Vec<Announce>) {
+        if !announces.is_empty() {
+            self.out.send(To::All, &Message::Announces(announces));
         }
     }
 

@@ -73,9 +73,17 @@ impl Peers {
         self.known.keys().copied().filter(|member| self.is_up(member)).collect()
     }
 
-    /// Whether all that are up can read [`Message::Announces`]. The versions that can also tell their ability.
-    pub(crate) fn read_announces(&self) -> bool {
-        self.known.values().all(|peer| !peer.up || peer.told.ability.is_some())
+    /// What a member has said of its ability since its last start, after which it may run another version.
+    pub(crate) fn ability(&self, member: MemberIndex) -> Option<Ability> {
+        let (at, ability) = self.known.get(&member)?.told.ability?;
+        (at.epoch >= self.duplicates.epoch(member)).then_some(ability)
+    }
+
+    /// Whether each member that is up or was ever heard reads [`Message::Announces`]. No release without that message
+    /// sends an [`Ability`].
+    pub(crate) fn all_read_announces(&self) -> bool {
+        let is_unheard = |peer: &Peer| !peer.up && peer.newest.is_none();
+        self.known.iter().all(|(member, peer)| is_unheard(peer) || self.ability(*member).is_some())
     }
 
     /// Whether a member may have lost records. It says that it is in quarantine, or it has not said hello yet.
@@ -90,13 +98,11 @@ impl Peers {
 
     /// Notes a new message, and keeps it to be shown to its sender later.
     pub(crate) fn note_heard(&mut self, header: &Header, envelope: &[u8], now: UnixSeconds) {
-        use MessageKind::{Ability, Announces, FirstPaid, FormerSources, Health, Lapsed, Reopen};
         let (peer, heard) =
             (self.peer(header.member), Heard { epoch: header.epoch, sequence: header.sequence });
         peer.told.last_heard = Some(now);
-        // Members of an earlier version do not know these kinds, which could not show them that they lost their store.
-        let is_late_kind =
-            matches!(header.kind, Health | Ability | Lapsed | FormerSources | Reopen | FirstPaid | Announces);
+        // A member that went back to an earlier version cannot read these kinds, so they cannot remind it.
+        let is_late_kind = header.kind == MessageKind::Health || header.kind >= MessageKind::Ability;
         if !is_late_kind
             && envelope.len() <= MAX_SHOWN_BYTES
             && peer.newest.as_ref().is_none_or(|(last, _)| *last < heard)
