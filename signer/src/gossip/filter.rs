@@ -17,12 +17,11 @@ use super::{
     metrics::{Dropped, Path},
 };
 
-/// Messages a second from one member, and how many at once. A session of fifteen members needs some hundred messages.
-/// Opening a message takes about 60 µs.
+/// Messages a second from one member on one path, and how many at once. A session of fifteen members needs some hundred
+/// messages. Opening a message takes about 60 µs.
 const MEMBER_RATE: (u32, u32) = (2_000, 8_000);
 /// The same for all members together.
 const TOTAL_RATE: (u32, u32) = (6_000, 24_000);
-const WITHIN_BURST: &str = "no message weighs more than may come at once";
 
 /// A message comes by stream and by gossip within this time. If it comes again later, the core gets it, because it may
 /// have a use for it by then.
@@ -31,32 +30,45 @@ const SAME_MOMENT: Duration = Duration::from_secs(1);
 /// Counts messages, limits their number, and hands them on.
 pub(super) struct Filter {
     inputs: mpsc::Sender<Input>,
-    member: DefaultKeyedRateLimiter<MemberIndex>,
-    total: DefaultDirectRateLimiter,
+    streams: Limits,
+    /// A member passes on what others gossip, so that must not use up what it may send by stream.
+    gossip: Limits,
     recent: Mutex<Recent>,
     pub(super) metrics: GossipMetrics,
 }
 
+/// The rate limits of one path.
+struct Limits {
+    member: DefaultKeyedRateLimiter<MemberIndex>,
+    total: DefaultDirectRateLimiter,
+}
+
+impl Limits {
+    fn new() -> Self {
+        Self { member: RateLimiter::keyed(quota(MEMBER_RATE)), total: RateLimiter::direct(quota(TOTAL_RATE)) }
+    }
+}
+
 impl Filter {
     pub(super) fn new(inputs: mpsc::Sender<Input>, metrics: GossipMetrics) -> Self {
-        Self {
-            inputs,
-            member: RateLimiter::keyed(quota(MEMBER_RATE)),
-            total: RateLimiter::direct(quota(TOTAL_RATE)),
-            recent: Mutex::default(),
-            metrics,
-        }
+        Self { inputs, streams: Limits::new(), gossip: Limits::new(), recent: Mutex::default(), metrics }
     }
 
     /// Takes a message from a stream. If a member sends too fast, this waits, and so the sender has to wait as well.
     pub(super) async fn stream(&self, from: MemberIndex, message: Vec<u8>) {
         self.metrics.received(Path::Stream);
-        let weight = weight(&message);
-        if !matches!(self.member.check_key_n(&from, weight), Ok(Ok(()))) {
-            self.metrics.limited();
-            self.member.until_key_n_ready(&from, weight).await.expect(WITHIN_BURST);
+        let mut was_limited = false;
+        // A limiter reserves nothing. A wait for the whole weight would never end while lighter messages come.
+        for _ in 0..weight(&message).get() {
+            if self.streams.member.check_key(&from).is_err() {
+                was_limited = true;
+                self.streams.member.until_key_ready(&from).await;
+            }
+            self.streams.total.until_ready().await;
         }
-        self.total.until_n_ready(weight).await.expect(WITHIN_BURST);
+        if was_limited {
+            self.metrics.limited();
+        }
         if self.is_new(digest(&message)) {
             // If nobody listens, the loop has ended, and the message does not matter any more.
             let _ = self.inputs.send(Input::Received(message)).await;
@@ -71,8 +83,8 @@ impl Filter {
             return self.metrics.dropped(Dropped::Oversized);
         }
         let weight = weight(&message);
-        let member_may = matches!(self.member.check_key_n(&from, weight), Ok(Ok(())));
-        if !member_may || !matches!(self.total.check_n(weight), Ok(Ok(()))) {
+        let member_may = matches!(self.gossip.member.check_key_n(&from, weight), Ok(Ok(())));
+        if !member_may || !matches!(self.gossip.total.check_n(weight), Ok(Ok(()))) {
             self.metrics.limited();
             return self.metrics.dropped(Dropped::RateLimited);
         }
@@ -138,6 +150,8 @@ impl Default for Recent {
 
 #[cfg(test)]
 mod tests {
+    use futures::FutureExt;
+
     use super::*;
 
     #[test]
@@ -162,6 +176,19 @@ mod tests {
         let passed: Vec<_> = std::iter::from_fn(|| received.try_recv().ok()).collect();
         assert!(passed.len() < flood as usize);
         assert_eq!(passed.last(), Some(&Input::Received(b"heard".to_vec())));
+    }
+
+    #[test]
+    fn a_flood_that_a_member_passes_on_by_gossip_does_not_hold_up_its_stream() {
+        let (inputs, _received) = mpsc::channel(100_000);
+        let filter = Filter::new(inputs, GossipMetrics::default());
+        for number in 0..2 * TOTAL_RATE.1 {
+            filter.gossip(MemberIndex((number % 4) as u8), number.to_be_bytes().to_vec());
+        }
+
+        let mut heard = (0..100).map(|number| filter.stream(MemberIndex(1), vec![number]).now_or_never());
+
+        assert!(heard.all(|heard| heard.is_some()));
     }
 
     #[tokio::test]

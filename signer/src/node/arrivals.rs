@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use igra_core::Input;
+use igra_core::{Input, messages::weight};
 use tokio::{
     sync::mpsc,
     time::{Instant, sleep_until},
@@ -10,8 +10,11 @@ use tokio::{
 
 use super::{policy::Rules, request::Request};
 
-/// The most items that one turn takes from one queue.
+/// The most items that one turn takes from one queue. Messages count by their weight.
 const SHARE: usize = 64;
+/// The most messages that wait. Streams take turns to fill this queue, so a member's next message waits behind no more
+/// work than this.
+const MESSAGES: usize = 2 * SHARE;
 
 /// One item for the loop.
 pub(super) enum Arrival {
@@ -39,7 +42,7 @@ pub(super) struct Arrivals {
 
 impl Arrivals {
     pub(super) fn new(requests: mpsc::Receiver<Request>) -> (Senders, Self) {
-        let (gossip_door, gossip) = mpsc::channel(1_024);
+        let (gossip_door, gossip) = mpsc::channel(MESSAGES);
         let (chain_door, chain) = mpsc::channel(64);
         let (outcomes_door, outcomes) = mpsc::channel(64);
         let (rules_door, rules) = mpsc::channel(1);
@@ -59,7 +62,7 @@ impl Arrivals {
         taken.extend(share(&mut self.chain).map(Arrival::Input));
         taken.extend(share(&mut self.rules).map(Arrival::Rules));
         taken.extend(share(&mut self.requests).map(Arrival::Request));
-        taken.extend(share(&mut self.gossip).map(Arrival::Input));
+        taken.extend(share_by_weight(&mut self.gossip).map(Arrival::Input));
         taken
     }
 
@@ -82,4 +85,40 @@ impl Arrivals {
 
 fn share<T>(queue: &mut mpsc::Receiver<T>) -> impl Iterator<Item = T> {
     std::iter::from_fn(|| queue.try_recv().ok()).take(SHARE)
+}
+
+fn share_by_weight(queue: &mut mpsc::Receiver<Input>) -> impl Iterator<Item = Input> {
+    let mut taken = 0;
+    std::iter::from_fn(move || {
+        let input = (taken < SHARE).then(|| queue.try_recv().ok())??;
+        taken += if let Input::Received(message) = &input { weight(message).get() as usize } else { 1 };
+        Some(input)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use igra_core::messages::{Header, MessageKind, sign_message};
+    use igra_group::{Digest, GroupId, MemberIndex, Network};
+
+    use super::*;
+
+    /// A message whose body begins with the number 64.
+    fn message(kind: MessageKind) -> Input {
+        let (network, group, member) = (Network::Simnet, GroupId(Digest([0; 32])), MemberIndex(1));
+        let header = Header { network, group, member, epoch: 1, sequence: 1, kind };
+        Input::Received(sign_message(&header, &64_u32.to_le_bytes(), |_| [0; 64]).unwrap())
+    }
+
+    #[tokio::test]
+    async fn a_turn_takes_fewer_messages_if_each_has_many_events() {
+        for (kind, expected) in [(MessageKind::Status, SHARE), (MessageKind::Announces, 2)] {
+            let (senders, mut arrivals) = Arrivals::new(mpsc::channel(1).1);
+            (0..100).for_each(|_| senders.gossip.try_send(message(kind)).unwrap());
+
+            let taken = arrivals.next(&mut [Input::Tick].into(), Instant::now()).await;
+
+            assert_eq!(taken.len() - 1, expected);
+        }
+    }
 }
