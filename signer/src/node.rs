@@ -249,7 +249,7 @@ impl Signer {
         if step.effects.iter().any(is_verdict) {
             self.metrics.proposal_validation.observe(start.elapsed().as_secs_f64());
         }
-        let answers = self.performer.verify_all(&mut step.effects);
+        let answers = self.performer.verify_for_peers(&mut step.effects);
         let ignored = turn.add(step, &self.metrics);
         for answer in answers {
             let _ = self.input(answer, turn);

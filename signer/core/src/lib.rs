@@ -18,8 +18,9 @@
 //! | submit | A member with m signatures submits the transaction until the chain accepts it or it is dead. | `flows/submission.rs` |
 //! | follow | The chain accepts it, and may take it back. Once it is final, the event has ended for ever. | `flows/chain` |
 //!
-//! A transaction is *dead* once a final one has spent one of its coins. A request that expires or is cancelled takes the
-//! same steps, and ends with a *void*: a transaction that names it and pays nobody.
+//! A transaction is *dead* once another, final one has spent one of its coins, or a coin of a transaction that it builds
+//! on. A request that expires or is cancelled takes the same steps, and ends with a *void*: a transaction that names it and
+//! pays nobody.
 //!
 //! The [anchor rule](anchor_rule) prevents a second payment: a member approves another transaction for an event only if
 //! it shares a coin with each live one that the member approved before. Any two quorums share a member, so the chain can

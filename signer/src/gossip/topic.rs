@@ -1,6 +1,5 @@
-//! Follows the group's topic in iroh-gossip, and asks lost neighbours to join again. iroh-gossip loses
-//! messages, drops repeated ones and may stop for good. So every wait on it has a time limit, and nothing depends on
-//! it.
+//! Follows the group's topic in iroh-gossip, and asks lost neighbours to join again. iroh-gossip loses messages,
+//! drops repeated ones and may stop for good. So every wait on it has a time limit, and nothing depends on it.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -57,7 +56,7 @@ pub(super) fn id(group: &Group) -> [u8; 32] {
 
 /// Starts iroh-gossip on the endpoint.
 pub(super) fn start(endpoint: &Endpoint) -> Gossip {
-    // Each peer is asked to join. With fewer places, it would push out another one, which is then asked again.
+    // All members must fit as neighbours. Otherwise each join drops a neighbour, which is then asked to join again.
     let membership =
         HyparviewConfig { active_view_capacity: MAX_MEMBERS.into(), ..HyparviewConfig::default() };
     Gossip::builder().max_message_size(MAX_GOSSIP_BYTES).membership_config(membership).spawn(endpoint.clone())

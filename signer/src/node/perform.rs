@@ -59,9 +59,9 @@ impl Performer {
         }
     }
 
-    /// Takes out the questions about evidence from peers, and answers them. That shows nothing to anybody, so it need not
+    /// Takes out the questions about evidence from peers, and answers them. That sends nothing, so it need not
     /// wait for the commit. A proposal that follows its events then finds them known.
-    pub(super) fn verify_all(&self, effects: &mut Vec<Effect>) -> VecDeque<Input> {
+    pub(super) fn verify_for_peers(&self, effects: &mut Vec<Effect>) -> VecDeque<Input> {
         let is_of_peer =
             |effect: &mut Effect| matches!(effect, Effect::Verify { from, .. } if *from != self.me);
         let mut answers = VecDeque::new();

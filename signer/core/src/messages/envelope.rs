@@ -159,8 +159,8 @@ pub fn claimed(bytes: &[u8]) -> Option<(MemberIndex, MessageKind)> {
     Some((MemberIndex(member), borsh::from_slice(&[kind]).ok()?))
 }
 
-/// As how many messages these bytes count for a rate limit. Two events of [`MessageKind::Announces`] cost a receiver
-/// about as much as one that comes alone.
+/// As how many messages these bytes count: one for the signature, and one more for every two events of
+/// [`MessageKind::Announces`], whose body begins with their number.
 pub fn weight(bytes: &[u8]) -> NonZeroU32 {
     let several = Envelope::unverified(bytes).filter(|read| read.kind == MessageKind::Announces as u8);
     let events =

@@ -6,7 +6,7 @@ use igra_tx::{Proposal, SignedTransaction, TransactionId};
 use super::{alarm::Alarm, ignored::Ignored, note::Note};
 use crate::{messages::MessageKind, records::Row, values::Evidence};
 
-/// The outcome of one input. All writes are durable before the first effect is performed.
+/// The outcome of one input. All writes are durable before any effect but [`Effect::Verify`] is performed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Step {
     /// Rows for the store, all in one batch.
@@ -42,7 +42,8 @@ pub enum Effect {
         /// The message with its signature.
         envelope: Vec<u8>,
     },
-    /// Ask the source's verifier. The answer is `Verified` or `VerifyFailed`.
+    /// Ask the source's verifier. The answer is `Verified` or `VerifyFailed`. It sends nothing, so it may run before
+    /// the commit.
     Verify {
         /// The member that sent the evidence.
         from: MemberIndex,

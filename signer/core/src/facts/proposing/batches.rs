@@ -20,7 +20,8 @@ impl<R: Rules> Facts<'_, R> {
         (open && !refused && until > self.setup.now.monotonic).then_some(until)
     }
 
-    /// Whether the fresh events may be proposed together now: no payment is under way, or they fill a batch.
+    /// A cheap test that saves calls of [`Self::batches`], which has the rule. It must hold whenever that gives a batch of
+    /// fresh events.
     pub(crate) fn may_fill_batch(&self) -> bool {
         let most = usize::from(self.policy.rules.batch.most);
         self.waits_behind_until().is_none() || self.turns.unproposed.len() >= most

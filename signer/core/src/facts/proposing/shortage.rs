@@ -4,7 +4,7 @@ use igra_tx::{Funds, Young};
 
 use crate::prelude::*;
 
-/// The longest wait comes first.
+/// Why the wallet cannot pay this amount now. Of several reasons, it returns the one that lasts longest.
 pub(crate) fn shortage(
     funds: &Funds,
     amount: Sompi,

@@ -37,7 +37,7 @@ impl<R: Rules> Coordinator<R> {
     pub(crate) fn on_hello(&mut self, from: MemberIndex, hello: Hello) -> Result<(), Ignored> {
         let answer = hello.standing.answer;
         self.turns.views.report(from, hello.view);
-        self.readiness.active_tags().ask(from, hello.tag.map(Tag::from_bytes));
+        self.readiness.active_tags_mut().ask(from, hello.tag.map(Tag::from_bytes));
         self.peers.note_hello(from, hello, &mut self.out);
         self.weigh_statements_of(from);
         self.refresh_tags();

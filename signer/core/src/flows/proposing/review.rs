@@ -17,7 +17,7 @@ impl<R: Rules> Coordinator<R> {
     }
 
     /// Looks at the waiting events that something changed for. Answers the proposals for them, and makes
-    /// new ones if it is this signer's turn.
+    /// new ones if it is this signer's turn. With `goes_on`, it also does the work that a busy signer leaves to ticks.
     pub(crate) fn review(&mut self, goes_on: bool) {
         let available = self.chain.available(&self.setup.group);
         let on_its_way = self.chain.on_its_way.unwrap_or_else(|| self.facts().on_its_way());

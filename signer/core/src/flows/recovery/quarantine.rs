@@ -93,7 +93,7 @@ impl<R: Rules> Coordinator<R> {
         let final_depth = self.setup.group.depths().final_;
         if self
             .readiness
-            .active_tags()
+            .active_tags_mut()
             .refresh(self.chain.tip_daa, final_depth, |member| self.peers.is_up(member))
         {
             self.turns.recheck_all();

@@ -159,7 +159,7 @@ impl Proposals {
         body.events.into_iter().for_each(|event| unlist(&mut self.by_event, event, id));
     }
 
-    /// Changes what names the events of a proposal, and keeps the proposal in exactly the rounds of those events.
+    /// Changes the body or the approvals of a proposal, and lists it under exactly the events that they name.
     fn change(&mut self, id: ProposalId, change: impl FnOnce(&mut HeardProposal)) {
         let mut heard = self.by_id.remove(&id).unwrap_or_default();
         let had_body = heard.body.is_some();

@@ -89,7 +89,7 @@ impl Readiness {
         out.write(Row::past(&self.past));
     }
 
-    pub(crate) fn active_tags(&mut self) -> &mut ActiveTags {
+    pub(crate) fn active_tags_mut(&mut self) -> &mut ActiveTags {
         &mut self.active_tags
     }
 }
