@@ -14,7 +14,7 @@ use std::{
 };
 
 use anyhow::{Context, bail};
-use igra_config::{BatchRule, PolicyFile, TimingConfig};
+use igra_config::{BatchRule, LogConfig, PolicyFile, TimingConfig};
 use igra_group::{
     Digest, Group, Member, MemberIndex, MemberKey, Network, SignatureScheme, Sompi, TransportId,
 };
@@ -30,7 +30,7 @@ use tokio::time::sleep;
 
 pub use crate::percentiles::Percentiles;
 use crate::{
-    ApiClient, Fleet, FleetOptions, Node, NodeOptions, Seen,
+    Fleet, FleetOptions, Node, NodeOptions, Seen,
     load::{self, LoadReport},
     percentiles::percentiles,
     phases::Phases,
@@ -133,7 +133,9 @@ async fn measure(
     let loads: Vec<(u32, String)> = options.load.iter().map(|rate| (*rate, fresh_address())).collect();
     let allow = std::iter::once(&recipient).chain(loads.iter().map(|(_, to)| to)).cloned().collect();
     let fleet = started
-        .insert(Fleet::start(fleet_options((threshold, members), options, signer_bin, node, allow)).await?);
+        .insert(Fleet::prepare(fleet_options((threshold, members), options, signer_bin, node, allow)).await?);
+    fleet.require_approval()?;
+    fleet.start_signers()?;
     fleet.await_ready(READY_WITHIN).await?;
     let coins = events + options.coins;
     node.fund_many(&fleet.address(), COIN, coins).await?;
@@ -145,7 +147,7 @@ async fn measure(
     let (mut times, signer) = (Vec::new(), &fleet.signers[0].api);
     let before = Phases::read(&signer.metrics().await?);
     for at in 0..events {
-        times.push(one(signer, node, &recipient, at).await?);
+        times.push(one(fleet, node, &recipient, at).await?);
     }
     let phases = Phases::read(&signer.metrics().await?).since(&before);
     if !loads.is_empty() {
@@ -196,14 +198,14 @@ fn fleet_options(
         environment: vec![],
         timing: TimingConfig::default(),
         usual_limits: false,
-        log_level: "warn".to_owned(),
+        log_level: LogConfig::default().level,
         predecessor: None,
     }
 }
 
 /// The time from the request until the node has the transaction, whichever signer submitted it.
-async fn one(signer: &ApiClient, node: &Node, recipient: &str, at: usize) -> anyhow::Result<Duration> {
-    let body = ApiClient::request(Fleet::SOURCE, &format!("bench-{at}"), recipient, AMOUNT);
+async fn one(fleet: &Fleet, node: &Node, recipient: &str, at: usize) -> anyhow::Result<Duration> {
+    let (signer, body) = (&fleet.signers[0].api, fleet.request(&format!("bench-{at}"), recipient, AMOUNT));
     let start = Instant::now();
     let receipt = signer.post_event(&body).await?;
     if !receipt.status.is_success() {

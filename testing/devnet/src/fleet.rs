@@ -16,19 +16,20 @@ use igra_config::{
     ApiSource, Config, DestinationRule, GroupConfig, LogConfig, LogFormat, MemberConfig, PolicyFile,
     PredecessorConfig, SourceRule, TimingConfig,
 };
-use igra_group::{Depths, Group, Network};
+use igra_group::{Depths, Group, Network, Sompi};
 use igra_ports::free_port;
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
 };
+use serde_json::Value;
 use tempfile::TempDir;
 use tokio::{
     process::{Child, Command},
     time::{sleep, timeout},
 };
 
-use crate::ApiClient;
+use crate::{ApiClient, approver::ApproverKey};
 
 /// The names of members, in the order they are made.
 const NAMES: [&str; 15] = [
@@ -79,6 +80,7 @@ pub struct Fleet {
     pub group: Group,
     pub signers: Vec<Signer>,
     folder: Folder,
+    approver: Option<ApproverKey>,
 }
 
 /// One signer: its files, its ports, and its process while it runs.
@@ -128,7 +130,23 @@ impl Fleet {
             let config = config_for(&shared, member, &options, &folder.path().join(&member.name))?;
             signers.push(Signer::prepare(config, &options, &folder.path().join(&member.name))?);
         }
-        Ok(Self { group, signers, folder })
+        Ok(Self { group, signers, folder, approver: None })
+    }
+
+    /// From now on, each request needs the signature of an approver, which [`Self::request`] adds.
+    pub fn require_approval(&mut self) -> anyhow::Result<()> {
+        let approver = ApproverKey::generate();
+        self.change_policy(|policy| approver.guard(Self::SOURCE, policy))?;
+        self.approver = Some(approver);
+        Ok(())
+    }
+
+    /// The body of a request that the signers take.
+    pub fn request(&self, id: &str, recipient: &str, amount: Sompi) -> Value {
+        match &self.approver {
+            Some(approver) => approver.request(&self.group, Self::SOURCE, id, recipient, amount),
+            None => ApiClient::request(Self::SOURCE, id, recipient, amount),
+        }
     }
 
     /// Starts all signers of a fleet that was only prepared.

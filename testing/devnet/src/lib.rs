@@ -4,6 +4,7 @@
 //! Released signers contain none of this. The program `igra-devnet` offers the same on the command line.
 
 mod api;
+mod approver;
 mod arrivals;
 pub mod attack;
 pub mod bench;

@@ -69,9 +69,13 @@ pub async fn run(
     seconds: u32,
     progress: &Progress,
 ) -> anyhow::Result<LoadReport> {
-    let (clients, arrivals) = (clients(fleet)?, Arrivals::at(recipient, node).await?);
-    let load = Load { clients, arrivals, recipient, rate, start: Instant::now() };
     let total = rate * seconds;
+    // Signing takes processor time, so it is done before the clock starts.
+    let request =
+        |number| fleet.request(&format!("load-{rate}-{number}"), recipient, amount_of(number, rate));
+    let bodies = (0..total).map(request).collect();
+    let (clients, arrivals) = (clients(fleet)?, Arrivals::at(recipient, node).await?);
+    let load = Load { clients, arrivals, bodies, rate, start: Instant::now() };
     let mut clock = interval(Duration::from_secs(1) / rate);
     clock.set_missed_tick_behavior(MissedTickBehavior::Burst);
     let ticks = stream::unfold((clock, 0), |(mut clock, number)| async move {
@@ -101,11 +105,17 @@ pub async fn run(
     })
 }
 
+/// Each followed event has its own amount, by which its payment is found.
+fn amount_of(number: u32, rate: u32) -> Sompi {
+    let is_followed = number.is_multiple_of(rate.div_ceil(FOLLOWED));
+    Sompi(AMOUNT.0 + if is_followed { u64::from(number) + 1 } else { 0 })
+}
+
 /// The events of one rate.
-struct Load<'a> {
+struct Load {
     clients: Vec<(ApiClient, Semaphore)>,
     arrivals: Arrivals,
-    recipient: &'a str,
+    bodies: Vec<Value>,
     rate: u32,
     start: Instant,
 }
@@ -127,16 +137,12 @@ struct Usage {
     bench_cores: f64,
 }
 
-impl Load<'_> {
+impl Load {
     async fn one(&self, number: u32) -> Event {
         let due = self.start + Duration::from_secs(1) * number / self.rate;
         let late = due.elapsed();
-        let followed = number.is_multiple_of(self.rate.div_ceil(FOLLOWED));
-        // Each followed event has its own amount, by which its payment is found.
-        let amount = Sompi(AMOUNT.0 + if followed { u64::from(number) + 1 } else { 0 });
-        let id = format!("load-{}-{number}", self.rate);
-        let body = ApiClient::request(Fleet::SOURCE, &id, self.recipient, amount);
-        let taken = self.is_taken(number, &body).await;
+        let amount = amount_of(number, self.rate);
+        let (followed, taken) = (amount != AMOUNT, self.is_taken(number).await);
         let submitted = match taken && followed {
             true => timeout(GIVE_UP, self.arrivals.first(amount.0)).await.ok().flatten(),
             false => None,
@@ -144,10 +150,10 @@ impl Load<'_> {
         Event { late, taken, followed, submitted: submitted.map(|at| at.duration_since(due)) }
     }
 
-    async fn is_taken(&self, number: u32, body: &Value) -> bool {
+    async fn is_taken(&self, number: u32) -> bool {
         let (client, room) = &self.clients[number as usize % self.clients.len()];
         let _place = room.acquire().await;
-        client.post_event(body).await.is_ok_and(|answer| answer.status.is_success())
+        client.post_event(&self.bodies[number as usize]).await.is_ok_and(|answer| answer.status.is_success())
     }
 
     /// Measures only the last four fifths of the time, because the first payments need a moment to reach the chain.
