@@ -27,4 +27,5 @@ spec:
     - {name: data, mountPath: /var/lib/igra}
   volumes:
   - name: data
-    persistentVolumeClaim: {claimName: treasury-alpha}
+    persistentVolumeClaim:
+      claimName: treasury-alpha
