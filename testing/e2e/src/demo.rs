@@ -1,6 +1,8 @@
 //! The demo. It shows step by step how a group starts on Kubernetes and pays an event exactly once on a real Kaspa
 //! node.
 
+use std::path::Path;
+
 use anyhow::{Result, anyhow, ensure};
 use igra_group::Sompi;
 use reqwest::StatusCode;
@@ -118,7 +120,13 @@ async fn show(stage: &Stage, transaction: &str, key: &str) -> Result<()> {
     println!("Look further while it is kept up (cargo xtask demo --keep):");
     println!("  export KUBECONFIG={kubeconfig}");
     println!("  export IGRA_HOME={}", stage.fleet.access.parent().unwrap_or(&stage.fleet.access).display());
-    println!("  {} pay {} 2", stage.environment.igra.display(), stage.recipient);
+    let folder = |program: &Path| program.parent().unwrap_or(program).display().to_string();
+    println!(
+        "  export PATH={}:{}:$PATH",
+        folder(&stage.environment.igra),
+        folder(&stage.environment.kubectl)
+    );
+    println!("  igra pay {} 2", stage.recipient);
     println!("  kubectl describe signergroup {GROUP} --namespace {GROUP}");
     println!("  kubectl logs deployment/igra-operator --namespace {OPERATOR_NAMESPACE}");
     println!("  kubectl port-forward --namespace {GROUP} service/{GROUP}-api 8080 &");
