@@ -1,7 +1,7 @@
 //! Remembers what ended a process, so that the next one counts it. Nobody reads the metrics of a process that has
 //! ended.
 
-use std::{fs, path::Path};
+use std::{fs, io::Write, path::Path};
 
 use crate::metrics::ErrorKind;
 
@@ -10,7 +10,10 @@ const FILE: &str = "last-error";
 
 pub(super) fn remember(data_dir: &Path, kind: ErrorKind) {
     // If the disk failed, this may fail as well, and nothing can be done about it.
-    let _ = fs::write(data_dir.join(FILE), kind.as_str());
+    let file = data_dir.join(FILE);
+    let _ = fs::remove_file(&file);
+    // A new file is never a link, which could lead to a key.
+    let _ = fs::File::create_new(file).and_then(|mut file| file.write_all(kind.as_str().as_bytes()));
 }
 
 /// Returns what ended the last process, and forgets it.
@@ -24,6 +27,21 @@ pub(super) fn take(data_dir: &Path) -> Option<ErrorKind> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_error_is_not_written_through_a_link() {
+        let folder = tempfile::tempdir().unwrap();
+        let key = folder.path().join("signing.key");
+        fs::write(&key, "secret").unwrap();
+        std::os::unix::fs::symlink(&key, folder.path().join(FILE)).unwrap();
+
+        remember(folder.path(), ErrorKind::Keys);
+
+        assert_eq!(
+            (fs::read_to_string(key).unwrap().as_str(), take(folder.path())),
+            ("secret", Some(ErrorKind::Keys))
+        );
+    }
 
     #[test]
     fn the_error_that_ended_a_process_is_returned_once() {

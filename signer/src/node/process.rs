@@ -56,8 +56,10 @@ fn report(error: &RunError) -> ExitCode {
 /// Writes down why the process ends, if there is a file for it.
 pub fn write_last_word(text: &str) {
     let path = std::env::var_os("IGRA_TERMINATION_LOG").unwrap_or_else(|| TERMINATION_LOG.into());
-    // If there is no such file, nobody reads it.
-    if let Ok(mut file) = OpenOptions::new().write(true).truncate(true).open(path) {
+    // If there is no such file, nobody reads it. Kubernetes gives each run an empty one, and any other may be a key.
+    if let Ok(mut file) = OpenOptions::new().write(true).open(path)
+        && file.metadata().is_ok_and(|metadata| metadata.len() == 0)
+    {
         let _ = file.write_all(text.as_bytes());
     }
 }
