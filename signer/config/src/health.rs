@@ -27,6 +27,8 @@ pub const QUARANTINE: &str = "quarantine";
 pub const PREDECESSOR: &str = "predecessor";
 /// The check that is there, and warns, while the signer holds every request because it lacks history.
 pub const HISTORY: &str = "history";
+/// The check that is there if the signer has owners, and fails while it cannot rely on their policy.
+pub const OWNERS: &str = "owners";
 /// The beginning of a warning about the tokens.
 pub const TOKENS_REFUSED: &str = "the new tokens are refused, and the last good ones are in force";
 /// A part of the message of [`KASPA_NODE`] while the signer catches up. A colon and a [`ChainRead`] may follow.

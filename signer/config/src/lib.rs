@@ -47,6 +47,7 @@ mod hex_bytes;
 mod host_port;
 mod load;
 mod policy;
+mod public_key;
 pub mod text;
 mod tokens;
 
@@ -64,6 +65,10 @@ pub use policy::{
     PolicyFile, SOURCE_NAMES_FILE, Scope, VolumeRule, Window,
     hyperlane::{Decoder, ExitRule, HyperlaneSource},
     layerzero::{LayerZeroSource, VerifierRule},
+    owners::Owners,
+    shared::SharedSettings,
+    signed::{Binding, SIGNED_POLICY_FILE, SignedPolicy},
     source::{ApiSource, MAX_VALIDATORS, SourceKind, SourceRule},
 };
+pub use public_key::PublicKey;
 pub use tokens::{Role, TokenEntry, TokenHash, TokenHashError, TokensFile};

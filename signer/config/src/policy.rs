@@ -4,17 +4,20 @@
 mod blank;
 pub(crate) mod hyperlane;
 pub(crate) mod layerzero;
+mod loosens;
+pub(crate) mod owners;
+pub(crate) mod shared;
+pub(crate) mod signed;
 pub(crate) mod source;
 
 use std::path::Path;
 
-use ed25519_dalek::VerifyingKey;
-use igra_group::{Group, MemberKey, Network, SignatureScheme, Sompi};
+use igra_group::{Group, Network, Sompi};
 use kaspa_addresses::Address;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-use crate::{ConfigError, Problem, SourceKind, SourceRule, load};
+use crate::{ConfigError, Problem, PublicKey, SourceKind, SourceRule, load};
 
 /// The file beside the policy with the former names of its sources, one on each line.
 pub const SOURCE_NAMES_FILE: &str = "source-names";
@@ -278,21 +281,23 @@ impl PolicyFile {
             return fail("fee.replaceAfterMs", "at least 1000: the fee estimate moves with every block");
         }
         no_doubles("volumes", self.volumes.iter().map(|rule| &rule.name))?;
-        no_doubles("approvers", self.approvers.iter().map(|approver| &approver.name))?;
         no_doubles("sources", self.sources.iter().map(|source| &source.name))?;
-        self.approvers.iter().enumerate().try_for_each(|(at, approver)| approver.check(at))?;
-        no_doubles("approvers.publicKey", self.approvers.iter().map(|approver| &approver.public_key))?;
+        check_keys("approvers", &self.approvers)?;
         source::check_all(self)
     }
 
     /// Checks what depends on the group that enforces the policy. Problems are reported as by [`Self::check`].
     pub fn check_for(&self, group: &Group) -> Result<(), Problem> {
+        self.check_at(group.network(), &group.wallet().address().to_string())
+    }
+
+    fn check_at(&self, network: Network, own_address: &str) -> Result<(), Problem> {
         let successor = self.successor.as_deref().and_then(|text| Address::try_from(text).ok());
-        if successor == Some(group.wallet().address()) {
+        if successor.is_some_and(|successor| successor.to_string() == own_address) {
             return fail("successor", "it is this group's own address");
         }
         let for_testnet = |source: &SourceRule| matches!(&source.kind, SourceKind::Hyperlane(bridge) if bridge.has_testnet_prefix());
-        if group.network() == Network::Mainnet
+        if network == Network::Mainnet
             && let Some(at) = self.sources.iter().position(for_testnet)
         {
             return fail(
@@ -304,24 +309,22 @@ impl PolicyFile {
     }
 }
 
-impl Approver {
-    fn check(&self, at: usize) -> Result<(), Problem> {
-        let key = format!("approvers.{at}.publicKey");
+/// Checks that each key can sign, and that nobody counts twice.
+fn check_keys(list: &str, keys: &[Approver]) -> Result<(), Problem> {
+    no_doubles(list, keys.iter().map(|key| &key.name))?;
+    for (at, key) in keys.iter().enumerate() {
         let is_hex = |b: u8| b.is_ascii_digit() || (b'a'..=b'f').contains(&b);
-        let mut bytes = [0; 32];
-        if !self.public_key.bytes().all(is_hex) || hex::decode_to_slice(&self.public_key, &mut bytes).is_err()
-        {
-            return fail(key, "not 64 digits of lower-case hex");
+        if key.public_key.len() != 64 || !key.public_key.bytes().all(is_hex) {
+            return fail(format!("{list}.{at}.publicKey"), "not 64 digits of lower-case hex");
         }
-        let is_key = match self.scheme {
-            ApproverScheme::Schnorr => {
-                MemberKey::from_bytes(SignatureScheme::Schnorr, bytes.to_vec()).is_ok()
-            }
-            // If a key has a small order, one signature can fit many requests.
-            ApproverScheme::Ed25519 => VerifyingKey::from_bytes(&bytes).is_ok_and(|key| !key.is_weak()),
-        };
-        if is_key { Ok(()) } else { fail(key, "not a key of its scheme, so no signature could fit it") }
+        if PublicKey::of(key).is_none() {
+            return fail(
+                format!("{list}.{at}.publicKey"),
+                "not a key of its scheme, so no signature could fit it",
+            );
+        }
     }
+    no_doubles(&format!("{list}.publicKey"), keys.iter().map(|key| &key.public_key))
 }
 
 fn no_doubles<T: Clone + Ord + std::fmt::Display>(

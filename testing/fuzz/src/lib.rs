@@ -5,6 +5,7 @@ pub mod bounds;
 pub mod keys;
 pub mod listener;
 pub mod messages;
+pub mod owners;
 pub mod records;
 pub mod sources;
 pub mod talk;

@@ -3,7 +3,7 @@
 use std::{fs, path::Path};
 
 use igra_core::Family;
-use igra_fuzz::{CORE_TARGETS, bounds::Target, sources, talk, tx};
+use igra_fuzz::{CORE_TARGETS, bounds::Target, owners, sources, talk, tx};
 
 #[test]
 fn invariant_16_every_input_that_is_kept_for_a_target_of_the_core_passes() {
@@ -18,6 +18,11 @@ fn invariant_16_every_input_that_is_kept_for_a_target_of_transactions_passes() {
 #[test]
 fn every_input_that_is_kept_for_a_target_of_sources_passes() {
     replay_all(&sources::TARGETS);
+}
+
+#[test]
+fn every_signed_policy_that_is_kept_passes() {
+    replay_all(&owners::TARGETS);
 }
 
 #[test]

@@ -1,0 +1,262 @@
+//! Says in words what a new policy allows and an old one did not. A change that is not clearly tighter is listed too.
+
+use std::collections::BTreeSet;
+
+use igra_group::Sompi;
+
+use crate::{ApiSource, DestinationRule, PolicyFile, Scope, SourceKind, SourceRule, VolumeRule, Window};
+
+const DAY_SECONDS: u64 = 86_400;
+
+impl PolicyFile {
+    /// One sentence for each way in which this policy is looser than the old one. They hold the names that people gave.
+    pub fn loosens(&self, old: &Self) -> Vec<String> {
+        // Batches change no limit, and approvers count only through their sources.
+        let Self {
+            amount,
+            volumes,
+            destinations,
+            sources,
+            approvers: _,
+            fee,
+            batch: _,
+            consolidate,
+            successor,
+            internal_fees,
+        } = self;
+        let mut found = Vec::new();
+        let [min, old_min] = [amount, &old.amount].map(|amount| amount.min_sompi.unwrap_or(Sompi::ZERO));
+        found.extend((min < old_min).then(|| format!("the smallest payment falls from {old_min} to {min}")));
+        found.extend(match (old.amount.max_sompi, amount.max_sompi) {
+            (Some(old), None) => Some(format!("a payment is no longer limited to {old}")),
+            (Some(old), Some(max)) if max > old => {
+                Some(format!("the largest payment rises from {old} to {max}"))
+            }
+            (Some(_) | None, _) => None,
+        });
+        let dropped = old.volumes.iter().filter(|old| !volumes.iter().any(|volume| volume.implies(old)));
+        found.extend(
+            dropped.map(|old| format!("more can be paid than the volume {} allowed: {old}", old.name)),
+        );
+        found.extend(destinations.loosens(&old.destinations));
+        found.extend(sources.iter().flat_map(|source| self.source_loosens(source, old)));
+        let is_lower = |new: Option<u64>, old: Option<u64>| {
+            new == old || new.zip(old).is_some_and(|(new, old)| new < old)
+        };
+        let fees = internal_fees.as_ref().zip(old.internal_fees.as_ref());
+        let changes = [
+            (
+                !is_lower(fee.max_sompi.map(|max| max.0), old.fee.max_sompi.map(|max| max.0)),
+                "the fee of a transaction may be higher",
+            ),
+            (
+                !is_lower(fee.max_sompi_per_gram, old.fee.max_sompi_per_gram),
+                "the fee for each gram may be higher",
+            ),
+            (
+                consolidate.is_some() && *consolidate != old.consolidate,
+                "coins are consolidated at other times, which costs fees",
+            ),
+            (
+                *internal_fees != old.internal_fees
+                    && !fees.is_some_and(|(new, old)| {
+                        new.max_sompi <= old.max_sompi && new.seconds >= old.seconds
+                    }),
+                "the group's own transactions may cost more fees",
+            ),
+        ];
+        found.extend(changes.into_iter().filter(|(is_so, _)| *is_so).map(|(_, what)| what.to_owned()));
+        let moves = successor.iter().filter(|_| *successor != old.successor);
+        found.extend(moves.map(|to| format!("all coins may move to {to}, once administrators confirm it")));
+        found
+    }
+
+    fn source_loosens(&self, source: &SourceRule, old: &Self) -> Vec<String> {
+        let SourceRule { name, deadline_seconds, max_waiting: _, kind } = source;
+        let Some(before) = old.source(name) else {
+            return vec![format!(
+                "the source {name} is new. If it replaces another, its volume starts empty and old ids may be paid again"
+            )];
+        };
+        let mut found = match (kind, &before.kind) {
+            (SourceKind::Api(api), SourceKind::Api(old_api)) => self.api_loosens(api, (old, old_api)),
+            _ if *kind == before.kind => Vec::new(),
+            _ => vec!["has other validators, or other settings".to_owned()],
+        };
+        if kind.first_nonce().zip(before.kind.first_nonce()).is_some_and(|(new, old)| new < old) {
+            found.push(
+                "has a lower firstNonce, so messages from before the group's time can be paid".to_owned(),
+            );
+        }
+        if *deadline_seconds > before.deadline_seconds {
+            found.push(format!(
+                "has a deadline of {deadline_seconds} seconds, not {}",
+                before.deadline_seconds
+            ));
+        }
+        found.into_iter().map(|what| format!("the source {name} {what}")).collect()
+    }
+
+    fn api_loosens(&self, api: &ApiSource, (old, old_api): (&Self, &ApiSource)) -> Vec<String> {
+        let ApiSource { approvers, approvals, trust_ingress, without_token } = api;
+        let known = old_api.approvers.iter().filter_map(|name| old.approver(name));
+        let known: BTreeSet<_> = known.map(|approver| (approver.scheme, &approver.public_key)).collect();
+        let added = approvers.iter().filter_map(|name| self.approver(name));
+        let added = added.filter(|approver| !known.contains(&(approver.scheme, &approver.public_key)));
+        let mut found: Vec<String> = added
+            .filter(|_| !old_api.trust_ingress)
+            .map(|approver| {
+                format!("takes the signature of a new key of {}: {}", approver.name, approver.public_key)
+            })
+            .collect();
+        if *trust_ingress && !old_api.trust_ingress {
+            found.push("pays without any signature".to_owned());
+        } else if *approvals < old_api.approvals {
+            found.push(format!("needs {approvals} approvals, not {}", old_api.approvals));
+        }
+        found.extend((*without_token && !old_api.without_token).then(|| "needs no token".to_owned()));
+        found
+    }
+}
+
+impl DestinationRule {
+    fn loosens(&self, old: &Self) -> Vec<String> {
+        if self.anyone && !old.anyone {
+            return vec!["anyone may be paid".to_owned()];
+        }
+        let (now, before) = (self.payable(), old.payable());
+        let named: BTreeSet<&String> = self.allow.iter().chain(&old.deny).collect();
+        named.into_iter().filter(|to| now(to) && !before(to)).map(|to| format!("{to} may be paid")).collect()
+    }
+
+    fn payable(&self) -> impl Fn(&String) -> bool {
+        let [allow, deny] = [&self.allow, &self.deny].map(BTreeSet::from_iter);
+        move |to| (self.anyone || allow.contains(to)) && !deny.contains(to)
+    }
+}
+
+impl VolumeRule {
+    /// Whether everything that fits this rule fits the other one.
+    fn implies(&self, other: &Self) -> bool {
+        let covers = match (self.window, other.window) {
+            (Window::Rolling { seconds }, Window::Rolling { seconds: other }) => seconds >= other,
+            (Window::Rolling { seconds }, Window::UtcDay) => seconds >= DAY_SECONDS,
+            (Window::UtcDay, other) => other == Window::UtcDay,
+        };
+        covers
+            && self.limit_sompi <= other.limit_sompi
+            && (self.scope == other.scope || self.scope == Scope::Group)
+    }
+}
+
+/// The rule without its name, for people.
+impl std::fmt::Display for VolumeRule {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self.window {
+            Window::Rolling { seconds } => write!(f, "{} in any {seconds} seconds", self.limit_sompi)?,
+            Window::UtcDay => write!(f, "{} each day in UTC", self.limit_sompi)?,
+        }
+        f.write_str(match self.scope {
+            Scope::Group => "",
+            Scope::Source => ", for each source",
+            Scope::Destination => ", for each recipient",
+        })
+    }
+}
+
+impl SourceKind {
+    fn first_nonce(&self) -> Option<u64> {
+        match self {
+            Self::Api(_) => None,
+            Self::Hyperlane(bridge) => Some(bridge.first_nonce.into()),
+            Self::LayerZero(bridge) => Some(bridge.first_nonce),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const ANNA: &str = "79be667ef9dcbbac55a06295ce870b07029bfcdb2dce28d959f2815b16f81798";
+    const BO: &str = "c6047f9441ed7d6d3045406e95c07cd85c778e4b8cef3ca7abac09b95c709ee5";
+    const EVE: &str = "f9308a019258c31049344f85f89d5229b531c845836f99b08601f113bce036f9";
+
+    fn text() -> String {
+        format!(
+            "amount: {{minSompi: 100000000, maxSompi: 500000000}}
+volumes: [{{name: daily, window: {{seconds: 86400}}, limitSompi: 900000000, scope: group}}]
+destinations: {{allow: [shop, bank], deny: [bank]}}
+approvers: [{{name: anna, scheme: schnorr, publicKey: {ANNA}}}, {{name: bo, scheme: schnorr, publicKey: {BO}}}]
+sources: [{{name: desk, deadlineSeconds: 600, api: {{approvers: [anna, bo], approvals: 2}}}}]
+fee: {{maxSompi: 7000, maxSompiPerGram: 200}}
+internalFees: {{maxSompi: 8000, seconds: 3600}}
+"
+        )
+    }
+
+    fn parse(text: &str) -> PolicyFile {
+        PolicyFile::parse("policy.yaml".as_ref(), text.as_bytes()).unwrap()
+    }
+
+    fn edited(from: &str, to: &str) -> PolicyFile {
+        assert!(text().contains(from), "{from}");
+        parse(&text().replace(from, to))
+    }
+
+    #[test]
+    fn each_looser_rule_is_named_and_undoing_it_loosens_nothing() {
+        let volume = "more can be paid than the volume daily allowed: 9 KAS in any 86400 seconds";
+        for (from, to, expected) in [
+            ("minSompi: 100000000, ", "", "the smallest payment falls from 1 KAS to 0 KAS"),
+            ("500000000", "600000000", "the largest payment rises from 5 KAS to 6 KAS"),
+            (", maxSompi: 500000000", "", "a payment is no longer limited to 5 KAS"),
+            ("900000000", "900000001", volume),
+            ("seconds: 86400", "seconds: 3600", volume),
+            ("seconds: 86400", "utcDay: true", volume),
+            ("scope: group", "scope: destination", volume),
+            ("[shop, bank]", "[shop, bank, thief]", "thief may be paid"),
+            (", deny: [bank]", "", "bank may be paid"),
+            ("allow: [shop, bank]", "anyone: true", "anyone may be paid"),
+            ("approvals: 2", "approvals: 1", "the source desk needs 1 approvals, not 2"),
+            (
+                "approvers: [anna, bo], approvals: 2",
+                "trustIngress: true",
+                "the source desk pays without any signature",
+            ),
+            ("approvals: 2", "approvals: 2, withoutToken: true", "the source desk needs no token"),
+            ("Seconds: 600", "Seconds: 700", "the source desk has a deadline of 700 seconds, not 600"),
+            ("7000", "7001", "the fee of a transaction may be higher"),
+            ("Gram: 200", "Gram: 300", "the fee for each gram may be higher"),
+            ("seconds: 3600", "seconds: 60", "the group's own transactions may cost more fees"),
+            ("fee:", "successor: heir\nfee:", "all coins may move to heir, once administrators confirm it"),
+            (
+                "fee:",
+                "consolidate: {coins: 8, maxSompiPerGram: 100}\nfee:",
+                "coins are consolidated at other times, which costs fees",
+            ),
+        ] {
+            let (old, new) = (parse(&text()), edited(from, to));
+            assert_eq!(new.loosens(&old), [expected]);
+            assert_eq!(old.loosens(&new), [""; 0], "{expected}");
+        }
+    }
+
+    #[test]
+    fn another_key_under_a_known_name_is_named_and_another_name_of_a_known_key_is_not() {
+        let expected = format!("the source desk takes the signature of a new key of bo: {EVE}");
+        assert_eq!(edited(BO, EVE).loosens(&parse(&text())), [expected]);
+        assert_eq!(edited("anna", "anne").loosens(&parse(&text())), [""; 0]);
+    }
+
+    #[test]
+    fn a_renamed_source_and_a_lower_first_nonce_say_what_can_be_paid_again() {
+        assert!(edited("desk", "till").loosens(&parse(&text()))[0].ends_with("old ids may be paid again"));
+        let bridges = include_str!("../../../../docs/examples/policy.yaml");
+        let later = parse(&bridges.replacen("firstNonce: 0", "firstNonce: 5", 1));
+
+        let found = parse(bridges).loosens(&later);
+
+        assert!(found.len() == 2 && found[1].contains("has a lower firstNonce"), "{found:?}");
+    }
+}
