@@ -158,13 +158,6 @@ impl Backup {
         secrets: &MemberSecrets,
         passphrase: Option<&str>,
     ) -> Result<Self, KeyError> {
-        let text = Zeroizing::new(
-            [secrets.signing().text().as_str(), secrets.transport().text().as_str()].join("\n"),
-        );
-        let keys = match passphrase {
-            Some(passphrase) => Kept::Encrypted(Encrypted::new(&text, passphrase)),
-            None => Kept::Plain(text),
-        };
         Ok(Self {
             group: group.to_owned(),
             member: member.to_owned(),
@@ -173,7 +166,7 @@ impl Backup {
             transport_id: secrets.transport_id().to_string(),
             wallet: None,
             kaspawallet: None,
-            keys,
+            keys: Kept::of(secrets, passphrase),
         })
     }
 
@@ -229,6 +222,27 @@ impl Backup {
     /// Adds the wallet to the file from which this backup was read. The file is whole at every moment.
     pub fn add_wallet(mut self, wallet: PublicWallet, file: &Path) -> Result<(), BackupError> {
         self.wallet = Some(wallet);
+        self.replace(file)
+    }
+
+    /// Writes the same keys with other lines, such as a pin, into the file from which this backup was read. The file is
+    /// whole at every moment.
+    pub fn replace_keys(
+        self,
+        secrets: &MemberSecrets,
+        passphrase: Option<&str>,
+        file: &Path,
+    ) -> Result<Self, BackupError> {
+        let changed = Self { keys: Kept::of(secrets, passphrase), ..self };
+        // The old file may be the only copy of the keys.
+        changed.open(passphrase)?;
+        changed.replace(
+            &fs::canonicalize(file).map_err(|source| BackupError::Write { file: file.to_owned(), source })?,
+        )?;
+        Ok(changed)
+    }
+
+    fn replace(&self, file: &Path) -> Result<(), BackupError> {
         let next = file.with_extension(format!("{:08x}", OsRng.next_u32()));
         self.write_new(&next)?;
         fs::rename(&next, file)
@@ -246,6 +260,18 @@ impl Backup {
              # Anybody who has {needed} can sign for the member.\n{}",
             *fields
         ))
+    }
+}
+
+impl Kept {
+    fn of(secrets: &MemberSecrets, passphrase: Option<&str>) -> Self {
+        let text = Zeroizing::new(
+            [secrets.signing().text().as_str(), secrets.transport().text().as_str()].join("\n"),
+        );
+        match passphrase {
+            Some(passphrase) => Self::Encrypted(Encrypted::new(&text, passphrase)),
+            None => Self::Plain(text),
+        }
     }
 }
 

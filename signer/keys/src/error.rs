@@ -27,7 +27,7 @@ pub enum KeyError {
     #[error("the key file {} exists already and is never overwritten", .0.display())]
     Exists(PathBuf),
     /// The content of this file does not have the format that [`crate::Secret`] describes.
-    #[error("the key file {} does not hold 64 digits of hex and, at most, the lines `born SECONDS` and `network NAME` after them", .0.display())]
+    #[error("the key file {} does not hold 64 digits of hex and, at most, the lines `born SECONDS`, `network NAME` and `owners HASH` after them", .0.display())]
     Shape(PathBuf),
     /// A password file could not be read as UTF-8 text.
     #[error("could not read the password file {}", file.display())]

@@ -3,7 +3,7 @@
 use std::{fs, path::Path};
 
 use igra_config::KeysConfig;
-use igra_group::{MemberKey, Network, TransportId};
+use igra_group::{Digest, MemberKey, Network, TransportId};
 
 use crate::{KeyError, Secret, SigningKey, TransportKey};
 
@@ -22,6 +22,11 @@ impl MemberSecrets {
     /// Pairs two existing secrets. It does not check that they are valid keys, or for the same network.
     pub fn new(signing: Secret, transport: Secret) -> Self {
         Self { signing, transport }
+    }
+
+    /// The same secrets, with the signing key pinned to the owners with this hash.
+    pub fn pinned(self, owners: Digest) -> Self {
+        Self { signing: self.signing.pinned(owners), ..self }
     }
 
     /// The secret of the key that signs transactions.

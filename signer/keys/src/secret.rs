@@ -1,15 +1,15 @@
 //! Makes, reads and writes the 32 secret bytes of a key.
 
 use std::{
-    fs::{File, OpenOptions},
+    fs::{self, File, OpenOptions},
     io::{ErrorKind, Read, Write},
-    os::unix::fs::{OpenOptionsExt, PermissionsExt},
+    os::unix::fs::{MetadataExt, OpenOptionsExt, PermissionsExt, chown},
     path::Path,
     time::SystemTime,
 };
 
 use igra_core::UnixSeconds;
-use igra_group::Network;
+use igra_group::{Digest, Network};
 use rand::{RngCore, rngs::OsRng};
 use zeroize::Zeroizing;
 
@@ -18,20 +18,23 @@ use crate::{
     encryption::{EncryptedSecret, LANES},
 };
 
-/// 32 bytes that are wiped when dropped. A key file holds them as 64 digits of hex. Two more lines may say when the key
-/// came into use, in UTC seconds since 1970, and for which network it is: `born 1797494400` and `network mainnet`.
+/// 32 bytes that are wiped when dropped. A key file holds them as 64 digits of hex. More lines may say when the key
+/// came into use, in UTC seconds since 1970, for which network it is, and to which owners it is pinned:
+/// `born 1797494400`, `network mainnet` and `owners HASH`.
 ///
 /// An encrypted key file has that text in a JSON object with `cipher` and `salt`, as kaspawallet keeps its mnemonics.
 pub struct Secret {
     bytes: Zeroizing<[u8; 32]>,
     born: Option<UnixSeconds>,
     network: Option<Network>,
+    owners: Option<Digest>,
 }
 
 const BORN: &str = "born ";
 const NETWORK: &str = "network ";
+const OWNERS: &str = "owners ";
 /// Longer than any key file that makes sense.
-const LONGEST: usize = 512;
+const LONGEST: usize = 1_024;
 
 impl Secret {
     /// Makes a secret from the operating system's randomness, born now.
@@ -44,12 +47,12 @@ impl Secret {
     pub fn generate_for_any_network() -> Self {
         let mut bytes = Zeroizing::new([0; 32]);
         OsRng.fill_bytes(bytes.as_mut());
-        Self { bytes, born: None, network: None }.born_now()
+        Self { bytes, born: None, network: None, owners: None }.born_now()
     }
 
     /// Takes a secret whose past is not known.
     pub(crate) fn adopt(bytes: Zeroizing<[u8; 32]>, network: Network) -> Self {
-        Self { bytes, born: None, network: Some(network) }
+        Self { bytes, born: None, network: Some(network), owners: None }
     }
 
     /// The same secret for a use that begins now.
@@ -70,6 +73,16 @@ impl Secret {
     /// The only network that the key may sign for. With `None`, no signer refuses it because of its network.
     pub fn network(&self) -> Option<Network> {
         self.network
+    }
+
+    /// The same secret for a signer that follows only policies of the owners with this hash.
+    pub fn pinned(self, owners: Digest) -> Self {
+        Self { owners: Some(owners), ..self }
+    }
+
+    /// The hash of the owners to which it is pinned.
+    pub fn owners(&self) -> Option<Digest> {
+        self.owners
     }
 
     /// Reads a key file. Logs a warning if everyone on the machine may read it.
@@ -119,6 +132,22 @@ impl Secret {
         opened.write_all(text.as_bytes()).and_then(|()| opened.sync_all()).map_err(failed)
     }
 
+    /// Replaces a key file in one step, so that an interruption leaves the old file or the new one. A link is followed,
+    /// and the file keeps its owner and its readers. Nobody may write it, so that no setting can make a signer overwrite it.
+    pub fn replace(&self, file: &Path, password: Option<&str>) -> Result<(), KeyError> {
+        let failed = |source| KeyError::Write { file: file.to_owned(), source };
+        let file = fs::canonicalize(file).map_err(failed)?;
+        let (old, next) = (fs::metadata(&file).map_err(failed)?, file.with_added_extension("new"));
+        // An interrupted run leaves this file behind. If it cannot be removed, writing says so.
+        let _ = fs::remove_file(&next);
+        self.write_with(&next, password)?;
+        chown(&next, Some(old.uid()), Some(old.gid()))
+            .and_then(|()| fs::set_permissions(&next, fs::Permissions::from_mode(old.mode() & 0o444)))
+            .and_then(|()| fs::rename(&next, &file))
+            .and_then(|()| File::open(file.parent().unwrap_or(&file))?.sync_all())
+            .map_err(failed)
+    }
+
     /// The text of its key file, encrypted if there is a password.
     pub fn text_with(&self, password: Option<&str>) -> Zeroizing<String> {
         let Some(password) = password else { return self.text() };
@@ -140,6 +169,9 @@ impl Secret {
         if let Some(network) = self.network {
             text.push_str(&format!("{NETWORK}{network}\n"));
         }
+        if let Some(owners) = self.owners {
+            text.push_str(&format!("{OWNERS}{owners}\n"));
+        }
         text
     }
 
@@ -152,11 +184,13 @@ impl Secret {
         let mut lines = text.trim_ascii_end().split(|byte| *byte == b'\n').map(<[u8]>::trim_ascii_end);
         let mut bytes = Zeroizing::new([0; 32]);
         hex::decode_to_slice(lines.next()?, bytes.as_mut()).ok()?;
-        let mut secret = Self { bytes, born: None, network: None };
+        let mut secret = Self { bytes, born: None, network: None, owners: None };
         for line in lines {
             let line = std::str::from_utf8(line).ok()?;
             let is_second = if let Some(born) = line.strip_prefix(BORN) {
                 secret.born.replace(UnixSeconds(born.parse().ok()?)).is_some()
+            } else if let Some(owners) = line.strip_prefix(OWNERS) {
+                secret.owners.replace(owners.parse().ok()?).is_some()
             } else {
                 secret.network.replace(line.strip_prefix(NETWORK)?.parse().ok()?).is_some()
             };
@@ -204,6 +238,26 @@ mod tests {
     }
 
     #[test]
+    fn a_pin_replaces_the_file_behind_a_link_and_changes_nothing_else() {
+        for password in [None, Some("right")] {
+            let (folder, secret) = (tempfile::tempdir().unwrap(), Secret::generate(Network::Testnet10));
+            let [file, link, left] =
+                ["signing.key", "link", "signing.key.new"].map(|name| folder.path().join(name));
+            secret.write_with(&file, password).unwrap();
+            fs::set_permissions(&file, fs::Permissions::from_mode(0o640)).unwrap();
+            std::os::unix::fs::symlink(&file, &link).unwrap();
+            fs::write(&left, "from an interrupted run").unwrap();
+            let expected = format!("{}owners {}\n", *secret.text(), "07".repeat(32));
+
+            secret.pinned(Digest([7; 32])).replace(&link, password).unwrap();
+
+            let read = Secret::read_with(&file, password).ok().unwrap();
+            assert!(*read.text() == expected && read.owners() == Some(Digest([7; 32])));
+            assert_eq!((fs::metadata(&file).unwrap().mode() & 0o777, left.exists()), (0o440, false));
+        }
+    }
+
+    #[test]
     fn a_line_end_after_the_digits_changes_nothing() {
         let digits = "ab".repeat(32);
         for end in ["", "\n", "\r\n"] {
@@ -231,6 +285,7 @@ mod tests {
             "born 1\nborn 2",
             "network",
             "network moon",
+            "owners anna",
             "\nborn 1",
         ] {
             assert!(matches!(read(&format!("{digits}\n{second}")), Err(KeyError::Shape(_))), "{second}");

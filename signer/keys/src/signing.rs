@@ -4,11 +4,13 @@ use std::path::Path;
 
 use igra_config::KeysConfig;
 use igra_core::UnixSeconds;
-use igra_group::{Group, MemberIndex, MemberKey, Network, SignatureScheme};
+use igra_group::{Digest, Group, MemberIndex, MemberKey, Network, SignatureScheme, tagged_hash};
 use igra_tx::{SigHash, Signature};
 use secp256k1::{Keypair, Message, SECP256K1};
 
 use crate::{KeyError, Secret, WrongMember, read_password};
+
+const SEAL_TAG: &str = "igra.dev 2026 seal of a confirmation v1";
 
 /// A member's signing key: BIP-340 over secp256k1. It cannot be printed, copied or serialised, which a test checks.
 pub struct SigningKey {
@@ -20,6 +22,7 @@ pub struct SigningKey {
     born: Option<UnixSeconds>,
     /// The only network that it signs for. A signature does not say for which network it is.
     network: Option<Network>,
+    owners: Option<Digest>,
 }
 
 impl SigningKey {
@@ -41,12 +44,30 @@ impl SigningKey {
         let pair = Keypair::from_seckey_slice(SECP256K1, secret.bytes())
             .map(Box::new)
             .map_err(|_| KeyError::NotAKey(origin.to_owned()))?;
-        Ok(Self { pair, origin: origin.to_owned(), born: secret.born(), network: secret.network() })
+        Ok(Self {
+            pair,
+            origin: origin.to_owned(),
+            born: secret.born(),
+            network: secret.network(),
+            owners: secret.owners(),
+        })
     }
 
     /// The date of the key: nothing was promised with it before. `None` if its file has no line `born`.
     pub fn born(&self) -> Option<UnixSeconds> {
         self.born
+    }
+
+    /// The hash of the owners to which the key is pinned. `None` if its file has no line `owners`.
+    pub fn owners(&self) -> Option<Digest> {
+        self.owners
+    }
+
+    /// A value that nobody can compute without the key. A store that has it was written by this member, under its present
+    /// owners. `None` if the key is not pinned.
+    pub fn seal(&self) -> Option<Digest> {
+        let signature = self.approve(&tagged_hash(SEAL_TAG, &self.owners?.0));
+        Some(Digest(tagged_hash(SEAL_TAG, &signature)))
     }
 
     /// The x-only public key. BIP-340 means the point with even y by it, and signing takes care of that.
