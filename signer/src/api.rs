@@ -18,6 +18,7 @@ mod limit;
 mod moving;
 mod openapi;
 mod orders;
+mod owners;
 mod request_state;
 mod routes;
 mod rpc;

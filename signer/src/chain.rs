@@ -125,6 +125,11 @@ impl Chain {
         Self { node, health, watch }
     }
 
+    /// The nodes that it asks.
+    pub fn node(&self) -> Node {
+        self.node.clone()
+    }
+
     /// Submits transactions without holding up the loop.
     pub fn submitter(&self) -> Submitter {
         Submitter::new(self.node.clone())

@@ -10,6 +10,7 @@ mod halt;
 mod keygen;
 mod moving;
 mod orders;
+mod owners;
 mod run;
 mod table;
 mod test;
@@ -93,6 +94,12 @@ enum Command {
     /// Shows or ends the quarantine of the signer that runs here.
     #[command(subcommand, after_help = orders::QUARANTINE_EXAMPLES)]
     Quarantine(orders::Quarantine),
+    /// Pins the member's key to owners, so that it follows only policies that they signed.
+    #[command(after_help = owners::PIN_EXAMPLES)]
+    Pin(owners::Pin),
+    /// Shows or confirms the policy of the member's owners.
+    #[command(subcommand, after_help = owners::POLICY_EXAMPLES)]
+    Policy(owners::Policy),
     /// Shows or confirms the address to which the group's coins may move.
     #[command(subcommand, after_help = moving::SUCCESSOR_EXAMPLES)]
     Successor(moving::Successor),
@@ -141,6 +148,8 @@ pub fn main() -> ExitCode {
         Command::Unpaid(order) => order.run(),
         Command::Halt(halt) => halt.run(),
         Command::Quarantine(quarantine) => quarantine.run(),
+        Command::Pin(pin) => pin.run(),
+        Command::Policy(policy) => policy.run(),
         Command::Successor(successor) => successor.run(),
         Command::Predecessor(predecessor) => predecessor.run(),
         Command::Debug(debug) => debug.run(),
@@ -186,6 +195,8 @@ mod tests {
             "unpaid",
             "halt",
             "quarantine",
+            "pin",
+            "policy",
             "successor",
             "predecessor",
             "debug",

@@ -283,6 +283,7 @@ impl Metrics {
             | Note::GapClosed { .. }
             | Note::QuarantineLeft
             | Note::PaymentsEnded
+            | Note::PolicySigned(_)
             | Note::PredecessorMoved
             | Note::Halted { .. }
             | Note::Intervened(_)

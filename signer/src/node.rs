@@ -15,6 +15,7 @@ mod last_error;
 mod log;
 mod memory;
 mod notes;
+mod owners;
 mod pace;
 mod perform;
 mod policy;
@@ -54,6 +55,7 @@ pub use error::{
 pub use health::{Check, CheckStatus, DEAD_AFTER, Health, Heartbeat};
 pub use log::WatchedLog;
 pub use notes::log as log_note;
+pub(crate) use owners::{check_pin, policy_file};
 pub use process::{run_process, write_last_word};
 pub use reading::{policy_of, restored};
 pub use request::{ApiHandle, LOOP_TIMEOUT, NoAnswer, QUEUE, Request, RuleNames, Submitted};
@@ -229,7 +231,7 @@ impl Signer {
             Arrival::Input(input) => drop(self.input(input, turn)),
             Arrival::Rules(rules) => {
                 self.performer.verifier = rules.verifier.clone();
-                let _ = self.input(Input::Policy(rules.policy.clone()), turn);
+                let _ = self.input(rules.input(&self.performer.signing_key), turn);
                 self.rules.send_replace(rules);
                 turn.standing_changed = true;
                 self.metrics.group.forget_budgets();

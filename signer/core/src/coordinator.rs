@@ -64,7 +64,10 @@ impl<R: Rules> Coordinator<R> {
             Input::Wallet(update) => self.on_wallet(update),
             Input::NodeDown => self.on_node_down(),
             Input::Submitted { transaction, outcome } => self.on_submitted(transaction, outcome)?,
-            Input::Policy(policy) => self.on_policy(policy),
+            Input::Policy(policy) => self.on_unsigned_policy(policy)?,
+            Input::SignedPolicy { signature, file, seal, rules } => {
+                self.on_signed_policy(signature, file, seal, rules)?
+            }
             Input::SourceNames(names) => self.on_source_names(names),
             Input::Drawn(random) => self.on_drawn(random)?,
             Input::DiskNearlyFull(is_full) => self.peers.own_health.note_disk(is_full),
@@ -84,6 +87,7 @@ impl<R: Rules> Coordinator<R> {
             Input::HistoryKnown { through, reason } => self.on_history_known(through, reason)?,
             Input::ReleasePredecessor { reason } => self.on_release_predecessor(reason)?,
             Input::ConfirmSuccessor { successor, reason } => self.on_confirm_successor(successor, reason)?,
+            Input::ConfirmPolicy { hash, reason } => self.on_confirm_policy(hash, reason)?,
             Input::CoinsLost { event, reason } => self.on_coins_lost(event, reason)?,
             Input::EventPaid { event, reason } => self.on_event_paid(event, reason)?,
             Input::Unpaid { source, ids, reason } => self.on_unpaid(source, ids, reason)?,

@@ -137,7 +137,7 @@ pub use reports::{
     inspect,
     open::{OpenEvents, OpenState},
     overview::{Excerpt, Overview},
-    readiness::{PredecessorView, QuarantineView, SuccessorView},
+    readiness::{PredecessorView, QuarantineView, SignedPolicyView, SuccessorView},
     sessions::SessionView,
 };
 pub use step::*;

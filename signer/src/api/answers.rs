@@ -181,6 +181,8 @@ pub struct GroupAnswer {
     predecessor: Option<PredecessorView>,
     /// The decisions that administrators made on their own word.
     interventions: Vec<Intervention>,
+    /// The policy of this member's owners. Null if its key is not pinned to any.
+    signed_policy: Option<igra_core::SignedPolicyView>,
 }
 
 #[derive(Debug, Serialize, JsonSchema)]
@@ -317,6 +319,7 @@ impl GroupAnswer {
             successor,
             predecessor,
             interventions,
+            signed_policy,
         } = view;
         Self {
             group,
@@ -350,6 +353,7 @@ impl GroupAnswer {
             successor,
             predecessor,
             interventions,
+            signed_policy,
         }
     }
 }

@@ -29,10 +29,13 @@ pub enum Access {
     },
     /// Everybody who can use the socket in the signer's data folder. They can read the keys as well.
     Socket,
+    /// The same callers, but none may give another order than to halt. A member with owners has this, because somebody who
+    /// may edit its settings can give himself any token.
+    WithoutOrders(Box<Access>),
 }
 
 /// The name under which orders over the socket are recorded.
-const AT_THE_SOCKET: &str = "console";
+pub(super) const AT_THE_SOCKET: &str = "console";
 
 /// The tokens that one member accepts, as hashes.
 pub struct Tokens(Vec<TokenEntry>);
@@ -117,7 +120,7 @@ impl FromRequestParts<Api> for MayLook {
     async fn from_request_parts(parts: &mut Parts, api: &Api) -> Result<Self, Refused> {
         let password = password(&parts.headers);
         let token = password.as_ref().map(|password| password.as_slice());
-        admit_token(api, token.or(bearer(&parts.headers)), Role::Read).map(|_| Self)
+        admit_token(&api.access, token.or(bearer(&parts.headers)), Role::Read).map(|_| Self)
     }
 }
 
@@ -138,17 +141,19 @@ impl FromRequestParts<Api> for MayAdmin {
 }
 
 fn admit(api: &Api, headers: &HeaderMap, role: Role) -> Result<Option<String>, Refused> {
-    admit_token(api, bearer(headers), role)
+    admit_token(&api.access, bearer(headers), role)
 }
 
-fn admit_token(api: &Api, token: Option<&[u8]>, role: Role) -> Result<Option<String>, Refused> {
-    let tokens = match &api.access {
+fn admit_token(access: &Access, token: Option<&[u8]>, role: Role) -> Result<Option<String>, Refused> {
+    let tokens = match access {
         Access::Tokens(tokens) => tokens.borrow(),
         Access::Open { orders } => {
             let is_order = matches!(role, Role::Halt | Role::Admin);
             return if is_order && !orders { Err(Refused::Nobody) } else { Ok(None) };
         }
         Access::Socket => return Ok(Some(AT_THE_SOCKET.to_owned())),
+        Access::WithoutOrders(_) if role == Role::Admin => return Err(Refused::Owned),
+        Access::WithoutOrders(access) => return admit_token(access, token, role),
     };
     let tokens = tokens.as_ref().ok_or(Refused::Closed)?;
     let known = token.and_then(|token| tokens.find(token)).ok_or(Refused::Unknown)?;
@@ -185,6 +190,8 @@ pub enum Refused {
     Closed,
     /// No token is enough for this.
     Elsewhere,
+    /// The signer has owners.
+    Owned,
 }
 
 impl IntoResponse for Refused {
@@ -203,6 +210,11 @@ impl IntoResponse for Refused {
             }
             Self::Elsewhere => {
                 let message = "only igra-signer beside the signer may do this";
+                ApiError::new(StatusCode::FORBIDDEN, "forbidden", message).into_response()
+            }
+            Self::Owned => {
+                let message = "this member has owners, so it takes no order but halt over the network: run igra-signer \
+                               beside the signer";
                 ApiError::new(StatusCode::FORBIDDEN, "forbidden", message).into_response()
             }
             Self::Closed => {

@@ -164,7 +164,7 @@ pub async fn know_history(
     obey(&api, Input::PredecessorKnown { through, reason }).await
 }
 
-fn read<'a, T: Deserialize<'a>>(body: &'a [u8], shape: &str) -> Result<T, ApiError> {
+pub(super) fn read<'a, T: Deserialize<'a>>(body: &'a [u8], shape: &str) -> Result<T, ApiError> {
     let bad =
         |error| ApiError::bad_request("malformed_request", "body", format!("the body is {shape}: {error}"));
     serde_json::from_slice(body).map_err(bad)

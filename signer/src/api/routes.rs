@@ -13,7 +13,8 @@ use serde_json::Value;
 use super::{
     Api,
     answers::{EventAnswer, GroupAnswer, HaltAnswer, Identity, Page, Receipt},
-    audit, budgets, handlers, moving, openapi, orders, request_state, rpc, store, unpaid, without_token,
+    audit, budgets, handlers, moving, openapi, orders, owners, request_state, rpc, store, unpaid,
+    without_token,
 };
 use crate::{
     events::{RequestJson, Submission},
@@ -104,6 +105,9 @@ pub fn all() -> Vec<Route> {
         .gives::<GroupAnswer>(),
         Route::post("/v1/predecessor/release", orders::release_predecessor, Admin, "Ends the wait for coins")
             .takes::<orders::Order>()
+            .gives::<GroupAnswer>(),
+        Route::post("/v1/policy/confirm", owners::confirm, AtTheSocket, "Confirms the policy of the owners")
+            .takes::<owners::PolicyConfirmation>()
             .gives::<GroupAnswer>(),
         Route::post("/v1/store/backup", store::back_up, AtTheSocket, "Copies the store into a new folder")
             .takes::<store::BackUp>()

@@ -231,6 +231,7 @@ impl Loop {
             known_sources: Vec::new(),
             tags: Default::default(),
             successor: None,
+            signed_policy: None,
             predecessor: None,
             interventions: vec![],
         }

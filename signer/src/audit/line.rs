@@ -132,6 +132,7 @@ fn details(fact: &AuditFact<'_>) -> Map<String, Value> {
         }
         AuditFact::Quarantined { cause } => json!({"cause": cause}),
         AuditFact::QuarantineLeft | AuditFact::PaymentsEnded | AuditFact::PredecessorMoved => json!({}),
+        AuditFact::PolicySigned { signature } => json!({"signedPolicy": signature}),
         AuditFact::LogCut { member, had, has } => json!({"member": member, "had": had, "has": has}),
         AuditFact::OwnLogCut { had, has } => json!({"had": had, "has": has}),
         AuditFact::RefusedMore { source, day: since, count } => {

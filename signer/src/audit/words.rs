@@ -77,6 +77,10 @@ fn told(fact: &AuditFact<'_>, members: &[String]) -> String {
         }
         AuditFact::Quarantined { cause } => format!("quarantined: {}", cause.as_str()),
         AuditFact::QuarantineLeft => "the quarantine is over".to_owned(),
+        AuditFact::PolicySigned { signature } => {
+            let (policy, owners) = (short(&signature.hash), short(&signature.owners));
+            format!("policy {policy} of owners {owners} signed by {}", signature.signed_by.join(", "))
+        }
         AuditFact::PaymentsEnded => "the group moves to its successor: payments have ended".to_owned(),
         AuditFact::PredecessorMoved => "every coin of the predecessor has moved here".to_owned(),
         AuditFact::LogCut { member, had, has } => {

@@ -7,7 +7,7 @@
 use std::{
     sync::{
         Arc, Mutex,
-        atomic::{AtomicU32, AtomicU64, Ordering},
+        atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering},
     },
     time::{Duration, Instant},
 };
@@ -65,6 +65,8 @@ struct Endpoint {
     /// 0 while the node can be used. Otherwise the count at which it was found on another network, unsynced or behind,
     /// so that the one checked longest ago comes first.
     unfit_since: AtomicU64,
+    /// The owners have taken the node out of their policy.
+    is_forbidden: AtomicBool,
 }
 
 struct Connection {
@@ -89,6 +91,7 @@ impl Node {
                 coins: connection(Purpose::Coins),
                 submissions: connection(Purpose::Submissions),
                 unfit_since: AtomicU64::new(0),
+                is_forbidden: AtomicBool::new(false),
             })
         };
         for (url, purpose) in urls.iter().flat_map(|url| Purpose::ALL.map(|purpose| (url, purpose))) {
@@ -102,10 +105,18 @@ impl Node {
         }
     }
 
+    /// Makes no more calls to the nodes for which this returns false.
+    pub fn allow_only(&self, is_allowed: impl Fn(&str) -> bool) {
+        for endpoint in self.endpoints.iter() {
+            endpoint.is_forbidden.store(!is_allowed(&endpoint.url), Ordering::Relaxed);
+        }
+    }
+
     /// The endpoints, the healthiest first.
     pub(super) fn lines(&self, purpose: Purpose) -> Vec<Line> {
         let mut endpoints: Vec<&Arc<Endpoint>> = self.endpoints.iter().collect();
-        endpoints.sort_by_key(|endpoint| endpoint.rank(purpose));
+        endpoints
+            .sort_by_key(|endpoint| (endpoint.is_forbidden.load(Ordering::Relaxed), endpoint.rank(purpose)));
         let line =
             |endpoint: &Arc<Endpoint>| Line { node: self.clone(), endpoint: endpoint.clone(), purpose };
         endpoints.into_iter().map(line).collect()
@@ -157,6 +168,9 @@ impl Line {
     where
         F: Future<Output = RpcResult<T>>,
     {
+        if self.endpoint.is_forbidden.load(Ordering::Relaxed) {
+            return Err(NodeError::NotReady("the policy of the owners does not name it"));
+        }
         let connection = self.endpoint.connection(self.purpose);
         let Some(permit) = connection.breaker.admit() else {
             self.node.metrics.rejected(method);

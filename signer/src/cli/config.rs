@@ -4,9 +4,9 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context;
 use clap::{Args, Subcommand};
-use igra_config::{Config, PolicyFile, TokensFile, defaults::CONFIG_FILE};
+use igra_config::{Config, TokensFile, defaults::CONFIG_FILE};
 
-use crate::{cli::Output, events::Verifier};
+use crate::{cli::Output, events::Verifier, node::policy_file};
 
 const EXAMPLES: &str = "Examples:
   igra-signer config validate
@@ -48,7 +48,7 @@ impl ConfigCommand {
 /// Loads every file, and checks that the keys of the policy's approvers can be used.
 fn validate(file: &Path) -> anyhow::Result<Config> {
     let config = Config::load(file)?;
-    let policy = PolicyFile::load(&config.policy_file)?;
+    let policy = policy_file(&config)?;
     if let Some(tokens) = &config.api.tokens_file {
         for name in TokensFile::load(tokens)?.in_clear() {
             eprintln!("warning: {}: the token of {name} is in plain text", tokens.display());

@@ -27,6 +27,8 @@ pub struct GroupGauges {
     halted_since: OptionalGauge,
     quarantined: IntGauge,
     quarantined_since: OptionalGauge,
+    pinned: IntGauge,
+    awaits_policy: IntGauge,
     active_sessions: IntGauge,
     open_events: IntGaugeVec,
     oldest_event: IntGaugeVec,
@@ -75,6 +77,11 @@ impl GroupGauges {
             quarantined_since: since(
                 "igra_quarantined_since_timestamp_seconds",
                 "When the signer was quarantined.",
+            ),
+            pinned: plain("pinned", "1 if the signer's key is pinned to owners."),
+            awaits_policy: plain(
+                "awaits_policy",
+                "1 while the signer cannot rely on the policy of its owners.",
             ),
             active_sessions: plain("active_sessions", "Open events."),
             open_events: gauges(r, "open_events", "Open events by what they wait for.", &["state"]),
@@ -134,6 +141,9 @@ impl GroupGauges {
         self.halted.set(view.halt.is_some().into());
         self.stopped.set(view.halt.is_some().into());
         self.halted_since.set(view.halt.as_ref().map(|halt| halt.since.0));
+        self.pinned.set(view.signed_policy.is_some().into());
+        self.awaits_policy
+            .set(view.signed_policy.as_ref().is_some_and(|it| !it.confirmed || !it.readable).into());
         self.quarantined.set(view.quarantine.is_some().into());
         self.quarantined_since.set(view.quarantine.as_ref().map(|quarantine| quarantine.since.0));
     }

@@ -100,6 +100,7 @@ impl Phases {
             | Note::GapClosed { .. }
             | Note::QuarantineLeft
             | Note::PaymentsEnded
+            | Note::PolicySigned(_)
             | Note::PredecessorMoved
             | Note::Halted { .. }
             | Note::Intervened(_)

@@ -7,9 +7,10 @@ use std::{
 
 use futures::join;
 use igra_config::health::{
-    ABLE, ALARM, BALANCE, GOSSIP, HISTORY, KASPA_NODE, LAG, POLICY, POLICY_HASH, PREDECESSOR, QUARANTINE,
-    REACHED,
+    ABLE, ALARM, BALANCE, GOSSIP, HISTORY, KASPA_NODE, LAG, OWNERS, POLICY, POLICY_HASH, PREDECESSOR,
+    QUARANTINE, REACHED,
 };
+use igra_core::SignedPolicyView;
 use igra_group::Group;
 use tokio::{
     sync::Mutex,
@@ -90,6 +91,9 @@ impl Checks {
         if self.standing.lacks_history() {
             let message = "holds every request that nobody has called unpaid, because it may have been paid: see igra-signer quarantine status";
             checks.push(Check::timed(HISTORY, async { (CheckStatus::Warn, message.to_owned()) }).await);
+        }
+        if let Some(signed) = self.standing.signed_policy() {
+            checks.push(Check::timed(OWNERS, async { owners(&signed) }).await);
         }
         if let Some(verdict) = self.folder.get() {
             checks.push(Check::timed("folder", async { verdict }).await);
@@ -195,6 +199,22 @@ fn clock(ahead: Option<i64>) -> Verdict {
     let direction = if ahead > 0 { "ahead of" } else { "behind" };
     let advice = "set this machine's clock by NTP, because deadlines and volumes depend on it";
     (CheckStatus::Warn, format!("{seconds} seconds {direction} the chain: {advice}"))
+}
+
+fn owners(signed: &SignedPolicyView) -> Verdict {
+    let failure = match (signed.readable, signed.confirmed) {
+        (false, _) => "it cannot read the policy of its owners: upgrade it, or let them sign another one",
+        (true, false) => {
+            "nobody has confirmed the policy of its owners: see igra-signer policy confirm --help"
+        }
+        (true, true) => {
+            return (
+                CheckStatus::Pass,
+                format!("follows the policy signed by {}", signed.signature.signed_by.join(", ")),
+            );
+        }
+    };
+    (CheckStatus::Fail, format!("signs nothing, because {failure}"))
 }
 
 fn as_in_file(concern: &Concern) -> Verdict {

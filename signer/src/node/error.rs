@@ -1,6 +1,6 @@
 //! Why a signer does not start or does not go on, and the exit code that says so.
 
-use std::path::PathBuf;
+use std::{collections::BTreeSet, path::PathBuf};
 
 use igra_config::ConfigError;
 use igra_core::RecordError;
@@ -50,6 +50,14 @@ pub enum RunError {
     DataFolder {
         /// The configured data folder.
         folder: PathBuf,
+        /// The error of the operating system.
+        source: std::io::Error,
+    },
+    /// A member with owners has no socket for commands.
+    #[error("could not open the socket {}, over which a member with owners takes its orders: move dataDir", socket.display())]
+    Socket {
+        /// The path of the socket.
+        socket: PathBuf,
         /// The error of the operating system.
         source: std::io::Error,
     },
@@ -106,6 +114,17 @@ pub enum PolicyError {
         /// The name of the first source with `trustIngress`.
         name: String,
     },
+    /// The store has had owners, and the key is not pinned to any.
+    #[error(
+        "this member's store has had owners, and its key is not pinned: give it the key file that has the line `owners`"
+    )]
+    Unpinned,
+    /// The owners' policy names none of the member's Kaspa nodes.
+    #[error("no node of kaspaNode.endpoints is among those that the owners allow this member: {allowed:?}")]
+    NoNode {
+        /// The nodes that the policy names for this member.
+        allowed: BTreeSet<String>,
+    },
 }
 
 /// The configuration must be corrected. Another start alone does not help.
@@ -122,7 +141,7 @@ impl RunError {
     pub fn kind(&self) -> ErrorKind {
         match self {
             Self::Config(_) | Self::Group(_) | Self::NoSuchMember(_) | Self::Policy(_) => ErrorKind::Config,
-            Self::DataFolder { .. } => ErrorKind::Config,
+            Self::DataFolder { .. } | Self::Socket { .. } => ErrorKind::Config,
             Self::Key(_) => ErrorKind::Keys,
             Self::Store(error) if error.is_configuration() => ErrorKind::Config,
             Self::Store(_) | Self::Records(_) => ErrorKind::Storage,
@@ -135,7 +154,7 @@ impl RunError {
     /// The process's exit code, after sysexits.
     pub fn exit_code(&self) -> u8 {
         match self {
-            Self::DataFolder { .. } => EXIT_CONFIG,
+            Self::DataFolder { .. } | Self::Socket { .. } => EXIT_CONFIG,
             Self::Config(_) | Self::Group(_) | Self::NoSuchMember(_) | Self::Key(_) | Self::Policy(_) => {
                 EXIT_CONFIG
             }

@@ -109,6 +109,9 @@ pub fn log(note: &Note) {
         Note::QuarantineLeft => tracing::warn!("every coin has been moved: the quarantine is over"),
         Note::PaymentsEnded => tracing::warn!("the group moves to its successor: payments have ended"),
         Note::PredecessorMoved => tracing::warn!("every coin of the predecessor has moved: payments begin"),
+        Note::PolicySigned(signed) => {
+            tracing::info!(hash = %signed.hash, by = signed.signed_by.join(", "), "took a policy of the owners");
+        }
         Note::PolicyChanged { digest } => tracing::info!(%digest, "the policy changed"),
         Note::Halted { halt } => {
             tracing::error!(

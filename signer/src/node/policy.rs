@@ -7,8 +7,9 @@ use igra_config::{
     Problem, Scope, SourceKind, SourceRule, VolumeRule, Window,
 };
 use igra_core::{
-    ApproverKey, BatchRules, Consolidate, ExitRules, FeeWindow, InternalRules, Millis, Policy, RequestRules,
-    SourceName, SourceRules, SourceSettings, Volume, VolumeScope, VolumeWindow,
+    ApproverKey, BatchRules, Consolidate, ExitRules, FeeWindow, Input, InternalRules, Millis, Policy,
+    PolicySignature, RequestRules, SourceName, SourceRules, SourceSettings, Volume, VolumeScope,
+    VolumeWindow,
 };
 use igra_group::{Group, Network};
 use igra_tx::{FeeLimits, Script, exit::IdPrefix};
@@ -22,6 +23,7 @@ use super::{
 };
 use crate::{
     events::Verifier,
+    keys::SigningKey,
     metrics::{ErrorKind, Metrics, WatchedFile},
 };
 
@@ -33,6 +35,19 @@ pub(super) struct Rules {
     /// The names of the policy's volumes.
     pub(super) volumes: RuleNames,
     pub(super) file_hash: String,
+    /// None for a member without owners.
+    pub(super) signed: Option<Signed>,
+}
+
+/// What a signed policy has besides its rules.
+#[derive(Clone)]
+pub(super) struct Signed {
+    pub(super) signature: PolicySignature,
+    pub(super) file: String,
+    /// The Kaspa nodes that this member may use.
+    pub(super) nodes: BTreeSet<String>,
+    /// False if its rules could not be read. The other fields of [`Rules`] are then those of the policy before.
+    pub(super) is_read: bool,
 }
 
 /// The group and the settings that a policy must fit.
@@ -76,18 +91,43 @@ impl Rules {
         Ok((Self::parse(file, &content, setting)?, reread))
     }
 
-    fn parse(file: &Path, content: &[u8], setting: &Setting) -> Result<Self, PolicyError> {
-        let file_hash = PolicyFile::hash(content);
-        let (content, group) = (PolicyFile::parse(file, content)?, &setting.group);
-        setting.check_ingress(file, &content)?;
+    pub(super) fn parse(file: &Path, content: &[u8], setting: &Setting) -> Result<Self, PolicyError> {
+        Self::of(file, &PolicyFile::parse(file, content)?, PolicyFile::hash(content), setting)
+    }
+
+    pub(super) fn of(
+        file: &Path,
+        content: &PolicyFile,
+        file_hash: String,
+        setting: &Setting,
+    ) -> Result<Self, PolicyError> {
+        let group = &setting.group;
+        setting.check_ingress(file, content)?;
         content
             .check_for(group)
             .map_err(|problem| ConfigError::from(Problem { file: file.to_owned(), ..problem }))?;
-        let policy = policy(&content, group)
+        let policy = policy(content, group)
             .map_err(|source| PolicyError::Address { file: file.to_owned(), source })?;
-        let verifier = Verifier::new(group, &content)
+        let verifier = Verifier::new(group, content)
             .map_err(|source| PolicyError::Source { file: file.to_owned(), source })?;
-        Ok(Self { policy, verifier: Arc::new(verifier), volumes: volume_names(&content), file_hash })
+        Ok(Self {
+            policy,
+            verifier: Arc::new(verifier),
+            volumes: volume_names(content),
+            file_hash,
+            signed: None,
+        })
+    }
+
+    /// The input that gives them to the core of the member with this key.
+    pub(super) fn input(&self, key: &SigningKey) -> Input {
+        let policy = self.policy.clone();
+        match self.signed.clone().zip(key.seal()) {
+            Some((Signed { signature, file, nodes: _, is_read }, seal)) => {
+                Input::SignedPolicy { signature, file, seal, rules: is_read.then_some(policy) }
+            }
+            None => Input::Policy(policy),
+        }
     }
 }
 
@@ -204,21 +244,37 @@ fn fees(rule: &FeeRule) -> FeeLimits {
     }
 }
 
+/// Reads the content of a policy's file. It returns the rules to follow, and why they are not those of the content.
+pub(super) type Reader = Box<dyn FnMut(&[u8]) -> Result<(Rules, Option<PolicyError>), PolicyError> + Send>;
+
+/// The reader for a member without owners.
+pub(super) fn unsigned(file: &Path, setting: Setting) -> Reader {
+    let file = file.to_owned();
+    Box::new(move |content| Ok((Rules::parse(&file, content, &setting)?, None)))
+}
+
 /// Sends the rules each time the file changes. If the new content is not valid, reports that, and the old rules stay.
 pub(super) async fn watch(
     mut file: Reread,
-    setting: Setting,
+    mut read: Reader,
     changes: mpsc::Sender<Rules>,
     concern: Concern,
     metrics: Metrics,
 ) {
     loop {
         let content = file.next().await;
-        match Rules::parse(file.file(), &content, &setting) {
-            Ok(rules) => {
-                metrics.process.refused(WatchedFile::Policy, false);
-                concern.set(None);
-                tracing::info!(digest = %rules.policy.digest(), "took a new policy");
+        match read(&content) {
+            Ok((rules, unread)) => {
+                metrics.process.refused(WatchedFile::Policy, unread.is_some());
+                let unread = unread.map(|error| in_one_line(&error));
+                match &unread {
+                    Some(error) => tracing::error!(error, "the new policy of the owners cannot be read"),
+                    None => tracing::info!(digest = %rules.policy.digest(), "took a new policy"),
+                }
+                concern.set(
+                    unread
+                        .map(|error| (CheckStatus::Warn, format!("the new policy cannot be read: {error}"))),
+                );
                 if changes.send(rules).await.is_err() {
                     return;
                 }
@@ -387,7 +443,13 @@ mod tests {
         std::fs::write(&path, file(3)).unwrap();
         let (changes, mut taken) = mpsc::channel(1);
 
-        let watching = tokio::spawn(watch(reread, setting(), changes, Concern::default(), Metrics::new()));
+        let watching = tokio::spawn(watch(
+            reread,
+            unsigned(&path, setting()),
+            changes,
+            Concern::default(),
+            Metrics::new(),
+        ));
 
         assert_eq!(next(&mut taken).await.policy.amount_max, Some(Sompi(3)));
         watching.abort();
@@ -402,7 +464,13 @@ mod tests {
         std::fs::write(&path, "amount: nonsense").unwrap();
         let (changes, mut taken) = mpsc::channel(1);
         let (concern, metrics) = (Concern::default(), Metrics::new());
-        let watching = tokio::spawn(watch(reread, setting(), changes, concern.clone(), metrics.clone()));
+        let watching = tokio::spawn(watch(
+            reread,
+            unsigned(&path, setting()),
+            changes,
+            concern.clone(),
+            metrics.clone(),
+        ));
         let told = loop {
             match concern.get() {
                 Some((_, told)) => break told,

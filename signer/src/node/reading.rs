@@ -10,20 +10,24 @@ use igra_tx::AddressError;
 use super::{
     RunError,
     clock::utc_now,
+    owners::Pinned,
     policy::{self, Rules, Setting},
     start::timing,
 };
 
-/// Restores a member's coordinator from its records, with the policy that its configuration names. It has no node and
-/// no peers.
+/// Restores a member's coordinator from its records, with its owners' policy or the one that its configuration names. It
+/// has no node and no peers.
 pub fn restored(
     config: &Config,
     group: &Group,
     me: MemberIndex,
     journal: Arc<dyn Journal>,
 ) -> Result<Coordinator, RunError> {
-    let (rules, _) = Rules::load(&config.policy_file, &Setting::of(config, group))?;
     let records = Records::load(journal).map_err(RunError::Records)?;
+    let rules = match records.signed_policy() {
+        Some((signature, file)) => Pinned::new(signature.owners, config, group).stored(file)?,
+        None => Rules::load(&config.policy_file, &Setting::of(config, group))?.0,
+    };
     let now = Now { monotonic: Millis(0), utc: utc_now() };
     // A start would commit and perform the first step. Here it is dropped.
     let (coordinator, _) = Coordinator::restore(

@@ -72,6 +72,10 @@ impl Serving {
             Err(source) if Errno::from_io_error(&source) == Some(Errno::ACCESS) => {
                 return Err(RunError::DataFolder { folder: config.data_dir.clone(), source });
             }
+            // A member with owners could get no order at all.
+            Err(source) if matches!(api.access, Access::WithoutOrders(_)) => {
+                return Err(RunError::Socket { socket: socket::path(&config.data_dir), source });
+            }
             // Some file systems have no sockets. The group pays without it, and orders can go over the API's port.
             Err(error) => {
                 let socket = socket::path(&config.data_dir);

@@ -2,7 +2,9 @@
 
 use std::sync::{Arc, Mutex, MutexGuard};
 
-use igra_core::{Awaited, GroupView, Missing, PredecessorView, QuarantineView, SuccessorView, Trouble};
+use igra_core::{
+    Awaited, GroupView, Missing, PredecessorView, QuarantineView, SignedPolicyView, SuccessorView, Trouble,
+};
 
 /// The loop writes, the checks read.
 #[derive(Clone, Default)]
@@ -15,6 +17,7 @@ struct Known {
     successor: Option<String>,
     predecessor: Option<String>,
     lacks_history: bool,
+    signed_policy: Option<SignedPolicyView>,
     facts: Facts,
 }
 
@@ -38,7 +41,9 @@ impl Standing {
         let facts = Facts { policy_hash: policy_hash.to_owned(), balance_sompi: view.balance.0, able };
         let own = view.members.iter().find(|member| member.index == view.me);
         let lacks_history = own.is_some_and(|own| own.trouble == Some(Trouble::LacksHistory));
-        *self.known() = Known { halt, quarantine, successor, predecessor, lacks_history, facts };
+        let signed_policy = view.signed_policy.clone();
+        *self.known() =
+            Known { halt, quarantine, successor, predecessor, lacks_history, signed_policy, facts };
     }
 
     pub(super) fn facts(&self) -> Facts {
@@ -68,6 +73,10 @@ impl Standing {
     /// Whether the signer would pay, but holds every request because it may have been paid.
     pub(super) fn lacks_history(&self) -> bool {
         self.known().lacks_history
+    }
+
+    pub(super) fn signed_policy(&self) -> Option<SignedPolicyView> {
+        self.known().signed_policy.clone()
     }
 
     fn known(&self) -> MutexGuard<'_, Known> {

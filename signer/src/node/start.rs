@@ -8,12 +8,13 @@ use igra_group::{Group, MemberIndex};
 use tokio::{sync::watch, task::spawn_blocking, time::timeout};
 
 use super::{
-    ApiHandle, Health, Heartbeat, RunError, Signer, Turn,
+    ApiHandle, Health, Heartbeat, PolicyError, RunError, Signer, Turn,
     arrivals::Arrivals,
     auditing::keep_copies,
     checks::Checks,
     clock::{Clock, utc_now},
     folder, last_error, memory,
+    owners::{Pinned, usable_nodes},
     pace::Pace,
     perform::Performer,
     policy::{self, Rules, Setting, is_for_play},
@@ -59,9 +60,15 @@ struct Ready {
     me: MemberIndex,
     signing_key: SigningKey,
     transport_key: TransportKey,
-    rules: Rules,
-    policy_file: Reread,
+    policy: PolicySource,
     source_names: Vec<SourceName>,
+}
+
+/// Where the policy comes from.
+enum PolicySource {
+    File(Box<Rules>, Reread),
+    /// The store may have a later policy than the file, so the choice waits until it is open.
+    Owners(Box<Pinned>),
 }
 
 pub(super) async fn start(config: Config) -> Result<Started, RunError> {
@@ -85,9 +92,15 @@ fn ready(config: Config) -> Result<Ready, RunError> {
     signing_key.check_member(&group, me)?;
     let transport_key = TransportKey::read(&config.keys.transport_key_file)?;
     transport_key.check_member(&group, me)?;
-    let (rules, policy_file) = Rules::load(&config.policy_file, &Setting::of(&config, &group))?;
+    let policy = match signing_key.owners() {
+        Some(pin) => PolicySource::Owners(Box::new(Pinned::new(pin, &config, &group))),
+        None => {
+            let (rules, file) = Rules::load(&config.policy_file, &Setting::of(&config, &group))?;
+            PolicySource::File(Box::new(rules), file)
+        }
+    };
     let source_names = source_names::read(&config.policy_file)?;
-    Ok(Ready { config, group, me, signing_key, transport_key, rules, policy_file, source_names })
+    Ok(Ready { config, group, me, signing_key, transport_key, policy, source_names })
 }
 
 /// Opens and reads the store on another thread, because that blocks for long if the store is large.
@@ -113,12 +126,21 @@ async fn start_edges(
     health: Health,
     metrics: Metrics,
 ) -> Result<Started, RunError> {
-    let Ready { config, group, me, signing_key, transport_key, rules, policy_file, source_names } = ready;
+    let Ready { config, group, me, signing_key, transport_key, policy, source_names } = ready;
+    let (rules, policy_file, pinned) = match policy {
+        PolicySource::File(..) if records.signed_policy().is_some() => {
+            return Err(PolicyError::Unpinned.into());
+        }
+        PolicySource::File(rules, file) => (*rules, file, None),
+        PolicySource::Owners(pinned) => {
+            (pinned.at_start(&records)?, Reread::unread(&pinned.file), Some(pinned))
+        }
+    };
     let mut tasks = Tasks::default();
     let (handle, requests) = ApiHandle::new();
     let (senders, arrivals) = Arrivals::new(requests);
 
-    let endpoints = &config.kaspa_node.endpoints;
+    let endpoints = &usable_nodes(&config.kaspa_node.endpoints, &rules)?;
     let chain_metrics = ChainMetrics::register(metrics.registry())?;
     let (watching, watched_coins) = watch::channel(Arc::new(records.watched()));
     let born = signing_key.born().and_then(|born| birthday(born, utc_now(), records.cursor().is_some()));
@@ -135,13 +157,11 @@ async fn start_edges(
     let disk = Disk::default();
     let checks = Checks::new(&group, &store, chain.health(), gossip.handle(), &metrics, disk.clone());
     let standing = checks.standing.clone();
-    let watched = policy::watch(
-        policy_file,
-        Setting::of(&config, &group),
-        senders.rules,
-        checks.policy.clone(),
-        metrics.clone(),
-    );
+    let reader = match pinned {
+        Some(pinned) => pinned.reader(rules.clone(), chain.node()),
+        None => policy::unsigned(policy_file.file(), Setting::of(&config, &group)),
+    };
+    let watched = policy::watch(policy_file, reader, senders.rules, checks.policy.clone(), metrics.clone());
     tasks.spawn("the watch over the policy", watched);
     let resources = resources::watch(config.data_dir.clone(), metrics.process.clone(), disk.clone());
     tasks.spawn("the watch over memory and disk", resources);
@@ -151,6 +171,7 @@ async fn start_edges(
         tasks.spawn("the writer of the audit log's copies", writing);
     }
     let access = access(&config, &mut tasks, checks.tokens.clone(), &metrics);
+    let access = if rules.signed.is_some() { Access::WithoutOrders(Box::new(access)) } else { access };
     let (newest, newest_rules) = watch::channel(rules.clone());
     let api = serving::api(&config, (&group, me), handle.clone(), &metrics, newest_rules, access)?;
     if let Some(events) = &config.events {
@@ -215,15 +236,9 @@ struct Edges {
 
 /// Restores the core and takes its first step, which begins a new epoch and repeats what was not finished.
 async fn begin(own: Own, store: Store, records: Records, edges: Edges) -> Result<Signer, StoreError> {
-    let Own {
-        config,
-        group,
-        me,
-        signing_key,
-        transport_key,
-        rules: Rules { policy, verifier, volumes: _, file_hash: _ },
-        source_names,
-    } = own;
+    let Own { config, group, me, signing_key, transport_key, rules, source_names } = own;
+    let signed = rules.signed.is_some().then(|| rules.input(&signing_key));
+    let Rules { policy, verifier, .. } = rules;
     let Edges { gossip, submitting, watching, audited, disk, rules, heartbeat, standing, pace, metrics } =
         edges;
     let clock = Clock::new();
@@ -265,7 +280,9 @@ async fn begin(own: Own, store: Store, records: Records, edges: Edges) -> Result
     };
     let mut turn = Turn::default();
     let _ = turn.add(step, &signer.metrics);
-    let _ = signer.input(Input::SourceNames(source_names), &mut turn);
+    for input in signed.into_iter().chain([Input::SourceNames(source_names)]) {
+        let _ = signer.input(input, &mut turn);
+    }
     signer.finish(turn).await?;
     let view = signer.coordinator.view();
     signer.show_standing(&view);

@@ -13,6 +13,7 @@ pub(super) fn sentence(trouble: Trouble) -> &'static str {
     match trouble {
         Trouble::Away => "cannot be reached",
         Trouble::Halted => "is halted",
+        Trouble::AwaitsPolicy => "cannot rely on the policy of its owners",
         Trouble::Quarantined => "is in quarantine",
         Trouble::AwaitsPredecessor => "waits for the coins of the group's predecessor",
         Trouble::OtherConfiguration => "has another configuration of the group",
@@ -28,6 +29,7 @@ fn short(trouble: Trouble) -> &'static str {
     match trouble {
         Trouble::Away => "Away",
         Trouble::Halted => "Halted",
+        Trouble::AwaitsPolicy => "Waits for its policy",
         Trouble::Quarantined => "In quarantine",
         Trouble::AwaitsPredecessor => "Waits for coins",
         Trouble::OtherConfiguration => "Other configuration",

@@ -203,6 +203,7 @@ fn is_stuck(reason: Reason, waits: u64) -> bool {
         | Reason::Disputed
         | Reason::FundsMissing
         | Reason::Halted
+        | Reason::AwaitsPolicy
         | Reason::Quarantined
         | Reason::AwaitsPredecessor
         | Reason::NodeDown

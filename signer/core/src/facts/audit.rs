@@ -50,6 +50,7 @@ impl<R: Rules> Facts<'_, R> {
             }
             Note::Quarantined { cause } => AuditFact::Quarantined { cause: *cause },
             Note::QuarantineLeft => AuditFact::QuarantineLeft,
+            Note::PolicySigned(signature) => AuditFact::PolicySigned { signature: Cow::Borrowed(signature) },
             Note::PaymentsEnded => AuditFact::PaymentsEnded,
             Note::PredecessorMoved => AuditFact::PredecessorMoved,
             // `audit` writes the policy entry. It compares the present policy with the last one in the log, because the

@@ -1,9 +1,44 @@
 //! Takes a new policy, and keeps what must outlast it: the deadlines of events and the names of sources.
 
+use igra_group::Digest;
+
 use crate::{coordinator::Coordinator, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
-    pub(crate) fn on_policy(&mut self, policy: Policy) {
+    pub(crate) fn on_unsigned_policy(&mut self, policy: Policy) -> Result<(), Ignored> {
+        if self.readiness.owned.is_some() {
+            return Err(Ignored::OtherPolicy);
+        }
+        self.take_policy(policy);
+        Ok(())
+    }
+
+    pub(crate) fn on_signed_policy(
+        &mut self,
+        signature: PolicySignature,
+        file: String,
+        seal: Digest,
+        rules: Option<Policy>,
+    ) -> Result<(), Ignored> {
+        self.readiness.take_signed(signature, file, (seal, rules.is_some()), &mut self.out)?;
+        rules.into_iter().for_each(|rules| self.take_policy(rules));
+        Ok(())
+    }
+
+    pub(crate) fn on_confirm_policy(&mut self, hash: Digest, reason: String) -> Result<(), Ignored> {
+        // The node may still show that the store is old, which would undo the confirmation.
+        if self.readiness.awaits_policy()
+            && (!self.chain.synced || self.readiness.first_start == FirstStart::Undecided)
+        {
+            return Err(Ignored::NotFollowed);
+        }
+        self.readiness.confirm_policy(hash, &mut self.out)?;
+        self.intervene(InterventionKind::PolicyConfirmed, format!("the policy with hash {hash}"), reason);
+        self.turns.recheck_all();
+        Ok(())
+    }
+
+    fn take_policy(&mut self, policy: Policy) {
         self.policy.replace(policy);
         self.turns.try_coins_again();
         self.follow_policy();

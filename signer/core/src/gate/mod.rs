@@ -55,6 +55,8 @@ impl<R: Rules> Facts<'_, R> {
         let (sweeps, migrates) = (kind == ProposalKind::Sweep, kind == ProposalKind::Migrate);
         let (code, detail) = if readiness.is_halted() {
             (RefusalCode::Stopped, "this signer is halted")
+        } else if readiness.awaits_policy() {
+            (RefusalCode::Starting, "this signer cannot rely on its owners' policy yet")
         } else if R::holds(Rule::Greeted) && !readiness.handshake_done {
             (RefusalCode::Starting, "too few others have said hello since the start")
         } else if readiness.first_start == FirstStart::Undecided {

@@ -16,8 +16,8 @@ use super::row::encode;
 use crate::{
     messages::Heard,
     values::{
-        AuditHash, AuditHead, Denial, Halt, Intervention, Policy, PolicyDigest, QuarantineCause, SourceName,
-        UnixSeconds, Verdict, VerifiedEvent,
+        AuditHash, AuditHead, Denial, Halt, Intervention, Policy, PolicyDigest, PolicySignature,
+        QuarantineCause, SourceName, UnixSeconds, Verdict, VerifiedEvent,
     },
 };
 
@@ -182,6 +182,11 @@ pub enum AuditFact<'a> {
         /// The number of refused events that have no entry.
         count: u64,
     },
+    /// This signer took a policy that its owners signed.
+    PolicySigned {
+        /// The owners, and the text that they signed.
+        signature: Cow<'a, PolicySignature>,
+    },
 }
 
 /// The end of the log. It is recorded in addition to the entries: without it, nothing would show that the last ones are
@@ -257,7 +262,8 @@ impl AuditFact<'_> {
             | Self::PredecessorMoved
             | Self::LogCut { .. }
             | Self::OwnLogCut { .. }
-            | Self::RefusedMore { .. } => &[],
+            | Self::RefusedMore { .. }
+            | Self::PolicySigned { .. } => &[],
         }
     }
 }

@@ -23,6 +23,7 @@ pub(crate) const COMPARISON: &[u8] = b"comparison";
 pub(crate) const LOST_HISTORY: &[u8] = b"lost_history";
 pub(crate) const SOURCE_NAMES: &[u8] = b"source_names";
 pub(crate) const KEY_DATE: &[u8] = b"beginning";
+pub(crate) const OWNED: &[u8] = b"owned";
 pub(crate) const COIN: u8 = b'o';
 pub(crate) const CURSOR: &[u8] = b"cursor";
 pub(crate) const ACCEPTED: u8 = b't';

@@ -16,7 +16,7 @@ use super::{
     journal::Journal,
     policy::{SourceNames, VolumeEntry},
     promise::{ApprovalRecord, CertificateRecord, Equivocation, OutboxRecord},
-    readiness::{FirstStart, HaltOrders, Past, Quarantine, Succession},
+    readiness::{FirstStart, HaltOrders, Owned, Past, Quarantine, Succession},
     row::Row,
 };
 use crate::values::{Halt, Intervention};
@@ -28,6 +28,7 @@ pub struct Records {
     pub(crate) halt: Option<Halt>,
     pub(crate) halt_orders: HaltOrders,
     pub(crate) quarantine: Option<Quarantine>,
+    pub(crate) owned: Option<Owned>,
     pub(crate) past: Option<Past>,
     pub(crate) first_start: Option<FirstStart>,
     pub(crate) interventions: Vec<Intervention>,

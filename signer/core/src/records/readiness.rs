@@ -1,12 +1,13 @@
-//! The records that keep a signer from making promises after a restart: its halt, its quarantine and its move.
+//! The records that keep a signer from making promises after a restart: its halt, its quarantine, its owners and its
+//! move.
 
 use std::collections::BTreeSet;
 
 use borsh::{BorshDeserialize, BorshSerialize};
-use igra_group::GroupId;
+use igra_group::{Digest, GroupId};
 use igra_tx::Tag;
 
-use crate::values::{QuarantineCause, UnixSeconds};
+use crate::values::{PolicySignature, QuarantineCause, UnixSeconds};
 
 /// The orders to halt that are in the text of the present halt, the oldest one first.
 #[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
@@ -19,6 +20,17 @@ pub(crate) struct Quarantine {
     pub since: UnixSeconds,
     /// None until it is drawn. It must be drawn after the last warning, and in this process.
     pub tag: Option<Tag>,
+}
+
+/// The newest policy that this member's owners signed.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) struct Owned {
+    pub signature: PolicySignature,
+    /// The text with the signatures, from which the edge reads the rules at a start.
+    pub file: String,
+    /// The member's seal, if an administrator has confirmed this policy or an earlier one since the last doubt about the
+    /// store.
+    pub confirmed: Option<Digest>,
 }
 
 /// Facts about this store's losses, and about the end of its payments. They are kept forever.

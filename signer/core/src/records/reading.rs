@@ -18,7 +18,7 @@ use super::{
     row::{Family, RecordError, VERSION},
     versions::{PastRecord, Recorded},
 };
-use crate::values::{AuditHead, BlockId};
+use crate::values::{AuditHead, BlockId, PolicySignature};
 
 impl Records {
     /// The same as [`Records::load`], for rows in memory.
@@ -90,6 +90,11 @@ impl Records {
         self.is_behind = true;
     }
 
+    /// The newest policy that this member's owners signed, with its file. None if it never had owners.
+    pub fn signed_policy(&self) -> Option<(&PolicySignature, &str)> {
+        self.owned.as_ref().map(|owned| (&owned.signature, owned.file.as_str()))
+    }
+
     /// The last block up to which this signer has followed its node's chain.
     pub fn cursor(&self) -> Option<BlockId> {
         self.cursor.map(|cursor| cursor.block)
@@ -127,6 +132,7 @@ impl Records {
             Family::Meta if key == LOST_HISTORY => self.lost = Some(row.read()?),
             Family::Meta if key == SOURCE_NAMES => self.source_names = row.read()?,
             Family::Meta if key == KEY_DATE => self.key_date = row.read()?,
+            Family::Meta if key == OWNED => self.owned = Some(row.read()?),
             Family::Meta => {}
             Family::Event => drop(self.events.insert(row.key()?, row.read()?)),
             Family::Approval => drop(self.approvals.insert(row.number()?, row.read()?)),

@@ -23,6 +23,7 @@ impl Records {
             halt,
             halt_orders,
             quarantine,
+            owned,
             past,
             first_start,
             interventions,
@@ -65,6 +66,7 @@ impl Records {
         rows.extend(halt.iter().map(Row::halt));
         rows.extend((*halt_orders != HaltOrders::default()).then(|| Row::halt_orders(halt_orders)));
         rows.extend(quarantine.iter().map(Row::quarantine));
+        rows.extend(owned.iter().map(Row::owned));
         rows.extend(past.iter().map(Row::past));
         rows.extend(first_start.iter().map(|first_start| Row::first_start(*first_start)));
         rows.extend((!interventions.is_empty()).then(|| Row::interventions(interventions)));

@@ -12,7 +12,7 @@ use super::{
     keys::*,
     policy::{SourceNames, VolumeEntry},
     promise::{ApprovalRecord, CertificateRecord, Equivocation, OutboxRecord},
-    readiness::{FirstStart, HaltOrders, Past, Quarantine, Succession},
+    readiness::{FirstStart, HaltOrders, Owned, Past, Quarantine, Succession},
     row::{Family, Row, encode},
 };
 use crate::values::{Halt, Intervention};
@@ -33,6 +33,7 @@ rows! {
     halt_orders(orders: &HaltOrders) = promise(Meta, HALT_ORDERS, orders);
     quarantine(quarantine: &Quarantine) = promise(Meta, QUARANTINE, quarantine);
     end_quarantine() = promised_deletion(Meta, QUARANTINE);
+    owned(owned: &Owned) = promise(Meta, OWNED, owned);
     past(past: &Past) = promise(Meta, PAST, past);
     first_start(first_start: FirstStart) = promise(Meta, BIRTH, &first_start);
     interventions(interventions: &Vec<Intervention>) = promise(Meta, INTERVENTIONS, interventions);

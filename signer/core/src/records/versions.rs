@@ -15,7 +15,7 @@ use super::{
     gaps::{Comparison, Gap, GapList, KeyDate, Known, LostHistory, Statement},
     policy::{SourceNames, VolumeEntry},
     promise::{ApprovalRecord, CertificateRecord, Equivocation, OutboxRecord},
-    readiness::{FirstStart, HaltOrders, Past, Quarantine, Succession, Word},
+    readiness::{FirstStart, HaltOrders, Owned, Past, Quarantine, Succession, Word},
 };
 use crate::values::{
     BlockId, Denial, DenialCode, EMPTY_SINCE_8, EMPTY_SINCE_9, Halt, Intervention, UnixSeconds,
@@ -37,7 +37,7 @@ unchanged! {
     u64, Halt, HaltOrders, Quarantine, FirstStart, Vec<Intervention>, Vec<Equivocation>, TransactionId,
     ProposalId, Partial, Proposal, Outpoint, Comparison, LostHistory, SourceNames, KeyDate, ApprovalRecord,
     CertificateRecord, OutboxRecord, Statement, ParentRecord, VolumeEntry, Objection, Script, RefusedEvent,
-    AuditLog, Refusals, PeerLog
+    AuditLog, Refusals, PeerLog, Owned
 }
 
 /// Up to version 9, the record had no deadline. It gets that of the policy at the next start.

@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use super::{
     health::MemberHealth,
-    readiness::{PredecessorView, QuarantineView, SuccessorView},
+    readiness::{PredecessorView, QuarantineView, SignedPolicyView, SuccessorView},
 };
 use crate::{coordinator::Coordinator, prelude::*};
 
@@ -72,6 +72,8 @@ pub struct GroupView {
     pub predecessor: Option<PredecessorView>,
     /// The successor to which the policy wants the group's coins to move.
     pub successor: Option<SuccessorView>,
+    /// The policy of this member's owners, if its key is pinned to any.
+    pub signed_policy: Option<SignedPolicyView>,
 }
 
 /// A member as this signer sees it.
@@ -149,6 +151,7 @@ impl<R: Rules> Coordinator<R> {
             tags: self.readiness.served_tags(),
             predecessor: self.predecessor_view(),
             successor: self.successor_view(),
+            signed_policy: self.signed_policy_view(),
         }
     }
 

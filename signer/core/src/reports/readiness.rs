@@ -1,4 +1,4 @@
-//! Shows a quarantine, and the move between two groups.
+//! Shows a quarantine, the owners' policy, and the move between two groups.
 
 use igra_group::GroupId;
 use schemars::JsonSchema;
@@ -46,7 +46,26 @@ pub struct SuccessorView {
     pub confirmed: bool,
 }
 
+/// The newest policy that this member's owners signed, as the API shows it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct SignedPolicyView {
+    /// The owners, and the text that they signed.
+    #[serde(flatten)]
+    pub signature: PolicySignature,
+    /// Whether an administrator has confirmed it or an earlier one. Until then this member signs nothing.
+    pub confirmed: bool,
+    /// Whether this version can read its rules. If not, this member signs nothing.
+    pub readable: bool,
+}
+
 impl<R: Rules> Coordinator<R> {
+    pub(crate) fn signed_policy_view(&self) -> Option<SignedPolicyView> {
+        let Owned { signature, file: _, confirmed } = self.readiness.owned.as_ref()?;
+        let readable = !self.readiness.is_policy_unread;
+        Some(SignedPolicyView { signature: signature.clone(), confirmed: confirmed.is_some(), readable })
+    }
+
     pub(crate) fn quarantine_view(&self) -> Option<QuarantineView> {
         let Quarantine { causes, since, tag } = self.readiness.quarantine.clone()?;
         Some(QuarantineView { causes, since, tag, missing: self.facts().missing() })

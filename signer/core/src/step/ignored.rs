@@ -86,6 +86,8 @@ pub enum Ignored {
     OtherSuccessor,
     /// The sender caused too many answers lately. The next regular exchange asks again.
     AskedTooMuch,
+    /// This member has another policy of its owners, which is not an earlier one.
+    OtherPolicy,
 }
 
 impl Ignored {

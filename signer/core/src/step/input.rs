@@ -180,4 +180,22 @@ pub enum Input {
     DiskNearlyFull(bool),
     /// An administrator gives the names of the sources from a history.
     SourceNames(Vec<SourceName>),
+    /// A policy whose signatures the edge has checked. From then on this signer takes no [`Input::Policy`].
+    SignedPolicy {
+        /// The owners, and the text that they signed.
+        signature: crate::values::PolicySignature,
+        /// The text with the signatures. [`Records::signed_policy`](crate::Records::signed_policy) gives it back.
+        file: String,
+        /// A value that only this member can compute, the same at each start. It is stored with a confirmation.
+        seal: igra_group::Digest,
+        /// None if the edge cannot read them. This signer then promises nothing.
+        rules: Option<Policy>,
+    },
+    /// An administrator says that the owners have signed no later policy than this one.
+    ConfirmPolicy {
+        /// The hash of its text.
+        hash: igra_group::Digest,
+        /// The administrator's reason, which is never deleted.
+        reason: String,
+    },
 }

@@ -4,7 +4,8 @@ use igra_group::{MemberIndex, Sompi};
 use igra_tx::{EventKey, Outpoint, ProposalId, ProposalKind, Tag, TransactionId};
 
 use crate::values::{
-    Denial, Halt, PolicyDigest, QuarantineCause, RefusalCode, SourceName, SubmitOutcome, VerifiedEvent,
+    Denial, Halt, PolicyDigest, PolicySignature, QuarantineCause, RefusalCode, SourceName, SubmitOutcome,
+    VerifiedEvent,
 };
 
 /// A fact worth a log line, a metric or an audit record.
@@ -246,4 +247,6 @@ pub enum Note {
     PredecessorMoved,
     /// An administrator gave an order that takes away a protection.
     Intervened(crate::Intervention),
+    /// This signer took a policy that its owners signed.
+    PolicySigned(PolicySignature),
 }

@@ -36,6 +36,7 @@ mod moving;
 mod open;
 mod overview;
 mod own_messages;
+mod owners;
 mod paid_elsewhere;
 mod parents;
 mod promises;

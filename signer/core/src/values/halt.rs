@@ -77,6 +77,8 @@ pub enum InterventionKind {
     ClosedElsewhere,
     /// These ids were not paid in the history that this signer lacks, so it may pay them.
     Unpaid,
+    /// The owners have signed no later policy than this one, so the signer promises under it.
+    PolicyConfirmed,
 }
 
 /// The reason why a signer thinks that its store lost promises.

@@ -10,6 +10,7 @@ mod ranges;
 mod refusal;
 mod requests;
 mod shortage;
+mod signed_policy;
 mod time;
 mod trouble;
 
@@ -23,5 +24,6 @@ pub(crate) use ranges::*;
 pub use refusal::*;
 pub use requests::*;
 pub use shortage::*;
+pub use signed_policy::*;
 pub use time::*;
 pub use trouble::*;

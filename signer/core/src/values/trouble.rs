@@ -11,6 +11,8 @@ pub enum Trouble {
     Away,
     /// It is halted.
     Halted,
+    /// It has owners, and nobody has confirmed their policy there, or it cannot read that policy.
+    AwaitsPolicy,
     /// It is in quarantine.
     Quarantined,
     /// It waits for the coins of the group's predecessor.

@@ -72,7 +72,7 @@ impl Export {
             written_by: env!("CARGO_PKG_VERSION").to_owned(),
             written_at: utc_now().0,
             from: views.source().to_owned(),
-            policy: PolicyFile::load(&member.config.policy_file)?,
+            policy: crate::node::policy_file(&member.config)?,
             group: group(&views),
             event,
             request: verified.map(|event| Submission::from_evidence(&event.evidence.bytes)).transpose()?,

@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use igra_config::PolicyFile;
 use igra_core::{PolicyDigest, messages::Hello};
 use igra_group::MemberIndex;
 use serde_json::Value;
@@ -13,7 +12,7 @@ use crate::{
     gossip::{GossipMetrics, Meeting, Settings, meet},
     keys::TransportKey,
     metrics::Metrics,
-    node::{CheckStatus, policy_of},
+    node::{CheckStatus, policy_file, policy_of},
 };
 
 /// For a packet there and back. A payment takes a few of these.
@@ -26,7 +25,7 @@ pub fn test(candidate: &Candidate) -> anyhow::Result<Vec<Finding>> {
         return Ok(as_told(&group));
     }
     let Candidate { config, group, me, .. } = candidate;
-    let policy = policy_of(&PolicyFile::load(&config.policy_file)?, group)?.digest();
+    let policy = policy_of(&policy_file(config)?, group)?.digest();
     let key = TransportKey::read(&config.keys.transport_key_file)?;
     key.check_member(group, *me)?;
     let (settings, secret) = (Settings::of(config, group, *me), key.for_endpoint());

@@ -10,6 +10,7 @@ impl<R: Rules> Facts<'_, R> {
     pub(crate) fn own_trouble(&self) -> Option<Trouble> {
         first_trouble([
             (self.readiness.is_halted(), Trouble::Halted),
+            (self.readiness.awaits_policy(), Trouble::AwaitsPolicy),
             (self.readiness.quarantine.is_some(), Trouble::Quarantined),
             (self.awaits_predecessor(), Trouble::AwaitsPredecessor),
             (!self.chain.synced, Trouble::NodeDown),

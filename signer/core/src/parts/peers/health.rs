@@ -3,7 +3,7 @@
 use crate::prelude::*;
 
 /// The numbers of the reasons in [`Ability`]. They are part of the wire format.
-const OBSTACLES: [(u8, Trouble); 7] = [
+const OBSTACLES: [(u8, Trouble); 8] = [
     (1, Trouble::Halted),
     (2, Trouble::Quarantined),
     (3, Trouble::AwaitsPredecessor),
@@ -11,6 +11,7 @@ const OBSTACLES: [(u8, Trouble); 7] = [
     (5, Trouble::DiskNearlyFull),
     (6, Trouble::Starting),
     (7, Trouble::LacksHistory),
+    (8, Trouble::AwaitsPolicy),
 ];
 
 /// The last report of another member, and when it was last heard.

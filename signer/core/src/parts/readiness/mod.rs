@@ -1,7 +1,9 @@
-//! Holds what keeps this signer from making promises: halt, handshake, quarantine, and the move between groups.
+//! Holds what keeps this signer from making promises: halt, handshake, quarantine, an unconfirmed policy, and the move
+//! between groups.
 
 pub(crate) mod halt;
 pub(crate) mod moving;
+pub(crate) mod owners;
 pub(crate) mod quarantine;
 pub(crate) mod tags;
 
@@ -32,6 +34,12 @@ pub(crate) struct Readiness {
     pub inheritance: Option<Succession>,
     /// The successor's address, as this member's administrator confirmed it.
     pub confirmed_successor: Option<Script>,
+    /// The newest policy of this member's owners, if it has any.
+    pub owned: Option<Owned>,
+    /// That policy has rules that this version cannot read.
+    pub is_policy_unread: bool,
+    /// The value with which this member marks a confirmation as its own.
+    seal: Option<igra_group::Digest>,
     halt_orders: HaltOrders,
     /// How often this process jumped to a higher epoch because its store had lost one.
     epoch_jumps: u8,
@@ -50,6 +58,7 @@ impl Readiness {
             quarantine: records.quarantine.take(),
             past: records.past.unwrap_or_default(),
             confirmed_successor: records.successor.take(),
+            owned: records.owned.take(),
             ..Self::default()
         };
         // A new store has no records. The node will show whether this was the first start, or whether records got lost.

@@ -59,6 +59,8 @@ pub enum Reason {
     NoTransaction,
     /// A member that is needed is halted.
     Halted,
+    /// A member that is needed has not had its owners' policy confirmed, or cannot read it.
+    AwaitsPolicy,
     /// A member that is needed is in quarantine.
     Quarantined,
     /// A member that is needed waits for the coins of the group's predecessor.

@@ -10,6 +10,7 @@ const PATIENCE_SECONDS: u64 = 60;
 enum Obstacle {
     /// With the text of its halt, if it is known.
     Halted(Option<String>),
+    AwaitsPolicy,
     Quarantined,
     AwaitsPredecessor,
     NodeDown,
@@ -68,6 +69,9 @@ impl Case<'_> {
     fn obstacle(&self, member: &MemberView) -> Option<Obstacle> {
         let refusal = self.event.refusals.iter().find(|(of, _)| *of == member.index);
         let refused = || refusal.and_then(|(_, code)| self.refused(member, *code));
+        if member.trouble == Some(Trouble::AwaitsPolicy) {
+            return Some(Obstacle::AwaitsPolicy);
+        }
         if member.index == self.group.me {
             return self.own_obstacle().or_else(refused);
         }
@@ -157,6 +161,7 @@ impl Obstacle {
     fn reason(&self) -> Reason {
         match self {
             Self::Halted(_) => Reason::Halted,
+            Self::AwaitsPolicy => Reason::AwaitsPolicy,
             Self::Quarantined => Reason::Quarantined,
             Self::AwaitsPredecessor => Reason::AwaitsPredecessor,
             Self::NodeDown => Reason::NodeDown,
@@ -173,6 +178,7 @@ impl Obstacle {
         match self {
             Self::Halted(Some(text)) => format!("{name} is halted ({text})"),
             Self::Halted(None) => format!("{name} is halted"),
+            Self::AwaitsPolicy => format!("{name} cannot rely on the policy of its owners"),
             Self::Quarantined => format!("{name} is in quarantine"),
             Self::AwaitsPredecessor => format!("{name} waits for the coins of the group's predecessor"),
             Self::NodeDown => format!("{name}'s Kaspa node is down or not synced"),
@@ -189,6 +195,7 @@ impl Obstacle {
     fn remedy(&self, name: &str) -> String {
         match self {
             Self::Halted(_) => format!("clear the halt at {name} once its cause is gone"),
+            Self::AwaitsPolicy => format!("run `igra-signer policy status` at {name}"),
             Self::Quarantined => {
                 format!("wait until the group has moved its coins, which ends the quarantine of {name}")
             }

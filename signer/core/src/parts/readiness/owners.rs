@@ -1,0 +1,62 @@
+//! Keeps the newest policy that the owners signed, and whether this member may rely on it.
+//!
+//! Somebody who may edit a member's settings can start it on an empty or an old store, and show it an old policy with
+//! valid signatures. So a member with a new store, with new owners, or in a new quarantine promises nothing until its
+//! administrator has confirmed the policy. He could also name a store that he wrote himself. So a confirmation counts only
+//! with a seal that the edge derives from the member's key.
+
+use igra_group::Digest;
+
+use super::Readiness;
+use crate::prelude::*;
+
+impl Readiness {
+    /// Whether this member has owners, and cannot rely on their policy.
+    pub(crate) fn awaits_policy(&self) -> bool {
+        self.owned.as_ref().is_some_and(|owned| owned.confirmed.is_none() || self.is_policy_unread)
+    }
+
+    /// Records a policy of other owners, or a later one of the same owners. The same one may come again.
+    pub(crate) fn take_signed(
+        &mut self,
+        signature: PolicySignature,
+        file: String,
+        (seal, is_read): (Digest, bool),
+        out: &mut Out,
+    ) -> Result<(), Ignored> {
+        let last = self.owned.as_ref().filter(|last| last.signature.owners == signature.owners);
+        if last.is_none_or(|last| last.signature.hash != signature.hash) {
+            if last.is_some_and(|last| last.signature.serial >= signature.serial) {
+                return Err(Ignored::OtherPolicy);
+            }
+            let confirmed = last.and_then(|last| last.confirmed);
+            out.note(Note::PolicySigned(signature.clone()));
+            out.write(Row::owned(self.owned.insert(Owned { signature, file, confirmed })));
+        }
+        (self.seal, self.is_policy_unread) = (Some(seal), !is_read);
+        if self.owned.as_ref().is_some_and(|owned| owned.confirmed != self.seal) {
+            self.doubt_policy(out);
+        }
+        Ok(())
+    }
+
+    pub(crate) fn confirm_policy(&mut self, hash: Digest, out: &mut Out) -> Result<(), Ignored> {
+        let (owned, seal) = self.owned.as_mut().zip(self.seal).ok_or(Ignored::NothingToClear)?;
+        if owned.signature.hash != hash {
+            return Err(Ignored::OtherPolicy);
+        }
+        if owned.confirmed.replace(seal).is_some() {
+            return Err(Ignored::Duplicate);
+        }
+        out.write(Row::owned(owned));
+        Ok(())
+    }
+
+    /// A store that went back in time may lack a later policy too.
+    pub(super) fn doubt_policy(&mut self, out: &mut Out) {
+        if let Some(owned) = self.owned.as_mut().filter(|owned| owned.confirmed.is_some()) {
+            owned.confirmed = None;
+            out.write(Row::owned(owned));
+        }
+    }
+}

@@ -1,0 +1,20 @@
+//! The policy that a group's owners signed, as far as the core knows it. The edge checks the signatures.
+
+use borsh::{BorshDeserialize, BorshSerialize};
+use igra_group::Digest;
+use schemars::JsonSchema;
+use serde::Serialize;
+
+/// Says which policy was signed, and by whom.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, BorshSerialize, BorshDeserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct PolicySignature {
+    /// The hash of the owners, to which this member's key is pinned.
+    pub owners: Digest,
+    /// The time of the first signature, in seconds since 1970. A later policy has a higher one.
+    pub serial: u64,
+    /// The hash of the text.
+    pub hash: Digest,
+    /// The names of the owners that signed.
+    pub signed_by: Vec<String>,
+}

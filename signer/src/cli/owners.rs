@@ -1,0 +1,97 @@
+//! `igra-signer pin` and `policy`: give a member owners, and confirm their policy.
+
+use std::path::PathBuf;
+
+use anyhow::Context;
+use clap::{Args, Subcommand};
+use igra_config::{Config, defaults::CONFIG_FILE};
+use igra_group::Digest;
+use serde_json::json;
+
+use crate::{
+    cli::{
+        Output,
+        orders::{Order, Status, part, show},
+    },
+    keys::{Secret, SigningKey, read_password},
+    node::check_pin,
+};
+
+pub const PIN_EXAMPLES: &str = "Examples:
+  igra-signer pin --config config.yaml 6f3a…
+
+Put the owners' signed-policy.yaml beside the member's policy.yaml first. The hash is that of the owners, which `igra policy sign`
+prints. Then restart the member, and confirm the policy. To change the owners, pin again.
+Delete or pin every other copy of the key that could be given to a signer.";
+
+pub const POLICY_EXAMPLES: &str = "Examples:
+  igra-signer policy status
+  igra-signer policy confirm --reason \"anna read the hash to me\" 9c1d…
+
+A member with owners signs nothing after a new store, a quarantine or a change of owners, until its policy is confirmed. Take
+the hash from the owners, and not from this member: somebody may have shown it an old policy.";
+
+#[derive(Debug, Args)]
+pub struct Pin {
+    /// The member's config.yaml, which names its key file
+    #[arg(long, value_name = "FILE", default_value = CONFIG_FILE)]
+    config: PathBuf,
+    #[arg(long, value_enum, default_value_t)]
+    output: Output,
+    /// The hash of the owners, as they told it to you
+    #[arg(value_name = "OWNERS")]
+    owners: Digest,
+}
+
+#[derive(Debug, Subcommand)]
+pub enum Policy {
+    /// Shows which signed policy the member has, and whether it is confirmed.
+    #[command(after_help = POLICY_EXAMPLES)]
+    Status(Status),
+    /// Says that this is the newest policy of the owners, so that the member signs under it.
+    #[command(after_help = POLICY_EXAMPLES)]
+    Confirm(Confirm),
+}
+
+#[derive(Debug, Args)]
+pub struct Confirm {
+    #[command(flatten)]
+    order: Order,
+    /// The hash of the policy, which `igra policy sign` prints
+    #[arg(value_name = "HASH")]
+    hash: Digest,
+}
+
+impl Pin {
+    /// Writes the pin only if the member could start with it, so that nobody pins owners who cannot sign.
+    pub fn run(self) -> anyhow::Result<()> {
+        let config = Config::load(&self.config)?;
+        let group = config.group()?;
+        let me = group.index_by_name(&config.member).context("the group has no member of this name")?;
+        SigningKey::load(&config.keys)?.check_member(&group, me)?;
+        check_pin(self.owners, &config, &group)?;
+        let password = config.keys.password_file.as_deref().map(read_password).transpose()?;
+        let (key_file, password) = (&config.keys.signing_key_file, password.as_deref().map(String::as_str));
+        Secret::read_with(key_file, password)?.pinned(self.owners).replace(key_file, password)?;
+        match self.output {
+            Output::Text => println!(
+                "The key of {} is pinned. Restart the member, and then confirm its policy.",
+                config.member
+            ),
+            Output::Json => println!("{}", json!({"member": config.member, "owners": self.owners})),
+        }
+        Ok(())
+    }
+}
+
+impl Policy {
+    pub fn run(self) -> anyhow::Result<()> {
+        match self {
+            Self::Status(status) => status.show(&["signedPolicy"]),
+            Self::Confirm(Confirm { order: Order { whom, why }, hash }) => {
+                let group = whom.post("/v1/policy/confirm", json!({"hash": hash, "reason": why.reason}))?;
+                show(&part(&group, &["signedPolicy"]), why.output)
+            }
+        }
+    }
+}
