@@ -36,7 +36,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: 'The rules for a group''s payments: what it may pay, and who may ask. This version has 83 fields'
+        description: 'The rules for a group''s payments: what it may pay, and who may ask. This version has 84 fields'
         properties:
           metadata:
             properties:
@@ -229,6 +229,12 @@ spec:
                 - max
                 - window
                 type: object
+              signed:
+                description: |-
+                  The same rules with the signatures of the group's owners, as `igra policy sign` writes them. A member whose key
+                  is pinned to owners follows only this.
+                maxLength: 400000
+                type: string
               sources:
                 description: The sources that may ask for payments.
                 items:

@@ -89,6 +89,11 @@ pub struct GroupPolicySpec {
     /// of an earlier sweep. By default 10 KAS in 24 hours.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub internal_fees: Option<InternalFeesSpec>,
+    /// The same rules with the signatures of the group's owners, as `igra policy sign` writes them. A member whose key
+    /// is pinned to owners follows only this.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 400_000))]
+    pub signed: Option<String>,
 }
 
 /// Bounds of each payment, inclusive.

@@ -162,6 +162,8 @@ pub enum ConditionType {
     Paused,
     /// The resource does not get ready until a person does something. Otherwise it lacks this condition.
     Stalled,
+    /// Every local member follows only policies that its owners signed.
+    OwnersRequired,
 }
 
 /// Whether a condition holds. The name of the variant is the text in the resource.
@@ -292,6 +294,10 @@ pub enum Reason {
     NotPaused,
     /// The local members cannot say whether the request was or will be paid.
     NotKnown,
+    /// The key of every local member is pinned to owners.
+    AllPinned,
+    /// A local member has no owners, so it follows whoever may edit the group or its policy.
+    NotPinned,
 }
 
 impl ConditionType {

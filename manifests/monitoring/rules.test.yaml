@@ -282,6 +282,34 @@ tests:
           The signer alpha of treasury/desk has been in quarantine for 3h 10m 0s. Normally that takes one to two hours.
         runbook: docs/runbook.md#a-member-is-quarantined
 
+# Alpha gets owners and waits for their policy. Beta comes back in another pod, with a key from before its pin.
+- interval: 1m
+  input_series:
+  - {series: 'igra_awaits_policy{namespace="treasury", group="desk", member="alpha"}', values: 0+0x10 1+0x30}
+  - {series: 'igra_pinned{namespace="treasury", group="desk", member="alpha"}', values: 0+0x10 1+0x30}
+  - {series: 'igra_pinned{namespace="treasury", group="desk", member="beta", instance="first"}', values: 1+0x10 stale}
+  - {series: 'igra_pinned{namespace="treasury", group="desk", member="beta", instance="second"}', values: _x12 0+0x28}
+  alert_rule_test:
+  - {alertname: IgraPolicyUnconfirmed, eval_time: 15m, exp_alerts: []}
+  - {alertname: IgraOwnersLost, eval_time: 10m, exp_alerts: []}
+  - alertname: IgraPolicyUnconfirmed
+    eval_time: 17m
+    exp_alerts:
+    - exp_labels: {namespace: treasury, group: desk, member: alpha, severity: warning}
+      exp_annotations:
+        summary: Signer alpha of group desk waits for its owners' policy
+        description: >-
+          The signer alpha of treasury/desk signs nothing until an administrator confirms the policy, or until it can read it.
+        runbook: docs/runbook.md#a-member-waits-for-its-owners-policy
+  - alertname: IgraOwnersLost
+    eval_time: 17m
+    exp_alerts:
+    - exp_labels: {namespace: treasury, group: desk, member: beta, severity: critical}
+      exp_annotations:
+        summary: Signer beta of group desk has no owners any more
+        description: The signer beta of treasury/desk runs with a key that is not pinned, so it follows whoever may edit its policy.
+        runbook: docs/runbook.md#a-member-has-lost-its-owners
+
 # A Kaspa node is not synced any more.
 - interval: 1m
   input_series:

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use igra_config::SIGNED_POLICY_FILE;
 use igra_crds::SignerGroup;
 use k8s_openapi::api::core::v1::Pod;
 use kube::ResourceExt;
@@ -84,12 +85,18 @@ pub(crate) async fn apply_all(
 
 /// Writes only the policy into the members' ConfigMaps. So a stricter policy arrives even while the rest of the group is
 /// invalid or cannot be written.
-pub(crate) async fn deliver_policy(operator: &Operator, object: &SignerGroup, policy: &str) -> Vec<Error> {
+pub(crate) async fn deliver_policy(
+    operator: &Operator,
+    object: &SignerGroup,
+    policy: &str,
+    signed: &str,
+) -> Vec<Error> {
     let mut errors = Vec::new();
     for map in operator.cache.objects(Kind::ConfigMap, &Key::of(object)) {
-        let has_another = map.data["data"][POLICY_FILE].as_str().is_some_and(|text| text != policy);
+        let [old, old_signed] = [POLICY_FILE, SIGNED_POLICY_FILE].map(|file| map.data["data"][file].as_str());
+        let has_another = old.is_some_and(|old| (old, old_signed.unwrap_or_default()) != (policy, signed));
         if has_another && is_controlled_by(&map, &object.uid().unwrap_or_default()) {
-            let fields = json!({"data": {POLICY_FILE: policy}});
+            let fields = json!({"data": {POLICY_FILE: policy, SIGNED_POLICY_FILE: signed}});
             errors.extend(change_fields(operator, Kind::ConfigMap, &map, fields).await.err());
         }
     }

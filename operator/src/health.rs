@@ -5,7 +5,7 @@ use std::{net::SocketAddr, time::Duration};
 use anyhow::Context as _;
 use hyper::Request;
 use igra_config::health::{
-    ABLE, BALANCE, ChainRead, GOSSIP, KASPA_NODE, LAG, POLICY, POLICY_HASH, REACHED, TOKENS_REFUSED,
+    ABLE, BALANCE, ChainRead, GOSSIP, KASPA_NODE, LAG, OWNERS, POLICY, POLICY_HASH, REACHED, TOKENS_REFUSED,
 };
 use igra_group::Sompi;
 use serde::Deserialize;
@@ -24,6 +24,8 @@ pub struct Health {
     pub version: Option<String>,
     /// The hash of the policy file that it enforces.
     pub policy_hash: Option<String>,
+    /// Whether its key is pinned to owners. The file that it enforces is then the signed one.
+    pub is_pinned: bool,
     /// The members that can approve payments, as it sees them.
     pub able: Option<Vec<String>>,
     /// Whether it can use its Kaspa node.
@@ -72,6 +74,7 @@ impl Health {
             has_node: (!node.is_null()).then_some(knows_coins),
             version: version.filter(short),
             policy_hash: details(POLICY)[POLICY_HASH].as_str().map(str::to_owned).filter(short),
+            is_pinned: checks.iter().any(|one| one.check.name == OWNERS),
             // Older signers report only whom they reach.
             able: [ABLE, REACHED].iter().find_map(|list| Vec::deserialize(&details(GOSSIP)[list]).ok()),
             balance: node[BALANCE]
@@ -106,8 +109,9 @@ impl Health {
 
     /// Whether a new answer is worth a write of the status, which has shown this one for `age`.
     pub fn is_outdated_by(&self, new: &Self, age: Duration) -> bool {
-        let Self { version, policy_hash, able, has_node: _, balance, node_lag_minutes, troubles } = self;
-        (version, policy_hash, able) != (&new.version, &new.policy_hash, &new.able)
+        let Self { version, policy_hash, is_pinned, able, has_node: _, balance, node_lag_minutes, troubles } =
+            self;
+        (version, policy_hash, is_pinned, able) != (&new.version, &new.policy_hash, &new.is_pinned, &new.able)
             || age >= FIGURES_EVERY && (*balance, *node_lag_minutes) != (new.balance, new.node_lag_minutes)
             || age >= stands_for(troubles, &new.troubles)
     }

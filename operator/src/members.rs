@@ -145,6 +145,11 @@ pub fn line(
 }
 
 impl Line {
+    /// Whether its signer says that its key is pinned to owners.
+    pub(crate) fn is_pinned(&self) -> bool {
+        self.health.as_ref().is_some_and(|health| health.is_pinned)
+    }
+
     /// Whether this check of the member's signer fails or warns.
     pub fn has_trouble(&self, check: &str) -> bool {
         self.health.as_ref().is_some_and(|health| health.has_trouble(check))

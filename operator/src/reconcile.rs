@@ -78,7 +78,8 @@ pub(crate) async fn reconcile_group(
         && !is_disabled
         && (managed.is_none() || !outcome.held_back.is_empty())
     {
-        outcome.errors.extend(converge::deliver_policy(&operator, object, text).await);
+        let signed = policy.and_then(|policy| policy.spec.signed.as_deref()).unwrap_or_default();
+        outcome.errors.extend(converge::deliver_policy(&operator, object, text, signed).await);
     }
     outcome.errors.extend(stopped.err());
 

@@ -210,6 +210,27 @@ groups:
         The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} has been in quarantine for
         {{ humanizeDuration $value }}. Normally that takes one to two hours.
       runbook: docs/runbook.md#a-member-is-quarantined
+  - alert: IgraPolicyUnconfirmed
+    expr: igra_awaits_policy == 1
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: Signer {{ $labels.member }} of group {{ $labels.group }} waits for its owners' policy
+      description: >-
+        The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} signs nothing until an administrator
+        confirms the policy, or until it can read it.
+      runbook: docs/runbook.md#a-member-waits-for-its-owners-policy
+  - alert: IgraOwnersLost
+    expr: |
+      min by (namespace, group, member) (igra_pinned) == 0
+      and max by (namespace, group, member) (max_over_time(igra_pinned[7d])) == 1
+    labels: {severity: critical}
+    annotations:
+      summary: Signer {{ $labels.member }} of group {{ $labels.group }} has no owners any more
+      description: >-
+        The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} runs with a key that is not pinned, so
+        it follows whoever may edit its policy.
+      runbook: docs/runbook.md#a-member-has-lost-its-owners
 
 - name: igra-surroundings
   rules:

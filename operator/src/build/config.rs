@@ -2,7 +2,9 @@
 
 use std::net::{IpAddr, SocketAddr};
 
-use igra_config::{Auth, Config, GroupConfig, MemberConfig, PredecessorConfig, SOURCE_NAMES_FILE};
+use igra_config::{
+    Auth, Config, GroupConfig, MemberConfig, PredecessorConfig, SIGNED_POLICY_FILE, SOURCE_NAMES_FILE,
+};
 pub(super) use igra_crds::{PASSWORD_FILE, TOKENS_FILE};
 use k8s_openapi::api::core::v1::ConfigMap;
 
@@ -50,6 +52,7 @@ pub(super) fn maps(
     let start = config.to_yaml();
     let log = serde_yaml::to_string(&group.log).expect("the settings of a log can be written as YAML");
     let mut live = vec![(POLICY_FILE, group.policy.to_yaml()), (LOG_FILE, log)];
+    live.push((SIGNED_POLICY_FILE, group.signed_policy.clone().unwrap_or_default()));
     live.push((SOURCE_NAMES_FILE, group.former_sources.join("\n")));
     live.extend(volume_id.clone().map(|id| (VOLUME_ID, id)));
     // Pods that an earlier version of the operator made read all their settings here.

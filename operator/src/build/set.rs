@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use igra_config::SOURCE_NAMES_FILE;
+use igra_config::{SIGNED_POLICY_FILE, SOURCE_NAMES_FILE};
 use igra_crds::{ImagePullPolicy, PodSettings, PodUser};
 use k8s_openapi::{
     api::{
@@ -282,7 +282,7 @@ fn volumes(group: &ValidGroup, member: &ValidMember, local: &Local, start_config
                     from_config_map(start_config, &[config::CONFIG_FILE]),
                     from_config_map(
                         &live_config,
-                        &[config::POLICY_FILE, config::LOG_FILE, SOURCE_NAMES_FILE],
+                        &[config::POLICY_FILE, SIGNED_POLICY_FILE, config::LOG_FILE, SOURCE_NAMES_FILE],
                     ),
                 ]),
                 ..ProjectedVolumeSource::default()

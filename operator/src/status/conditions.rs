@@ -22,6 +22,7 @@ pub(super) fn all(facts: &Facts<'_>) -> Vec<(ConditionType, Verdict)> {
         (ConditionType::Ready, ready(facts)),
         (ConditionType::TrustDistributed, trust_distributed(facts)),
         (ConditionType::ApproversRequired, policy::approvers_required(facts)),
+        (ConditionType::OwnersRequired, policy::owners_required(facts)),
         (ConditionType::Progressing, progressing(facts)),
         (ConditionType::PolicyProgrammed, policy::programmed(facts)),
         (ConditionType::Quarantined, quarantined(facts)),

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use igra_config::PolicyFile;
 use igra_crds::{ConditionStatus, GroupPolicy, Reason, SignerGroupSpec, SignerGroupStatus};
 use igra_group::Group;
 use k8s_openapi::jiff::Timestamp;
@@ -67,12 +68,11 @@ pub enum Sync {
 impl Facts<'_> {
     /// The members whose signers report another policy than the newest valid one.
     pub fn with_older_policy(&self) -> impl Iterator<Item = &Line> {
-        let differs = |line: &&Line| {
-            line.status
-                .policy_hash
-                .as_ref()
-                .zip(self.policy_hash.as_ref())
-                .is_some_and(|(own, newest)| own != newest)
+        let signed = self.policy.and_then(|policy| policy.spec.signed.as_deref()).unwrap_or_default();
+        let signed = PolicyFile::hash(signed.as_bytes());
+        let differs = move |line: &&Line| {
+            let newest = self.policy_hash.as_ref().map(|hash| if line.is_pinned() { &signed } else { hash });
+            line.status.policy_hash.as_ref().zip(newest).is_some_and(|(own, newest)| own != newest)
         };
         self.lines.iter().filter(differs)
     }

@@ -13,7 +13,10 @@ use super::{
     summary::summarised,
     words::{described, names, words},
 };
-use crate::validate::{self, problems::Problem};
+use crate::{
+    members::Line,
+    validate::{self, problems::Problem},
+};
 
 const UNLIMITED: &str = "anyone may be paid and nothing limits the total, so whoever can ask for a payment can empty the \
                          wallet. Add a volume with `scope: group`";
@@ -144,6 +147,27 @@ pub(super) fn approvers_required(facts: &Facts<'_>) -> Verdict {
         names.join(", ")
     );
     (ConditionStatus::False, Reason::TrustIngress, message)
+}
+
+/// A signer that still starts has no policy hash, and does not say yet whether it has owners.
+pub(super) fn owners_required(facts: &Facts<'_>) -> Verdict {
+    let silent = |line: &&Line| line.status.policy_hash.is_none();
+    if let Some(members) = names(facts.lines.iter().filter(|line| !silent(line) && !line.is_pinned())) {
+        let message = format!("whoever may edit the group or its policy decides alone what {members} sign");
+        return (ConditionStatus::False, Reason::NotPinned, message);
+    }
+    if facts.lines.is_empty() || !facts.strays.is_empty() {
+        let message = "the specification has no local member, or lacks one that runs here".to_owned();
+        return (ConditionStatus::Unknown, Reason::NotReported, message);
+    }
+    match names(facts.lines.iter().filter(silent)) {
+        Some(members) => (ConditionStatus::Unknown, Reason::NotReported, format!("no report from {members}")),
+        None => {
+            let message =
+                "a policy counts only with its owners' signatures. Whoever can read the keys needs no policy";
+            (ConditionStatus::True, Reason::AllPinned, message.to_owned())
+        }
+    }
 }
 
 /// Why members may enforce another policy than the one that the group names.

@@ -5,6 +5,7 @@ mod duration;
 mod member;
 mod policy;
 pub(crate) mod problems;
+mod signed;
 mod wallet;
 
 use self::{
@@ -15,14 +16,15 @@ use crate::SignerImages;
 pub use crate::validate::problems::Problem;
 use igra_config::{AuditConfig, Cidr, LogConfig, LogFormat, PolicyFile};
 use igra_crds::{
-    ApiAuth, AuditSpec, ExposeSpec, GROUP_NAME_MAX, GroupPolicy, ImagePullPolicy, LogLevel, LogSpec,
-    NetworkName, NetworkPolicySpec, RateLimitSpec, Reason, Scheme, SignerGroup, SignerGroupSpec,
+    ApiAuth, AuditSpec, ExposeSpec, GROUP_NAME_MAX, GroupPolicy, GroupPolicySpec, ImagePullPolicy, LogLevel,
+    LogSpec, NetworkName, NetworkPolicySpec, RateLimitSpec, Reason, Scheme, SignerGroup, SignerGroupSpec,
 };
 use igra_group::Group;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
 use kube::{Resource, ResourceExt, core::error_boundary::InvalidObject};
 pub use member::{Local, Place, Resources, Storage, ValidMember};
 pub use policy::{is_unlimited, pays_nothing};
+pub use signed::{local_nodes, signed_policy};
 use std::{collections::BTreeMap, num::NonZeroU32};
 
 /// The same maximum as that of `RateLimitSpec` in `crds/src/group.rs`.
@@ -45,6 +47,8 @@ pub struct ValidGroup {
     pub members: Vec<ValidMember>,
     /// The GroupPolicy in the form that signers read.
     pub policy: PolicyFile,
+    /// The policy with the owners' signatures, as the GroupPolicy has it.
+    pub signed_policy: Option<String>,
     /// The sources that earlier policies of the group had, and this one lacks.
     pub former_sources: Vec<String>,
     /// The signer's image: the allowed one that the group names, or else the operator's default.
@@ -119,6 +123,8 @@ pub fn validate(
     let members = member::all(spec, &mut problems);
     let group = wallet_and_terms(spec, &members, &mut problems);
     let rules = rules(spec, policy, group.as_ref(), &mut problems);
+    policy.inspect(|policy| signed::names_nodes(spec, &policy.spec, &mut problems));
+    let signed_policy = policy.and_then(|policy| policy.spec.signed.clone());
     let tokens_secret = tokens(spec, &mut problems);
     let rate_limit = rate_limit(spec, &mut problems);
     let trusted_proxies = trusted_proxies(spec, &mut problems);
@@ -145,6 +151,7 @@ pub fn validate(
             members: members.into_iter().flatten().collect(),
             former_sources: former_sources(object, &policy),
             policy,
+            signed_policy,
             image,
             image_pull_policy: spec.image_pull_policy,
             api_port: spec.api.port,
@@ -200,11 +207,22 @@ pub fn unreadable_policy(object: &SignerGroup, why: &InvalidObject) -> Problem {
 /// Everything that is wrong with a policy for any group. The paths of the fields start at the policy's own root.
 pub fn policy_problems(policy: &GroupPolicy) -> Vec<Problem> {
     let mut problems = Problems::default();
-    policy::rules(&policy.spec, None, &mut problems);
+    if let Some(rules) = policy::rules(&policy.spec, None, &mut problems) {
+        signed::says_the_same(&policy.spec, &rules, &mut problems);
+    }
     for problem in &mut problems.0 {
         problem.field = problem.field.trim_start_matches("policy.").to_owned();
     }
     problems.0
+}
+
+/// The rules of a policy as signers read them, or the first thing that is wrong with them. Signatures are not looked at.
+pub fn rules_of(spec: &GroupPolicySpec) -> Result<PolicyFile, Problem> {
+    let mut problems = Problems::default();
+    policy::rules(spec, None, &mut problems).ok_or_else(|| {
+        let first = problems.0.remove(0);
+        Problem { field: first.field.trim_start_matches("policy.").to_owned(), ..first }
+    })
 }
 
 fn check_name(object: &SignerGroup, problems: &mut Problems) {
@@ -227,8 +245,10 @@ fn rules(
 ) -> Option<PolicyFile> {
     let rules = find_policy(spec, policy, problems)?;
     trust_has_bounds(spec, &rules, problems);
+    signed::says_the_same(&policy?.spec, &rules, problems);
     if let Some(group) = group {
         policy::fits(&rules, group, problems);
+        signed::fits(&policy?.spec, group, problems);
     }
     Some(rules)
 }

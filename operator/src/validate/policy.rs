@@ -42,6 +42,7 @@ pub(super) fn rules(
         consolidate,
         successor,
         internal_fees,
+        signed: _,
     } = spec;
     let before = problems.0.len();
     let file = PolicyFile {
