@@ -9,12 +9,12 @@ use std::{
 use anyhow::{Context, Result, bail, ensure};
 use igra_config::KeysConfig;
 use igra_crds::{MEMBER_NAME_MAX, RESERVED_MEMBER_NAMES};
-use igra_group::Network;
+use igra_group::{Digest, Network};
 use igra_keys::{Backup, Entry, MemberSecrets, kaspawallet::FromKaspawallet};
 use k8s_openapi::api::core::v1::Secret;
 use kube::{
     ResourceExt,
-    api::{ObjectMeta, PostParams},
+    api::{DeleteParams, ObjectMeta, Patch, PatchParams, PostParams},
 };
 
 use crate::{cluster::Cluster, passphrase::Passphrase};
@@ -22,6 +22,7 @@ use crate::{cluster::Cluster, passphrase::Passphrase};
 /// Annotations of a member's Secret. They let this program compare keys without reading them.
 const PUBLIC_KEY: &str = "igra.dev/public-key";
 const TRANSPORT_ID: &str = "igra.dev/transport-id";
+const OWNERS: &str = "igra.dev/owners";
 
 /// Where the keys of a group's members are.
 pub struct KeyPlaces<'a> {
@@ -57,6 +58,8 @@ pub enum Provided {
 pub struct Found {
     /// `None` if another program made the Secret.
     pub public_key: Option<String>,
+    /// The owners to which its key is pinned.
+    pub owners: Option<Digest>,
 }
 
 /// Checks a member's name on the command line.
@@ -114,7 +117,7 @@ impl KeyPlaces<'_> {
             );
         }
         match found {
-            Some(Found { public_key: Some(key) }) if key != backup.public_key => {
+            Some(Found { public_key: Some(key), .. }) if key != backup.public_key => {
                 bail!("the Secret {name} has other keys than the backup {}", file.display())
             }
             Some(_) => Ok(State::Complete(backup)),
@@ -192,11 +195,14 @@ pub async fn create(cluster: &Cluster, secret: &Secret) -> Result<()> {
 /// The Secret that the member's pod mounts.
 pub fn secret(name: &str, backup: &Backup, secrets: &MemberSecrets, password: Option<&str>) -> Secret {
     let text = |secret: &igra_keys::Secret, password| secret.text_with(password).trim_end().to_owned();
-    let annotations = [(PUBLIC_KEY, &backup.public_key), (TRANSPORT_ID, &backup.transport_id)];
+    let annotations = [(PUBLIC_KEY, backup.public_key.clone()), (TRANSPORT_ID, backup.transport_id.clone())];
+    let pin = secrets.signing().owners().map(|owners| (OWNERS, owners.to_string()));
     Secret {
         metadata: ObjectMeta {
             name: Some(name.to_owned()),
-            annotations: Some(annotations.map(|(name, value)| (name.to_owned(), value.clone())).into()),
+            annotations: Some(
+                annotations.into_iter().chain(pin).map(|(name, value)| (name.to_owned(), value)).collect(),
+            ),
             ..ObjectMeta::default()
         },
         immutable: Some(true),
@@ -214,8 +220,24 @@ pub async fn find(cluster: &Cluster, name: &str) -> Result<Option<Found>> {
     let found = cluster.api::<Secret>().get_metadata_opt(name).await;
     let found = found.with_context(|| format!("could not look for the Secret {name}"))?;
     Ok(found.map(|secret| Found {
-        public_key: secret.metadata.annotations.and_then(|mut all| all.remove(PUBLIC_KEY)),
+        public_key: secret.annotations().get(PUBLIC_KEY).cloned(),
+        owners: secret.annotations().get(OWNERS).and_then(|hash| hash.parse().ok()),
     }))
+}
+
+/// Confirms the deletion of a member's Secret, and deletes it if it is there. The caller has opened its backup.
+pub async fn delete(cluster: &Cluster, name: &str) -> Result<()> {
+    let secrets = cluster.api::<Secret>();
+    let confirmed =
+        Patch::Merge(serde_json::json!({"metadata": {"annotations": {"igra.dev/confirm-delete": name}}}));
+    let deleted = async {
+        secrets.patch_metadata(name, &PatchParams::default(), &confirmed).await?;
+        secrets.delete(name, &DeleteParams::default()).await
+    };
+    match deleted.await {
+        Err(kube::Error::Api(status)) if status.is_not_found() => Ok(()),
+        done => done.map(drop).with_context(|| format!("could not delete the Secret {name}")),
+    }
 }
 
 fn entry(backup: &Backup) -> Entry {

@@ -11,6 +11,7 @@ extern crate anstream;
 mod access;
 mod approve;
 mod audit;
+mod beside;
 mod budget;
 mod cancel;
 mod card;
@@ -27,9 +28,11 @@ mod keys;
 mod manifest;
 mod members;
 mod output;
+mod owners;
 mod passphrase;
 mod pay;
 mod payouts;
+mod policy;
 mod progress;
 mod reach;
 mod ready;
@@ -76,6 +79,12 @@ enum Command {
     /// Sign a payment request of somebody else, and send it if it has enough signatures.
     #[command(after_help = approve::EXAMPLES)]
     Approve(approve::Approve),
+    /// Sign a policy as one of its owners, or confirm it at the members.
+    #[command(subcommand)]
+    Policy(policy::Policy),
+    /// Give a group owners, of whom several must sign each policy.
+    #[command(subcommand)]
+    Owners(owners::Owners),
     /// Stop all payments now, at every member of this cluster.
     #[command(after_help = halt::EXAMPLES)]
     Halt(halt::Halt),
@@ -113,6 +122,8 @@ fn main() -> ExitCode {
         Command::Status(status) => block_on(status.run()),
         Command::Pay(pay) => block_on(pay.run()),
         Command::Approve(approve) => block_on(approve.run()),
+        Command::Policy(policy) => block_on(policy.run()),
+        Command::Owners(owners) => block_on(owners.run()),
         Command::Halt(halt) => block_on(halt.run()),
         Command::Resume(resume) => block_on(resume.run()),
         Command::Why(why) => block_on(why.run()),
@@ -152,7 +163,12 @@ mod tests {
 
     #[test]
     fn every_command_takes_the_group_as_an_option() {
-        for command in Cli::command().get_subcommands().filter(|command| command.get_name() != "completions")
+        let (cli, needs_no_group) = (Cli::command(), ["completions", "policy", "sign", "owners"]);
+        let inner = ["policy", "owners"]
+            .into_iter()
+            .flat_map(|name| cli.find_subcommand(name).unwrap().get_subcommands());
+        for command in
+            cli.get_subcommands().chain(inner).filter(|command| !needs_no_group.contains(&command.get_name()))
         {
             assert!(
                 command.get_arguments().any(|argument| argument.get_long() == Some("group")),

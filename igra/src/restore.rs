@@ -4,10 +4,12 @@ use std::path::PathBuf;
 
 use anyhow::{Context, Result, ensure};
 use clap::Args;
+use igra_group::Digest;
 use igra_keys::{Backup, read_new_password};
+use igra_operator::validate::signed_policy;
 
 use crate::{
-    cluster::Target,
+    cluster::{Cluster, Target},
     keys::{self, secret_name},
     passphrase::Passphrase,
     progress::Progress,
@@ -59,10 +61,14 @@ impl Restore {
         }
         let cluster = self.target.connect(&backup.group).await?;
         cluster.make_namespace().await?;
-        if keys::find(&cluster, &name)
-            .await?
-            .is_some_and(|found| found.public_key.as_ref() == Some(&backup.public_key))
-        {
+        let (pin, found) = (secrets.signing().owners(), keys::find(&cluster, &name).await?);
+        let owners =
+            pin.map_or("it has no owners".to_owned(), |owners| format!("its owners have the hash {owners}"));
+        if let Some(found) = found.filter(|found| found.public_key.as_ref() == Some(&backup.public_key)) {
+            ensure!(
+                found.owners == pin,
+                "the Secret {name} has these keys, but other owners than the backup: {owners}"
+            );
             ensure!(
                 password.is_none(),
                 "the Secret {name} is never replaced: to encrypt its key, delete it first"
@@ -70,8 +76,22 @@ impl Restore {
             Progress::new().done(format!("the Secret {name} has these keys already"));
             return Ok(());
         }
+        ensure!(
+            owners_of(&cluster, &backup.group).await?.is_none_or(|named| pin == Some(named)),
+            "the group's policy is signed, and this key is not pinned to its owners. Take the newer backup, or pin this one \
+             with igra owners set"
+        );
         keys::create(&cluster, &secret).await?;
-        Progress::new().done(format!("Secret {name} in namespace {}", cluster.namespace));
+        Progress::new().done(format!("Secret {name} in namespace {}; {owners}", cluster.namespace));
         Ok(())
     }
+}
+
+/// The owners that signed the group's policy. After the loss of a cluster, the policy may be there before its group.
+async fn owners_of(cluster: &Cluster, group: &str) -> Result<Option<Digest>> {
+    let name =
+        cluster.groups().get_opt(group).await?.map_or(group.to_owned(), |group| group.spec.policy_ref.name);
+    let signed =
+        cluster.policies().get_opt(&name).await?.and_then(|policy| signed_policy(&policy.spec)?.ok());
+    Ok(signed.map(|signed| signed.binding().owners))
 }

@@ -142,6 +142,10 @@ fn print_group(cluster: &Cluster, group: &SignerGroup, status: &SignerGroupStatu
     if let Some(policy) = condition(status, "PolicyProgrammed") {
         println!("policy   {}", policy.message);
     }
+    if let Some(owners) = condition(status, "OwnersRequired").filter(|owners| owners.status != "Unknown") {
+        let none = if owners.status == "True" { "" } else { "none: " };
+        println!("owners   {none}{}", owners.message);
+    }
     println!("address  {}", status.address.as_deref().unwrap_or("not known yet"));
 }
 

@@ -1,0 +1,149 @@
+//! `igra policy confirm`: tells the members of this cluster which policy is the newest of their owners.
+
+use std::{
+    path::PathBuf,
+    time::{Duration, Instant},
+};
+
+use anyhow::{Context, Result, bail, ensure};
+use clap::Args;
+use igra_config::SignedPolicy;
+use igra_crds::{LocalMember, MemberSpec, SignerGroup};
+use igra_operator::validate::group_of;
+use kube::ResourceExt;
+
+use super::{file, words};
+use crate::{
+    beside::{self, Beside},
+    cluster::{Cluster, Target},
+    confirm,
+    keys::{self, secret_name},
+    output::in_words,
+    progress::Progress,
+};
+
+pub const EXAMPLES: &str = "Examples:
+  igra policy confirm policy.yaml --reason \"anna sent me the file\"
+
+A member with owners signs nothing after a new volume or a quarantine, until it gets this order. Take the file from the owners,
+and not from the cluster: somebody may have put an old policy there. You need the right to exec into the members' pods.";
+
+const EVERY: Duration = Duration::from_secs(2);
+
+#[derive(Args, Debug)]
+pub struct Confirm {
+    /// The newest policy that the owners signed
+    #[arg(value_name = "FILE")]
+    policy: PathBuf,
+    /// Where you have the file from; it is kept forever
+    #[arg(long, value_name = "TEXT", default_value = "igra policy confirm")]
+    reason: String,
+    /// The group [default: the only one]
+    #[arg(long, value_name = "NAME")]
+    group: Option<String>,
+    #[command(flatten)]
+    target: Target,
+    /// Do not ask
+    #[arg(long)]
+    yes: bool,
+    /// How long to wait for each member, which needs the policy and its Kaspa node first
+    #[arg(long, value_name = "TIME", default_value = "2m")]
+    timeout: humantime::Duration,
+}
+
+impl Confirm {
+    pub async fn run(self) -> Result<()> {
+        let (signed, progress) = (file::complete(&self.policy)?, Progress::new());
+        let (cluster, group) = self.target.group(self.group.as_deref()).await?;
+        check_for(&signed, &group)?;
+        let mut missed = Vec::new();
+        let members = local_members(&cluster, &group, &progress).await?;
+        show(&signed);
+        confirm::ask("Have the owners told you that this is their newest policy?", self.yes)?;
+        for (member, _) in members {
+            let order = Order { signed: &signed, reason: &self.reason, timeout: self.timeout.into() };
+            if let Err(error) = order.give(&cluster, &group, &member.name, &progress).await {
+                progress.warn(in_words(&error));
+                missed.push(member.name.as_str());
+            }
+        }
+        ensure!(
+            missed.is_empty(),
+            "the policy is not confirmed at {}: run this command again",
+            missed.join(", ")
+        );
+        Ok(())
+    }
+}
+
+/// The confirmation of one policy.
+pub struct Order<'a> {
+    pub signed: &'a SignedPolicy,
+    pub reason: &'a str,
+    pub timeout: Duration,
+}
+
+impl Order<'_> {
+    /// Repeats the order until the member runs, has this policy, and has heard from its node.
+    pub async fn give(
+        &self,
+        cluster: &Cluster,
+        group: &SignerGroup,
+        member: &str,
+        progress: &Progress,
+    ) -> Result<()> {
+        let (began, hash, reason) =
+            (Instant::now(), self.signed.hash().to_string(), format!("--reason={}", self.reason));
+        let beside = Beside::new(cluster, group, member);
+        while let Err(error) = beside.run(&["policy", "confirm", &reason, &hash]).await {
+            if began.elapsed() > self.timeout || beside::is_forbidden(&error) {
+                bail!("{member}: {}", in_words(&error));
+            }
+            progress.doing(format!("{member}: {}", in_words(&error)));
+            tokio::time::sleep(EVERY).await;
+        }
+        progress.done(format!("the policy is confirmed at {member}"));
+        Ok(())
+    }
+}
+
+/// Fails unless the policy counts for this group.
+pub fn check_for(signed: &SignedPolicy, group: &SignerGroup) -> Result<()> {
+    let wallet = group_of(&group.spec).context("the SignerGroup is not valid: `igra status` says why")?;
+    let counts = signed.check_for(&wallet, signed.binding().owners);
+    counts.map_err(|problem| anyhow::anyhow!("the policy does not fit the group: {}", problem.what))
+}
+
+/// The members of this cluster. An editor can call a member remote that runs here, so that is looked at too.
+pub async fn local_members<'a>(
+    cluster: &Cluster,
+    group: &'a SignerGroup,
+    progress: &Progress,
+) -> Result<Vec<(&'a MemberSpec, &'a LocalMember)>> {
+    let mut found = Vec::new();
+    for member @ MemberSpec { name, .. } in &group.spec.members {
+        let Some(local) = &member.local else {
+            let has_keys = keys::find(cluster, &secret_name(&group.name_any(), name)).await?.is_some();
+            let runs = Beside::new(cluster, group, name).is_ready().await?.is_some();
+            ensure!(
+                !has_keys && !runs,
+                "the group calls {name} remote, but its Secret or its pod is in this namespace"
+            );
+            progress.warn(format!("{name} runs in another cluster: run this command there too"));
+            continue;
+        };
+        found.push((member, local));
+    }
+    ensure!(!found.is_empty(), "this cluster runs no member of the group");
+    Ok(found)
+}
+
+/// Says which policy it is, so that the administrator can compare that with what the owners told him.
+pub fn show(signed: &SignedPolicy) {
+    eprintln!(
+        "This is {}, signed by {}.\n{}",
+        words::name(signed),
+        signed.signed_by().join(", "),
+        words::owners(signed)
+    );
+}

@@ -1,0 +1,99 @@
+//! Reads and writes the files that owners hand on: a GroupPolicy, or a signer's `policy.yaml` and `signed-policy.yaml`.
+
+use std::{fs, path::Path};
+
+use anyhow::{Context, Result, anyhow, ensure};
+use igra_config::{PolicyFile, SignedPolicy, text};
+use igra_crds::GroupPolicy;
+use igra_operator::validate::{rules_of, signed_policy};
+use serde_yaml::Value;
+
+/// The fields that a cluster adds. With them, the file could not be applied after a change of the status.
+const OF_THE_CLUSTER: [&str; 5] =
+    ["resourceVersion", "uid", "generation", "creationTimestamp", "managedFields"];
+
+/// The content of a file.
+pub enum Document {
+    Rules(PolicyFile),
+    Signed(SignedPolicy),
+    /// A GroupPolicy. Its signed text may still be that of earlier rules.
+    Resource {
+        yaml: Value,
+        rules: PolicyFile,
+        signed: Option<Box<SignedPolicy>>,
+    },
+}
+
+impl Document {
+    pub fn read(file: &Path) -> Result<Self> {
+        let (content, yaml) = read_yaml(file)?;
+        if !yaml["signatures"].is_null() {
+            return Ok(Self::Signed(SignedPolicy::parse(file, &content)?));
+        }
+        if yaml["kind"].is_null() {
+            return Ok(Self::Rules(PolicyFile::parse(file, &content)?));
+        }
+        let place = || file.display().to_string();
+        ensure!(yaml["kind"] == "GroupPolicy", "{} is not a GroupPolicy", place());
+        let GroupPolicy { spec, .. } = serde_yaml::from_value(yaml.clone()).with_context(place)?;
+        // A misspelled limit would be left out of what the owners sign.
+        if let Some(field) = unknown_field(&yaml["spec"], &serde_yaml::to_value(&spec)?) {
+            anyhow::bail!("{}: spec{field} is not a field of a GroupPolicy", place());
+        }
+        let rules =
+            rules_of(&spec).map_err(|problem| anyhow!("{}: {}: {}", place(), problem.field, problem.what))?;
+        let signed = signed_policy(&spec).transpose().with_context(place)?;
+        Ok(Self::Resource { yaml, rules, signed: signed.map(Box::new) })
+    }
+}
+
+/// The policy in a file, if enough owners have signed it.
+pub fn complete(file: &Path) -> Result<SignedPolicy> {
+    let signed = match Document::read(file)? {
+        Document::Signed(signed) => Some(signed),
+        Document::Resource { signed, .. } => signed.map(|signed| *signed),
+        Document::Rules(_) => None,
+    };
+    let signed =
+        signed.with_context(|| format!("{} is not signed: see igra policy sign --help", file.display()))?;
+    ensure!(signed.lacks() == 0, "{} lacks signatures, so it does not count", file.display());
+    Ok(signed)
+}
+
+/// Writes a signed policy, as a part of the resource if there is one. An interruption leaves the file as it was.
+pub fn write(file: &Path, signed: &SignedPolicy, resource: Option<Value>) -> Result<()> {
+    let mut text = signed.to_yaml();
+    if let Some(mut yaml) = resource {
+        yaml["spec"]["signed"] = text.into();
+        yaml.as_mapping_mut().map(|fields| fields.shift_remove("status"));
+        if let Some(metadata) = yaml["metadata"].as_mapping_mut() {
+            metadata.retain(|field, _| !OF_THE_CLUSTER.iter().any(|added| field == added));
+        }
+        text = serde_yaml::to_string(&yaml)?;
+    }
+    let next = file.with_added_extension("new");
+    let written = fs::write(&next, text).and_then(|()| fs::rename(next, file));
+    written.with_context(|| format!("could not write {}", file.display()))
+}
+
+/// The bytes of a file, and their value. It is null if they are not YAML, because the strict readers say why.
+pub fn read_yaml(file: &Path) -> Result<(Vec<u8>, Value)> {
+    let content = fs::read(file).with_context(|| format!("could not read {}", file.display()))?;
+    let yaml = serde_yaml::from_str(&text::decode(&content)).unwrap_or_default();
+    Ok((content, yaml))
+}
+
+/// The first field with a value that the written form has and the read one lacks. Defaults are not written back.
+fn unknown_field(written: &Value, read: &Value) -> Option<String> {
+    match written {
+        Value::Mapping(fields) => fields.iter().find_map(|(name, value)| {
+            Some(format!(".{}{}", name.as_str().unwrap_or("?"), unknown_field(value, &read[name])?))
+        }),
+        Value::Sequence(items) => items
+            .iter()
+            .enumerate()
+            .find_map(|(at, item)| Some(format!("[{at}]{}", unknown_field(item, &read[at])?))),
+        _ if *written == false || *written == 0 || written.is_null() => None,
+        _ => read.is_null().then(String::new),
+    }
+}

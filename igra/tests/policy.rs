@@ -1,0 +1,182 @@
+//! Tests `igra policy sign` as owners use it: with files, and without a cluster.
+
+use std::{fs, path::Path, process::Command};
+
+use igra_config::{Binding, GroupConfig, SignedPolicy};
+use igra_group::Network;
+use igra_keys::{ApproverKey, Secret};
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+const FIRST: &str = "policy.yaml --owners owners.yaml --config alpha.yaml";
+
+#[test]
+fn two_owners_sign_one_after_the_other_and_a_repeated_command_loses_nothing() {
+    let folder = folder();
+    assert_eq!(sign(&folder, FIRST, "anna").unwrap().0["lacks"], 1);
+    let (second, shown) = sign(&folder, "signed-policy.yaml", "bo").unwrap();
+    assert!(shown.contains("a payment is at most 5 KAS") && shown.contains("grpc://node:16510"), "{shown}");
+
+    let (again, _) = sign(&folder, FIRST, "anna").unwrap();
+
+    assert_eq!((&again["hash"], &again["lacks"]), (&second["hash"], &json!(0)));
+    assert_eq!(again["signedBy"], json!(["bo", "anna"]));
+}
+
+#[test]
+fn each_owner_is_told_what_a_change_loosens() {
+    let folder = with_last_policy();
+    write(&folder, "policy.yaml", "amount: {maxSompi: 700000000}");
+    write(&folder, "alpha.yaml", &config("grpc://other:16510").replace(&"a1".repeat(32), &"b2".repeat(32)));
+
+    let (first, _) = sign(&folder, "policy.yaml --old last.yaml --config alpha.yaml", "anna").unwrap();
+    let (second, shown) = sign(&folder, "signed-policy.yaml --old last.yaml", "bo").unwrap();
+
+    assert_eq!((&first["loosens"], first["loosens"].as_array().unwrap().len()), (&second["loosens"], 3));
+    assert!(first["loosens"][1].as_str().unwrap().ends_with(&format!("transport id {}", "b2".repeat(32))));
+    assert!(shown.contains(" of 1970-01-01T00:00:01Z.\n"), "the old policy is not named: {shown}");
+    assert!(shown.contains("It loosens:\n- the largest payment rises from 5 KAS to 7 KAS\n"), "{shown}");
+    assert!(
+        shown.contains("grpc://other:16510\nWarning: the member") && shown.contains("loses all its nodes"),
+        "{shown}"
+    );
+}
+
+#[test]
+fn a_group_policy_collects_signatures_until_its_rules_change() {
+    let folder = folder();
+    write(&folder, "group.yaml", include_str!("../../manifests/samples/group.yaml"));
+    write(
+        &folder,
+        "resource.yaml",
+        &resource("amount: {max: '5'}, destinations: {allow: [], anyone: false}"),
+    );
+    sign(&folder, "resource.yaml --owners owners.yaml --config group.yaml", "anna").unwrap();
+    let (first, shown) = sign(&folder, "resource.yaml", "bo").unwrap();
+    let last = read(&folder, "resource.yaml");
+    assert!(first["lacks"] == 0 && shown.matches("may believe the Kaspa node").count() == 3, "{shown}");
+    assert!(last.contains("signed: |") && !last.contains("resourceVersion"), "{last}");
+    write(&folder, "resource.yaml", &last.replace("max: '5'", "max: '7'"));
+    assert!(sign(&folder, "resource.yaml", "bo").unwrap_err().contains("name the last policy with --old"));
+
+    let (second, _) = sign(&folder, "resource.yaml --owners owners.yaml --config group.yaml", "bo").unwrap();
+
+    assert_eq!((&second["signedBy"], second["hash"] == first["hash"]), (&json!(["bo"]), false));
+}
+
+#[test]
+fn a_mistake_is_named_and_changes_no_file() {
+    let folder = with_last_policy();
+    sign(&folder, "policy.yaml --old last.yaml", "anna").unwrap();
+    let begun = read(&folder, "signed-policy.yaml");
+    write(&folder, "altered.yaml", &begun.replace("500000000", "900000000"));
+    write(&folder, "other.yaml", "amount: {maxSompi: 1}");
+    write(&folder, "typo.yaml", "destinations: {deny: ['kaspasim:typo']}");
+    write(&folder, "open.yaml", "sources: [{name: desk, api: {trustIngress: true}}]");
+    write(&folder, "resource.yaml", &resource("amount: {maximum: '5'}"));
+    write(&folder, "future.yaml", &dated(&folder, "signed-policy.yaml", u64::MAX).to_yaml());
+    for (arguments, who, cause) in [
+        ("signed-policy.yaml", "eve", "eve.key is not the key of an owner: these are anna, bo"),
+        ("altered.yaml", "bo", "anna did not sign this text"),
+        ("other.yaml --old last.yaml", "bo", "signed-policy.yaml has another policy"),
+        ("other.yaml --out new.yaml", "bo", "the owners with --owners"),
+        ("other.yaml --owners owners.yaml --out new.yaml", "bo", "each member's config.yaml with --config"),
+        (
+            "other.yaml --old signed-policy.yaml --out new.yaml",
+            "bo",
+            "lacks signatures, so it does not count",
+        ),
+        ("typo.yaml --old last.yaml --out new.yaml", "bo", "the policy names \"kaspasim:typo\""),
+        ("open.yaml --old last.yaml --out new.yaml", "bo", "desk has trustIngress"),
+        ("resource.yaml --old last.yaml --out new.yaml", "bo", "spec.amount.maximum is not a field"),
+        ("future.yaml", "bo", "its serial lies in the future"),
+        ("last.yaml --old last.yaml", "bo", "it is not later than the old policy"),
+        ("anna.key --old last.yaml --out new.yaml", "bo", "is it the right one?"),
+    ] {
+        let error = sign(&folder, arguments, who).unwrap_err();
+        assert!(error.contains(cause), "{arguments}: {error}");
+    }
+    assert_eq!(
+        (read(&folder, "signed-policy.yaml"), folder.path().join("new.yaml").exists()),
+        (begun, false)
+    );
+}
+
+#[test]
+fn a_name_in_the_policy_cannot_forge_a_line() {
+    let folder = folder();
+    write(
+        &folder,
+        "policy.yaml",
+        "volumes: [{name: \"x\\nIt loosens nothing.\\e[2J\", window: {utcDay: true}, limitSompi: 1, scope: group}]",
+    );
+
+    let (_, shown) = sign(&folder, FIRST, "anna").unwrap();
+
+    assert!(shown.contains("x\\nIt loosens nothing.\\u{1b}[2J: at most"), "{shown}");
+}
+
+/// Returns the result in JSON and what the owner was shown, or the error.
+fn sign(folder: &TempDir, arguments: &str, who: &str) -> Result<(Value, String), String> {
+    let mut igra = Command::new(env!("CARGO_BIN_EXE_igra"));
+    igra.args(format!("policy sign {arguments} --key {who}.key --yes --output json").split(' '));
+    let done = igra.current_dir(folder).env("KUBECONFIG", "none").output().unwrap();
+    let shown = String::from_utf8(done.stderr).unwrap();
+    if done.status.success() {
+        Ok((serde_json::from_slice(&done.stdout).unwrap(), shown))
+    } else {
+        Err(shown)
+    }
+}
+
+/// A folder in which both owners signed `last.yaml` long ago.
+fn with_last_policy() -> TempDir {
+    let folder = folder();
+    sign(&folder, &format!("{FIRST} --out last.yaml"), "anna").unwrap();
+    write(&folder, "last.yaml", &dated(&folder, "last.yaml", 1).to_yaml());
+    ["anna", "bo"].into_iter().for_each(|owner| drop(sign(&folder, "last.yaml", owner).unwrap()));
+    folder
+}
+
+fn dated(folder: &TempDir, file: &str, serial: u64) -> SignedPolicy {
+    let signed = SignedPolicy::load(&folder.path().join(file)).unwrap();
+    let binding = Binding { serial, ..signed.binding().clone() };
+    SignedPolicy::new(binding, &signed.rules(Path::new(file)).unwrap(), signed.owners().clone())
+}
+
+fn folder() -> TempDir {
+    let folder = tempfile::tempdir().unwrap();
+    let owner = |name: &str, scheme: &str| {
+        let file = folder.path().join(format!("{name}.key"));
+        Secret::generate_for_any_network().write_new(&file).unwrap();
+        let key = ApproverKey::read(serde_yaml::from_str(scheme).unwrap(), &file).ok().unwrap();
+        json!({"name": name, "scheme": scheme, "publicKey": key.public_key()})
+    };
+    let [anna, bo, _] = [owner("anna", "schnorr"), owner("bo", "ed25519"), owner("eve", "schnorr")];
+    write(&folder, "owners.yaml", &json!({"threshold": 2, "keys": [anna, bo]}).to_string());
+    write(&folder, "policy.yaml", "amount: {maxSompi: 500000000}");
+    write(&folder, "alpha.yaml", &config("grpc://node:16510"));
+    folder
+}
+
+fn resource(spec: &str) -> String {
+    format!(
+        "{{apiVersion: igra.dev/v1alpha1, kind: GroupPolicy, metadata: {{name: p, resourceVersion: '7'}}, spec: {{{spec}}}}}"
+    )
+}
+
+fn config(node: &str) -> String {
+    let key = "79be667ef9dcbbac55a06295ce870b07029bfcdb2dce28d959f2815b16f81798";
+    let (transport, address) = ("a1".repeat(32).parse().unwrap(), "127.0.0.1:31120".parse().unwrap());
+    let group =
+        GroupConfig::builder(Network::Simnet, 1).member("alpha", key, transport, [address]).build().unwrap();
+    group.config("alpha", "data", "keys", node).to_yaml()
+}
+
+fn write(folder: &TempDir, file: &str, text: &str) {
+    fs::write(folder.path().join(file), text).unwrap();
+}
+
+fn read(folder: &TempDir, file: &str) -> String {
+    fs::read_to_string(folder.path().join(file)).unwrap()
+}
