@@ -11,7 +11,7 @@ use crate::{
     fleet::{self, Fleet, MEMBERS, Wish, condition_of},
     hanging,
     host::{HostProcess, Signal},
-    leader, mistakes, monitors, people, process,
+    leader, mistakes, monitors, owners, people, process,
     progress::Progress,
     rolling, runbook, sources,
     stage::{GROUP, OPERATOR_NAMESPACE, Stage},
@@ -30,6 +30,7 @@ pub async fn test(environment: Environment, all: bool, only: Option<&str>) -> Re
     run.short("a first hour with igra", first_hour::from_nothing_to_payouts(stage)).await;
     run.short("a kaspawallet pays under each sample policy", sources::each_sample_pays(stage)).await;
     run.long("a list of 10 000 payments", sources::a_long_list_arrives(stage)).await;
+    run.long("a group with owners follows no editor", owners::an_editor_moves_nothing(stage)).await;
     run.short("bad requests are refused", bad_requests_are_refused(stage)).await;
     run.short("Prometheus finds the signers", watching::signers_are_scraped(stage)).await;
     run.long("the Prometheus operator accepts the monitors", monitors::every_pod_is_scraped_once(stage))

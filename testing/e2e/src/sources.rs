@@ -1,16 +1,16 @@
 //! Pays under the sample policies, with the commands of `docs/guides/kaspawallet.md` and `docs/reference/sources.md`.
 
-use std::{fs, path::PathBuf, time::Duration};
+use std::fs;
 
 use anyhow::{Context, Result, ensure};
 use secp256k1::{Keypair, SECP256K1};
 use serde_json::{Value, json};
-use tokio::time::sleep;
 
 use crate::{
-    fleet::{self, Fleet, MEMBERS, Wish},
+    fleet::{self, Fleet},
     forward::Forward,
-    recipient, runbook,
+    recipient,
+    shell::Shell,
     stage::Stage,
     wait::until,
 };
@@ -21,33 +21,12 @@ const LISTED: &str = "kaspasim:qznfp9k9c7t6kfj09uwl5zjyrlfradjy5x7ytqgfurtntkjly
 const BRIDGE_USER: &str = "kaspasim:qpumuen7l8wthtz45p3ftn58pvrs9xlumvkuu2xet8egzkcklqtes65ue9mw6";
 const LONG_LIST: usize = 10_000;
 
-/// A person's shell, in a folder that has the documentation.
-struct Shell<'a> {
-    stage: &'a Stage,
-    group: &'a str,
-    folder: PathBuf,
-}
-
 pub async fn each_sample_pays(stage: &Stage) -> Result<String> {
-    with_more_blocks(stage, take_over_and_pay(stage)).await
+    stage.with_more_blocks(take_over_and_pay(stage)).await
 }
 
 pub async fn a_long_list_arrives(stage: &Stage) -> Result<String> {
-    with_more_blocks(stage, pay_long_list(stage)).await
-}
-
-/// The node of these tests makes two blocks a second. This brings it near the ten of mainnet.
-async fn with_more_blocks(stage: &Stage, scenario: impl Future<Output = Result<String>>) -> Result<String> {
-    let mining = async {
-        loop {
-            stage.node.mine(2).await?;
-            sleep(Duration::from_millis(200)).await;
-        }
-    };
-    tokio::select! {
-        done = scenario => done,
-        failed = mining => failed,
-    }
+    stage.with_more_blocks(pay_long_list(stage)).await
 }
 
 async fn take_over_and_pay(stage: &Stage) -> Result<String> {
@@ -181,15 +160,7 @@ async fn a_key_is_encrypted(shell: &Shell<'_>) -> Result<()> {
     shell.fleet().await?.wait_for_change().await
 }
 
-impl<'a> Shell<'a> {
-    fn new(stage: &'a Stage, group: &'a str) -> Result<Self> {
-        let folder = stage.environment.run_dir.join(group);
-        let _ = fs::remove_dir_all(&folder);
-        fs::create_dir_all(&folder)?;
-        std::os::unix::fs::symlink(stage.environment.chart.join("../../docs"), folder.join("docs"))?;
-        Ok(Self { stage, group, folder })
-    }
-
+impl Shell<'_> {
     /// Makes a sample the group's policy. Its first approver gets this person's key, and its second one the given key.
     async fn enforce(&self, sample: &str, second: Option<Keypair>) -> Result<Fleet> {
         let (Stage { environment, kubectl, .. }, group) = (self.stage, self.group);
@@ -215,35 +186,6 @@ impl<'a> Shell<'a> {
         Ok(fleet)
     }
 
-    async fn fleet(&self) -> Result<Fleet> {
-        let wish =
-            Wish { namespace: self.group, name: self.group, node: "", recipient: "", members: &MEMBERS };
-        Fleet::find(&self.stage.environment, &wish).await
-    }
-
-    /// Runs the commands under a heading of the manual.
-    async fn example(&self, page: &str, heading: &str, variables: &str) -> Result<String> {
-        let section = runbook::section(self.stage, page, &format!("## {heading}"))?;
-        let commands =
-            section.split("```").find_map(|block| block.strip_prefix("sh")).context("it has no commands")?;
-        self.run(&format!("{variables}{commands}")).await
-    }
-
-    async fn refused(&self, commands: &str, words: &str) -> Result<()> {
-        let told = self.run(&format!("! ({commands}) 2>&1")).await?;
-        ensure!(told.contains(words), "{commands} should fail with {words:?}: {told}");
-        Ok(())
-    }
-
-    async fn run(&self, commands: &str) -> Result<String> {
-        let (environment, node) = (&self.stage.environment, self.stage.node.endpoint());
-        let (home, programs) =
-            (fleet::home(environment, self.group), environment.igra.parent().context("igra is in a folder")?);
-        let variables = format!("IGRA_HOME={home:?} PATH={programs:?}:$PATH NODE={node} no_proxy='*'");
-        runbook::run(self.stage, &format!("set -e; cd {:?}; export {variables}\n{commands}", self.folder), "")
-            .await
-    }
-
     /// Waits until the PaymentRequests have Events with each of these types and reasons.
     async fn has_events(&self, wanted: &[&str]) -> Result<()> {
         let columns = "jsonpath='{range .items[*]}{.type} {.reason}, {end}'";
@@ -254,16 +196,6 @@ impl<'a> Shell<'a> {
         until(&format!("the Events {wanted:?}"), 30, async || {
             let events = self.run(&list).await?;
             Ok(if wanted.iter().all(|event| events.contains(event)) { Ok(()) } else { Err(events) })
-        })
-        .await
-    }
-
-    /// Waits until an address has exactly so many coins. Returns their transactions.
-    async fn has_coins(&self, address: &str, count: usize) -> Result<Vec<String>> {
-        until(&format!("{count} coins at {address}"), 60, async || {
-            let transactions =
-                Vec::from_iter(self.stage.node.coins(address).await?.into_iter().map(|(id, _)| id));
-            Ok(if transactions.len() == count { Ok(transactions) } else { Err(format!("{transactions:?}")) })
         })
         .await
     }

@@ -75,6 +75,20 @@ impl Stage {
         Ok(fleet)
     }
 
+    /// The node of these tests makes two blocks a second. This brings it near the ten of mainnet.
+    pub async fn with_more_blocks(&self, scenario: impl Future<Output = Result<String>>) -> Result<String> {
+        let mining = async {
+            loop {
+                self.node.mine(2).await?;
+                tokio::time::sleep(std::time::Duration::from_millis(200)).await;
+            }
+        };
+        tokio::select! {
+            done = scenario => done,
+            failed = mining => failed,
+        }
+    }
+
     /// Opens a connection to the admin port of one member.
     pub async fn member_admin(&self, member: &str) -> Result<Forward> {
         Forward::open(&self.kubectl, GROUP, &format!("pod/{}", self.fleet.pod(member)), 9090).await

@@ -11,6 +11,7 @@ mod lost_log;
 mod moving;
 mod owners;
 mod payment;
+mod pinned;
 mod pool;
 mod repeated;
 mod request_state;

@@ -1,0 +1,236 @@
+//! Tests a group with owners, by the commands of `docs/guides/owners.md`. Somebody who may edit the members' files, and
+//! has the keys of one owner and of the approver, moves no coin that the owners did not allow.
+
+use std::{fs, path::PathBuf};
+
+use igra_config::{Config, SIGNED_POLICY_FILE, SignedPolicy};
+use igra_group::Sompi;
+use igra_signer::node::EXIT_CONFIG;
+use serde_json::{Value, json};
+
+use crate::world::{AMOUNT, FUNDS, Plan, World};
+
+const GUIDE: &str = include_str!("../../../../docs/guides/owners.md");
+const TOO_MUCH: Sompi = Sompi(4 * AMOUNT.0);
+const EVERYBODY: [usize; 3] = [0, 1, 2];
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_funded_group_gets_owners_while_it_pays_and_then_follows_only_them() {
+    let mut world = with_signed_policy().await;
+    let mut paid = Vec::new();
+    for member in EVERYBODY {
+        pin(&mut world, member).await;
+        paid.push(pay(&world, &format!("beside-{member}"), (member + 1) % 3).await);
+        confirm(&world, member).await;
+    }
+    let first = read(&world, SIGNED_POLICY_FILE);
+
+    // The editor loosens `policy.yaml`, signs it as the one owner whose key he has, and alters the owners' file.
+    world.fleet.change_policy(|policy| policy.amount.max_sompi = Some(TOO_MUCH)).unwrap();
+    world.shell("igra policy sign alpha/policy.yaml --old signed-policy.yaml --out his.yaml --key bo/signing.key --yes").await;
+    let altered = first.replace(&AMOUNT.0.to_string(), &TOO_MUCH.0.to_string());
+    for (file, cause) in
+        [(read(&world, "his.yaml"), "2 owners must sign, and it has 1"), (altered, "did not sign")]
+    {
+        is_refused_everywhere(&world, &file, cause).await;
+    }
+    let cancel = world.fleet.signers[0].api.cancel(&World::key("beside-0"), "mine now").await.unwrap();
+    assert!(cancel.body["message"].as_str().unwrap().contains("takes no order but halt"), "{}", cancel.body);
+    world.fleet.signers[0].stop().await.unwrap();
+    world.fleet.signers[0].start().unwrap();
+    world.ready().await;
+    assert_eq!(answer_to(&world, "too-much", TOO_MUCH).await["code"], "amount_above_max");
+
+    // The owners allow more. Their earlier policy does not count again.
+    follow(&world, "Change", 0).await;
+    for member in EVERYBODY {
+        world.until_group(member, |group| group["signedPolicy"]["signedBy"] == json!(["anna", "cy"])).await;
+    }
+    is_refused_everywhere(&world, &first, "the owners sign the old rules again").await;
+    world.paid_once(&paid).await;
+    answer_to(&world, "too-much", TOO_MUCH).await;
+    world.paid_at("too-much", 0).await;
+    let audit = world.fleet.signers[0].command(&["audit"]).await.unwrap();
+    assert!(audit.contains("signed by anna, bo") && audit.contains("signed by anna, cy"), "{audit}");
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_member_does_not_start_with_other_nodes_other_peers_or_its_key_from_before() {
+    let mut world = with_signed_policy().await;
+    let unpinned = read(&world, "alpha/keys/signing.key");
+    pin(&mut world, 0).await;
+    world.fleet.signers[0].stop().await.unwrap();
+    fs::remove_file(path(&world, "alpha/policy.yaml")).unwrap();
+    world.fleet.signers[0].command(&["config", "validate"]).await.unwrap();
+    fs::copy(path(&world, "beta/policy.yaml"), path(&world, "alpha/policy.yaml")).unwrap();
+    let (settings, pinned) = (read(&world, "alpha/config.yaml"), read(&world, "alpha/keys/signing.key"));
+    let other_node: fn(&mut Config) =
+        |config| config.kaspa_node.endpoints = vec!["grpc://127.0.0.1:1".to_owned()];
+    let other_peer: fn(&mut Config) = |config| {
+        let peer = config.members.iter_mut().find(|member| member.name == "beta").unwrap();
+        peer.transport_id = igra_signer::keys::test_keys::ed25519_key(9).id();
+    };
+    let no_policy: fn(&mut Config) = |config| {
+        (config.data_dir, config.policy_file) =
+            (config.data_dir.join("new"), config.data_dir.join("policy.yaml"));
+    };
+    let no_socket: fn(&mut Config) = |config| config.data_dir = config.data_dir.join("long".repeat(40));
+    for (change, key, cause) in [
+        (no_socket, &pinned, "could not open the socket"),
+        (other_node, &pinned, "no node of kaspaNode.endpoints is among those that the owners allow"),
+        (other_peer, &pinned, "the owners signed it for other transport ids"),
+        (no_policy, &pinned, "signed-policy.yaml: No such file"),
+        (|_| (), &unpinned, "its key is not pinned"),
+    ] {
+        fs::write(path(&world, "alpha/config.yaml"), &settings).unwrap();
+        fs::remove_file(path(&world, "alpha/keys/signing.key")).unwrap();
+        fs::write(path(&world, "alpha/keys/signing.key"), key).unwrap();
+        world.fleet.signers[0].change_config(change).unwrap();
+
+        let told = world.shell("igra-signer run --config alpha/config.yaml 2>&1 || echo exit $?").await;
+
+        assert!(told.contains(cause) && told.ends_with(&format!("exit {EXIT_CONFIG}\n")), "{told}");
+    }
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn members_on_empty_stores_pay_nothing_under_an_old_policy() {
+    let mut world = with_signed_policy().await;
+    for member in EVERYBODY {
+        pin(&mut world, member).await;
+        confirm(&world, member).await;
+    }
+    let (loose, old_hash) = (read(&world, SIGNED_POLICY_FILE), hash(&world));
+    world.fleet.change_policy(|policy| policy.amount.max_sompi = Some(Sompi(AMOUNT.0 / 2))).unwrap();
+    follow(&world, "Change", 0).await;
+
+    for signer in &mut world.fleet.signers {
+        signer.stop().await.unwrap();
+        fs::remove_dir_all(&signer.data_dir).unwrap();
+        fs::write(signer.config_file.with_file_name(SIGNED_POLICY_FILE), &loose).unwrap();
+        signer.start().unwrap();
+    }
+    // The old policy allows the request. Not even a release of the quarantine, which would end by itself, gets it paid.
+    for (member, signer) in world.fleet.signers.iter().enumerate() {
+        world
+            .until_group(member, |group| group["quarantine"].is_object() && group["nodeSynced"] == true)
+            .await;
+        signer.command(&["quarantine", "release", "--reason", "as if it had ended"]).await.unwrap();
+    }
+    answer_to(&world, "old-rules", AMOUNT).await;
+    world.until("old-rules", 0, |view| view["explanation"]["reason"] == "awaits_policy").await;
+    let newest = ["policy", "confirm", "--reason", "asked anna", &hash(&world)];
+    let refusal = world.fleet.signers[0].command(&newest).await.unwrap_err().to_string();
+    assert!(refusal.contains("this member has another policy") && old_hash != newest[4], "{refusal}");
+
+    for (member, signer) in world.fleet.signers.iter().enumerate() {
+        fs::copy(path(&world, SIGNED_POLICY_FILE), signer.config_file.with_file_name(SIGNED_POLICY_FILE))
+            .unwrap();
+        world.until_group(member, |group| group["signedPolicy"]["hash"] == newest[4]).await;
+        confirm(&world, member).await;
+    }
+    world.until("old-rules", 0, |view| view["denial"]["code"] == "amount_above_max").await;
+    world.paid_once(&[]).await;
+    answer_to(&world, "new-rules", Sompi(AMOUNT.0 / 2)).await;
+    world.paid_at("new-rules", 0).await;
+    world.stop().await;
+}
+
+/// A group that pays up to [`AMOUNT`] at once. Two of its three owners have signed that, and no member is pinned yet.
+async fn with_signed_policy() -> World {
+    let mut world = World::prepare(World::node().await, Plan::default()).await;
+    world.fleet.require_approval().unwrap();
+    world.fleet.change_policy(|policy| policy.amount.max_sompi = Some(AMOUNT)).unwrap();
+    world.begin(&[FUNDS; 3]).await;
+    let mut keys = Vec::new();
+    for name in ["anna", "bo", "cy"] {
+        let entry = world.shell(&commands("1. Name the owners").replace("anna", name)).await;
+        let entry: Value = serde_yaml::from_str(&entry).unwrap();
+        keys.push(json!({"name": name, "scheme": "schnorr", "publicKey": entry["members"][0]["publicKey"]}));
+    }
+    fs::write(path(&world, "owners.yaml"), json!({"threshold": 2, "keys": keys}).to_string()).unwrap();
+    follow(&world, "Sign", 0).await;
+    // A later policy needs a later second.
+    let serial = signed(&world).binding().serial;
+    let is_later = async || (igra_signer::node::utc_now().0 > serial).then_some(()).ok_or_else(String::new);
+    world.eventually(is_later).await;
+    world
+}
+
+async fn pin(world: &mut World, member: usize) {
+    follow(world, "Pin", member).await;
+    world.fleet.signers[member].stop().await.unwrap();
+    world.fleet.signers[member].start().unwrap();
+    world
+        .until_group(member, |group| {
+            group["signedPolicy"]["confirmed"] == false && group["nodeSynced"] == true
+        })
+        .await;
+    assert!(!world.fleet.signers[member].api.is_ready().await);
+}
+
+async fn confirm(world: &World, member: usize) {
+    follow(world, "Confirm", member).await;
+    world.until_group(member, |group| group["signedPolicy"]["confirmed"] == true).await;
+}
+
+/// Gives each member this file, and waits until each says why it keeps its policy.
+async fn is_refused_everywhere(world: &World, file: &str, cause: &str) {
+    for signer in &world.fleet.signers {
+        fs::write(signer.config_file.with_file_name(SIGNED_POLICY_FILE), file).unwrap();
+    }
+    for signer in &world.fleet.signers {
+        let says_why = async || {
+            let health = signer.api.health().await.unwrap().body.to_string();
+            if health.contains("is refused") && health.contains(cause) { Ok(()) } else { Err(health) }
+        };
+        world.eventually(says_why).await;
+    }
+}
+
+async fn pay(world: &World, id: &str, member: usize) -> String {
+    let request = world.fleet.request(id, world.recipient(), AMOUNT);
+    assert!(world.fleet.signers[member].api.post_event(&request).await.unwrap().status.is_success());
+    world.paid_at(id, member).await
+}
+
+async fn answer_to(world: &World, id: &str, amount: Sompi) -> Value {
+    let request = world.fleet.request(id, world.recipient(), amount);
+    world.fleet.signers[0].api.post_event(&request).await.unwrap().body
+}
+
+/// Runs the commands of a section for this member. Nobody is there to be asked.
+async fn follow(world: &World, section: &str, member: usize) {
+    let commands = commands(section).replace("alpha/", &format!("{}/", world.fleet.signers[member].name));
+    let hashes = match path(world, SIGNED_POLICY_FILE).exists() {
+        true => format!("HASH={} OWNERS={}\n", hash(world), signed(world).binding().owners),
+        false => String::new(),
+    };
+    world.shell(&(hashes + &commands.replace("policy sign", "policy sign --yes"))).await;
+}
+
+fn commands(section: &str) -> String {
+    let text = GUIDE
+        .split("\n#")
+        .find(|text| text.lines().next().unwrap().trim_start_matches(['#', ' ']) == section)
+        .expect(section);
+    text.split("```").filter_map(|block| block.strip_prefix("sh")).collect()
+}
+
+fn hash(world: &World) -> String {
+    signed(world).hash().to_string()
+}
+
+fn signed(world: &World) -> SignedPolicy {
+    SignedPolicy::load(&path(world, SIGNED_POLICY_FILE)).unwrap()
+}
+
+fn read(world: &World, file: &str) -> String {
+    fs::read_to_string(path(world, file)).unwrap()
+}
+
+fn path(world: &World, file: &str) -> PathBuf {
+    world.fleet.folder().join(file)
+}

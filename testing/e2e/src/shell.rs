@@ -1,0 +1,71 @@
+//! Runs commands as a person does who follows the manual.
+
+use std::{fs, path::PathBuf};
+
+use anyhow::{Context, Result, ensure};
+
+use crate::{
+    fleet::{self, Fleet, MEMBERS, Wish},
+    runbook,
+    stage::Stage,
+    wait::until,
+};
+
+/// A person's shell, in a folder that has the documentation.
+pub struct Shell<'a> {
+    pub stage: &'a Stage,
+    pub group: &'a str,
+    pub folder: PathBuf,
+}
+
+impl<'a> Shell<'a> {
+    pub fn new(stage: &'a Stage, group: &'a str) -> Result<Self> {
+        let folder = stage.environment.run_dir.join(group);
+        let _ = fs::remove_dir_all(&folder);
+        fs::create_dir_all(&folder)?;
+        std::os::unix::fs::symlink(stage.environment.chart.join("../../docs"), folder.join("docs"))?;
+        Ok(Self { stage, group, folder })
+    }
+
+    pub async fn fleet(&self) -> Result<Fleet> {
+        let wish =
+            Wish { namespace: self.group, name: self.group, node: "", recipient: "", members: &MEMBERS };
+        Fleet::find(&self.stage.environment, &wish).await
+    }
+
+    /// Runs the commands under a heading of the manual.
+    pub async fn example(&self, page: &str, heading: &str, variables: &str) -> Result<String> {
+        self.run(&format!("{variables}{}", self.commands(page, heading)?)).await
+    }
+
+    pub fn commands(&self, page: &str, heading: &str) -> Result<String> {
+        let section = runbook::section(self.stage, page, &format!("## {heading}"))?;
+        let commands = section.split("```").find_map(|block| block.strip_prefix("sh"));
+        Ok(commands.context("it has no commands")?.to_owned())
+    }
+
+    pub async fn refused(&self, commands: &str, words: &str) -> Result<()> {
+        let told = self.run(&format!("! ({commands}) 2>&1")).await?;
+        ensure!(told.contains(words), "{commands} should fail with {words:?}: {told}");
+        Ok(())
+    }
+
+    pub async fn run(&self, commands: &str) -> Result<String> {
+        let (environment, node) = (&self.stage.environment, self.stage.node.endpoint());
+        let (home, programs) =
+            (fleet::home(environment, self.group), environment.igra.parent().context("igra is in a folder")?);
+        let variables = format!("IGRA_HOME={home:?} PATH={programs:?}:$PATH NODE={node} no_proxy='*'");
+        runbook::run(self.stage, &format!("set -e; cd {:?}; export {variables}\n{commands}", self.folder), "")
+            .await
+    }
+
+    /// Waits until an address has exactly so many coins. Returns their transactions.
+    pub async fn has_coins(&self, address: &str, count: usize) -> Result<Vec<String>> {
+        until(&format!("{count} coins at {address}"), 60, async || {
+            let transactions =
+                Vec::from_iter(self.stage.node.coins(address).await?.into_iter().map(|(id, _)| id));
+            Ok(if transactions.len() == count { Ok(transactions) } else { Err(format!("{transactions:?}")) })
+        })
+        .await
+    }
+}
