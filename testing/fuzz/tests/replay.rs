@@ -25,6 +25,16 @@ fn every_signed_policy_that_is_kept_passes() {
     replay_all(&owners::TARGETS);
 }
 
+/// Stores keep such files. So this one must stay valid, and must never be written anew.
+#[test]
+fn a_policy_that_was_signed_once_keeps_its_hash_and_its_rules() {
+    let file = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/corpus/signed_policy/two_of_two"));
+    let signed = igra_config::SignedPolicy::load(file).unwrap();
+
+    assert_eq!(signed.hash().to_string(), "a47614c64216ac5e767bc76ff400ccf890b030dfd834f50d0ca4c727c19ea280");
+    assert_eq!((signed.lacks(), signed.rules(file).unwrap().sources.len()), (0, 4));
+}
+
 #[test]
 fn conversations_come_as_far_as_a_certificate_and_a_tombstone() {
     let families = |input: &[u8]| talk::after(input).expect("it has a first byte").families();
