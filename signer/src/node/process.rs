@@ -1,6 +1,12 @@
 //! Runs a signer as a process: signals, exit codes, and a last word that Kubernetes shows.
 
-use std::{fs::OpenOptions, future::Future, io::Write, process::ExitCode, time::Duration};
+use std::{
+    fs::{self, OpenOptions},
+    future::Future,
+    io::Write,
+    process::ExitCode,
+    time::Duration,
+};
 
 use igra_config::Config;
 use tokio::signal::unix::{SignalKind, signal};
@@ -55,11 +61,12 @@ fn report(error: &RunError) -> ExitCode {
 
 /// Writes down why the process ends, if there is a file for it.
 pub fn write_last_word(text: &str) {
-    let path = std::env::var_os("IGRA_TERMINATION_LOG").unwrap_or_else(|| TERMINATION_LOG.into());
-    // If there is no such file, nobody reads it. Kubernetes gives each run an empty one, and any other may be a key.
-    if let Ok(mut file) = OpenOptions::new().write(true).open(path)
-        && file.metadata().is_ok_and(|metadata| metadata.len() == 0)
-    {
+    // Kubernetes gives each run an empty file. One with content was mounted in its place, and may belong to the store.
+    let of_kubernetes =
+        || fs::metadata(TERMINATION_LOG).is_ok_and(|file| file.len() == 0).then(|| TERMINATION_LOG.into());
+    let Some(path) = std::env::var_os("IGRA_TERMINATION_LOG").or_else(of_kubernetes) else { return };
+    // If there is no such file, nobody reads it.
+    if let Ok(mut file) = OpenOptions::new().write(true).truncate(true).open(path) {
         let _ = file.write_all(text.as_bytes());
     }
 }

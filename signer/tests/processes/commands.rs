@@ -139,3 +139,18 @@ fn a_signer_that_may_not_make_its_socket_does_not_start() {
     fs::set_permissions(&folder, Permissions::from_mode(0o700)).unwrap();
     assert!(refusal(&done).contains("may not write to the data folder"), "{done:?}");
 }
+
+#[test]
+fn the_named_termination_log_has_only_the_reason_of_the_last_run() {
+    let folder = tempfile::tempdir().unwrap();
+    let log = folder.path().join("reason");
+    fs::write(&log, "").unwrap();
+
+    for config in ["the-first-missing-file.yaml", "second.yaml"] {
+        let mut run = Command::new(PROGRAM);
+        run.args(["run", "--config", config]).current_dir(&folder).env("IGRA_TERMINATION_LOG", &log);
+        let said = refusal(&run.output().unwrap());
+
+        assert_eq!(format!("error: {}\n", fs::read_to_string(&log).unwrap()), said);
+    }
+}
