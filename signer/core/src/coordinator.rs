@@ -65,8 +65,8 @@ impl<R: Rules> Coordinator<R> {
             Input::NodeDown => self.on_node_down(),
             Input::Submitted { transaction, outcome } => self.on_submitted(transaction, outcome)?,
             Input::Policy(policy) => self.on_unsigned_policy(policy)?,
-            Input::SignedPolicy { signature, file, seal, rules } => {
-                self.on_signed_policy(signature, file, seal, rules)?
+            Input::SignedPolicy { signature, file, stamp, rules } => {
+                self.on_signed_policy(signature, file, stamp, rules)?
             }
             Input::SourceNames(names) => self.on_source_names(names),
             Input::Drawn(random) => self.on_drawn(random)?,

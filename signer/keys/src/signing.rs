@@ -10,7 +10,7 @@ use secp256k1::{Keypair, Message, SECP256K1};
 
 use crate::{KeyError, Secret, WrongMember, read_password};
 
-const SEAL_TAG: &str = "igra.dev 2026 seal of a confirmation v1";
+const STAMP_TAG: &str = "igra.dev 2026 stamp of a confirmation v1";
 
 /// A member's signing key: BIP-340 over secp256k1. It cannot be printed, copied or serialised, which a test checks.
 pub struct SigningKey {
@@ -65,9 +65,9 @@ impl SigningKey {
 
     /// A value that nobody can compute without the key. A store that has it was written by this member, under its present
     /// owners. `None` if the key is not pinned.
-    pub fn seal(&self) -> Option<Digest> {
-        let signature = self.approve(&tagged_hash(SEAL_TAG, &self.owners?.0));
-        Some(Digest(tagged_hash(SEAL_TAG, &signature)))
+    pub fn stamp(&self) -> Option<Digest> {
+        let signature = self.approve(&tagged_hash(STAMP_TAG, &self.owners?.0));
+        Some(Digest(tagged_hash(STAMP_TAG, &signature)))
     }
 
     /// The x-only public key. BIP-340 means the point with even y by it, and signing takes care of that.

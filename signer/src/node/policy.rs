@@ -122,9 +122,9 @@ impl Rules {
     /// The input that gives them to the core of the member with this key.
     pub(super) fn input(&self, key: &SigningKey) -> Input {
         let policy = self.policy.clone();
-        match self.signed.clone().zip(key.seal()) {
-            Some((Signed { signature, file, nodes: _, is_read }, seal)) => {
-                Input::SignedPolicy { signature, file, seal, rules: is_read.then_some(policy) }
+        match self.signed.clone().zip(key.stamp()) {
+            Some((Signed { signature, file, nodes: _, is_read }, stamp)) => {
+                Input::SignedPolicy { signature, file, stamp, rules: is_read.then_some(policy) }
             }
             None => Input::Policy(policy),
         }

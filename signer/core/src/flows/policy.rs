@@ -17,10 +17,10 @@ impl<R: Rules> Coordinator<R> {
         &mut self,
         signature: PolicySignature,
         file: String,
-        seal: Digest,
+        stamp: Digest,
         rules: Option<Policy>,
     ) -> Result<(), Ignored> {
-        self.readiness.take_signed(signature, file, (seal, rules.is_some()), &mut self.out)?;
+        self.readiness.take_signed(signature, file, (stamp, rules.is_some()), &mut self.out)?;
         rules.into_iter().for_each(|rules| self.take_policy(rules));
         Ok(())
     }

@@ -28,7 +28,7 @@ pub(crate) struct Owned {
     pub signature: PolicySignature,
     /// The text with the signatures, from which the edge reads the rules at a start.
     pub file: String,
-    /// The member's seal, if an administrator has confirmed this policy or an earlier one since the last doubt about the
+    /// The member's stamp, if an administrator has confirmed this policy or an earlier one since the last doubt about the
     /// store.
     pub confirmed: Option<Digest>,
 }

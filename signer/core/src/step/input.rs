@@ -187,7 +187,7 @@ pub enum Input {
         /// The text with the signatures. [`Records::signed_policy`](crate::Records::signed_policy) gives it back.
         file: String,
         /// A value that only this member can compute, the same at each start. It is stored with a confirmation.
-        seal: igra_group::Digest,
+        stamp: igra_group::Digest,
         /// None if the edge cannot read them. This signer then promises nothing.
         rules: Option<Policy>,
     },

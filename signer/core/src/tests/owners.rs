@@ -11,7 +11,7 @@ const OWNERS: u8 = 1;
 fn signed(owners: u8, serial: u8, rules: Option<Policy>) -> Input {
     let (owners, hash, signed_by) = (Digest([owners; 32]), Digest([serial; 32]), vec!["anna".to_owned()]);
     let signature = PolicySignature { owners, serial: serial.into(), hash, signed_by };
-    Input::SignedPolicy { signature, file: format!("policy {serial}"), seal: Digest([7; 32]), rules }
+    Input::SignedPolicy { signature, file: format!("policy {serial}"), stamp: Digest([7; 32]), rules }
 }
 
 fn confirm(signer: &mut Signer, serial: u8) -> Step {
@@ -69,7 +69,7 @@ fn a_confirmation_that_somebody_else_wrote_into_the_store_does_not_count() {
     };
 
     signer.restart();
-    signer.take_and_sign(Input::SignedPolicy { signature, file, seal: Digest([8; 32]), rules });
+    signer.take_and_sign(Input::SignedPolicy { signature, file, stamp: Digest([8; 32]), rules });
     signer.wallet(vec![coin(&signer.group, 10, 10)]);
 
     assert!(!approves(&mut signer, &event));

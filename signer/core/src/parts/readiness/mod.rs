@@ -39,7 +39,7 @@ pub(crate) struct Readiness {
     /// That policy has rules that this version cannot read.
     pub is_policy_unread: bool,
     /// The value with which this member marks a confirmation as its own.
-    seal: Option<igra_group::Digest>,
+    stamp: Option<igra_group::Digest>,
     halt_orders: HaltOrders,
     /// How often this process jumped to a higher epoch because its store had lost one.
     epoch_jumps: u8,

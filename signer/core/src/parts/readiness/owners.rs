@@ -1,9 +1,9 @@
 //! Keeps the newest policy that the owners signed, and whether this member may rely on it.
 //!
-//! Somebody who may edit a member's settings can start it on an empty or an old store, and show it an old policy with
-//! valid signatures. So a member with a new store, with new owners, or in a new quarantine promises nothing until its
-//! administrator has confirmed the policy. He could also name a store that he wrote himself. So a confirmation counts only
-//! with a seal that the edge derives from the member's key.
+//! An editor can start a member on an empty or an old store, and show it an old policy with valid signatures. So a member
+//! with a new store, with new owners, or in a new quarantine promises nothing until its administrator has confirmed the
+//! policy. An editor could also forge a store. So a confirmation counts only with a stamp that the edge derives from the
+//! member's key.
 
 use igra_group::Digest;
 
@@ -21,7 +21,7 @@ impl Readiness {
         &mut self,
         signature: PolicySignature,
         file: String,
-        (seal, is_read): (Digest, bool),
+        (stamp, is_read): (Digest, bool),
         out: &mut Out,
     ) -> Result<(), Ignored> {
         let last = self.owned.as_ref().filter(|last| last.signature.owners == signature.owners);
@@ -33,19 +33,19 @@ impl Readiness {
             out.note(Note::PolicySigned(signature.clone()));
             out.write(Row::owned(self.owned.insert(Owned { signature, file, confirmed })));
         }
-        (self.seal, self.is_policy_unread) = (Some(seal), !is_read);
-        if self.owned.as_ref().is_some_and(|owned| owned.confirmed != self.seal) {
+        (self.stamp, self.is_policy_unread) = (Some(stamp), !is_read);
+        if self.owned.as_ref().is_some_and(|owned| owned.confirmed != self.stamp) {
             self.doubt_policy(out);
         }
         Ok(())
     }
 
     pub(crate) fn confirm_policy(&mut self, hash: Digest, out: &mut Out) -> Result<(), Ignored> {
-        let (owned, seal) = self.owned.as_mut().zip(self.seal).ok_or(Ignored::NothingToClear)?;
+        let (owned, stamp) = self.owned.as_mut().zip(self.stamp).ok_or(Ignored::NothingToClear)?;
         if owned.signature.hash != hash {
             return Err(Ignored::OtherPolicy);
         }
-        if owned.confirmed.replace(seal).is_some() {
+        if owned.confirmed.replace(stamp).is_some() {
             return Err(Ignored::Duplicate);
         }
         out.write(Row::owned(owned));
