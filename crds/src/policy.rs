@@ -4,6 +4,9 @@
 // Clippy mistakes the similar parts of two printer columns for a duplicated attribute.
 #![allow(clippy::duplicated_attributes)]
 
+use std::collections::BTreeMap;
+
+use igra_group::Restrictions;
 use kube::{CustomResource, KubeSchema};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -89,6 +92,9 @@ pub struct GroupPolicySpec {
     /// of an earlier sweep. By default 10 KAS in 24 hours.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub internal_fees: Option<InternalFeesSpec>,
+    /// Held payments and stops.
+    #[serde(flatten)]
+    pub restrictions: Restrictions,
     /// The same rules with the signatures of the group's owners, as `igra policy sign` writes them. A member whose key
     /// is pinned to owners follows only this.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -173,6 +179,11 @@ pub struct DestinationsSpec {
     #[schemars(length(max = 256), inner(length(max = 90)))]
     #[x_kube(merge_strategy = ListMerge::Set, validation = rules::addresses())]
     pub deny: Vec<String>,
+    /// Names for addresses that may be paid, as `name: address`. Approvers see the name beside the address, and
+    /// `igra pay` takes it.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[schemars(extend("maxProperties" = 256))]
+    pub names: BTreeMap<String, String>,
 }
 
 /// A source that may ask for payments. Set exactly one of `api`, `hyperlane` and `layerzero`.

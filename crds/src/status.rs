@@ -204,6 +204,8 @@ pub enum Reason {
     AwaitsPredecessor,
     /// Enough members are ready, but too many of them hold every request, because it may have been paid already.
     LacksHistory,
+    /// A guardian has frozen the group. Its members stay ready, and take requests.
+    Frozen,
     /// The quorum depends on members in other clusters, and no local signer has reported on them.
     RemoteMembersUnseen,
     /// All local members are ready, and run with the present settings.

@@ -9,10 +9,11 @@ use std::{
 };
 
 use anyhow::{Context, Result, bail};
-use igra_config::ApproverScheme;
 use igra_group::{GroupId, Network};
-use igra_keys::{ApproverKey, Secret, new_token};
+use igra_keys::{ApproverKey, KeyError, Secret, new_token};
 use zeroize::Zeroizing;
+
+use crate::{own_key, passphrase::Passphrase};
 
 /// The files of one group.
 pub struct Access {
@@ -93,7 +94,16 @@ impl Access {
         if !file.exists() {
             return Ok(None);
         }
-        Ok(Some(ApproverKey::read(ApproverScheme::Schnorr, &file)?))
+        Ok(Some(own_key::read(&file, own_key::Scheme::Schnorr)?))
+    }
+
+    /// Encrypts that key, unless it is encrypted already.
+    pub fn encrypt_key(&self) -> Result<()> {
+        let file = self.folder.join(APPROVER_KEY);
+        match Secret::read(&file) {
+            Err(KeyError::PasswordNeeded(_)) => Ok(()),
+            secret => Ok(secret?.replace(&file, Some(&Passphrase::for_new_key()?))?),
+        }
     }
 
     fn read(&self, name: &str, flag: &str) -> Result<Zeroizing<String>> {

@@ -1,34 +1,58 @@
-//! `igra approve`: adds a signature to a request that somebody else has begun.
+//! `igra approve`: adds a signature to a request that somebody else has begun, or says yes to a held payment.
 
-use std::{fs, path::PathBuf, time::Duration};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    time::Duration,
+};
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, anyhow, ensure};
 use clap::Args;
 use igra_crds::PaymentRequest;
-use igra_events::RequestJson;
+use igra_events::{ApprovalJson, Request, RequestJson};
+use igra_group::Network;
+use igra_tx::EventKey;
 use k8s_openapi::jiff::Timestamp;
 
 use crate::{
     confirm,
     desk::{Desk, From},
-    earlier, follow, manifest,
+    earlier, follow, group_file, manifest,
+    output::in_words,
+    own_key,
     pay::send,
     progress::Progress,
+    request::Source,
+    rulings::{Contact, GroupFile, KeyFile},
 };
 
 pub const EXAMPLES: &str = "Examples:
   igra approve invoice-42.json
   igra approve invoice-43.yaml
+  igra approve invoice-42.json --key anna.key
+  igra approve --event 4f0c…
+  igra approve --event 4f0c… --url https://alpha.example.org --config group.yaml --access anna
 
-`igra pay` writes such a file if the policy asks for several approvers. The command shows the payment and asks before it signs.";
+`igra pay` writes such a file if the policy asks for several approvers. With --key, only the file is signed: that needs
+no cluster and no token. `igra held` shows the events that wait for a yes. The command shows the payment and asks before it signs.";
 
 #[derive(Args, Debug)]
 pub struct Approve {
     /// The request in JSON, or a PaymentRequest
-    #[arg(value_name = "FILE")]
-    request: PathBuf,
+    #[arg(value_name = "FILE", required_unless_present = "event")]
+    request: Option<PathBuf>,
+    /// Say yes to this held payment instead; repeat it for more
+    #[arg(long, value_name = "EVENT", conflicts_with_all = ["request", "source", "policy", "name"])]
+    event: Vec<EventKey>,
     #[command(flatten)]
     from: From,
+    #[command(flatten)]
+    key_file: KeyFile,
+    /// With --key: your name in the policy. Without it, the next `igra approve` that has the policy fills it in
+    #[arg(long, value_name = "NAME", requires = "key")]
+    name: Option<String>,
+    #[command(flatten)]
+    group_file: GroupFile,
     /// Sign without asking first
     #[arg(long)]
     yes: bool,
@@ -38,93 +62,149 @@ pub struct Approve {
 }
 
 impl Approve {
-    pub async fn run(self) -> Result<()> {
-        let file = self.request.display().to_string();
-        let content = fs::read(&self.request).with_context(|| format!("could not read {file}"))?;
+    pub async fn run(mut self) -> Result<()> {
+        let Some(file) = self.request.take() else {
+            let mut contact = Contact::open(&self.from.members, &self.group_file).await?;
+            for event in &self.event {
+                contact.say_yes(*event, &self.key_file, self.yes).await?;
+            }
+            return Ok(());
+        };
+        let place = || file.display().to_string();
+        let content = fs::read(&file).with_context(|| format!("could not read {}", place()))?;
         let text = igra_config::text::decode(&content);
         let is_resource =
             serde_yaml::from_str(&text).is_ok_and(|yaml: serde_yaml::Value| yaml["kind"].is_string());
-        match is_resource {
-            true => self.resource(serde_yaml::from_str(&text).context(file)?).await,
-            false => self.plain(RequestJson::parse(&content).context(file)?).await,
+        let resource: Option<PaymentRequest> =
+            is_resource.then(|| serde_yaml::from_str(&text)).transpose().with_context(place)?;
+        let json = match &resource {
+            Some(resource) => manifest::request(resource)?,
+            None => RequestJson::parse(&content).with_context(place)?,
+        };
+        let mut asked = RequestFile { file, resource, json };
+        if let Some(key) = &self.key_file.key {
+            return self.sign_alone(&mut asked, key);
         }
-    }
-
-    async fn resource(mut self, mut resource: PaymentRequest) -> Result<()> {
-        self.from.default_to(&resource.spec);
-        let desk = self.from.open().await?;
-        let namespace =
-            desk.namespace.as_ref().context("a PaymentRequest needs Kubernetes: leave --url out")?;
-        let is_same = resource.spec.group_ref.name == desk.group
-            && resource.metadata.namespace.as_ref().is_none_or(|its| its == namespace);
-        ensure!(is_same, "this is a request to another group than {} in namespace {namespace}", desk.group);
-        let mut json = manifest::request(&resource)?;
-        self.sign(&desk, &mut json)?;
-        resource.spec.approvals = manifest::approvals(&json);
-        if self.save(&serde_yaml::to_string(&resource)?, &json, &desk)? {
-            println!("It has enough signatures. To pay it: kubectl apply -f {}", self.request.display());
+        asked.resource.iter().for_each(|resource| self.from.default_to(&resource.spec));
+        let desk = self.from.open().await;
+        let mut desk =
+            desk.map_err(|error| anyhow!("{}\nTo sign without a cluster, use --key.", in_words(&error)))?;
+        self.sign(&mut asked, &mut desk).await?;
+        let (signed, needed, file) = (asked.json.approvals.len(), desk.source.needed, asked.file.display());
+        match &asked.resource {
+            _ if signed < needed => {
+                println!("{signed} of {needed} approvers have signed. Send {file} to the next one.")
+            }
+            Some(_) => println!("It has enough signatures. To pay it: kubectl apply -f {file}"),
+            None => self.pay(&asked.json, &mut desk).await?,
         }
         Ok(())
     }
 
-    async fn plain(self, mut json: RequestJson) -> Result<()> {
-        let mut desk = self.from.open().await?;
-        let (network, group) = json.signed_for()?;
+    /// Signs with nothing but the key.
+    fn sign_alone(&self, asked: &mut RequestFile, key: &Path) -> Result<()> {
         ensure!(
-            (network, group) == (desk.wallet.network, desk.wallet.group),
-            "this is a request to another group than {}",
-            desk.group
+            self.from.members.url.is_empty(),
+            "with --key only the file is signed: leave --url out, or use --access"
         );
-        let request = json.request()?;
-        earlier::find(&mut desk, &request).await?;
-        self.sign(&desk, &mut json)?;
-        if !self.save(&(serde_json::to_string_pretty(&json)? + "\n"), &json, &desk)? {
-            return Ok(());
-        }
-        let progress = Progress::new();
-        send(&mut desk.signers, &json).await?;
-        progress.done("sent to the group");
-        let timeout: Duration = self.timeout.into();
-        if !timeout.is_zero() {
-            let event =
-                follow::until_settled(&mut desk.signers, request.event_key(network), timeout, &progress)
-                    .await?;
-            let event = earlier::confirm(&mut desk, &request, event).await?;
-            println!("settled, transaction {}", event.transaction.unwrap_or_default());
-        }
+        let known = self.group_file.config.as_deref().map(group_file::read).transpose()?;
+        let known = known.map(|(group, _)| (group.network(), group.id()));
+        let (network, group) = match &asked.resource {
+            None => asked.json.signed_for()?,
+            Some(_) => known.filter(|_| self.name.is_some()).context(
+                "a PaymentRequest does not say for which wallet it is: add --config with the SignerGroup, and your --name",
+            )?,
+        };
+        ensure!(
+            known.is_none_or(|known| known == (network, group)),
+            "this is a request to another group than --config"
+        );
+        let request = asked.json.request()?;
+        self.ask(&request, network, &format!("the group {group} on {network}"), None)?;
+        let key = own_key::read(key, self.key_file.scheme)?;
+        let approver = self.name.clone().unwrap_or_else(|| key.public_key());
+        let signature = hex::encode(key.sign(&request.hash(network, group)));
+        asked.json.approvals.retain(|other| other.approver != approver && other.approver != key.public_key());
+        asked.json.approvals.push(ApprovalJson { approver, signature });
+        asked.save()?;
+        println!(
+            "Signed. Send {0} to the next approver, or to the person who asked: igra approve {0}",
+            asked.file.display()
+        );
         Ok(())
     }
 
-    /// Shows the payment, asks, and adds this person's signature.
-    fn sign(&self, desk: &Desk, json: &mut RequestJson) -> Result<()> {
+    async fn sign(&self, asked: &mut RequestFile, desk: &mut Desk) -> Result<()> {
+        let (request, group) = (asked.json.request()?, desk.group.clone());
+        if let Some(PaymentRequest { metadata, spec, .. }) = &asked.resource {
+            let namespace =
+                desk.namespace.as_ref().context("a PaymentRequest needs Kubernetes: leave --url out")?;
+            let is_same = spec.group_ref.name == group
+                && metadata.namespace.as_ref().is_none_or(|its| its == namespace);
+            ensure!(is_same, "this is a request to another group than {group} in namespace {namespace}");
+        } else {
+            let is_same = asked.json.signed_for()? == (desk.wallet.network, desk.wallet.group);
+            ensure!(is_same, "this is a request to another group than {group}");
+            earlier::find(desk, &request).await?;
+        }
         ensure!(
-            json.source == desk.source.name,
+            request.source == desk.source.name,
             "this is a request of the source {:?}: use --source",
-            json.source
+            request.source
         );
-        let request = json.request()?;
         request.check(desk.wallet.network)?;
         if let Some(refusal) = desk.rules.refusal(&request.recipient, request.amount) {
             anyhow::bail!(refusal);
         }
-        eprintln!("{} from {} to {}", request.amount, desk.group, request.recipient);
+        self.ask(&request, desk.wallet.network, &group, desk.rules.name_of(&request.recipient))?;
+        Source::name_signatures(&desk.rules, &mut asked.json);
+        desk.source.add_signature(desk.wallet, &mut asked.json)?;
+        asked.save()
+    }
+
+    /// Shows the payment, and fails unless the person agrees.
+    fn ask(&self, request: &Request, network: Network, from: &str, name: Option<&str>) -> Result<()> {
+        request.check(network)?;
+        eprintln!("{} from {from} to {}", request.amount, follow::named(&request.recipient, name));
         eprintln!("source {}, id {:?}, memo {:?}", request.source, request.id, request.memo);
         if let Some(deadline) = request.deadline {
             let deadline = Timestamp::from_second(deadline.try_into()?)?;
             ensure!(deadline > Timestamp::now(), "this request expired at {deadline}: ask for a new one");
             eprintln!("valid until {deadline}");
         }
-        confirm::ask("Sign this payment?", self.yes)?;
-        desk.source.add_signature(desk.wallet, json)
+        confirm::ask("Sign this payment?", self.yes)
     }
 
-    /// Writes the file, and returns whether the request has enough signatures.
-    fn save(&self, text: &str, json: &RequestJson, desk: &Desk) -> Result<bool> {
-        let (file, signed, needed) = (self.request.display(), json.approvals.len(), desk.source.needed);
-        fs::write(&self.request, text).with_context(|| format!("could not write {file}"))?;
-        if signed < needed {
-            println!("{signed} of {needed} approvers have signed. Send {file} to the next one.");
+    async fn pay(&self, json: &RequestJson, desk: &mut Desk) -> Result<()> {
+        let (request, progress, timeout) = (json.request()?, Progress::new(), Duration::from(self.timeout));
+        send(&mut desk.signers, json).await?;
+        progress.done("sent to the group");
+        if !timeout.is_zero() {
+            let key = request.event_key(desk.wallet.network);
+            let event = follow::until_settled(&mut desk.signers, key, timeout, &progress).await?;
+            let event = earlier::confirm(desk, &request, event).await?;
+            println!("settled, transaction {}", event.transaction.unwrap_or_default());
         }
-        Ok(signed >= needed)
+        Ok(())
+    }
+}
+
+/// The file of a request, as it goes from one approver to the next.
+struct RequestFile {
+    file: PathBuf,
+    resource: Option<PaymentRequest>,
+    json: RequestJson,
+}
+
+impl RequestFile {
+    fn save(&mut self) -> Result<()> {
+        let text = match &mut self.resource {
+            Some(resource) => {
+                resource.spec.approvals = manifest::approvals(&self.json);
+                serde_yaml::to_string(resource)?
+            }
+            None => serde_json::to_string_pretty(&self.json)? + "\n",
+        };
+        fs::write(&self.file, text).with_context(|| format!("could not write {}", self.file.display()))
     }
 }

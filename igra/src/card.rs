@@ -24,6 +24,9 @@ pub struct NewCard {
     /// Also make an administrator's token for each member of this cluster, for `cancel` and `resume`
     #[arg(long)]
     admin: bool,
+    /// Encrypt your approver key. Each command that signs then asks for its passphrase
+    #[arg(long)]
+    encrypt: bool,
     #[command(flatten)]
     reach: Reach,
 }
@@ -53,6 +56,9 @@ impl NewCard {
         group.access.make(group.wallet.network, &administered)?;
         group.access.keep_name(&name)?;
         let card = Card::of(name, group.wallet.group.to_string(), &group.access, &administered)?;
+        if self.encrypt {
+            group.access.encrypt_key()?;
+        }
         Progress::new().done(format!("your tokens and your key are in {}", group.access.folder.display()));
         print!("{}", serde_yaml::to_string(&card)?);
         Ok(())

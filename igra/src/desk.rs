@@ -15,29 +15,37 @@ use crate::{
     progress::Progress,
     request::{Source, Wallet},
     rules::Rules,
-    signer::{Signer, Url},
+    signer::Signer,
+    url::Url,
 };
+
+/// Where the members of a group are.
+#[derive(Args, Debug)]
+pub struct Members {
+    /// The group [default: the only one]
+    #[arg(long, value_name = "NAME")]
+    pub group: Option<String>,
+    #[command(flatten)]
+    pub target: Target,
+    /// Without Kubernetes: the API of a member, as http://HOST:PORT or https://HOST. Repeat it for each member
+    #[arg(long, value_name = "URL", conflicts_with_all = ["namespace", "context"])]
+    pub url: Vec<Url>,
+    /// Without Kubernetes: the folder with your api.token and approver.key, if the group needs them
+    #[arg(long, value_name = "FOLDER", requires = "url")]
+    pub access: Option<PathBuf>,
+}
 
 /// Which wallet pays, and by which rule.
 #[derive(Args, Debug)]
 pub struct From {
-    /// The group that pays [default: the only one]
-    #[arg(long, value_name = "NAME")]
-    group: Option<String>,
+    #[command(flatten)]
+    pub members: Members,
     /// The source of the policy under which you ask [default: the only one]
     #[arg(long, value_name = "NAME")]
     source: Option<String>,
-    #[command(flatten)]
-    target: Target,
-    /// Without Kubernetes: the API of a member, as http://HOST:PORT. Repeat it for each member
-    #[arg(long, value_name = "URL", requires = "policy", conflicts_with_all = ["namespace", "context"])]
-    url: Vec<Url>,
     /// Without Kubernetes: the signers' policy.yaml
     #[arg(long, value_name = "FILE", requires = "url")]
     policy: Option<PathBuf>,
-    /// Without Kubernetes: the folder with your api.token and approver.key, if the group needs them
-    #[arg(long, value_name = "FOLDER", requires = "url")]
-    access: Option<PathBuf>,
 }
 
 /// Everything that is needed to ask a group for payments.
@@ -62,19 +70,20 @@ struct Identity {
 impl From {
     /// Takes the group and the source of a PaymentRequest, unless the arguments name others.
     pub fn default_to(&mut self, spec: &igra_crds::PaymentRequestSpec) {
-        self.group.get_or_insert_with(|| spec.group_ref.name.clone());
+        self.members.group.get_or_insert_with(|| spec.group_ref.name.clone());
         self.source.get_or_insert_with(|| spec.source.clone());
     }
 
     pub async fn open(&self) -> Result<Desk> {
         match &self.policy {
-            None => self.on_kubernetes().await,
+            None if self.members.url.is_empty() => self.on_kubernetes().await,
+            None => anyhow::bail!("--url needs --policy with the signers' policy.yaml"),
             Some(file) => self.at_urls(Rules::of_file(file, PolicyFile::load(file)?)).await,
         }
     }
 
     async fn on_kubernetes(&self) -> Result<Desk> {
-        let (cluster, group) = self.target.group(self.group.as_deref()).await?;
+        let (cluster, group) = self.members.target.group(self.members.group.as_deref()).await?;
         let wallet = Wallet::of(&group)?;
         let name = group.metadata.name.clone().unwrap_or_default();
         let access = Access::to(&name, wallet.group)?;
@@ -91,13 +100,13 @@ impl From {
     }
 
     async fn at_urls(&self, rules: Rules) -> Result<Desk> {
-        let access = self.access.clone().map(|folder| Access { folder });
+        let access = self.members.access.clone().map(|folder| Access { folder });
         let (token, key) = match access {
             Some(access) => (access.token_if_there()?, access.approver()?),
             None => (None, None),
         };
         let source = Source::choose(&rules, self.source.as_deref(), key)?;
-        let mut signers = self.url.iter().map(|url| Signer::at(url, token.clone())).collect();
+        let mut signers = self.members.url.iter().map(|url| Signer::at(url, token.clone())).collect();
         let identities = identities(&mut signers).await.context(match token {
             Some(_) => "no --url answers",
             None => "no --url answers without a token (--access names a folder with one)",
@@ -108,7 +117,7 @@ impl From {
             ensure!(identity.group == group, "{first} and {} are members of different groups", signer.member);
             signer.member = identity.member;
         }
-        let name = self.group.clone().unwrap_or_else(|| group.to_string()[..8].to_owned());
+        let name = self.members.group.clone().unwrap_or_else(|| group.to_string()[..8].to_owned());
         Ok(Desk { wallet: Wallet { network, group }, rules, source, signers, group: name, namespace: None })
     }
 }

@@ -47,6 +47,22 @@ pub struct Event {
     /// The number of payments in that transaction.
     #[serde(default)]
     pub fee_shared_by: Option<u32>,
+    pub source: Option<String>,
+    pub recipient_name: Option<String>,
+    pub deadline: Option<u64>,
+    /// The deadline that the request itself has.
+    pub own_deadline: Option<u64>,
+    #[serde(default)]
+    pub above: Vec<Above>,
+}
+
+/// A line of the policy's `above` that a payment must meet.
+#[derive(Clone, Debug, Deserialize, Serialize)]
+pub struct Above {
+    pub approvals: u8,
+    pub answered: Vec<String>,
+    pub unanswered: Vec<String>,
+    pub until: Option<u64>,
 }
 
 /// How a member's event compares with a request of the same id. A later variant outweighs an earlier one.
@@ -93,7 +109,8 @@ impl Event {
         let memo = self.memo.as_deref().filter(|memo| !memo.is_empty());
         let memo = memo.map(|memo| format!(" ({memo})")).unwrap_or_default();
         let id = self.id.as_deref().map(|id| format!("{id}: ")).unwrap_or_default();
-        visible(&format!("{id}{amount} to {}{memo}", self.recipient.as_deref().unwrap_or("?"))).to_string()
+        let to = named(self.recipient.as_deref().unwrap_or("?"), self.recipient_name.as_deref());
+        visible(&format!("{id}{amount} to {to}{memo}")).to_string()
     }
 
     pub fn fee(&self) -> Option<Sompi> {
@@ -136,6 +153,11 @@ impl Likeness {
             )),
         }
     }
+}
+
+/// An address, with its name if it has one. The address comes first, so that a name cannot pass for it.
+pub fn named(address: &str, name: Option<&str>) -> String {
+    name.map_or(address.to_owned(), |name| format!("{address} [{name}]"))
 }
 
 /// Whether the recipient can rely on a payment in this state.

@@ -1,13 +1,14 @@
 //! `igra init`: makes a group, from an empty namespace to signers that are ready.
 
 mod objects;
+mod owners;
 
 use std::{path::PathBuf, time::Duration};
 
 use anyhow::{Context, Result, ensure};
 use clap::Args;
-use igra_config::TokenHash;
-use igra_crds::{SignerGroup, TOKENS_FILE};
+use igra_config::{Owners, TokenHash};
+use igra_crds::{ConditionStatus, ConditionType, GroupPolicy, SignerGroup, TOKENS_FILE};
 use igra_group::{Depths, Group, Member, MemberKey, Network, SignatureScheme};
 use igra_keys::{Entry, PublicWallet};
 use k8s_openapi::api::core::v1::Secret;
@@ -40,7 +41,8 @@ The keys are made on this machine. They go to encrypted backups in the folder `k
 backups to a safe place offline. Your own token and approver key go to ~/.config/igra.
 
 A second run continues after an interruption, and changes nothing that is there. A group of several clusters needs the
-entries of all members, which `igra join` prints.";
+entries of all members, which `igra join` prints. With --owners, the first run writes a policy for them to sign, and the next
+run makes the group.";
 
 #[derive(Args, Debug)]
 pub struct Init {
@@ -74,6 +76,12 @@ pub struct Init {
     /// Your name as an approver of payments [default: your login]
     #[arg(long, value_name = "NAME")]
     approver: Option<String>,
+    /// The people of whom several must sign each policy; see docs/guides/owners.md
+    #[arg(long, value_name = "FILE")]
+    owners: Option<PathBuf>,
+    /// The GroupPolicy that they sign; it is written if it is not there [default: GROUP-policy.yaml]
+    #[arg(long, value_name = "FILE", requires = "owners")]
+    policy: Option<PathBuf>,
     /// The size of each member's volume
     #[arg(long, value_name = "SIZE", default_value = "10Gi")]
     storage: String,
@@ -102,7 +110,9 @@ impl Init {
     pub async fn run(mut self) -> Result<()> {
         self.name = self.group.required()?;
         self.check()?;
-        let progress = Progress::new();
+        let (owners, progress) = (self.owners.as_deref().map(Owners::load).transpose()?, Progress::new());
+        let is_alone = owners.as_ref().is_some_and(|owners| owners.threshold < 2);
+        ensure!(!is_alone || self.network != Network::Mainnet, "on mainnet at least 2 owners must sign");
         let cluster = self.target.connect(&self.name).await?;
         self.has_assigned_users = cluster.assigns_users().await?;
         let places = KeyPlaces {
@@ -112,6 +122,7 @@ impl Init {
             folder: &self.backup,
             passphrase: &self.passphrase,
             existing: &Default::default(),
+            owners: owners.as_ref().map(Owners::hash),
         };
         let joined = match self.entry.is_empty() {
             true => None,
@@ -119,6 +130,12 @@ impl Init {
         };
         if let Some(group) = cluster.groups().get_opt(&self.name).await? {
             self.compare(&group)?;
+            for member in
+                group.spec.members.iter().filter(|member| member.local.is_some() && owners.is_some())
+            {
+                let found = keys::find(&cluster, &keys::secret_name(&self.name, &member.name)).await?;
+                found.map(|found| places.check_pin(&member.name, found.owners)).transpose()?;
+            }
             progress.done(format!("the group {} is there already, and was not changed", self.name));
             self.warn_of_other_settings(&group, &progress)?;
             let wallet = joined.map(|members| self.wallet(&members)).transpose()?;
@@ -142,8 +159,16 @@ impl Init {
         };
         self.dry_run(&cluster, &members).await?;
         members::complete_backups(&members, &public, &places, &progress)?;
-        self.give_access(&cluster, &Access::to(&self.name, wallet.id())?, &progress).await?;
-        create(&cluster.groups(), &self.group(&members)?).await?;
+        let (access, mut group) = (Access::to(&self.name, wallet.id())?, self.group(&members)?);
+        group.metadata.namespace = Some(cluster.namespace.clone());
+        self.give_access(&cluster, &access, &progress).await?;
+        let policy = match &owners {
+            Some(owners) => self.signed_policy(owners, &group, &access)?,
+            None => Some(self.first_policy(&access)?),
+        };
+        let Some(policy) = policy else { return Ok(()) };
+        self.give_policy(&cluster, &policy, &progress).await?;
+        create(&cluster.groups(), &group).await?;
         progress.done(format!("group {}", self.name));
         for missing in members.iter().filter(|member| member.keys == KeysAre::Missing) {
             progress.warn(format!(
@@ -154,7 +179,7 @@ impl Init {
         self.finish(&cluster, &progress, Some(&wallet)).await
     }
 
-    /// Makes the tokens and the policy. Both outlive a group, so those of an earlier one may be there.
+    /// Makes the tokens. They outlive a group, so those of an earlier one may be there.
     async fn give_access(&self, cluster: &Cluster, access: &Access, progress: &Progress) -> Result<()> {
         access.make(self.network, &[])?;
         access.keep_name(&self.approver_name())?;
@@ -175,8 +200,20 @@ impl Init {
             );
         }
         progress.done(format!("tokens for the API; yours are in {}", access.folder.display()));
-        let approver = access.approver()?.context("the approver's key was made a moment ago")?;
-        if create(&cluster.policies(), &self.policy(&approver)?).await? {
+        Ok(())
+    }
+
+    /// A policy outlives a group too.
+    async fn give_policy(&self, cluster: &Cluster, policy: &GroupPolicy, progress: &Progress) -> Result<()> {
+        let (is_new, namespace) = (create(&cluster.policies(), policy).await?, &cluster.namespace);
+        if policy.spec.signed.is_some() {
+            ensure!(
+                cluster.policies().get(&self.name).await?.spec.signed == policy.spec.signed,
+                "another GroupPolicy {0} is there. If it is left from an earlier group: kubectl delete grouppolicy {0} -n {namespace}",
+                self.name
+            );
+            progress.done("policy, signed by the owners");
+        } else if is_new {
             progress.done(format!(
                 "policy: it pays nobody yet, at most {FIRST_MAX_KAS} KAS at once and {FIRST_DAY_KAS} KAS a day"
             ));
@@ -300,6 +337,13 @@ impl Init {
         if sweeps_for_long {
             progress.warn("if the wallet has coins, the members first move them to the same address. That quarantine takes an hour");
         }
+        let is_ready = group
+            .status
+            .as_ref()
+            .is_some_and(|status| status.has(ConditionType::Ready, ConditionStatus::True));
+        if self.owners.is_some() && !is_ready {
+            self.confirm_policy(cluster, &group, progress).await?;
+        }
         if !timeout.is_zero() && !is_suspended && !sweeps_for_long {
             group = ready::wait(cluster, &self.name, timeout, progress).await?;
         }
@@ -320,7 +364,15 @@ impl Init {
             println!("{made}");
             return Ok(());
         }
-        let namespace = &cluster.namespace;
+        let (name, namespace) = (&self.name, &cluster.namespace);
+        let allow = match self.owners {
+            Some(_) => "The owners say who may be paid: see igra policy sign --help.".to_owned(),
+            None => format!(
+                "Say who may be paid:
+   kubectl patch grouppolicy {name} -n {namespace} --type merge --patch '{{\"spec\": {{\"destinations\": {{\"allow\": [\"ADDRESS\"]}}}}}}'
+   kubectl wait grouppolicy {name} -n {namespace} --for=condition=Programmed --timeout 3m"
+            ),
+        };
         println!(
             "
 The group's address: {address}
@@ -328,14 +380,11 @@ The group's address: {address}
 Next:
 1. Move the backups in {backup} to safe places offline. If the cluster is lost, those of {quorum} members save the coins.
 2. Send a small amount to the address, unless it has coins already.
-3. Say who may be paid:
-   kubectl patch grouppolicy {name} -n {namespace} --type merge --patch '{{\"spec\": {{\"destinations\": {{\"allow\": [\"ADDRESS\"]}}}}}}'
-   kubectl wait grouppolicy {name} -n {namespace} --for=condition=Programmed --timeout 3m
+3. {allow}
 4. Pay:
    igra pay ADDRESS 1.5 --group {name}",
             backup = self.backup.display(),
             quorum = usize::from(self.threshold).max(group.spec.members.len() / 2 + 1),
-            name = self.name,
         );
         Ok(())
     }

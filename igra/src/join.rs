@@ -40,6 +40,9 @@ pub struct Join {
     /// The folder for the backup of the keys
     #[arg(long, value_name = "FOLDER", default_value = "keys")]
     backup: PathBuf,
+    /// Pin the keys to the owners in this file, for `igra init --owners`
+    #[arg(long, value_name = "FILE")]
+    owners: Option<PathBuf>,
     #[command(flatten)]
     passphrase: Passphrase,
     #[command(flatten)]
@@ -52,6 +55,8 @@ impl Join {
     pub async fn run(self) -> Result<()> {
         let (group, name) = (self.group.required()?, &self.member);
         let progress = Progress::new();
+        let owners =
+            self.owners.as_deref().map(igra_config::Owners::load).transpose()?.map(|owners| owners.hash());
         let cluster = self.target.connect(&group).await?;
         cluster.make_namespace().await?;
         let places = KeyPlaces {
@@ -61,6 +66,7 @@ impl Join {
             folder: &self.backup,
             passphrase: &self.passphrase,
             existing: &self.existing,
+            owners,
         };
         let entry = members::provide(name, &places, &progress).await?;
         if let Some(seat) = &entry.kaspawallet {

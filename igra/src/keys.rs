@@ -34,6 +34,8 @@ pub struct KeyPlaces<'a> {
     pub passphrase: &'a Passphrase,
     /// The wallet that new signing keys are taken from, if it names one.
     pub existing: &'a FromKaspawallet,
+    /// The owners to which the keys must be pinned, if any.
+    pub owners: Option<Digest>,
 }
 
 /// What there is of a member's keys.
@@ -120,7 +122,7 @@ impl KeyPlaces<'_> {
             Some(Found { public_key: Some(key), .. }) if key != backup.public_key => {
                 bail!("the Secret {name} has other keys than the backup {}", file.display())
             }
-            Some(_) => Ok(State::Complete(backup)),
+            Some(found) => self.check_pin(member, found.owners).map(|()| State::Complete(backup)),
             None if backup.wallet.is_some() => bail!(
                 "{0} belongs to a group that was made before, and a member must never run twice. For a new group, name another \
                  folder with --backup. If the member runs nowhere any more: igra restore {0} -n {1}",
@@ -144,11 +146,22 @@ impl KeyPlaces<'_> {
             }
             State::OnlyBackup(backup) => {
                 let secrets = open(&backup, self.passphrase).with_context(|| file.display().to_string())?;
+                self.check_pin(member, secrets.signing().owners())?;
                 create(self.cluster, &secret(&name, &backup, &secrets, None)).await?;
                 Ok((entry(&backup), Provided::Restored))
             }
             State::Complete(backup) => Ok((entry(&backup), Provided::Present)),
         }
+    }
+
+    /// A key without the pin would follow any editor, so it must not get into a group with owners unnoticed.
+    pub fn check_pin(&self, member: &str, pin: Option<Digest>) -> Result<()> {
+        ensure!(
+            self.owners.is_none() || pin == self.owners,
+            "the keys of {member} are there already, with other owners than --owners or with none. Give the same --owners as when \
+             they were made, or change them later with igra owners set"
+        );
+        Ok(())
     }
 
     fn make(&self, member: &str, file: &Path) -> Result<(Backup, MemberSecrets)> {
@@ -158,6 +171,7 @@ impl KeyPlaces<'_> {
             "keys for mainnet need a passphrase: leave --no-passphrase out"
         );
         let (secrets, seat) = self.existing.secrets(self.network)?;
+        let secrets = self.owners.into_iter().fold(secrets, MemberSecrets::pinned);
         let passphrase = passphrase.as_ref().map(|text| text.as_str());
         let mut backup = Backup::new(self.group, member, self.network, &secrets, passphrase)?;
         backup.kaspawallet = seat;

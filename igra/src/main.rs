@@ -21,6 +21,7 @@ mod desk;
 mod earlier;
 mod fees;
 mod follow;
+mod group_file;
 mod halt;
 mod init;
 mod join;
@@ -28,6 +29,7 @@ mod keys;
 mod manifest;
 mod members;
 mod output;
+mod own_key;
 mod owners;
 mod passphrase;
 mod pay;
@@ -40,9 +42,11 @@ mod request;
 mod restore;
 mod resume;
 mod rules;
+mod rulings;
 mod signer;
 mod status;
 mod token;
+mod url;
 mod why;
 
 use clap::{CommandFactory, Parser, Subcommand};
@@ -76,9 +80,18 @@ enum Command {
     /// Pay an address, or a whole list of payments.
     #[command(after_help = pay::EXAMPLES)]
     Pay(pay::Pay),
-    /// Sign a payment request of somebody else, and send it if it has enough signatures.
+    /// Sign a payment request of somebody else, or say yes to a payment that the group holds.
     #[command(after_help = approve::EXAMPLES)]
     Approve(approve::Approve),
+    /// Show which payments are held and for whom, and the guardians' stops.
+    #[command(after_help = rulings::held::EXAMPLES)]
+    Held(rulings::held::Held),
+    /// Stop one payment, as a guardian.
+    #[command(after_help = rulings::stop::REFUSE_EXAMPLES)]
+    Refuse(rulings::stop::Refuse),
+    /// Stop all payments, as a guardian, until a policy lifts that.
+    #[command(after_help = rulings::stop::FREEZE_EXAMPLES)]
+    Freeze(rulings::stop::Freeze),
     /// Sign a policy as one of its owners, or confirm it at the members.
     #[command(subcommand)]
     Policy(policy::Policy),
@@ -122,6 +135,9 @@ fn main() -> ExitCode {
         Command::Status(status) => block_on(status.run()),
         Command::Pay(pay) => block_on(pay.run()),
         Command::Approve(approve) => block_on(approve.run()),
+        Command::Held(held) => block_on(held.run()),
+        Command::Refuse(refuse) => block_on(refuse.run()),
+        Command::Freeze(freeze) => block_on(freeze.run(None)),
         Command::Policy(policy) => block_on(policy.run()),
         Command::Owners(owners) => block_on(owners.run()),
         Command::Halt(halt) => block_on(halt.run()),

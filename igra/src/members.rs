@@ -160,6 +160,7 @@ async fn locate(entries: Vec<Entry>, places: &KeyPlaces<'_>) -> Result<Vec<Joine
                     "this cluster has other keys for {} than its entry: has somebody changed the entry?",
                     entry.name
                 );
+                places.check_pin(&entry.name, secret.owners)?;
                 KeysAre::Here
             }
             None if entry.addresses.is_empty() => KeysAre::Missing,

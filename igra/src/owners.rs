@@ -28,6 +28,7 @@ use crate::{
     cluster::{Cluster, Target},
     confirm,
     keys::{self, secret_name},
+    output::Output,
     passphrase::Passphrase,
     policy::{
         confirm::{Order, check_for, local_members, show},
@@ -78,6 +79,8 @@ pub struct Set {
     /// How long to wait for a member to stop, or to start
     #[arg(long, value_name = "TIME", default_value = "10m")]
     timeout: humantime::Duration,
+    #[arg(long, value_enum, default_value_t)]
+    output: Output,
 }
 
 /// A local member with everything that its new Secret needs.
@@ -122,8 +125,20 @@ impl Set {
         }
         let threshold = signed.owners().threshold;
         confirm::ask(&format!("Let only {threshold} of these owners together change the policy?"), self.yes)?;
+        let names: Vec<String> = members.iter().map(|member| member.name.clone()).collect();
         for member in members {
             self.pin(&cluster, &group, member, &signed, &progress).await?;
+        }
+        let status = cluster.groups().get(&group.name_any()).await?.status.unwrap_or_default();
+        condition(&status, "OwnersRequired")
+            .filter(|it| it.status == "True")
+            .inspect(|it| eprintln!("{}.", it.message));
+        if self.output == Output::Json {
+            println!(
+                "{}",
+                json!({"owners": signed.binding().owners, "policy": signed.hash(), "pinned": names})
+            );
+            return Ok(());
         }
         println!(
             "All members of this cluster have these owners. Replace every older copy of the backups in {}: it would bring back \
@@ -255,7 +270,8 @@ impl Set {
             return Ok(());
         }
         suspension.set(false).await?;
-        let order = Order { signed, reason: "igra owners set", timeout: self.timeout.into() };
+        let order =
+            Order { signed, reason: "igra owners set", ends_delay: false, timeout: self.timeout.into() };
         order.give(cluster, group, &name, progress).await?;
         // A member that is halted, or whose peers are down, does not get ready.
         if !(was_ready || is_ours && others_pay) {

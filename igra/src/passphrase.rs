@@ -1,10 +1,12 @@
-//! Asks for the passphrase of backups, once for each command.
+//! Asks for the passphrase of backups, once for each command, or for that of a new key.
 
 use std::{cell::RefCell, fs, io::IsTerminal, path::PathBuf};
 
 use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
 use zeroize::Zeroizing;
+
+use crate::own_key::PASSPHRASE_FILE;
 
 /// The shortest passphrase for new backups, in characters.
 const MIN_LENGTH: usize = 12;
@@ -28,12 +30,26 @@ impl Passphrase {
         if self.no_passphrase {
             return Ok(None);
         }
-        let passphrase = self.get("A passphrase for the backups of the keys: ", true)?;
+        self.get_new("A passphrase for the backups of the keys: ").map(Some)
+    }
+
+    /// The passphrase with which a person's own key gets encrypted.
+    pub fn for_new_key() -> Result<Zeroizing<String>> {
+        let passphrase_file = std::env::var_os(PASSPHRASE_FILE).map(PathBuf::from);
+        ensure!(
+            passphrase_file.is_some() || std::io::stdin().is_terminal(),
+            "nobody can be asked for a passphrase here: name its file in {PASSPHRASE_FILE}"
+        );
+        Self { passphrase_file, ..Self::default() }.get_new("A passphrase for your key: ")
+    }
+
+    fn get_new(&self, question: &str) -> Result<Zeroizing<String>> {
+        let passphrase = self.get(question, true)?;
         ensure!(
             passphrase.chars().count() >= MIN_LENGTH,
             "the passphrase needs at least {MIN_LENGTH} characters"
         );
-        Ok(Some(passphrase))
+        Ok(passphrase)
     }
 
     /// The passphrase of a backup that is there already.

@@ -23,7 +23,7 @@ use crate::{
 
 pub const EXAMPLES: &str = "Examples:
   igra pay kaspa:qq… 12.5
-  igra pay kaspa:qq… 12.5 --id invoice-42 --memo \"rent for May\"
+  igra pay landlord 12.5 --id invoice-42 --memo \"rent for May\"
   igra pay kaspa:qq… 12.5 --id invoice-43 --manifest > invoice-43.yaml
   igra pay --file payouts.csv --check
   igra pay --file payouts.csv
@@ -39,7 +39,7 @@ The whole list is checked before anything is paid. After an interruption, run th
 
 #[derive(Args, Debug)]
 pub struct Pay {
-    /// The address to pay
+    /// The address to pay, or its name in the policy
     #[arg(required_unless_present = "file", requires = "amount")]
     address: Option<String>,
     /// How much, in KAS
@@ -144,7 +144,16 @@ impl Pay {
             bail!("name an address and an amount, or --file");
         };
         let amount = Sompi::from_kas(amount)?;
-        let recipient = list::address(recipient, desk.wallet.network).map_err(anyhow::Error::msg)?;
+        let named = desk.rules.address_of(recipient);
+        if let Some(address) = named {
+            Progress::new().done(format!("{recipient} is {address}"));
+        }
+        let recipient = list::address(named.unwrap_or(recipient), desk.wallet.network).map_err(|why| {
+            anyhow::anyhow!(
+                "{why}{}",
+                if recipient.contains(':') { "" } else { ", and the policy has no such name" }
+            )
+        })?;
         let id = self.id.clone().unwrap_or_else(|| id_of(&recipient, amount, &self.memo));
         Ok(Request {
             source: desk.source.name.clone(),

@@ -106,6 +106,17 @@ impl Source {
         Ok(json)
     }
 
+    /// Gives their names to signatures that were made without the policy, and stand under a public key.
+    pub fn name_signatures(rules: &Rules, json: &mut RequestJson) {
+        for approval in &mut json.approvals {
+            if let Some((name, _)) = rules.approvers.iter().find(|(_, key)| *key == approval.approver) {
+                approval.approver.clone_from(name);
+            }
+        }
+        json.approvals.sort_by(|one, other| one.approver.cmp(&other.approver));
+        json.approvals.dedup_by(|one, other| one.approver == other.approver);
+    }
+
     /// Adds this person's signature, unless it is there already.
     pub fn add_signature(&self, wallet: Wallet, json: &mut RequestJson) -> Result<()> {
         if let Some((name, key)) = &self.signer

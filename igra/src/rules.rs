@@ -1,7 +1,10 @@
 //! Compares payments with the rules of a policy before they are sent, so that a mistake is found at once and in all
 //! lines of a list. The signers check everything again.
 
-use std::{collections::BTreeSet, path::Path};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    path::Path,
+};
 
 use anyhow::Result;
 use igra_config::{ApiSource, PolicyFile, Scope, VolumeRule};
@@ -23,6 +26,8 @@ pub struct Rules {
     anyone: bool,
     allow: BTreeSet<String>,
     deny: BTreeSet<String>,
+    /// The address of each name.
+    names: BTreeMap<String, String>,
 }
 
 /// A limit on the sum of payments.
@@ -36,7 +41,7 @@ impl Rules {
     pub fn of_resource(name: &str, policy: GroupPolicySpec) -> Result<Self> {
         let (bounds, destinations) =
             (policy.amount.unwrap_or_default(), policy.destinations.unwrap_or_default());
-        let DestinationsSpec { allow, anyone, deny } = destinations;
+        let DestinationsSpec { allow, anyone, deny, names } = destinations;
         let api = |ApiSourceSpec { approvers, approvals, trust_ingress, without_token }| ApiSource {
             approvers,
             approvals,
@@ -68,6 +73,7 @@ impl Rules {
             anyone,
             allow: allow.into_iter().collect(),
             deny: deny.into_iter().collect(),
+            names,
         })
     }
 
@@ -95,7 +101,17 @@ impl Rules {
             anyone: policy.destinations.anyone,
             allow: policy.destinations.allow.into_iter().collect(),
             deny: policy.destinations.deny.into_iter().collect(),
+            names: policy.destinations.names,
         }
+    }
+
+    /// The address for which a name of the policy stands.
+    pub fn address_of(&self, name: &str) -> Option<&str> {
+        self.names.get(name).map(String::as_str)
+    }
+
+    pub fn name_of(&self, address: &str) -> Option<&str> {
+        self.names.iter().find(|(_, named)| *named == address).map(|(name, _)| name.as_str())
     }
 
     pub fn has_source(&self, name: &str) -> bool {

@@ -2,14 +2,13 @@
 
 use std::{
     fmt,
-    str::FromStr,
     time::{Duration, SystemTime},
 };
 
 use anyhow::{Context, Result, anyhow, bail, ensure};
 use http_body_util::{BodyExt, Limited};
 use hyper::{
-    Method, Request, StatusCode, Uri,
+    Method, Request, StatusCode,
     client::conn::http1::{self, SendRequest},
     header::{AUTHORIZATION, CONTENT_TYPE, HOST},
 };
@@ -21,13 +20,12 @@ use serde::{Deserialize, de::DeserializeOwned};
 use serde_json::json;
 use tokio::{
     io::{AsyncRead, AsyncWrite},
-    net::TcpStream,
     task::JoinHandle,
     time::timeout,
 };
 use zeroize::Zeroizing;
 
-use crate::{cluster::Cluster, progress::Progress};
+use crate::{cluster::Cluster, progress::Progress, url::Url};
 
 /// For one call, until its whole answer is there.
 const PATIENCE: Duration = Duration::from_secs(15);
@@ -46,10 +44,6 @@ pub struct Signer {
     /// Until then the signer may not know the token yet.
     token_is_new_until: Option<SystemTime>,
 }
-
-/// The host and the port of a signer's API.
-#[derive(Clone, Debug)]
-pub struct Url(String);
 
 enum Route {
     Pod { pods: Box<Api<Pod>>, pod: String, port: u16 },
@@ -81,18 +75,6 @@ impl Connection {
             let _ = driver.await;
         });
         Ok(Self { sender, driver, forward })
-    }
-}
-
-impl FromStr for Url {
-    type Err = &'static str;
-
-    fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let is_plain =
-            |uri: &Uri| uri.scheme_str() == Some("http") && uri.path() == "/" && !text.contains(['@', '?']);
-        let uri = text.parse().ok().filter(is_plain);
-        let place = uri.and_then(|uri| Some(format!("{}:{}", uri.host()?, uri.port_u16().unwrap_or(80))));
-        place.map(Self).ok_or("it is http://HOST:PORT. Signers have no TLS, so use a tunnel to reach one over a foreign network")
     }
 }
 
@@ -185,7 +167,7 @@ impl Signer {
     /// It is called by its URL until it has told its name.
     pub fn at(url: &Url, token: Option<Zeroizing<String>>) -> Self {
         Self {
-            member: url.0.clone(),
+            member: url.to_string(),
             route: Route::Direct(url.clone()),
             token,
             connection: None,
@@ -291,8 +273,8 @@ impl Signer {
                 None => self.connect().await?,
             };
             let host = match &self.route {
-                Route::Pod { .. } => "signer",
-                Route::Direct(Url(place)) => place,
+                Route::Pod { .. } => "signer".to_owned(),
+                Route::Direct(url) => url.to_string(),
             };
             let mut request = Request::builder()
                 .method(method)
@@ -322,11 +304,7 @@ impl Signer {
                 let stream = forward.take_stream(*port).context("the port was not forwarded")?;
                 Connection::over(stream, Some(forward)).await
             }
-            Route::Direct(Url(place)) => {
-                let stream = TcpStream::connect(place).await?;
-                stream.set_nodelay(true)?;
-                Connection::over(stream, None).await
-            }
+            Route::Direct(url) => Connection::over(url.connect().await?, None).await,
         }
     }
 }

@@ -15,6 +15,7 @@ use crate::{
     output::Output,
     reach::Reached,
     ready::condition,
+    rulings::held::time,
     signer::first_answer,
 };
 
@@ -48,6 +49,10 @@ struct Seen {
     spendable_sompi: String,
     members: Vec<Peer>,
     halt: Option<Value>,
+    #[serde(default)]
+    signed_policy: Value,
+    #[serde(default)]
+    stops: Vec<Value>,
 }
 
 #[derive(Debug, Deserialize, Serialize)]
@@ -83,6 +88,7 @@ impl Status {
                 print_group(&cluster, &group, &status, is_halted);
                 if let Ok(inside) = &inside {
                     print_money(inside);
+                    print_holds(&inside.seen);
                 }
                 print_members(&group, &status, inside.as_ref().ok());
                 match &inside {
@@ -158,6 +164,17 @@ fn print_money(Inside { seen, .. }: &Inside) {
     }
 }
 
+fn print_holds(Seen { signed_policy, stops, .. }: &Seen) {
+    if let Some(until) = signed_policy["delayedUntil"].as_u64() {
+        println!("delay    what the newest policy loosens is held until {}", time(until));
+    }
+    for stop in stops.iter().filter(|stop| stop["ruling"]["says"]["stop"]["event"].is_null()) {
+        let [by, reason] = [&stop["by"], &stop["ruling"]["says"]["stop"]["reason"]]
+            .map(|text| visible(text.as_str().unwrap_or("?")));
+        println!("frozen   by {by}: {reason}. `igra held` says whether that is sure");
+    }
+}
+
 fn print_members(group: &SignerGroup, status: &SignerGroupStatus, inside: Option<&Inside>) {
     println!();
     for member in &group.spec.members {
@@ -219,6 +236,8 @@ fn as_json(cluster: &Cluster, group: &SignerGroup, inside: &Result<Inside>) -> V
             all["funds"] =
                 json!({"balanceSompi": seen.balance_sompi, "spendableSompi": seen.spendable_sompi});
             all["peers"] = json!(seen.members);
+            all["signedPolicy"] = json!(seen.signed_policy);
+            all["stops"] = json!(seen.stops);
             all["waiting"] = json!(waiting);
         }
         Err(error) => all["unknown"] = crate::output::in_words(error).into(),

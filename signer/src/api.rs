@@ -22,6 +22,7 @@ mod owners;
 mod request_state;
 mod routes;
 mod rpc;
+mod rulings;
 mod serve;
 pub mod socket;
 mod store;

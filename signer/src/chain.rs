@@ -111,7 +111,8 @@ impl Chain {
         Self::start(node, group, beginning, None, inputs, metrics)
     }
 
-    fn start(
+    /// As [`Chain::resume`], with nodes of which some may be forbidden already.
+    pub(crate) fn start(
         node: Node,
         group: &Group,
         beginning: Beginning,

@@ -39,6 +39,7 @@ pub struct Metrics {
     /// Counts this signer's partials: one for each proposal that it signs, not one for each input.
     pub signatures_created: IntCounter,
     transactions_finalized: IntCounter,
+    policy_changes: IntCounter,
     errors: IntCounterVec,
     events: IntCounterVec,
     refusals: IntCounterVec,
@@ -152,6 +153,7 @@ impl Metrics {
                 "transactions_finalized_total",
                 "Transactions of the group seen final.",
             ),
+            policy_changes: counter(r, "policy_changes_total", "Policies taken while the signer ran."),
             errors: counters(r, "errors_total", "Errors by kind.", &["kind"]),
             events: counters(r, "events_total", "Events by what became of them.", &["source", "outcome"]),
             refusals: counters(r, "refusals_total", "Events that the policy denied or held.", &["code"]),
@@ -246,6 +248,7 @@ impl Metrics {
     pub fn note(&self, note: &Note) {
         self.phases.lock().expect("nothing panics while it holds the phases").note(note, Instant::now());
         match note {
+            Note::PolicyChanged { .. } => self.policy_changes.inc(),
             Note::EventTaken { .. } => self.event(EventOutcome::Taken),
             Note::EventDenied { denial, .. } => {
                 self.event(EventOutcome::Denied);
@@ -277,13 +280,14 @@ impl Metrics {
             | Note::Settled { .. }
             | Note::Deposited { .. }
             | Note::Dead { .. }
-            | Note::PolicyChanged { .. }
             | Note::Quarantined { .. }
             | Note::TagDrawn { .. }
             | Note::GapClosed { .. }
             | Note::QuarantineLeft
             | Note::PaymentsEnded
             | Note::PolicySigned(_)
+            | Note::BaselineMoved(_)
+            | Note::Ruled { .. }
             | Note::PredecessorMoved
             | Note::Halted { .. }
             | Note::Intervened(_)

@@ -5,6 +5,7 @@
 
 mod arrivals;
 mod auditing;
+mod baseline;
 mod checks;
 mod clock;
 mod error;
@@ -154,6 +155,8 @@ struct Signer {
     suspected: bool,
     /// Gives callers the verifier of the newest policy.
     rules: tokio::sync::watch::Sender<policy::Rules>,
+    /// None for a member without owners.
+    both: Option<baseline::BothPolicies>,
     /// Tells the watch over the node which coins to look for. `watched` counts their changes.
     watching: tokio::sync::watch::Sender<WatchedCoins>,
     watched: u64,
@@ -233,6 +236,7 @@ impl Signer {
                 self.performer.verifier = rules.verifier.clone();
                 let _ = self.input(rules.input(&self.performer.signing_key), turn);
                 self.rules.send_replace(rules);
+                self.follow_baseline();
                 turn.standing_changed = true;
                 self.metrics.group.forget_budgets();
             }
@@ -244,6 +248,10 @@ impl Signer {
     fn input(&mut self, input: Input, turn: &mut Turn) -> Option<Ignored> {
         let start = Instant::now();
         let message = if let Input::Received(envelope) = &input { claimed(envelope) } else { None };
+        let input = match &self.both {
+            Some(both) => both.prove(input, &self.coordinator),
+            None => input,
+        };
         let mut step = self.coordinator.handle(self.clock.now(), input);
         if let Some(reason) = &step.ignored {
             log_ignored(reason, message, &self.performer.group);
@@ -290,6 +298,12 @@ impl Signer {
                 turn.answer(answer, self.coordinator.may_have_missed(&key))
             }
             Request::Group { answer } => turn.answer(answer, self.coordinator.view()),
+            Request::Held { after, limit, answer } => {
+                turn.answer(answer, self.coordinator.held_sessions(after, limit))
+            }
+            Request::Stops { answer } => {
+                turn.answer(answer, (self.coordinator.stops(), self.coordinator.proofs_of_stops()))
+            }
             Request::Overview { answer } => turn.answer(answer, self.coordinator.overview()),
             Request::History { after, limit, answer } => {
                 let known = self.coordinator.knows_ended_through();
@@ -324,7 +338,7 @@ impl Signer {
         drop(timer);
         committed?;
         self.coordinator.committed();
-        if turn.standing_changed || self.troubles != self.coordinator.troubles() {
+        if self.follow_baseline() || turn.standing_changed || self.troubles != self.coordinator.troubles() {
             self.show_standing(&self.coordinator.view());
         }
         self.show_watched();
@@ -334,6 +348,11 @@ impl Signer {
         self.performer.perform(turn.effects, &mut self.own);
         turn.answers.into_iter().for_each(|answer| answer());
         Ok(())
+    }
+
+    /// Returns whether the owners' policy or the baseline has changed.
+    fn follow_baseline(&mut self) -> bool {
+        self.both.as_mut().is_some_and(|both| both.follow(&self.rules.borrow(), self.coordinator.baseline()))
     }
 
     /// Tells the watch over the node which coins of others the approvals depend on.
@@ -371,6 +390,7 @@ impl Signer {
         metrics.group.show(&view);
         let now = self.clock.now().utc;
         metrics.group.show_events(&self.coordinator.open_events(now));
+        metrics.group.show_awaited(&self.coordinator.awaited_answers());
         let (budgets, rules) = self.budgets();
         let named = budgets.iter().filter_map(|budget| Some((rules.get(budget.rule)?.as_str(), budget)));
         metrics.group.show_budgets(named);
@@ -414,6 +434,7 @@ fn changes_standing(effect: &Effect) -> bool {
             | Note::Quarantined { .. }
             | Note::GapClosed { .. }
             | Note::QuarantineLeft
+            | Note::Ruled { .. }
             | Note::PredecessorMoved
     )
 }

@@ -6,7 +6,6 @@ use anyhow::{Context, Result};
 use igra_config::HostPort;
 use igra_crds::{GroupPolicy, SignerGroup, TOKENS_FILE};
 use igra_group::Network;
-use igra_keys::ApproverKey;
 use k8s_openapi::api::core::v1::Secret;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -35,7 +34,8 @@ impl Init {
     }
 
     /// It has limits from the start, so that a new destination alone cannot empty the wallet.
-    pub(super) fn policy(&self, approver: &ApproverKey) -> Result<GroupPolicy> {
+    pub(super) fn first_policy(&self, access: &Access) -> Result<GroupPolicy> {
+        let approver = access.approver()?.context("the approver's key was made a moment ago")?;
         let name = self.approver_name();
         object(json!({
             "metadata": {"name": self.name},

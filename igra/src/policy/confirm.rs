@@ -29,6 +29,8 @@ A member with owners signs nothing after a new volume or a quarantine, until it 
 and not from the cluster: somebody may have put an old policy there. You need the right to exec into the members' pods.";
 
 const EVERY: Duration = Duration::from_secs(2);
+/// Parts of those refusals of a member that waiting does not end.
+const LASTING: [&str; 2] = ["is not pinned to owners", "cannot read the policy"];
 
 #[derive(Args, Debug)]
 pub struct Confirm {
@@ -38,6 +40,9 @@ pub struct Confirm {
     /// Where you have the file from; it is kept forever
     #[arg(long, value_name = "TEXT", default_value = "igra policy confirm")]
     reason: String,
+    /// Allow at once what the policy loosens, although its delay has not ended
+    #[arg(long)]
+    end_delay: bool,
     /// The group [default: the only one]
     #[arg(long, value_name = "NAME")]
     group: Option<String>,
@@ -61,7 +66,12 @@ impl Confirm {
         show(&signed);
         confirm::ask("Have the owners told you that this is their newest policy?", self.yes)?;
         for (member, _) in members {
-            let order = Order { signed: &signed, reason: &self.reason, timeout: self.timeout.into() };
+            let order = Order {
+                signed: &signed,
+                reason: &self.reason,
+                ends_delay: self.end_delay,
+                timeout: self.timeout.into(),
+            };
             if let Err(error) = order.give(&cluster, &group, &member.name, &progress).await {
                 progress.warn(in_words(&error));
                 missed.push(member.name.as_str());
@@ -80,6 +90,7 @@ impl Confirm {
 pub struct Order<'a> {
     pub signed: &'a SignedPolicy,
     pub reason: &'a str,
+    pub ends_delay: bool,
     pub timeout: Duration,
 }
 
@@ -95,8 +106,11 @@ impl Order<'_> {
         let (began, hash, reason) =
             (Instant::now(), self.signed.hash().to_string(), format!("--reason={}", self.reason));
         let beside = Beside::new(cluster, group, member);
-        while let Err(error) = beside.run(&["policy", "confirm", &reason, &hash]).await {
-            if began.elapsed() > self.timeout || beside::is_forbidden(&error) {
+        let mut arguments = vec!["policy", "confirm", &reason, &hash];
+        arguments.extend(self.ends_delay.then_some("--end-delay"));
+        while let Err(error) = beside.run(&arguments).await {
+            let is_lasting = LASTING.iter().any(|refusal| error.to_string().contains(refusal));
+            if began.elapsed() > self.timeout || is_lasting || beside::is_forbidden(&error) {
                 bail!("{member}: {}", in_words(&error));
             }
             progress.doing(format!("{member}: {}", in_words(&error)));

@@ -1,19 +1,11 @@
 //! `igra policy sign`: signs a policy as one of its owners. It needs only files.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    path::{Path, PathBuf},
-};
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
-use igra_config::{
-    Binding, Config, Owners, PolicyFile, SIGNED_POLICY_FILE, SharedSettings, SignedPolicy, text,
-};
-use igra_crds::SignerGroup;
-use igra_group::Group;
+use igra_config::{Binding, Owners, PolicyFile, SIGNED_POLICY_FILE, SharedSettings, SignedPolicy, text};
 use igra_keys::ApproverKey;
-use igra_operator::validate::{group_of, local_nodes};
 use igra_tx::Script;
 use k8s_openapi::jiff::Timestamp;
 use serde_json::json;
@@ -22,7 +14,7 @@ use super::{
     file::{self, Document},
     words,
 };
-use crate::{confirm, output::Output};
+use crate::{confirm, group_file, output::Output, own_key};
 
 pub const EXAMPLES: &str = "Examples:
   igra policy sign policy.yaml --owners owners.yaml --config group.yaml --key anna.key
@@ -31,8 +23,6 @@ pub const EXAMPLES: &str = "Examples:
 The command shows the policy in words, and what it loosens, and asks before it signs. A GroupPolicy gets the signatures in
 spec.signed, and loses its comments. Those of a signer's policy.yaml go into signed-policy.yaml. Each further owner signs the
 file that has them.";
-
-type Nodes = BTreeMap<String, BTreeSet<String>>;
 
 #[derive(Args, Debug)]
 pub struct Sign {
@@ -79,7 +69,8 @@ impl Sign {
         let (owner, key) = self.owner(signed.owners())?;
         let comparison = words::comparison(old.as_ref().zip(loosens.as_deref()));
         for line in
-            [words::policy(&signed, &rules), comparison, words::warnings(&signed, old.as_ref())].concat()
+            [words::policy(&signed, &rules), comparison, words::warnings(&signed, &rules, old.as_ref())]
+                .concat()
         {
             eprintln!("{}", text::visible(&line));
         }
@@ -104,13 +95,19 @@ impl Sign {
                 ensure!(is_plain, "this policy is begun already: leave out --owners and --config");
                 Ok((begun, out(self.policy.clone()), None))
             }
-            Document::Resource { yaml, rules, signed } => {
+            Document::Resource { mut yaml, mut rules, signed } => {
+                if carry_lifted(&mut rules, old) {
+                    yaml["spec"]["lifted"] = serde_yaml::to_value(&rules.restrictions.lifted)?;
+                }
                 let is_later = |signed: &SignedPolicy| {
                     old.is_none_or(|old| old.binding().serial < signed.binding().serial)
                 };
                 let begun = signed.map(|signed| *signed).filter(is_later);
-                let has_rules =
-                    |begun: &&SignedPolicy| begun.rules(&self.policy).is_ok_and(|own| own == rules);
+                // The draft of `igra init` has no signature yet, and its rules are there to be changed.
+                let has_rules = |begun: &&SignedPolicy| {
+                    begun.signed_by().is_empty() && old.is_none()
+                        || begun.rules(&self.policy).is_ok_and(|own| own == rules)
+                };
                 // A begun policy may name other owners or nodes than the old one. The words say so.
                 let new = self.draft(&rules, begun.as_ref().filter(has_rules).or(old))?;
                 Ok((
@@ -119,7 +116,8 @@ impl Sign {
                     Some(yaml),
                 ))
             }
-            Document::Rules(rules) => {
+            Document::Rules(mut rules) => {
+                carry_lifted(&mut rules, old);
                 let (new, file) =
                     (self.draft(&rules, old)?, out(self.policy.with_file_name(SIGNED_POLICY_FILE)));
                 if !file.exists() {
@@ -147,7 +145,7 @@ impl Sign {
         let mut nodes = earlier.map(|earlier| earlier.binding().nodes.clone()).unwrap_or_default();
         let mut named = None;
         for file in &self.config {
-            let (group, its_nodes) = group_in(file)?;
+            let (group, its_nodes) = group_file::read(file)?;
             let ids = (group.id(), SharedSettings::of(&group));
             ensure!(
                 *named.get_or_insert(ids.clone()) == ids,
@@ -169,8 +167,9 @@ impl Sign {
 
     /// The owner whose key this person has.
     fn owner(&self, owners: &Owners) -> Result<(String, ApproverKey)> {
+        let secret = own_key::secret(&self.key)?;
         for owner in &owners.keys {
-            let key = ApproverKey::read(owner.scheme, &self.key)?;
+            let key = ApproverKey::from_secret(owner.scheme, &secret, &self.key.display().to_string())?;
             if key.public_key() == owner.public_key {
                 return Ok((owner.name.clone(), key));
             }
@@ -204,6 +203,16 @@ impl Sign {
     }
 }
 
+/// Adds the stops that the old policy has lifted, so that none of them holds again by accident. Returns whether any was
+/// missing.
+fn carry_lifted(rules: &mut PolicyFile, old: Option<&SignedPolicy>) -> bool {
+    let mut missing =
+        old.and_then(|old| old.rules(Path::new("")).ok()).unwrap_or_default().restrictions.lifted;
+    missing.retain(|stop| !rules.restrictions.lifted.contains(stop));
+    rules.restrictions.lifted.extend(&missing);
+    !missing.is_empty()
+}
+
 /// Whether two policies differ only in their serials and signatures.
 fn is_same(begun: &SignedPolicy, new: &SignedPolicy, rules: &PolicyFile) -> bool {
     Binding { serial: begun.binding().serial, ..new.binding().clone() } == *begun.binding()
@@ -217,23 +226,6 @@ fn loosens(signed: &SignedPolicy, rules: &PolicyFile, old: &SignedPolicy) -> Res
         "it is not later than the old policy, so members would refuse it"
     );
     Ok(words::loosens((signed, rules), (old, &old.rules("the old policy".as_ref())?)))
-}
-
-/// The group that a SignerGroup or a `config.yaml` describes, and the nodes of the members that it runs.
-fn group_in(file: &Path) -> Result<(Group, Nodes)> {
-    let (_, yaml) = file::read_yaml(file)?;
-    if yaml["kind"].is_string() {
-        let invalid = || format!("{} is not a valid SignerGroup", file.display());
-        let SignerGroup { spec, .. } = serde_yaml::from_value(yaml).with_context(invalid)?;
-        let nodes = local_nodes(&spec).map(|(key, nodes)| (key.to_owned(), nodes.iter().cloned().collect()));
-        return Ok((group_of(&spec).with_context(invalid)?, nodes.collect()));
-    }
-    // The variables of this shell are not those of the member.
-    let config = Config::load_with(file, [])?;
-    let group = config.group()?;
-    let me = group.members().iter().find(|member| member.name == config.member);
-    let key = me.with_context(|| format!("{} names no member of its group", file.display()))?.key.to_string();
-    Ok((group, [(key, config.kaspa_node.endpoints.into_iter().collect())].into()))
 }
 
 fn now() -> u64 {

@@ -3,6 +3,7 @@
 use igra_config::{
     ApiSource, Approver, Binding, FeeRule, PolicyFile, SharedSettings, SignedPolicy, SourceKind, SourceRule,
 };
+use igra_group::Restrictions;
 use k8s_openapi::jiff::Timestamp;
 use serde_json::json;
 
@@ -36,7 +37,7 @@ pub(super) fn loosens((new, rules): Both<'_>, (old, old_rules): Both<'_>) -> Vec
 }
 
 /// A member that has none of the nodes that it may use signs nothing, and does not start.
-pub(super) fn warnings(signed: &SignedPolicy, old: Option<&SignedPolicy>) -> Vec<String> {
+pub(super) fn warnings(signed: &SignedPolicy, rules: &PolicyFile, old: Option<&SignedPolicy>) -> Vec<String> {
     let Binding { settings, nodes, .. } = signed.binding();
     let warning = |member: &String| match (
         nodes.get(member),
@@ -46,11 +47,36 @@ pub(super) fn warnings(signed: &SignedPolicy, old: Option<&SignedPolicy>) -> Vec
             "Warning: it names no node for the member with the key {member}. Give its --config too."
         )),
         (Some(new), Some(old)) if new.is_disjoint(old) => Some(format!(
-            "Warning: the member with the key {member} loses all its nodes, and stands still until it has the new ones."
+            "Warning: the member with the key {member} loses all its nodes, and stands still until it has the new ones and any delay has ended."
         )),
         (Some(_), _) => None,
     };
-    settings.transport_ids.keys().filter_map(warning).collect()
+    let delayed =
+        old.filter(|old| old.owners().delay.is_some() && old.binding().owners == signed.binding().owners);
+    let before = delayed.and_then(|old| old.rules("".as_ref()).ok());
+    let gaps =
+        before.iter().flat_map(|old| rules.sources.iter().filter_map(|source| gap(source, rules, old)));
+    settings.transport_ids.keys().filter_map(warning).chain(gaps).collect()
+}
+
+/// During the delay, an event needs a proof that both policies accept.
+fn gap(source: &SourceRule, rules: &PolicyFile, old: &PolicyFile) -> Option<String> {
+    let (name, before) = (&source.name, old.source(&source.name)?);
+    let Some((api, old_api)) = source.api().zip(before.api()) else {
+        let warning =
+            format!("Warning: until the delay ends, a message of {name} must fit its old settings too.");
+        return (source.kind != before.kind).then_some(warning);
+    };
+    let is_kept = |known: &&Approver| {
+        api.approvers
+            .iter()
+            .filter_map(|name| rules.approver(name))
+            .any(|new| new.public_key == known.public_key)
+    };
+    let kept = old_api.approvers.iter().filter_map(|name| old.approver(name)).filter(is_kept).count();
+    (kept < usize::from(old_api.approvals)).then(|| {
+        format!("Warning: {name} keeps too few of its approvers, and pays nothing until the delay ends. Add the new ones a delay earlier.")
+    })
 }
 
 /// The old policy is named, because against a looser one of long ago nothing would loosen.
@@ -107,6 +133,7 @@ fn limits(rules: &PolicyFile) -> Vec<String> {
         consolidate,
         successor,
         internal_fees,
+        restrictions: Restrictions { above, guardians, lifted },
     } = rules;
     let mut lines: Vec<String> = approvers.iter().map(|approver| key("approver", approver)).collect();
     lines.extend(sources.iter().map(source));
@@ -121,6 +148,12 @@ fn limits(rules: &PolicyFile) -> Vec<String> {
     lines.extend(destinations.anyone.then(|| "anyone may be paid".to_owned()));
     lines.extend(destinations.allow.iter().map(|to| format!("{to} may be paid")));
     lines.extend(destinations.deny.iter().map(|to| format!("{to} is never paid")));
+    lines.extend(destinations.names.iter().map(|(name, to)| format!("the name {name} stands for {to}")));
+    lines.extend(above.iter().map(ToString::to_string));
+    lines.extend(
+        guardians.iter().map(|name| format!("{name} alone may refuse a payment, or freeze the group")),
+    );
+    lines.extend(lifted.iter().map(|stop| format!("the stop {stop} is lifted")));
     let FeeRule { max_sompi_per_gram, max_sompi, replace_after_ms } = fee;
     lines.extend(max_sompi.map(|max| format!("a fee is at most {max}")));
     lines.extend(max_sompi_per_gram.map(|max| format!("a fee is at most {max} sompi for each gram")));
@@ -159,7 +192,9 @@ fn source(SourceRule { name, deadline_seconds, max_waiting, kind }: &SourceRule)
 
 pub(super) fn owners(signed: &SignedPolicy) -> String {
     let (owners, hash) = (signed.owners(), signed.binding().owners);
-    format!("{} of {} owners must sign; their hash is {hash}", owners.threshold, owners.keys.len())
+    let delay = owners.delay.map_or("at once".to_owned(), |delay| format!("after {delay}"));
+    let (needed, all) = (owners.threshold, owners.keys.len());
+    format!("{needed} of {all} owners must sign, and what they loosen counts {delay}; their hash is {hash}")
 }
 
 fn key(role: &str, Approver { name, scheme, public_key }: &Approver) -> String {

@@ -1,7 +1,6 @@
 //! Checks a SignerGroup and its GroupPolicy. The result is a [`ValidGroup`], or a list of everything that is wrong.
 //! These are pure functions.
 
-mod duration;
 mod member;
 mod policy;
 pub(crate) mod problems;
@@ -191,7 +190,7 @@ pub fn policy_file(spec: &SignerGroupSpec, policy: Option<&GroupPolicy>) -> Opti
 /// How many seconds a member may take to get ready with new settings.
 pub fn rollout_deadline(spec: &SignerGroupSpec) -> Option<i64> {
     let text = spec.rollout.as_ref()?.deadline.as_deref()?;
-    duration::seconds(text).and_then(|seconds| i64::try_from(seconds).ok())
+    policy::seconds(text).and_then(|seconds| i64::try_from(seconds).ok())
 }
 
 /// The problem of a group whose policy cannot be read.

@@ -11,11 +11,11 @@ use igra_crds::{
     AmountSpec, ApproverSchemeName, ApproverSpec, BatchSpec, ConsolidateSpec, DestinationsSpec, FeeSpec,
     GroupPolicySpec, InternalFeesSpec, ScopeName, SourceSpec, VolumeSpec, WindowSpec,
 };
-use igra_group::{Group, Network, Sompi};
+use igra_group::{Group, Network, Period, Sompi};
 use kaspa_addresses::Address;
 use serde::{Serialize, de::DeserializeOwned};
 
-use super::{duration::seconds, problems::Problems};
+use super::problems::Problems;
 
 /// The same limits as in the custom resource definition.
 const WINDOW: RangeInclusive<u32> = 60..=31_536_000;
@@ -42,6 +42,7 @@ pub(super) fn rules(
         consolidate,
         successor,
         internal_fees,
+        restrictions,
         signed: _,
     } = spec;
     let before = problems.0.len();
@@ -62,6 +63,7 @@ pub(super) fn rules(
             check_address(text, "policy.spec.successor", network, problems);
         }),
         internal_fees: internal_fees.as_ref().and_then(|spec| self::internal_fees(spec, problems)),
+        restrictions: restrictions.clone(),
     };
     if problems.0.len() > before {
         return None;
@@ -149,14 +151,17 @@ fn destinations(
     network: Option<Network>,
     problems: &mut Problems,
 ) -> DestinationRule {
-    let DestinationsSpec { allow, anyone, deny } = spec;
+    let DestinationsSpec { allow, anyone, deny, names } = spec;
     for text in &allow {
         check_address(text, "policy.spec.destinations.allow", network, problems);
     }
     for text in &deny {
         check_address(text, "policy.spec.destinations.deny", network, problems);
     }
-    DestinationRule { allow, anyone, deny }
+    for text in names.values() {
+        check_address(text, "policy.spec.destinations.names", network, problems);
+    }
+    DestinationRule { allow, anyone, deny, names }
 }
 
 fn check_address(text: &str, field: &str, network: Option<Network>, problems: &mut Problems) {
@@ -262,6 +267,10 @@ fn batch(spec: BatchSpec) -> BatchRule {
     BatchRule { most, wait_ms: wait_ms.map(u64::from) }
 }
 
+pub(super) fn seconds(text: &str) -> Option<u64> {
+    text.parse().ok().map(Period::seconds)
+}
+
 fn kas(text: &str, field: &str, problems: &mut Problems) -> Option<Sompi> {
     // An amount with a leading zero may be a typing mistake. The API server refuses it too.
     let plain = text == "0" || text.starts_with("0.") || !text.starts_with('0');
@@ -290,7 +299,8 @@ fn check_name(name: &str, field: &str, problems: &mut Problems) {
 
 /// The field of the GroupPolicy that a key of the policy file comes from.
 fn field_of(key: &str) -> String {
-    let key = key.replace("minSompi", "min").replace("deadlineSeconds", "deadline");
+    let key =
+        key.replace("minSompi", "min").replace("deadlineSeconds", "deadline").replace("restrictions.", "");
     let mut field = "policy.spec".to_owned();
     for part in key.split('.') {
         match part.parse::<usize>() {

@@ -29,6 +29,10 @@ pub const PREDECESSOR: &str = "predecessor";
 pub const HISTORY: &str = "history";
 /// The check that is there if the signer has owners, and fails while it cannot rely on their policy.
 pub const OWNERS: &str = "owners";
+/// A detail of that check: until when the member holds what the newest policy loosens, in seconds since 1970.
+pub const DELAYED_UNTIL: &str = "delayedUntil";
+/// The check that is there, and warns, while a guardian has frozen the group.
+pub const FROZEN: &str = "frozen";
 /// The beginning of a warning about the tokens.
 pub const TOKENS_REFUSED: &str = "the new tokens are refused, and the last good ones are in force";
 /// A part of the message of [`KASPA_NODE`] while the signer catches up. A colon and a [`ChainRead`] may follow.

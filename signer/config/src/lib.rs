@@ -47,7 +47,6 @@ mod hex_bytes;
 mod host_port;
 mod load;
 mod policy;
-mod public_key;
 pub mod text;
 mod tokens;
 
@@ -60,9 +59,10 @@ pub use config::{
 pub use error::{ConfigError, Problem};
 pub use hex_bytes::{HexBytes, HexError};
 pub use host_port::{HostPort, HostPortError};
+pub use igra_group::{Approver, ApproverScheme, PublicKey};
 pub use policy::{
-    AmountRule, Approver, ApproverScheme, BatchRule, ConsolidateRule, DestinationRule, FeeRule, InternalFees,
-    PolicyFile, SOURCE_NAMES_FILE, Scope, VolumeRule, Window,
+    AmountRule, BatchRule, ConsolidateRule, DestinationRule, FeeRule, InternalFees, PolicyFile,
+    SOURCE_NAMES_FILE, Scope, VolumeRule, Window,
     hyperlane::{Decoder, ExitRule, HyperlaneSource},
     layerzero::{LayerZeroSource, VerifierRule},
     owners::Owners,
@@ -70,5 +70,4 @@ pub use policy::{
     signed::{Binding, SIGNED_POLICY_FILE, SignedPolicy},
     source::{ApiSource, MAX_VALIDATORS, SourceKind, SourceRule},
 };
-pub use public_key::PublicKey;
 pub use tokens::{Role, TokenEntry, TokenHash, TokenHashError, TokensFile};

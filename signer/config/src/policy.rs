@@ -1,5 +1,5 @@
 //! Defines `policy.yaml`: what the group may pay, and who may ask for payments. Amounts are integers in sompi. Times
-//! are integers in seconds, or in milliseconds if the key ends with `Ms`.
+//! are integers in seconds, or in milliseconds if the key ends with `Ms`. Only `restrictions` has texts, as in a GroupPolicy.
 
 mod blank;
 pub(crate) mod hyperlane;
@@ -10,14 +10,14 @@ pub(crate) mod shared;
 pub(crate) mod signed;
 pub(crate) mod source;
 
-use std::path::Path;
+use std::{collections::BTreeMap, path::Path};
 
-use igra_group::{Group, Network, Sompi};
+use igra_group::{Approver, Group, Network, PublicKey, Restrictions, Sompi};
 use kaspa_addresses::Address;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-use crate::{ConfigError, Problem, PublicKey, SourceKind, SourceRule, load};
+use crate::{ConfigError, Problem, SourceKind, SourceRule, load};
 
 /// The file beside the policy with the former names of its sources, one on each line.
 pub const SOURCE_NAMES_FILE: &str = "source-names";
@@ -58,6 +58,9 @@ pub struct PolicyFile {
     /// The limit on the fees of consolidations, and of sweeps of coins that a sweep already made.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub internal_fees: Option<InternalFees>,
+    /// Held payments and stops.
+    #[serde(skip_serializing_if = "Restrictions::is_empty")]
+    pub restrictions: Restrictions,
 }
 
 /// Bounds of each payment, inclusive.
@@ -123,28 +126,9 @@ pub struct DestinationRule {
     /// The addresses that the group never pays, whatever `allow` and `anyone` say.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub deny: Vec<String>,
-}
-
-/// A person or program whose signature counts.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct Approver {
-    /// The name of this key in [`crate::ApiSource::approvers`].
-    pub name: String,
-    /// How this approver signs.
-    pub scheme: ApproverScheme,
-    /// The public key: 64 digits of lower-case hex in both schemes.
-    pub public_key: String,
-}
-
-/// The kind of an approver's signature.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub enum ApproverScheme {
-    /// BIP-340 over secp256k1, x-only key.
-    Schnorr,
-    /// Ed25519, as in RFC 8032.
-    Ed25519,
+    /// The address that each name stands for. People see the name beside the address, and may pay to the name.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub names: BTreeMap<String, String>,
 }
 
 /// The limits on a transaction's fee.
@@ -198,6 +182,40 @@ impl DestinationRule {
     /// Allows these addresses and no others.
     pub fn only(allow: Vec<String>) -> Self {
         Self { allow, ..Self::default() }
+    }
+
+    /// The name of an address.
+    pub fn name_of(&self, address: &str) -> Option<&str> {
+        self.names.iter().find(|(_, named)| *named == address).map(|(name, _)| name.as_str())
+    }
+
+    fn check(&self) -> Result<(), Problem> {
+        if self.anyone && !self.allow.is_empty() {
+            let what = "with anyone: true the list `allow` would limit nothing: set only one of them";
+            return fail("destinations.anyone", what);
+        }
+        // A name has no colon, so it cannot be taken for an address.
+        let is_plain = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b"-.".contains(&byte);
+        let is_payable = self.payable();
+        for (name, address) in &self.names {
+            if !(1..=40).contains(&name.len()) || !name.bytes().all(is_plain) {
+                let what =
+                    format!("{name:?}: a name has at most 40 lower-case letters, digits, dashes and dots");
+                return fail("destinations.names", what);
+            }
+            if !is_payable(address) {
+                return fail(
+                    "destinations.names",
+                    format!("{name} stands for an address that may not be paid"),
+                );
+            }
+        }
+        no_doubles("destinations.names", self.names.values())
+    }
+
+    fn payable(&self) -> impl Fn(&String) -> bool {
+        let [allow, deny] = [&self.allow, &self.deny].map(std::collections::BTreeSet::from_iter);
+        move |to| (self.anyone || allow.contains(to)) && !deny.contains(to)
     }
 }
 
@@ -264,12 +282,7 @@ impl PolicyFile {
         {
             return fail("amount.minSompi", "larger than maxSompi");
         }
-        if self.destinations.anyone && !self.destinations.allow.is_empty() {
-            return fail(
-                "destinations.anyone",
-                "with anyone: true the list `allow` would limit nothing: set only one of them",
-            );
-        }
+        self.destinations.check()?;
         self.batch.check()?;
         if self.consolidate.as_ref().is_some_and(|rule| rule.coins < LEAST_CONSOLIDATED) {
             return fail("consolidate.coins", "at least 8: fewer are not worth the fee");
@@ -283,7 +296,12 @@ impl PolicyFile {
         no_doubles("volumes", self.volumes.iter().map(|rule| &rule.name))?;
         no_doubles("sources", self.sources.iter().map(|source| &source.name))?;
         check_keys("approvers", &self.approvers)?;
-        source::check_all(self)
+        source::check_all(self)?;
+        let names = self.approvers.iter().map(|approver| &approver.name).collect();
+        let deadline = self.sources.iter().map(|source| source.deadline_seconds).min().unwrap_or(u64::MAX);
+        self.restrictions
+            .check(&names, deadline)
+            .or_else(|(key, what)| fail(format!("restrictions.{key}"), what))
     }
 
     /// Checks what depends on the group that enforces the policy. Problems are reported as by [`Self::check`].
@@ -384,7 +402,7 @@ amount: {minSompi: 20000000, maxSompi: 150000000000}
 volumes:
 - {name: day, window: {utcDay: true}, limitSompi: 20000000000000, scope: group}
 - {name: hour, window: {seconds: 3600}, limitSompi: 5, scope: destination}
-destinations: {allow: ['kaspasim:abc']}
+destinations: {allow: ['kaspasim:abc'], names: {shop: 'kaspasim:abc'}}
 approvers:
 - {name: anna, scheme: ed25519, publicKey: 1111111111111111111111111111111111111111111111111111111111111111}
 sources:
@@ -394,6 +412,9 @@ batch: {most: 16, waitMs: 250}
 consolidate: {coins: 20, maxSompiPerGram: 120}
 successor: 'kaspasim:def'
 internalFees: {maxSompi: 1000, seconds: 86400}
+restrictions:
+  above: [{amount: '0.5', approvers: [ anna ], approvals:  1}, {amount: '900', wait: 59m}]
+  guardians: [anna]
 ";
 
     fn load(text: &str) -> Result<PolicyFile, ConfigError> {
@@ -452,6 +473,18 @@ internalFees: {maxSompi: 1000, seconds: 86400}
             ("seconds: 86400", "seconds: 0", "internalFees.seconds"),
             ("most: 16", "most: 0", "batch.most"),
             ("waitMs: 250", "waitMs: 600001", "batch.waitMs"),
+            ("shop:", "'kaspasim:shop':", "destinations.names"),
+            ("shop: 'kaspasim:abc'", "shop: 'kaspasim:abd'", "destinations.names"),
+            ("names: {", "names: {till: 'kaspasim:abc', ", "destinations.names"),
+            ("[ anna ]", "[bo]", "restrictions.above.0.approvers"),
+            ("[ anna ]", "[anna, anna]", "restrictions.above.0.approvers"),
+            ("approvals:  1", "approvals:  2", "restrictions.above.0.approvals"),
+            ("approvals:  1", "wait: 1s", "restrictions.above.0.approvals"),
+            (", wait: 59m", "", "restrictions.above.1.approvals"),
+            ("wait: 59m", "wait: 1h", "restrictions.above.1.wait"),
+            ("wait: 59m", "wait: 59m, wiat: 1m", "restrictions.above.1.wiat"),
+            ("guardians: [anna]", "guardians: [bo]", "restrictions.guardians"),
+            ("guardians: [anna]", "guardians:", "restrictions.guardians"),
         ] {
             let text = SAMPLE.replace(from, to);
             assert_ne!(text, SAMPLE);

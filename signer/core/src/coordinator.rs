@@ -13,6 +13,7 @@ use crate::{
         promises::Promises,
         proposals::Proposals,
         readiness::Readiness,
+        rulings::Rulings,
         turns::{Turns, recheck::FEW},
     },
     prelude::*,
@@ -25,6 +26,7 @@ pub struct Coordinator<R: Rules = Strict> {
     pub(crate) archive: Archive,
     pub(crate) events: Events,
     pub(crate) policy: PolicyInForce,
+    pub(crate) rulings: Rulings,
     pub(crate) chain: Chain,
     pub(crate) gaps: Gaps,
     pub(crate) proposals: Proposals,
@@ -65,9 +67,11 @@ impl<R: Rules> Coordinator<R> {
             Input::NodeDown => self.on_node_down(),
             Input::Submitted { transaction, outcome } => self.on_submitted(transaction, outcome)?,
             Input::Policy(policy) => self.on_unsigned_policy(policy)?,
-            Input::SignedPolicy { signature, file, stamp, rules } => {
-                self.on_signed_policy(signature, file, stamp, rules)?
+            Input::SignedPolicy { signature, file, stamp, delay, rules } => {
+                self.on_signed_policy(signature, file, stamp, delay, rules)?
             }
+            Input::ProvenByBoth { from, event } => self.on_proven_by_both(from, event)?,
+            Input::Ruling(ruling) => self.on_ruling(ruling)?,
             Input::SourceNames(names) => self.on_source_names(names),
             Input::Drawn(random) => self.on_drawn(random)?,
             Input::DiskNearlyFull(is_full) => self.peers.own_health.note_disk(is_full),
@@ -87,7 +91,9 @@ impl<R: Rules> Coordinator<R> {
             Input::HistoryKnown { through, reason } => self.on_history_known(through, reason)?,
             Input::ReleasePredecessor { reason } => self.on_release_predecessor(reason)?,
             Input::ConfirmSuccessor { successor, reason } => self.on_confirm_successor(successor, reason)?,
-            Input::ConfirmPolicy { hash, reason } => self.on_confirm_policy(hash, reason)?,
+            Input::ConfirmPolicy { hash, ends_delay, reason } => {
+                self.on_confirm_policy(hash, ends_delay, reason)?
+            }
             Input::CoinsLost { event, reason } => self.on_coins_lost(event, reason)?,
             Input::EventPaid { event, reason } => self.on_event_paid(event, reason)?,
             Input::Unpaid { source, ids, reason } => self.on_unpaid(source, ids, reason)?,
@@ -103,6 +109,7 @@ impl<R: Rules> Coordinator<R> {
         if is_tick {
             self.announce_rest();
         }
+        self.end_delay_due();
         self.finalise();
         self.judge_rest();
         self.catch_up_due();
@@ -137,6 +144,7 @@ impl<R: Rules> Coordinator<R> {
             self.events.proofs.deadline(now),
             self.promises.parents.deadline(),
             self.outbox.deadline(),
+            self.end_of_delay(),
             self.audit.deadline(),
         ];
         deadlines.into_iter().flatten().min()
@@ -156,6 +164,7 @@ impl<R: Rules> Coordinator<R> {
             archive: &self.archive,
             events: &self.events,
             policy: &self.policy,
+            rulings: &self.rulings,
             chain: &self.chain,
             gaps: &self.gaps,
             proposals: &self.proposals,

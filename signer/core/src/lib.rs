@@ -133,6 +133,7 @@ pub use reports::{
     forecast::Forecast,
     group::{GroupView, MemberView},
     health::MemberHealth,
+    held::{AboveView, StopView},
     history::Incomplete,
     inspect,
     open::{OpenEvents, OpenState},

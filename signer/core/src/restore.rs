@@ -16,6 +16,7 @@ use crate::{
         promises::{Promises, parents::ParentTransactions},
         proposals::Proposals,
         readiness::Readiness,
+        rulings::Rulings,
         turns::Turns,
     },
     prelude::*,
@@ -72,7 +73,8 @@ impl<R: Rules> Coordinator<R> {
         out.write_all(records.index.drain(..).map(|row| archive.keep(row)));
         Self {
             events: Events::restore(records, &archive, setup.now.monotonic),
-            policy: PolicyInForce::restore(policy, take(&mut records.source_names)),
+            policy: PolicyInForce::restore(policy, records.baseline.take(), take(&mut records.source_names)),
+            rulings: Rulings::restore(take(&mut records.rulings), setup.group.id()),
             chain: Chain::restore(take(&mut records.chain), records.cursor),
             gaps: Gaps::restore(records, &mut out),
             proposals: Proposals::default(),

@@ -45,6 +45,12 @@ pub enum Rule {
     CoinsCompared,
     /// A signer that lacks a part of the history holds the events that may have been paid in it.
     UnknownHeld,
+    /// A payment must fit the baseline too, and not only the newest policy of the owners.
+    Baseline,
+    /// A payment above an amount waits for people's answers, and for its time.
+    Above,
+    /// A member gives no approval and no partial for what a guardian has stopped.
+    Stops,
 }
 
 /// The rules that a coordinator keeps.

@@ -40,6 +40,15 @@ impl RequestSource {
         })
     }
 
+    /// The signatures that approvers of this source have made, under the names that this policy gives them.
+    pub fn known_approvals(&self, signed: &SignedRequest, hash: &[u8; 32]) -> Vec<Approval> {
+        let of = |(name, key): (&String, &PublicKey)| {
+            let own = signed.approvals.iter().find(|approval| key.verifies(hash, &approval.signature))?;
+            Some(Approval { approver: name.clone(), signature: own.signature })
+        };
+        self.approvers.iter().filter_map(of).collect()
+    }
+
     /// Every approval must be valid, and there must be enough. The encoding ensures that no approver is there twice.
     pub fn check_approvals(&self, signed: &SignedRequest, hash: &[u8; 32]) -> Result<(), VerifyError> {
         for approval in &signed.approvals {

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use igra_config::{HyperlaneSource, LayerZeroSource, PolicyFile, SourceKind};
-use igra_core::{Evidence, SourceName, UnixSeconds, VerifiedEvent};
-use igra_group::{Group, GroupId, Network};
+use igra_core::{Evidence, Ruling, SourceName, UnixSeconds, VerifiedEvent};
+use igra_group::{Approver, Group, GroupId, Network};
 use igra_tx::Payment;
 
 use crate::{
-    ProvenEvent, RequestJson, Submission, VerifyCode, VerifyError,
+    ProvenEvent, RequestJson, SignedRequest, Submission, VerifyCode, VerifyError,
     approvals::RequestSource,
     hyperlane::{self, Message},
     layerzero::{self, Packet},
@@ -22,6 +22,7 @@ pub struct Verifier {
     requests: BTreeMap<String, RequestSource>,
     hyperlane: Vec<(String, HyperlaneSource)>,
     layerzero: Vec<(String, LayerZeroSource)>,
+    approvers: Vec<Approver>,
 }
 
 /// A policy whose approvers cannot be used.
@@ -48,7 +49,14 @@ impl Verifier {
                 SourceKind::LayerZero(bridge) => layerzero.push((source.name, bridge)),
             }
         }
-        Ok(Self { network: group.network(), group: group.id(), requests, hyperlane, layerzero })
+        Ok(Self {
+            network: group.network(),
+            group: group.id(),
+            requests,
+            hyperlane,
+            layerzero,
+            approvers: policy.approvers.clone(),
+        })
     }
 
     /// Verifies evidence from a peer, or from the store.
@@ -59,6 +67,31 @@ impl Verifier {
             return Err(VerifyError::new(VerifyCode::UnknownSource, message));
         }
         Ok(event)
+    }
+
+    /// Whether this policy finds the same payment in the evidence of an event that a later policy has proven. It passes
+    /// over the signatures of approvers that only the later one knows.
+    pub fn confirms(&self, event: &VerifiedEvent) -> bool {
+        let bytes = match (SignedRequest::decode(&event.evidence.bytes), self.requests.get(&event.source.0)) {
+            (Ok(signed), Some(source)) => {
+                let approvals =
+                    source.known_approvals(&signed, &signed.request.hash(self.network, self.group));
+                SignedRequest { approvals, ..signed }.encode()
+            }
+            (Ok(_), None) | (Err(_), _) => event.evidence.bytes.clone(),
+        };
+        self.prove(bytes).is_ok_and(|own| own.payment == event.payment && own.source == event.source)
+    }
+
+    /// Checks that an approver of the policy has signed a yes or a stop. The core decides whether it counts.
+    pub fn check_ruling(&self, ruling: &Ruling) -> Result<(), VerifyError> {
+        let Some(person) = self.approvers.iter().find(|person| person.public_key == ruling.public_key) else {
+            let message = "the policy has no approver with this key";
+            return Err(VerifyError::at(VerifyCode::UnknownApprover, "publicKey", message));
+        };
+        let message = "the signature is not for this content and this group";
+        let refusal = || VerifyError::at(VerifyCode::InvalidSignature, "signature", message);
+        ruling.is_signed_by(person, self.group).then_some(()).ok_or_else(refusal)
     }
 
     /// Verifies what a client sends now, and makes the evidence that peers will get.
@@ -144,8 +177,8 @@ impl Verifier {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Approval, SignedRequest, request::tests::request};
-    use igra_config::{ApiSource, Approver, ApproverScheme, SourceRule};
+    use crate::{Approval, request::tests::request};
+    use igra_config::{ApiSource, ApproverScheme, SourceRule};
     use igra_keys::{
         ApproverKey,
         test_keys::{ed25519_key, group, schnorr_key},
@@ -196,6 +229,38 @@ mod tests {
             assert_eq!(event.payment.amount, request().amount);
             assert_eq!(event.deadline, request().deadline.map(UnixSeconds));
         }
+    }
+
+    #[test]
+    fn the_core_reads_the_names_of_the_approvers_from_the_evidence() {
+        let event = verify(["anna", "cy"].map(approval).to_vec()).unwrap();
+        assert_eq!(event.evidence.request_approvers(), ["anna", "cy"]);
+    }
+
+    #[test]
+    fn an_earlier_policy_counts_the_keys_that_it_knows_under_any_name_and_each_once() {
+        let event = verify(["anna", "bo"].map(approval).to_vec()).unwrap();
+        let confirms = |signed: &[(&str, &str)]| {
+            let named =
+                |(name, key): &(&str, &str)| Approval { approver: (*name).to_owned(), ..approval(key) };
+            let stranger = Approval { approver: "zoe".to_owned(), signature: [9; 64] };
+            let approvals = signed.iter().map(named).chain([stranger]).collect();
+            let bytes = SignedRequest { request: request(), approvals }.encode();
+            let evidence = Evidence { bytes, ..event.evidence.clone() };
+            verifier().confirms(&VerifiedEvent { evidence, ..event.clone().into() })
+        };
+
+        assert!(confirms(&[("anna", "anna"), ("bo", "bo")]));
+        assert!(confirms(&[("anne", "anna"), ("bo", "cy")]));
+        assert!(!confirms(&[("anna", "anna")]));
+        assert!(!confirms(&[("anna", "anna"), ("bo", "anna")]));
+    }
+
+    #[test]
+    fn an_earlier_policy_does_not_confirm_another_payment() {
+        let mut event: VerifiedEvent = verify(["anna", "bo"].map(approval).to_vec()).unwrap().into();
+        event.payment.amount.0 += 1;
+        assert!(!verifier().confirms(&event));
     }
 
     #[test]

@@ -2,7 +2,7 @@
 //! redeem script, the address, the [`GroupId`] and the [`ConfigDigest`].
 //!
 //! Operator and signers share this crate. So both can compute a group's address from its specification alone, without
-//! Kaspa's transaction code and before any signer runs.
+//! Kaspa's transaction code and before any signer runs. They also share the keys of people, and a policy's [`Restrictions`].
 //!
 //! # Quick start
 //!
@@ -35,7 +35,10 @@ mod digest;
 mod group;
 mod keys;
 mod network;
+mod people;
+mod period;
 mod predecessor;
+mod restrictions;
 mod threshold;
 mod wallet;
 
@@ -44,6 +47,9 @@ pub use digest::{ConfigDigest, Digest, GroupId, tagged_hash};
 pub use group::{Depths, Group, GroupError, Member, MemberIndex, TransportId};
 pub use keys::{KeyError, MemberKey, SignatureScheme};
 pub use network::{Network, UnknownNetwork};
+pub use people::{Approver, ApproverScheme, PublicKey};
+pub use period::{Period, PeriodError};
 pub use predecessor::Predecessor;
+pub use restrictions::{Above, Kas, Restrictions};
 pub use threshold::{MAX_MEMBERS, Quorum, Threshold, ThresholdError};
 pub use wallet::{Wallet, WalletError};

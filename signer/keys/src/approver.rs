@@ -4,7 +4,7 @@ use std::path::Path;
 
 use igra_config::ApproverScheme;
 
-use crate::{KeyError, SigningKey, TransportKey};
+use crate::{KeyError, Secret, SigningKey, TransportKey};
 
 /// An approver's key in one of the two schemes that a policy may name.
 pub enum ApproverKey {
@@ -20,6 +20,14 @@ impl ApproverKey {
         match scheme {
             ApproverScheme::Schnorr => SigningKey::read(file).map(Self::Schnorr),
             ApproverScheme::Ed25519 => TransportKey::read(file).map(Self::Ed25519),
+        }
+    }
+
+    /// The key of a secret. `origin` names it in errors.
+    pub fn from_secret(scheme: ApproverScheme, secret: &Secret, origin: &str) -> Result<Self, KeyError> {
+        match scheme {
+            ApproverScheme::Schnorr => SigningKey::from_secret(secret, origin).map(Self::Schnorr),
+            ApproverScheme::Ed25519 => Ok(Self::Ed25519(TransportKey::from_secret(secret, origin))),
         }
     }
 

@@ -90,11 +90,17 @@ pub struct EventAnswer {
     id: Option<String>,
     amount_sompi: Option<String>,
     recipient: Option<String>,
+    /// The name that the policy gives the recipient.
+    recipient_name: Option<String>,
     memo: Option<String>,
     /// The hash of recipient, amount, deadline and memo. Null if this member knows the event only from the chain.
     payload_hash: Option<PayloadHash>,
     first_seen: Option<UnixSeconds>,
     deadline: Option<UnixSeconds>,
+    /// The deadline that the request itself has. It is part of the payload.
+    own_deadline: Option<UnixSeconds>,
+    /// The lines of the policy's `above` that it must meet, while it waits.
+    above: Vec<igra_core::AboveView>,
     denial: Option<Denial>,
     blocked: Option<String>,
     contradicted: bool,
@@ -183,6 +189,8 @@ pub struct GroupAnswer {
     interventions: Vec<Intervention>,
     /// The policy of this member's owners. Null if its key is not pinned to any.
     signed_policy: Option<igra_core::SignedPolicyView>,
+    /// The guardians' stops that hold at this member, the freezes first.
+    stops: Vec<igra_core::StopView>,
 }
 
 #[derive(Debug, Serialize, JsonSchema)]
@@ -217,10 +225,13 @@ impl EventAnswer {
             id,
             amount,
             recipient,
+            recipient_name,
             memo,
             payload,
             first_seen,
             deadline,
+            own_deadline,
+            above,
             denial,
             blocked,
             // The explanation says these.
@@ -258,8 +269,11 @@ impl EventAnswer {
             memo,
             first_seen,
             deadline,
+            own_deadline,
+            above,
             denial: denial.map(|denial| legible(denial, recipient.as_deref())),
             recipient,
+            recipient_name,
             blocked,
             contradicted,
             kind,
@@ -320,6 +334,7 @@ impl GroupAnswer {
             predecessor,
             interventions,
             signed_policy,
+            stops,
         } = view;
         Self {
             group,
@@ -354,6 +369,7 @@ impl GroupAnswer {
             predecessor,
             interventions,
             signed_policy,
+            stops,
         }
     }
 }

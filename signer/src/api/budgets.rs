@@ -1,7 +1,9 @@
 //! The routes that show what the policy's volumes have left, and what would happen to a payment now.
 
 use axum::{Json, body::Bytes, extract::State};
-use igra_core::{BudgetOf, BudgetView, Denial, Forecast, HeldBy, SessionState, UnixSeconds, VolumeWindow};
+use igra_core::{
+    BudgetOf, BudgetView, Denial, DenialCode, Forecast, HeldBy, SessionState, UnixSeconds, VolumeWindow,
+};
 use igra_events::Submission;
 use igra_tx::EventKey;
 use schemars::JsonSchema;
@@ -133,7 +135,8 @@ impl Fate {
             Forecast::Held { denial, by } => {
                 // The payment has room when the last of these volumes has.
                 let until = by.iter().map(|held| held.until).collect::<Option<Vec<_>>>();
-                let until = until.and_then(|times| times.into_iter().max());
+                let until =
+                    until.filter(|_| denial.code == DenialCode::VolumeExceeded).into_iter().flatten().max();
                 let by = by.into_iter().map(|held| Holding::new(held, names)).collect();
                 Self::Held { denial, until, by }
             }

@@ -50,6 +50,9 @@ pub struct PageQuery {
     /// Only events that are neither final nor closed.
     #[serde(default)]
     open: bool,
+    /// Only events that are held.
+    #[serde(default)]
+    held: bool,
 }
 
 /// Events in order of their keys.
@@ -59,8 +62,9 @@ pub async fn list(
     query: Result<Query<PageQuery>, QueryRejection>,
 ) -> Result<Json<Page>, ApiError> {
     let Query(query) = query.map_err(|_| {
-        let message =
-            format!("the query may have after=KEY, limit=N with N up to {LARGEST_PAGE}, and open=true");
+        let message = format!(
+            "the query may have after=KEY, limit=N with N up to {LARGEST_PAGE}, open=true and held=true"
+        );
         ApiError::new(StatusCode::BAD_REQUEST, "malformed_request", message)
     })?;
     let after = query.after.map(|key| event_key(&key, "after")).transpose()?;
@@ -70,7 +74,10 @@ pub async fn list(
         return Err(ApiError::bad_request("malformed_request", "limit", message));
     }
     // One event more than wanted shows whether there is a next page.
-    let mut sessions = api.handle.sessions(after, limit + 1, query.open).await?;
+    let mut sessions = match query.held {
+        true => api.handle.held(after, limit + 1).await?,
+        false => api.handle.sessions(after, limit + 1, query.open).await?,
+    };
     let more = sessions.len() > limit;
     sessions.truncate(limit);
     let next = sessions.last().filter(|_| more).map(|session| session.event);

@@ -17,10 +17,13 @@ use crate::api::{
 
 /// The body of `POST /v1/policy/confirm`.
 #[derive(Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(super) struct PolicyConfirmation {
     /// The hash of the text that the owners signed last.
     hash: Digest,
+    /// With true, what the policy loosens is allowed at once, although its delay has not ended.
+    #[serde(default)]
+    end_delay: bool,
     reason: String,
 }
 
@@ -30,9 +33,10 @@ pub async fn confirm(
     State(api): State<Api>,
     body: Bytes,
 ) -> Result<Json<GroupAnswer>, ApiError> {
-    let PolicyConfirmation { hash, reason } = read(&body, "{\"hash\": \"…\", \"reason\": \"…\"}")?;
+    let PolicyConfirmation { hash, end_delay, reason } = read(&body, "{\"hash\": \"…\", \"reason\": \"…\"}")?;
     let reason = with_caller(Some(AT_THE_SOCKET), &reason)?;
-    let refusal = match api.handle.order(Input::ConfirmPolicy { hash, reason }).await? {
+    let refusal = match api.handle.order(Input::ConfirmPolicy { hash, ends_delay: end_delay, reason }).await?
+    {
         // Giving the same order twice is not an error.
         Ok(()) | Err(Ignored::Duplicate) => {
             return Ok(Json(GroupAnswer::new(api.handle.group().await?, &api.identity)));
@@ -45,6 +49,9 @@ pub async fn confirm(
         }
         Ignored::NotFollowed => {
             "this member's Kaspa node has not shown the wallet yet, which may still show that its store is old: try again"
+        }
+        Ignored::Stopped => {
+            "this member cannot read the policy: upgrade it, or let the owners sign another one"
         }
         _ => "this member's key is not pinned to owners, so there is nothing to confirm",
     };

@@ -13,7 +13,7 @@ use serde_json::Value;
 use super::{
     Api,
     answers::{EventAnswer, GroupAnswer, HaltAnswer, Identity, Page, Receipt},
-    audit, budgets, handlers, moving, openapi, orders, owners, request_state, rpc, store, unpaid,
+    audit, budgets, handlers, moving, openapi, orders, owners, request_state, rpc, rulings, store, unpaid,
     without_token,
 };
 use crate::{
@@ -49,6 +49,7 @@ pub fn all() -> Vec<Route> {
                 ("after", "The `next` of the page before"),
                 ("limit", "1 to 500, and 50 without it"),
                 ("open", "`true`: only those that have not ended"),
+                ("held", "`true`: only those that are held"),
             ])
             .gives::<Page>(),
         Route::get("/v1/events/{key}", handlers::event, Read, "One event").gives::<EventAnswer>(),
@@ -69,6 +70,16 @@ pub fn all() -> Vec<Route> {
         Route::post("/v1/events/{key}/paid", orders::event_paid, Admin, "Says that an event was paid unseen")
             .takes::<orders::Order>()
             .gives::<EventAnswer>(),
+        Route::post(
+            "/v1/signed",
+            rulings::take,
+            Everybody,
+            "Takes a signed yes to a held payment, or a stop",
+        )
+        .takes::<igra_core::Ruling>()
+        .gives::<rulings::Taken>(),
+        Route::get("/v1/signed", rulings::list, Read, "The stops, and which members hold them")
+            .gives::<rulings::Stops>(),
         Route::post("/v1/halt", orders::halt, Halt, "Halts this member: it approves and signs nothing")
             .takes::<orders::Order>()
             .gives::<HaltAnswer>(),

@@ -83,6 +83,8 @@ impl Loop {
                 Request::Sessions { after, limit, open: _, answer } => {
                     drop(answer.send(self.page(after, limit)))
                 }
+                Request::Held { answer, .. } => drop(answer.send(Vec::new())),
+                Request::Stops { answer } => drop(answer.send(Default::default())),
                 Request::MayHaveMissed { answer, .. } => drop(answer.send(false)),
                 Request::Overview { answer } => drop(answer),
                 Request::Group { answer } => drop(answer.send(self.group())),
@@ -232,6 +234,7 @@ impl Loop {
             tags: Default::default(),
             successor: None,
             signed_policy: None,
+            stops: vec![],
             predecessor: None,
             interventions: vec![],
         }
@@ -266,6 +269,9 @@ fn session(event: &VerifiedEvent) -> SessionView {
         memo: Some(event.memo.clone()),
         first_seen: Some(UnixSeconds(1_790_000_000)),
         deadline: event.deadline,
+        own_deadline: event.deadline,
+        recipient_name: None,
+        above: vec![],
         denial: None,
         blocked: None,
         funds_under_way: false,

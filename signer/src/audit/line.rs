@@ -133,6 +133,8 @@ fn details(fact: &AuditFact<'_>) -> Map<String, Value> {
         AuditFact::Quarantined { cause } => json!({"cause": cause}),
         AuditFact::QuarantineLeft | AuditFact::PaymentsEnded | AuditFact::PredecessorMoved => json!({}),
         AuditFact::PolicySigned { signature } => json!({"signedPolicy": signature}),
+        AuditFact::BaselineMoved { hash } => json!({"policyHash": hash}),
+        AuditFact::Ruled { by, hash, ruling } => json!({"by": by, "rulingHash": hash, "ruling": ruling}),
         AuditFact::LogCut { member, had, has } => json!({"member": member, "had": had, "has": has}),
         AuditFact::OwnLogCut { had, has } => json!({"had": had, "has": has}),
         AuditFact::RefusedMore { source, day: since, count } => {
@@ -177,6 +179,9 @@ fn rules_in_json(network: Network, rules: &Policy) -> Value {
         // The settings of their sources show them.
         exits: _,
         settings,
+        restrictions,
+        people,
+        names,
     } = rules;
     let address = |script: &Script| script.to_address(network).unwrap_or_else(|| hex::encode(&script.bytes));
     let source = |(name, rules): (&SourceName, &SourceRules)| {
@@ -213,6 +218,12 @@ fn rules_in_json(network: Network, rules: &Policy) -> Value {
     });
     if *anyone || !deny.is_empty() {
         extend(&mut rules, json!({"anyone": anyone, "deny": deny.iter().map(address).collect::<Vec<_>>()}));
+    }
+    if !restrictions.is_empty() {
+        extend(&mut rules, json!({"restrictions": restrictions, "people": people}));
+    }
+    if !names.is_empty() {
+        rules["names"] = names.iter().map(|(to, name)| (name.clone(), address(to))).collect();
     }
     rules
 }

@@ -81,6 +81,14 @@ fn told(fact: &AuditFact<'_>, members: &[String]) -> String {
             let (policy, owners) = (short(&signature.hash), short(&signature.owners));
             format!("policy {policy} of owners {owners} signed by {}", signature.signed_by.join(", "))
         }
+        AuditFact::BaselineMoved { hash } => {
+            format!("policy {} is the baseline: what it loosened is allowed", short(hash))
+        }
+        AuditFact::Ruled { by, hash, ruling } => match (ruling.says.reason(), ruling.says.event()) {
+            (Some(reason), Some(event)) => format!("{by} refused event {event} with stop {hash}: {reason}"),
+            (Some(reason), None) => format!("{by} froze the group with stop {hash}: {reason}"),
+            (None, event) => format!("{by} said yes to{}", list(event.as_slice())),
+        },
         AuditFact::PaymentsEnded => "the group moves to its successor: payments have ended".to_owned(),
         AuditFact::PredecessorMoved => "every coin of the predecessor has moved here".to_owned(),
         AuditFact::LogCut { member, had, has } => {

@@ -65,7 +65,7 @@ struct Endpoint {
     /// 0 while the node can be used. Otherwise the count at which it was found on another network, unsynced or behind,
     /// so that the one checked longest ago comes first.
     unfit_since: AtomicU64,
-    /// The owners have taken the node out of their policy.
+    /// A policy of the owners does not name the node.
     is_forbidden: AtomicBool,
 }
 

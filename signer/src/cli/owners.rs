@@ -57,6 +57,9 @@ pub enum Policy {
 pub struct Confirm {
     #[command(flatten)]
     order: Order,
+    /// Allow at once what the policy loosens, although its delay has not ended
+    #[arg(long)]
+    end_delay: bool,
     /// The hash of the policy, which `igra policy sign` prints
     #[arg(value_name = "HASH")]
     hash: Digest,
@@ -88,8 +91,11 @@ impl Policy {
     pub fn run(self) -> anyhow::Result<()> {
         match self {
             Self::Status(status) => status.show(&["signedPolicy"]),
-            Self::Confirm(Confirm { order: Order { whom, why }, hash }) => {
-                let group = whom.post("/v1/policy/confirm", json!({"hash": hash, "reason": why.reason}))?;
+            Self::Confirm(Confirm { order: Order { whom, why }, end_delay, hash }) => {
+                let group = whom.post(
+                    "/v1/policy/confirm",
+                    json!({"hash": hash, "endDelay": end_delay, "reason": why.reason}),
+                )?;
                 show(&part(&group, &["signedPolicy"]), why.output)
             }
         }

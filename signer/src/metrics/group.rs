@@ -27,8 +27,12 @@ pub struct GroupGauges {
     halted_since: OptionalGauge,
     quarantined: IntGauge,
     quarantined_since: OptionalGauge,
+    policy: IntGaugeVec,
     pinned: IntGauge,
     awaits_policy: IntGauge,
+    delayed_until: OptionalGauge,
+    stops: IntGaugeVec,
+    awaited: IntGaugeVec,
     active_sessions: IntGauge,
     open_events: IntGaugeVec,
     oldest_event: IntGaugeVec,
@@ -78,10 +82,27 @@ impl GroupGauges {
                 "igra_quarantined_since_timestamp_seconds",
                 "When the signer was quarantined.",
             ),
+            policy: gauges(
+                r,
+                "policy_info",
+                "1, with the digest of the policy in force as label.",
+                &["digest"],
+            ),
             pinned: plain("pinned", "1 if the signer's key is pinned to owners."),
             awaits_policy: plain(
                 "awaits_policy",
                 "1 while the signer cannot rely on the policy of its owners.",
+            ),
+            delayed_until: since(
+                "igra_policy_delayed_until_timestamp_seconds",
+                "When the signer begins to allow what the newest policy of its owners loosens.",
+            ),
+            stops: gauges(r, "stops", "Stops of guardians that hold.", &["kind"]),
+            awaited: gauges(
+                r,
+                "payments_awaiting",
+                "Held payments that could use this approver's yes.",
+                &["approver"],
             ),
             active_sessions: plain("active_sessions", "Open events."),
             open_events: gauges(r, "open_events", "Open events by what they wait for.", &["state"]),
@@ -141,9 +162,15 @@ impl GroupGauges {
         self.halted.set(view.halt.is_some().into());
         self.stopped.set(view.halt.is_some().into());
         self.halted_since.set(view.halt.as_ref().map(|halt| halt.since.0));
+        self.policy.with_label_values(&[view.policy.to_string()]).set(1);
         self.pinned.set(view.signed_policy.is_some().into());
         self.awaits_policy
             .set(view.signed_policy.as_ref().is_some_and(|it| !it.confirmed || !it.readable).into());
+        self.delayed_until
+            .set(view.signed_policy.as_ref().and_then(|it| it.delayed_until).map(|until| until.0));
+        let freezes = view.freezes().count();
+        self.stops.with_label_values(&["freeze"]).set(freezes as i64);
+        self.stops.with_label_values(&["refusal"]).set((view.stops.len() - freezes) as i64);
         self.quarantined.set(view.quarantine.is_some().into());
         self.quarantined_since.set(view.quarantine.as_ref().map(|quarantine| quarantine.since.0));
     }
@@ -164,6 +191,11 @@ impl GroupGauges {
         }
     }
 
+    /// Shows how many payments wait for each approver.
+    pub fn show_awaited(&self, awaited: &BTreeMap<String, usize>) {
+        awaited.iter().for_each(|(name, count)| self.awaited.with_label_values(&[name]).set(*count as i64));
+    }
+
     /// Shows budgets with the names of their rules. If a rule has several budgets, shows the one that has used most.
     pub fn show_budgets<'a>(&self, budgets: impl Iterator<Item = (&'a str, &'a BudgetView)>) {
         let mut most: BTreeMap<&str, (Sompi, Sompi)> = BTreeMap::new();
@@ -177,8 +209,10 @@ impl GroupGauges {
         }
     }
 
-    /// Drops the budgets of the old policy, because the new one may have other rules.
+    /// Drops the digest, the budgets and the approvers of the old policy.
     pub fn forget_budgets(&self) {
+        self.policy.reset();
+        self.awaited.reset();
         self.volume_used.reset();
         self.volume_limit.reset();
     }

@@ -101,6 +101,8 @@ impl Phases {
             | Note::QuarantineLeft
             | Note::PaymentsEnded
             | Note::PolicySigned(_)
+            | Note::BaselineMoved(_)
+            | Note::Ruled { .. }
             | Note::PredecessorMoved
             | Note::Halted { .. }
             | Note::Intervened(_)

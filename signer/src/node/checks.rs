@@ -7,8 +7,8 @@ use std::{
 
 use futures::join;
 use igra_config::health::{
-    ABLE, ALARM, BALANCE, GOSSIP, HISTORY, KASPA_NODE, LAG, OWNERS, POLICY, POLICY_HASH, PREDECESSOR,
-    QUARANTINE, REACHED,
+    ABLE, ALARM, BALANCE, DELAYED_UNTIL, FROZEN, GOSSIP, HISTORY, KASPA_NODE, LAG, OWNERS, POLICY,
+    POLICY_HASH, PREDECESSOR, QUARANTINE, REACHED,
 };
 use igra_core::SignedPolicyView;
 use igra_group::Group;
@@ -93,7 +93,11 @@ impl Checks {
             checks.push(Check::timed(HISTORY, async { (CheckStatus::Warn, message.to_owned()) }).await);
         }
         if let Some(signed) = self.standing.signed_policy() {
-            checks.push(Check::timed(OWNERS, async { owners(&signed) }).await);
+            let check = Check::timed(OWNERS, async { owners(&signed) }).await;
+            checks.push(check.with(DELAYED_UNTIL, signed.delayed_until.map(|until| until.0)));
+        }
+        if let Some(freeze) = self.standing.freeze() {
+            checks.push(Check::timed(FROZEN, async { (CheckStatus::Warn, freeze) }).await);
         }
         if let Some(verdict) = self.folder.get() {
             checks.push(Check::timed("folder", async { verdict }).await);
@@ -208,10 +212,13 @@ fn owners(signed: &SignedPolicyView) -> Verdict {
             "nobody has confirmed the policy of its owners: see igra-signer policy confirm --help"
         }
         (true, true) => {
-            return (
-                CheckStatus::Pass,
-                format!("follows the policy signed by {}", signed.signature.signed_by.join(", ")),
-            );
+            let follows = format!("follows the policy signed by {}", signed.signature.signed_by.join(", "));
+            return match signed.delayed_until.map(crate::date::time) {
+                Some(until) => {
+                    (CheckStatus::Warn, format!("{follows}, and holds what it loosens until {until}"))
+                }
+                None => (CheckStatus::Pass, follows),
+            };
         }
     };
     (CheckStatus::Fail, format!("signs nothing, because {failure}"))

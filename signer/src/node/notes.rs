@@ -112,6 +112,16 @@ pub fn log(note: &Note) {
         Note::PolicySigned(signed) => {
             tracing::info!(hash = %signed.hash, by = signed.signed_by.join(", "), "took a policy of the owners");
         }
+        Note::BaselineMoved(signed) => {
+            tracing::info!(hash = %signed.hash, "a policy of the owners is the baseline")
+        }
+        Note::Ruled { by, hash, ruling } => {
+            let event = ruling.says.event().map(tracing::field::display);
+            match ruling.says.reason() {
+                Some(reason) => tracing::warn!(by, %hash, event, reason, "a guardian stopped payments"),
+                None => tracing::info!(by, event, "an approver said yes"),
+            }
+        }
         Note::PolicyChanged { digest } => tracing::info!(%digest, "the policy changed"),
         Note::Halted { halt } => {
             tracing::error!(

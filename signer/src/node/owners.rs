@@ -2,7 +2,10 @@
 //!
 //! The store has the newest policy that the member ever took. The file can only bring a later one.
 
-use std::path::{Path, PathBuf};
+use std::{
+    collections::BTreeSet,
+    path::{Path, PathBuf},
+};
 
 use igra_config::{Config, ConfigError, PolicyFile, Problem, SIGNED_POLICY_FILE, SignedPolicy};
 use igra_core::{PolicySignature, Records};
@@ -12,7 +15,7 @@ use super::{
     error::{PolicyError, RunError},
     policy::{Reader, Rules, Setting, Signed},
 };
-use crate::{chain::Node, keys::SigningKey};
+use crate::{events::Verifier, keys::SigningKey};
 
 /// The name of the stored policy in errors.
 const STORED: &str = "the policy in the store";
@@ -64,11 +67,21 @@ impl Pinned {
         self.rules(STORED.as_ref(), &signed, file.as_bytes())
     }
 
-    /// The reader of the file's later contents. A node that a new policy does not name is not asked any more.
-    pub(super) fn reader(self, mut last: Rules, node: Node) -> Reader {
+    /// The verifier of the baseline, and the nodes that it names. It only narrows what the newest policy allows, so its
+    /// binding is not checked again. One that cannot be read allows nothing.
+    pub(super) fn of_baseline(&self, file: &str) -> (Option<Verifier>, BTreeSet<String>) {
+        let Ok(signed) = SignedPolicy::parse(STORED.as_ref(), file.as_bytes()) else {
+            return Default::default();
+        };
+        let verifier =
+            signed.rules(STORED.as_ref()).ok().and_then(|rules| Verifier::new(&self.group, &rules).ok());
+        (verifier, self.signed(&signed, true).nodes)
+    }
+
+    /// The reader of the file's later contents.
+    pub(super) fn reader(self, mut last: Rules) -> Reader {
         Box::new(move |content| {
             let (rules, unread) = self.next(content, &last)?;
-            node.allow_only(|url| rules.signed.as_ref().is_some_and(|signed| signed.nodes.contains(url)));
             last = rules.clone();
             Ok((rules, unread))
         })
@@ -125,6 +138,7 @@ impl Pinned {
             signature: PolicySignature { owners, serial, hash: signed.hash(), signed_by: signed.signed_by() },
             file: signed.to_yaml(),
             nodes: binding.nodes.get(&self.member).cloned().unwrap_or_default(),
+            delay: signed.owners().delay,
             is_read,
         }
     }
@@ -133,7 +147,7 @@ impl Pinned {
 /// Checks that a member could start with a new store and the signed policy in its folder, if its key had this pin.
 pub fn check_pin(pin: Digest, config: &Config, group: &Group) -> Result<(), PolicyError> {
     let rules = Pinned::new(pin, config, group).at_start(&Records::default())?;
-    usable_nodes(&config.kaspa_node.endpoints, &rules).map(drop)
+    check_nodes(&config.kaspa_node.endpoints, &rules)
 }
 
 /// The rules in the file that this member follows. If its key cannot be read here, it counts as not pinned.
@@ -146,18 +160,16 @@ pub fn policy_file(config: &Config) -> Result<PolicyFile, RunError> {
     Ok(SignedPolicy::load(&file)?.rules(&file)?)
 }
 
-/// Those of the configured Kaspa nodes that the member may use. A node that lies can have a payment made again and again.
-pub(super) fn usable_nodes(configured: &[String], rules: &Rules) -> Result<Vec<String>, PolicyError> {
-    let Some(Signed { nodes, .. }) = &rules.signed else { return Ok(configured.to_vec()) };
-    let (usable, others): (Vec<String>, Vec<String>) =
-        configured.iter().cloned().partition(|url| nodes.contains(url));
-    if usable.is_empty() {
+/// Checks that the member may use one of its Kaspa nodes. A node that lies can have a payment made again and again.
+pub(super) fn check_nodes(configured: &[String], rules: &Rules) -> Result<(), PolicyError> {
+    let Some(Signed { nodes, .. }) = &rules.signed else { return Ok(()) };
+    if !configured.iter().any(|url| nodes.contains(url)) {
         return Err(PolicyError::NoNode { allowed: nodes.clone() });
     }
-    for node in others {
+    for node in configured.iter().filter(|url| !nodes.contains(*url)) {
         tracing::warn!(node, "the owners' policy does not name this Kaspa node, so it is not used");
     }
-    Ok(usable)
+    Ok(())
 }
 
 fn problem(file: &Path, key: &str, what: String) -> ConfigError {

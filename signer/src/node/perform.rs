@@ -3,7 +3,7 @@
 use std::{collections::VecDeque, sync::Arc};
 
 use igra_core::{
-    Effect, Evidence, Input, Note, To,
+    Effect, Evidence, Input, Note,
     messages::{Header, MessageKind, sign_message},
 };
 use igra_group::{Group, MemberIndex};
@@ -40,7 +40,10 @@ impl Performer {
         for effect in effects {
             match effect {
                 Effect::Send { to, kind, epoch, sequence, body } => {
-                    self.send(to, kind, (epoch, sequence), &body);
+                    let Some(envelope) = self.envelope(kind, (epoch, sequence), &body) else { continue };
+                    // The core shows it to clients, as the proof that this member holds a stop.
+                    own.extend((kind == MessageKind::Signed).then(|| Input::Received(envelope.clone())));
+                    self.gossip.send(to, envelope);
                 }
                 Effect::Relay { to, envelope } => self.gossip.send(to, envelope),
                 // An event of another member needs room. The member sends it again later.
@@ -69,16 +72,15 @@ impl Performer {
         answers
     }
 
-    fn send(&self, to: To, kind: MessageKind, (epoch, sequence): (u64, u64), body: &[u8]) {
+    fn envelope(&self, kind: MessageKind, (epoch, sequence): (u64, u64), body: &[u8]) -> Option<Vec<u8>> {
         let (network, group) = (self.group.network(), self.group.id());
         let header = Header { network, group, member: self.me, epoch, sequence, kind };
-        match sign_message(&header, body, |bytes| self.transport_key.sign(bytes)) {
-            Ok(envelope) => self.gossip.send(to, envelope),
-            Err(error) => {
-                self.metrics.error(ErrorKind::Gossip);
-                tracing::error!(kind = kind.as_str(), %error, "a message of our own is too large");
-            }
-        }
+        let signed = sign_message(&header, body, |bytes| self.transport_key.sign(bytes));
+        let report = |error: &_| {
+            self.metrics.error(ErrorKind::Gossip);
+            tracing::error!(kind = kind.as_str(), %error, "a message of our own is too large");
+        };
+        signed.inspect_err(report).ok()
     }
 
     fn verify(&self, from: MemberIndex, evidence: Evidence) -> Input {

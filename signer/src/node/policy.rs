@@ -6,7 +6,7 @@ use std::{collections::BTreeSet, path::Path, sync::Arc};
 
 use igra_config::{Auth, Config, ConfigError, PolicyFile, Problem};
 use igra_core::{Input, Policy, PolicySignature};
-use igra_group::{Group, Network};
+use igra_group::{Group, Network, Period};
 use tokio::sync::mpsc;
 
 pub(super) use self::for_core::policy;
@@ -41,6 +41,7 @@ pub(super) struct Signed {
     pub(super) file: String,
     /// The Kaspa nodes that this member may use.
     pub(super) nodes: BTreeSet<String>,
+    pub(super) delay: Option<Period>,
     /// False if its rules could not be read. The other fields of [`Rules`] are then those of the policy before.
     pub(super) is_read: bool,
 }
@@ -118,8 +119,8 @@ impl Rules {
     pub(super) fn input(&self, key: &SigningKey) -> Input {
         let policy = self.policy.clone();
         match self.signed.clone().zip(key.stamp()) {
-            Some((Signed { signature, file, nodes: _, is_read }, stamp)) => {
-                Input::SignedPolicy { signature, file, stamp, rules: is_read.then_some(policy) }
+            Some((Signed { signature, file, nodes: _, delay, is_read }, stamp)) => {
+                Input::SignedPolicy { signature, file, stamp, delay, rules: is_read.then_some(policy) }
             }
             None => Input::Policy(policy),
         }

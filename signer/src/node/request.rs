@@ -1,10 +1,10 @@
 //! The requests that callers (the API, or programs that embed a signer) may send to the loop.
 
-use std::{path::PathBuf, sync::Arc, time::Duration};
+use std::{collections::BTreeSet, path::PathBuf, sync::Arc, time::Duration};
 
 use igra_core::{
     BudgetView, ClosedEvent, EndedEvent, Explanation, Forecast, GroupView, Halt, Ignored, Incomplete, Input,
-    Intake, Overview, SessionView,
+    Intake, Overview, SessionView, StopView,
 };
 use igra_events::ProvenEvent;
 use igra_tx::EventKey;
@@ -127,7 +127,21 @@ pub enum Request {
         /// Gets `true` if this signer cannot rule that out.
         answer: oneshot::Sender<bool>,
     },
-    /// An administrator's order. Answered when everything that follows from it is on the disk, or with the reason why
+    /// The same as [`Request::Sessions`], for the events that are held.
+    Held {
+        /// The last key of the previous page. `None` asks for the first page.
+        after: Option<EventKey>,
+        /// The most events in the answer.
+        limit: usize,
+        /// Gets the page. It is empty if no event follows.
+        answer: oneshot::Sender<Vec<SessionView>>,
+    },
+    /// Asks for the guardians' stops.
+    Stops {
+        /// Gets the stops that hold, and the members' messages that carried them.
+        answer: oneshot::Sender<(Vec<StopView>, BTreeSet<Vec<u8>>)>,
+    },
+    /// An administrator's order, or a ruling. Answered when everything that follows from it is on the disk, or with the reason why
     /// it has no effect.
     Order {
         /// The order as an input of the core.
@@ -225,6 +239,16 @@ impl ApiHandle {
     /// See [`Request::Group`].
     pub async fn group(&self) -> Result<GroupView, NoAnswer> {
         self.ask(|answer| Request::Group { answer }).await
+    }
+
+    /// See [`Request::Held`].
+    pub async fn held(&self, after: Option<EventKey>, limit: usize) -> Result<Vec<SessionView>, NoAnswer> {
+        self.ask(|answer| Request::Held { after, limit, answer }).await
+    }
+
+    /// See [`Request::Stops`].
+    pub async fn stops(&self) -> Result<(Vec<StopView>, BTreeSet<Vec<u8>>), NoAnswer> {
+        self.ask(|answer| Request::Stops { answer }).await
     }
 
     /// See [`Request::Overview`].

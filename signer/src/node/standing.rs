@@ -17,6 +17,7 @@ struct Known {
     successor: Option<String>,
     predecessor: Option<String>,
     lacks_history: bool,
+    freeze: Option<String>,
     signed_policy: Option<SignedPolicyView>,
     facts: Facts,
 }
@@ -42,8 +43,10 @@ impl Standing {
         let own = view.members.iter().find(|member| member.index == view.me);
         let lacks_history = own.is_some_and(|own| own.trouble == Some(Trouble::LacksHistory));
         let signed_policy = view.signed_policy.clone();
+        let freeze =
+            view.freezes().next().map(|stop| format!("{stop}; it ends when the policy lifts {}", stop.hash));
         *self.known() =
-            Known { halt, quarantine, successor, predecessor, lacks_history, signed_policy, facts };
+            Known { halt, quarantine, successor, predecessor, lacks_history, freeze, signed_policy, facts };
     }
 
     pub(super) fn facts(&self) -> Facts {
@@ -73,6 +76,11 @@ impl Standing {
     /// Whether the signer would pay, but holds every request because it may have been paid.
     pub(super) fn lacks_history(&self) -> bool {
         self.known().lacks_history
+    }
+
+    /// Who has frozen the group and why, if a guardian has.
+    pub(super) fn freeze(&self) -> Option<String> {
+        self.known().freeze.clone()
     }
 
     pub(super) fn signed_policy(&self) -> Option<SignedPolicyView> {

@@ -11,10 +11,11 @@ use super::{
     ApiHandle, Health, Heartbeat, PolicyError, RunError, Signer, Turn,
     arrivals::Arrivals,
     auditing::keep_copies,
+    baseline::BothPolicies,
     checks::Checks,
     clock::{Clock, utc_now},
     folder, last_error, memory,
-    owners::{Pinned, usable_nodes},
+    owners::{Pinned, check_nodes},
     pace::Pace,
     perform::Performer,
     policy::{self, Rules, Setting, is_for_play},
@@ -30,7 +31,7 @@ use super::{
 use crate::{
     api::{Access, Folder},
     audit::Copies,
-    chain::{Beginning, CLOCKS_DIFFER, Chain, ChainMetrics, WatchedCoins},
+    chain::{Beginning, BreakerSettings, CLOCKS_DIFFER, Chain, ChainMetrics, Node, WatchedCoins},
     disk::Disk,
     gossip::{Gossip, GossipHandle, GossipMetrics, Settings},
     keys::{SigningKey, TransportKey},
@@ -140,13 +141,16 @@ async fn start_edges(
     let (handle, requests) = ApiHandle::new();
     let (senders, arrivals) = Arrivals::new(requests);
 
-    let endpoints = &usable_nodes(&config.kaspa_node.endpoints, &rules)?;
+    check_nodes(&config.kaspa_node.endpoints, &rules)?;
     let chain_metrics = ChainMetrics::register(metrics.registry())?;
+    let node = Node::new(&config.kaspa_node.endpoints, BreakerSettings::default(), chain_metrics.clone());
+    let mut both = pinned.clone().map(|pinned| BothPolicies::new(pinned, node.clone()));
+    both.iter_mut().for_each(|both| _ = both.follow(&rules, records.baseline()));
     let (watching, watched_coins) = watch::channel(Arc::new(records.watched()));
     let born = signing_key.born().and_then(|born| birthday(born, utc_now(), records.cursor().is_some()));
     let beginning = Beginning { cursor: records.cursor(), born, watched: watched_coins };
     let cursor_daa = records.cursor_daa();
-    let chain = Chain::resume(endpoints, &group, beginning, cursor_daa, senders.chain, chain_metrics);
+    let chain = Chain::start(node, &group, beginning, cursor_daa, senders.chain, chain_metrics);
     let (submitting, work_off) = submitting(chain.submitter(), senders.outcomes);
     tasks.spawn("the queue of transactions to submit", work_off);
 
@@ -158,7 +162,7 @@ async fn start_edges(
     let checks = Checks::new(&group, &store, chain.health(), gossip.handle(), &metrics, disk.clone());
     let standing = checks.standing.clone();
     let reader = match pinned {
-        Some(pinned) => pinned.reader(rules.clone(), chain.node()),
+        Some(pinned) => pinned.reader(rules.clone()),
         None => policy::unsigned(policy_file.file(), Setting::of(&config, &group)),
     };
     let watched = policy::watch(policy_file, reader, senders.rules, checks.policy.clone(), metrics.clone());
@@ -181,7 +185,7 @@ async fn start_edges(
     serving.open_api(&config, api)?;
 
     let heartbeat = Heartbeat::new();
-    let own = Own { config, group, me, signing_key, transport_key, rules, source_names };
+    let own = Own { config, group, me, signing_key, transport_key, rules, both, source_names };
     let edges = Edges {
         gossip: gossip.handle(),
         submitting,
@@ -217,6 +221,7 @@ struct Own {
     signing_key: SigningKey,
     transport_key: TransportKey,
     rules: Rules,
+    both: Option<BothPolicies>,
     source_names: Vec<SourceName>,
 }
 
@@ -236,7 +241,7 @@ struct Edges {
 
 /// Restores the core and takes its first step, which begins a new epoch and repeats what was not finished.
 async fn begin(own: Own, store: Store, records: Records, edges: Edges) -> Result<Signer, StoreError> {
-    let Own { config, group, me, signing_key, transport_key, rules, source_names } = own;
+    let Own { config, group, me, signing_key, transport_key, rules, both, source_names } = own;
     let signed = rules.signed.is_some().then(|| rules.input(&signing_key));
     let Rules { policy, verifier, .. } = rules;
     let Edges { gossip, submitting, watching, audited, disk, rules, heartbeat, standing, pace, metrics } =
@@ -271,6 +276,7 @@ async fn begin(own: Own, store: Store, records: Records, edges: Edges) -> Result
         troubles: Vec::new(),
         suspected,
         rules,
+        both,
         watching,
         watched: 0,
         room_for_events: memory::room_for_events(),

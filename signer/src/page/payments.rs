@@ -75,6 +75,7 @@ impl<'a> Payments<'a> {
                                     (payment(view))
                                     td {
                                         p { (words::prose(&explanation.text)) }
+                                        (answers(view))
                                         @if let Some(seen) = view.first_seen {
                                             small { "asked for " (words::relative(seen, self.now)) }
                                         }
@@ -223,10 +224,29 @@ fn payment(view: &SessionView) -> Markup {
                 // Paid by the others while this signer was away.
                 None => (words::id(&view.event.to_string())),
             }
-            @if let Some(recipient) = &view.recipient { small { span.spoken { "to " } (words::id(recipient)) } }
+            @if let Some(recipient) = &view.recipient {
+                small {
+                    span.spoken { "to " }
+                    @if let Some(name) = &view.recipient_name { (name) " " }
+                    (words::id(recipient))
+                }
+            }
             @if let Some(id) = view.id.as_deref().map(visible) { small.own { span.spoken { "id " } bdi { (id) } } }
             @if let Some(memo) = view.memo.as_ref().filter(|memo| !memo.is_empty()).map(|memo| visible(memo)) {
                 small.memo title=(memo) { bdi { (memo) } }
+            }
+        }
+    }
+}
+
+/// For each line of `above`, the people who have said yes and those who have not.
+fn answers(view: &SessionView) -> Markup {
+    html! {
+        @for line in view.above.iter().filter(|line| line.approvals > 0) {
+            ul.hands {
+                @for (names, class, text) in [(&line.answered, "signed", "has said yes"), (&line.unanswered, "open", "has not answered")] {
+                    @for name in names { li class=(class) title=(text) { (visible(name)) span.spoken { " " (text) } } }
+                }
             }
         }
     }
@@ -294,6 +314,11 @@ fn sentence(denial: &Denial, network: Network, recipient: Option<&str>) -> Marku
             DenialCode::Unproven => { "It lacks signatures of approvers (" (actual) ")." },
             DenialCode::HistoryMissing => { "It may have been paid in a part of the history that this member lacks." },
             DenialCode::IdOfOtherSource => { "The source " bdi { (actual) } " has used the same id." },
+            DenialCode::AwaitsApprovers
+            | DenialCode::Wait
+            | DenialCode::Baseline
+            | DenialCode::RefusedByGuardian
+            | DenialCode::Frozen => { "It is held." },
             DenialCode::Disputed => { "It may have been paid while this member was away." },
         }
     }

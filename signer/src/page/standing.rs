@@ -1,5 +1,6 @@
 //! The top of the page: whether the group is well, how much money it has, and what needs attention.
 
+use igra_config::text::visible;
 use igra_core::{GroupView, MemberView};
 use maud::{Markup, html};
 use strum::IntoStaticStr;
@@ -14,7 +15,7 @@ pub(super) enum Level {
     Well,
     /// It pays, but something needs attention.
     Attention,
-    /// Too few members can take part.
+    /// Too few members can take part, or a guardian has frozen the group.
     Down,
 }
 
@@ -61,6 +62,13 @@ impl Standing {
                 successor.address
             ));
         }
+        concerns.extend(group.freezes().map(|stop| format!("{}.", visible(&stop.to_string()))));
+        if let Some(until) = group.signed_policy.as_ref().and_then(|signed| signed.delayed_until) {
+            concerns.push(format!(
+                "The owners have signed a new policy. What it loosens is held until {}.",
+                crate::date::time(until)
+            ));
+        }
         if payments.stuck_total > 0 {
             let waits = if payments.stuck_total == 1 { "waits" } else { "wait" };
             concerns.push(format!("{} {waits}.", words::count(payments.stuck_total, "payment")));
@@ -70,7 +78,8 @@ impl Standing {
             let is = if full == 1 { "is" } else { "are" };
             concerns.push(format!("{} {is} nearly used.", words::count(full, "budget")));
         }
-        let level = match (group.members_able() >= usize::from(group.quorum), concerns.is_empty()) {
+        let pays = group.members_able() >= usize::from(group.quorum) && group.freezes().next().is_none();
+        let level = match (pays, concerns.is_empty()) {
             (false, _) => Level::Down,
             (true, false) => Level::Attention,
             (true, true) => Level::Well,

@@ -41,7 +41,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: 'The rules for a group''s payments: what it may pay, and who may ask. This version has 84 fields'
+        description: 'The rules for a group''s payments: what it may pay, and who may ask. This version has 92 fields'
         properties:
           metadata:
             properties:
@@ -52,6 +52,39 @@ spec:
           spec:
             description: 'The rules for a group''s payments: what it may pay, and who may ask.'
             properties:
+              above:
+                description: What larger payments need besides their source's proof. A payment must meet each line whose amount it exceeds.
+                items:
+                  description: 'What a payment of more than an amount needs: people, time, or both.'
+                  properties:
+                    amount:
+                      description: The line concerns payments of more than this amount, in KAS and in quotes.
+                      pattern: ^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$
+                      type: string
+                    approvals:
+                      description: How many of `approvers` must say yes. The signatures of the request count too.
+                      format: int32
+                      maximum: 32
+                      minimum: 0
+                      type: integer
+                    approvers:
+                      description: Names from the policy's `approvers`.
+                      items:
+                        maxLength: 40
+                        type: string
+                      maxItems: 32
+                      type: array
+                    wait:
+                      description: |-
+                        How long a member holds the payment after it has first seen it, for example `12h`. It must be shorter than the
+                        deadline of each source.
+                      pattern: ^[1-9][0-9]{0,4}(h([0-9]{1,5}m)?([0-9]{1,5}s)?|m([0-9]{1,5}s)?|s)$
+                      type: string
+                  required:
+                  - amount
+                  type: object
+                maxItems: 16
+                type: array
               amount:
                 description: The smallest and the largest payment.
                 properties:
@@ -179,6 +212,14 @@ spec:
                     x-kubernetes-validations:
                     - messageExpression: '''not a Kaspa address; wrong: %s''.format([self.filter(e, !e.matches(''^(kaspa|kaspatest|kaspadev|kaspasim):[a-z0-9]{60,70}$''))])'
                       rule: self.all(e, e.matches('^(kaspa|kaspatest|kaspadev|kaspasim):[a-z0-9]{60,70}$'))
+                  names:
+                    additionalProperties:
+                      type: string
+                    description: |-
+                      Names for addresses that may be paid, as `name: address`. Approvers see the name beside the address, and
+                      `igra pay` takes it.
+                    maxProperties: 256
+                    type: object
                 type: object
                 x-kubernetes-validations:
                 - fieldPath: .anyone
@@ -211,6 +252,13 @@ spec:
                     - message: replaceAfter is a duration, for example 30s, 90m, 24h or 1h30m
                       rule: self.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$') && self != '' && duration(self) >= duration('1s')
                 type: object
+              guardians:
+                description: Names from `approvers`. Each of them alone can refuse a payment, or freeze the group.
+                items:
+                  maxLength: 40
+                  type: string
+                maxItems: 32
+                type: array
               internalFees:
                 description: |-
                   A limit on the fees of consolidations, of merges of coins that a payment needs, and of sweeps that spend coins
@@ -234,6 +282,13 @@ spec:
                 - max
                 - window
                 type: object
+              lifted:
+                description: The hashes of the guardians' stops that have ended. A stop holds again if its hash is taken off this list.
+                items:
+                  pattern: ^[0-9a-f]{64}$
+                  type: string
+                maxItems: 1024
+                type: array
               signed:
                 description: |-
                   The same rules with the signatures of the group's owners, as `igra policy sign` writes them. A member whose key

@@ -7,7 +7,7 @@ use serde_yaml::Value;
 use crate::{Problem, text};
 
 /// The keys of the limits. A star stands for each key of a map, or each entry of a list.
-const LIMITS: [&str; 8] = [
+const LIMITS: [&str; 11] = [
     "amount",
     "amount.*",
     "volumes",
@@ -16,6 +16,9 @@ const LIMITS: [&str; 8] = [
     "fee.maxSompi",
     "fee.maxSompiPerGram",
     "internalFees",
+    "restrictions",
+    "restrictions.*",
+    "restrictions.above.*.*",
 ];
 
 /// The content is a policy that the strict reader has accepted.

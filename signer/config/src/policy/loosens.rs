@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use igra_group::Sompi;
+use igra_group::{Above, ApproverScheme, Restrictions, Sompi};
 
 use crate::{ApiSource, DestinationRule, PolicyFile, Scope, SourceKind, SourceRule, VolumeRule, Window};
 
@@ -23,6 +23,7 @@ impl PolicyFile {
             consolidate,
             successor,
             internal_fees,
+            restrictions: _,
         } = self;
         let mut found = Vec::new();
         let [min, old_min] = [amount, &old.amount].map(|amount| amount.min_sompi.unwrap_or(Sompi::ZERO));
@@ -68,7 +69,36 @@ impl PolicyFile {
         found.extend(changes.into_iter().filter(|(is_so, _)| *is_so).map(|(_, what)| what.to_owned()));
         let moves = successor.iter().filter(|_| *successor != old.successor);
         found.extend(moves.map(|to| format!("all coins may move to {to}, once administrators confirm it")));
+        found.extend(self.restrictions_loosen(old));
         found
+    }
+
+    fn restrictions_loosen(&self, old: &Self) -> Vec<String> {
+        let Restrictions { above, guardians, lifted } = &self.restrictions;
+        let (before, guardians) = (&old.restrictions, self.keys(guardians));
+        let is_kept = |line: &Above| {
+            let mut wider = above.iter().filter(|new| new.amount.0 <= line.amount.0);
+            let known = old.keys(&line.approvers);
+            // Each new key can stand in for one of the former ones.
+            let strangers = |new: &Above| self.keys(&new.approvers).difference(&known).count();
+            let is_as_hard =
+                |new: &Above| usize::from(new.approvals) >= usize::from(line.approvals) + strangers(new);
+            (line.approvals == 0 || wider.clone().any(is_as_hard))
+                && (line.wait.is_none() || wider.any(|new| new.wait >= line.wait))
+        };
+        let lines = before.above.iter().filter(|line| !is_kept(line));
+        let gone = before.guardians.iter().filter(|name| !old.keys([*name]).is_subset(&guardians));
+        let ended = lifted.iter().filter(|stop| !before.lifted.contains(stop));
+        lines
+            .map(|line| format!("it is no longer so that {line}"))
+            .chain(gone.map(|name| format!("{name} is no guardian any more, so the stops of that key end")))
+            .chain(ended.map(|stop| format!("the stop {stop} is lifted")))
+            .collect()
+    }
+
+    fn keys<'a>(&self, names: impl IntoIterator<Item = &'a String>) -> BTreeSet<(ApproverScheme, &String)> {
+        let known = names.into_iter().filter_map(|name| self.approver(name));
+        known.map(|approver| (approver.scheme, &approver.public_key)).collect()
     }
 
     fn source_loosens(&self, source: &SourceRule, old: &Self) -> Vec<String> {
@@ -99,8 +129,7 @@ impl PolicyFile {
 
     fn api_loosens(&self, api: &ApiSource, (old, old_api): (&Self, &ApiSource)) -> Vec<String> {
         let ApiSource { approvers, approvals, trust_ingress, without_token } = api;
-        let known = old_api.approvers.iter().filter_map(|name| old.approver(name));
-        let known: BTreeSet<_> = known.map(|approver| (approver.scheme, &approver.public_key)).collect();
+        let known = old.keys(&old_api.approvers);
         let added = approvers.iter().filter_map(|name| self.approver(name));
         let added = added.filter(|approver| !known.contains(&(approver.scheme, &approver.public_key)));
         let mut found: Vec<String> = added
@@ -121,17 +150,19 @@ impl PolicyFile {
 
 impl DestinationRule {
     fn loosens(&self, old: &Self) -> Vec<String> {
+        let is_moved = |(name, to): &(&String, &String)| old.names.get(*name).is_some_and(|old| old != *to);
+        let moved = self
+            .names
+            .iter()
+            .filter(is_moved)
+            .map(|(name, to)| format!("the name {name} now stands for {to}"));
         if self.anyone && !old.anyone {
-            return vec!["anyone may be paid".to_owned()];
+            return moved.chain(["anyone may be paid".to_owned()]).collect();
         }
         let (now, before) = (self.payable(), old.payable());
         let named: BTreeSet<&String> = self.allow.iter().chain(&old.deny).collect();
-        named.into_iter().filter(|to| now(to) && !before(to)).map(|to| format!("{to} may be paid")).collect()
-    }
-
-    fn payable(&self) -> impl Fn(&String) -> bool {
-        let [allow, deny] = [&self.allow, &self.deny].map(BTreeSet::from_iter);
-        move |to| (self.anyone || allow.contains(to)) && !deny.contains(to)
+        let added = named.into_iter().filter(|to| now(to) && !before(to));
+        moved.chain(added.map(|to| format!("{to} may be paid"))).collect()
     }
 }
 
@@ -240,6 +271,32 @@ internalFees: {{maxSompi: 8000, seconds: 3600}}
             assert_eq!(new.loosens(&old), [expected]);
             assert_eq!(old.loosens(&new), [""; 0], "{expected}");
         }
+    }
+
+    #[test]
+    fn each_looser_restriction_is_named_and_undoing_it_loosens_nothing() {
+        let strict = "above: [{amount: '2', approvers: [anna], approvals: 1, wait: 5m}], guardians: [bo]";
+        let with = |rules: &str| parse(&format!("{}restrictions: {{{rules}}}", text()));
+        let (line, stop) =
+            ("it is no longer so that a payment above 2 KAS needs 1 of anna, and waits 5m", "ab".repeat(32));
+        for (from, to, expected) in [
+            ("'2'", "'2.1'", line),
+            ("5m", "4m", line),
+            ("[anna]", "[anna, bo]", line),
+            ("approvers: [anna], approvals: 1, ", "", line),
+            ("[bo]", "[]", "bo is no guardian any more, so the stops of that key end"),
+            ("[bo]", &format!("[bo], lifted: [{stop}]"), &format!("the stop {stop} is lifted")),
+        ] {
+            let (old, new) = (with(strict), with(&strict.replace(from, to)));
+            assert_eq!(new.loosens(&old), [expected]);
+            assert_eq!(old.loosens(&new), [""; 0], "{to}");
+        }
+    }
+
+    #[test]
+    fn a_name_that_stands_for_another_address_is_named() {
+        let named = |to: &str| edited("deny: [bank]", &format!("names: {{rent: {to}}}"));
+        assert_eq!(named("bank").loosens(&named("shop")), ["the name rent now stands for bank"]);
     }
 
     #[test]

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use igra_group::{Digest, tagged_hash};
+use igra_group::{Digest, Period, tagged_hash};
 use serde::{Deserialize, Serialize};
 
 use super::{check_keys, fail};
@@ -19,6 +19,9 @@ const MAX_NAME_BYTES: usize = 40;
 pub struct Owners {
     /// How many of them must sign a policy.
     pub threshold: u8,
+    /// How long each member waits before it allows what a new policy loosens. Without it, a policy counts at once.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub delay: Option<Period>,
     /// Their names and public keys, in the same form as those of approvers.
     pub keys: Vec<Approver>,
 }
@@ -26,7 +29,7 @@ pub struct Owners {
 impl Owners {
     /// Checks the values.
     pub fn new(threshold: u8, keys: Vec<Approver>) -> Result<Self, Problem> {
-        let owners = Self { threshold, keys };
+        let owners = Self { threshold, delay: None, keys };
         owners.check().map(|()| owners)
     }
 
@@ -48,7 +51,8 @@ impl Owners {
         };
         let mut lines: Vec<String> = self.keys.iter().map(line).collect();
         lines.sort();
-        Digest(tagged_hash(OWNERS_TAG, format!("{}\n{}", self.threshold, lines.concat()).as_bytes()))
+        let delay = self.delay.map(|delay| format!(" {}", delay.seconds())).unwrap_or_default();
+        Digest(tagged_hash(OWNERS_TAG, format!("{}{delay}\n{}", self.threshold, lines.concat()).as_bytes()))
     }
 
     pub(super) fn check(&self) -> Result<(), Problem> {

@@ -51,6 +51,10 @@ impl<R: Rules> Facts<'_, R> {
             Note::Quarantined { cause } => AuditFact::Quarantined { cause: *cause },
             Note::QuarantineLeft => AuditFact::QuarantineLeft,
             Note::PolicySigned(signature) => AuditFact::PolicySigned { signature: Cow::Borrowed(signature) },
+            Note::BaselineMoved(signature) => AuditFact::BaselineMoved { hash: signature.hash },
+            Note::Ruled { by, hash, ruling } => {
+                AuditFact::Ruled { by: by.into(), hash: *hash, ruling: Cow::Borrowed(ruling) }
+            }
             Note::PaymentsEnded => AuditFact::PaymentsEnded,
             Note::PredecessorMoved => AuditFact::PredecessorMoved,
             // `audit` writes the policy entry. It compares the present policy with the last one in the log, because the

@@ -137,11 +137,15 @@ impl<'a, R: Rules> Facts<'a, R> {
         OldCoin { amount: Sompi(u64::MAX), deposited: deposit.map(|record| record.daa_score) }
     }
 
-    /// The successor to which this member moves coins.
+    /// The successor to which this member moves coins now. The baseline must name it too, and a freeze stops the move.
     pub(crate) fn successor(&self) -> Option<&'a Script> {
         let proposed = self.policy.rules.internal.successor.as_ref();
         let confirmed = |script: &&Script| self.readiness.confirmed_successor.as_ref() == Some(script);
-        proposed.filter(|script| confirmed(script) || !R::holds(Rule::ConfirmedSuccessor))
+        let is_allowed = |script: &&Script| {
+            self.policies().all(|policy| policy.internal.successor.as_ref() == Some(script))
+                && !self.is_frozen()
+        };
+        proposed.filter(|script| confirmed(script) || !R::holds(Rule::ConfirmedSuccessor)).filter(is_allowed)
     }
 }
 

@@ -90,6 +90,6 @@ impl<R: Rules> Facts<'_, R> {
     }
 
     pub(crate) fn raised(&self, proposal: &Proposal) -> Result<Proposal, DraftError> {
-        raise_fee(&self.setup.group, proposal, self.chain.view.fee_rate, &self.policy.rules.fee)
+        raise_fee(&self.setup.group, proposal, self.chain.view.fee_rate, &self.policy.fee)
     }
 }

@@ -10,6 +10,7 @@ mod peers;
 mod policy;
 mod proposing;
 mod recovery;
+mod rulings;
 mod signing;
 mod submission;
 mod volumes;

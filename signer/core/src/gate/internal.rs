@@ -30,7 +30,10 @@ impl<R: Rules> Facts<'_, R> {
     /// Checks that the fees that this signer approved within the window stay within the cap, including this one. A
     /// proposal that shares an input with this one does not count, because the chain accepts only one of the two.
     pub(crate) fn judge_internal_fee(&self, proposal: &Proposal) -> Result<(), Refusal> {
-        let rules = &self.policy.rules.internal.fees;
+        self.policies().try_for_each(|policy| self.judge_fee_under(&policy.internal.fees, proposal))
+    }
+
+    fn judge_fee_under(&self, rules: &FeeWindow, proposal: &Proposal) -> Result<(), Refusal> {
         let fee = self.capped_fee(proposal);
         if fee == Sompi::ZERO {
             return Ok(());

@@ -5,7 +5,7 @@
 //! |---|---|---|---|
 //! | may this signer promise at all; no event ended or disputed; a reason for a void | ● | ● | ● |
 //! | form, outputs, fee and mass; the anchor rule | ● | ● | ● |
-//! | the policy's verdict on payments, sweeps and own fees | ● | ● | own objections only |
+//! | the policy's verdict on payments, sweeps and own fees | ● | ● | stops and own objections only |
 //! | node synced; coins there, deep, unspent and not reserved; no second purpose | ● | | |
 
 pub(crate) mod anchor;

@@ -17,11 +17,14 @@ impl<R: Rules> Facts<'_, R> {
         self.judge_internal_fee(proposal)
     }
 
-    /// Checks the events of an approved proposal: none has ended, and this signer objects to none.
+    /// Checks the events of an approved proposal: none has ended or is stopped, and this signer objects to none.
     pub(crate) fn judge_purpose_again(&self, proposal: &Proposal) -> Result<(), Refusal> {
         match proposal.kind {
             ProposalKind::Pay => proposal.events.iter().try_for_each(|event| {
                 self.refuse_ended(event)?;
+                if let Some(stop) = self.stop_of(event) {
+                    return Err(Refusal::new(RefusalCode::Held, stop.code.as_str()));
+                }
                 let denial = self.proven(event)?.objection.denial();
                 denial.map_or(Ok(()), |denial| Err(Refusal::new(RefusalCode::Policy, denial.code.as_str())))
             }),

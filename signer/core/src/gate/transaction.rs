@@ -41,7 +41,7 @@ impl<R: Rules> Facts<'_, R> {
             payments,
             exit: self.exit_prefix_of_all(&proposal.events),
             successor: self.successor(),
-            limits: &self.policy.rules.fee,
+            limits: &self.policy.fee,
         }
     }
 

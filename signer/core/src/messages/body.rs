@@ -7,12 +7,14 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::kind::MessageKind;
-use crate::values::{AuditHead, Evidence, PolicyDigest, RefusalCode, SourceName};
+use crate::values::{AuditHead, Evidence, PolicyDigest, RefusalCode, Ruling, SourceName};
 
 /// Maximum number of events in one [`History`]. The others follow page by page.
 pub const MAX_HISTORY_EVENTS: usize = 500;
 /// Maximum number of events in one [`Message::Announces`].
 pub const MAX_ANNOUNCES: usize = 64;
+/// Maximum number of rulings in one [`Signed`].
+pub const MAX_RULINGS: usize = 16;
 /// Maximum number of entries in one [`Digest`]. The others follow page by page.
 pub const MAX_DIGEST_ENTRIES: usize = 100;
 
@@ -63,6 +65,18 @@ pub enum Message {
     FirstPaid(u64),
     /// The same as one [`Self::Announce`] for each, under one signature.
     Announces(Vec<Announce>),
+    /// The receiver verifies each ruling by itself.
+    Signed(Signed),
+}
+
+/// Yeses and stops that the sender holds.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub struct Signed {
+    /// The rulings.
+    pub rulings: Vec<Ruling>,
+    /// False if the sender has owners and no confirmed policy. An editor may have started it on an empty store, and may
+    /// go back to one without these stops.
+    pub vouches: bool,
 }
 
 /// The first message to a peer.
@@ -363,7 +377,7 @@ macro_rules! bodies {
 
 bodies! {
     Hello, Status, Announce, Propose, Approve, Refuse, Certificate, Partial, Final, Hint, Digest, Body,
-    AskHistory, History, Health, Audit, Ability, Lapsed, FormerSources, Reopen, FirstPaid, Announces
+    AskHistory, History, Health, Audit, Ability, Lapsed, FormerSources, Reopen, FirstPaid, Announces, Signed
 }
 
 /// A member's bit in a [`KnownProposal`].

@@ -52,6 +52,8 @@ pub enum MessageKind {
     FirstPaid,
     /// Several events with their evidence.
     Announces,
+    /// Yeses and stops that people have signed.
+    Signed,
 }
 
 impl MessageKind {

@@ -12,4 +12,5 @@ pub(crate) mod policy;
 pub(crate) mod promises;
 pub(crate) mod proposals;
 pub(crate) mod readiness;
+pub(crate) mod rulings;
 pub(crate) mod turns;

@@ -8,7 +8,7 @@
 use std::{borrow::Cow, collections::BTreeMap};
 
 use borsh::{BorshDeserialize, BorshSerialize};
-use igra_group::{MemberIndex, Network, Sompi};
+use igra_group::{Digest, MemberIndex, Network, Sompi};
 use igra_tx::{EventKey, ProposalId, ProposalKind, TransactionId};
 use strum::{IntoStaticStr, VariantNames};
 
@@ -17,7 +17,7 @@ use crate::{
     messages::Heard,
     values::{
         AuditHash, AuditHead, Denial, Halt, Intervention, Policy, PolicyDigest, PolicySignature,
-        QuarantineCause, SourceName, UnixSeconds, Verdict, VerifiedEvent,
+        QuarantineCause, Ruling, Says, SourceName, UnixSeconds, Verdict, VerifiedEvent,
     },
 };
 
@@ -187,6 +187,20 @@ pub enum AuditFact<'a> {
         /// The owners, and the text that they signed.
         signature: Cow<'a, PolicySignature>,
     },
+    /// A policy of the owners became the baseline, so what it loosened is allowed.
+    BaselineMoved {
+        /// The hash of its text.
+        hash: Digest,
+    },
+    /// This signer took a yes or a stop.
+    Ruled {
+        /// The person's name in the policy.
+        by: Cow<'a, str>,
+        /// The hash of what they say.
+        hash: Digest,
+        /// What they say, with the signature.
+        ruling: Cow<'a, Ruling>,
+    },
 }
 
 /// The end of the log. It is recorded in addition to the entries: without it, nothing would show that the last ones are
@@ -251,7 +265,12 @@ impl AuditFact<'_> {
             | Self::TakenBack { events, .. }
             | Self::Final { events, .. } => events,
             Self::Closed { event, .. } | Self::Cancelled { event, .. } => std::slice::from_ref(event),
+            Self::Ruled { ruling, .. } => match &ruling.says {
+                Says::Yes { event, .. } => std::slice::from_ref(event),
+                Says::Stop { event, .. } => event.as_slice(),
+            },
             Self::Policy { .. }
+            | Self::BaselineMoved { .. }
             | Self::Signed { .. }
             | Self::Deposited { .. }
             | Self::Halted { .. }

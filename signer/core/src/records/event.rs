@@ -113,7 +113,12 @@ impl Closed {
 
     pub(crate) fn state(&self) -> SessionState {
         match self.denial.code {
-            DenialCode::HistoryMissing => SessionState::Held,
+            DenialCode::HistoryMissing
+            | DenialCode::AwaitsApprovers
+            | DenialCode::Wait
+            | DenialCode::Baseline
+            | DenialCode::RefusedByGuardian
+            | DenialCode::Frozen => SessionState::Held,
             DenialCode::DeadlinePassed => SessionState::Expired,
             DenialCode::SourceUnknown
             | DenialCode::AmountZero

@@ -1,9 +1,10 @@
 //! The keys of the rows. They are part of the store's format.
 
-use igra_group::MemberIndex;
+use igra_group::{MemberIndex, tagged_hash};
 use igra_tx::{EventKey, Outpoint, ProposalId, TransactionId};
 
 use super::row::Family;
+use crate::values::Ruling;
 
 pub(crate) const EPOCH: &[u8] = b"epoch";
 pub(crate) const QUARANTINE: &[u8] = b"quarantine";
@@ -24,6 +25,8 @@ pub(crate) const LOST_HISTORY: &[u8] = b"lost_history";
 pub(crate) const SOURCE_NAMES: &[u8] = b"source_names";
 pub(crate) const KEY_DATE: &[u8] = b"beginning";
 pub(crate) const OWNED: &[u8] = b"owned";
+pub(crate) const BASELINE: &[u8] = b"baseline";
+pub(crate) const RULING: u8 = b'r';
 pub(crate) const COIN: u8 = b'o';
 pub(crate) const CURSOR: &[u8] = b"cursor";
 pub(crate) const ACCEPTED: u8 = b't';
@@ -77,6 +80,11 @@ pub(crate) fn coin_key(coin: &Outpoint) -> Vec<u8> {
 
 pub(crate) fn statement_key(event: &EventKey, from: MemberIndex) -> Vec<u8> {
     [prefixed(STATEMENT, event.as_bytes()), vec![from.0]].concat()
+}
+
+pub(crate) fn ruling_key(Ruling { public_key, says, signature: _ }: &Ruling) -> Vec<u8> {
+    let content = borsh::to_vec(&(public_key, says)).expect("a vector takes all bytes");
+    prefixed(RULING, &tagged_hash("igra.dev 2026 key of a ruling v1", &content))
 }
 
 pub(crate) fn prefixed(prefix: u8, key: &[u8; 32]) -> Vec<u8> {

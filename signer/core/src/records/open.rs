@@ -14,12 +14,12 @@ use super::{
     event::{EventRecord, Objection, Unloaded},
     gaps::{Comparison, GapList, KeyDate, LostHistory, Statements},
     journal::Journal,
-    policy::{SourceNames, VolumeEntry},
+    policy::{Baseline, SourceNames, VolumeEntry},
     promise::{ApprovalRecord, CertificateRecord, Equivocation, OutboxRecord},
     readiness::{FirstStart, HaltOrders, Owned, Past, Quarantine, Succession},
     row::Row,
 };
-use crate::values::{Halt, Intervention};
+use crate::values::{Halt, Intervention, Ruling};
 
 /// The open records of a store, read and checked. Records of what has ended are looked up in the store.
 #[derive(Clone, Debug, Default)]
@@ -29,6 +29,8 @@ pub struct Records {
     pub(crate) halt_orders: HaltOrders,
     pub(crate) quarantine: Option<Quarantine>,
     pub(crate) owned: Option<Owned>,
+    pub(crate) baseline: Option<Baseline>,
+    pub(crate) rulings: Vec<Ruling>,
     pub(crate) past: Option<Past>,
     pub(crate) first_start: Option<FirstStart>,
     pub(crate) interventions: Vec<Intervention>,

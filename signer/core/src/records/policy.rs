@@ -1,12 +1,12 @@
-//! The records that the policy's rules need: the payments that volumes count, and the names of sources.
+//! The records that the policy's rules need: the payments that volumes count, the names of sources, and the baseline.
 
 use std::collections::BTreeMap;
 
 use borsh::{BorshDeserialize, BorshSerialize};
-use igra_group::{MemberIndex, Sompi};
+use igra_group::{ConfigDigest, Digest, MemberIndex, Sompi};
 use igra_tx::{Output, Script};
 
-use crate::values::{SourceName, UnixSeconds, VerifiedEvent};
+use crate::values::{Policy, PolicySignature, SourceName, UnixSeconds, VerifiedEvent};
 
 /// The source of a payment whose event this signer never saw. No source of a policy has this name.
 pub(crate) const UNKNOWN_SOURCE: SourceName = SourceName(String::new());
@@ -14,6 +14,19 @@ pub(crate) const UNKNOWN_SOURCE: SourceName = SourceName(String::new());
 /// The names of all sources, each with the member from which this signer has it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(crate) struct SourceNames(pub BTreeMap<SourceName, MemberIndex>);
+
+/// The last policy of the owners that was this member's newest for a whole delay, or that its administrator confirmed.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) struct Baseline {
+    pub signature: PolicySignature,
+    /// The text with the signatures, from which the edge reads its sources and nodes.
+    pub file: String,
+    /// The settings for which it was signed.
+    pub config: ConfigDigest,
+    /// The hash of a later policy, and when that one becomes the baseline.
+    pub next: Option<(Digest, UnixSeconds)>,
+    pub rules: Policy,
+}
 
 /// The payment of one event, as volumes count it.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]

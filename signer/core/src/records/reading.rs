@@ -95,6 +95,11 @@ impl Records {
         self.owned.as_ref().map(|owned| (&owned.signature, owned.file.as_str()))
     }
 
+    /// The baseline with its file, if the owners have a delay. It may be the newest policy.
+    pub fn baseline(&self) -> Option<(&PolicySignature, &str)> {
+        self.baseline.as_ref().map(|baseline| (&baseline.signature, baseline.file.as_str()))
+    }
+
     /// The last block up to which this signer has followed its node's chain.
     pub fn cursor(&self) -> Option<BlockId> {
         self.cursor.map(|cursor| cursor.block)
@@ -133,6 +138,8 @@ impl Records {
             Family::Meta if key == SOURCE_NAMES => self.source_names = row.read()?,
             Family::Meta if key == KEY_DATE => self.key_date = row.read()?,
             Family::Meta if key == OWNED => self.owned = Some(row.read()?),
+            Family::Meta if key == BASELINE => self.baseline = Some(row.read()?),
+            Family::Meta if key.len() == 33 && key[0] == RULING => self.rulings.push(row.read()?),
             Family::Meta => {}
             Family::Event => drop(self.events.insert(row.key()?, row.read()?)),
             Family::Approval => drop(self.approvals.insert(row.number()?, row.read()?)),

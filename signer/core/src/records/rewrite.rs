@@ -24,6 +24,8 @@ impl Records {
             halt_orders,
             quarantine,
             owned,
+            baseline,
+            rulings,
             past,
             first_start,
             interventions,
@@ -67,6 +69,8 @@ impl Records {
         rows.extend((*halt_orders != HaltOrders::default()).then(|| Row::halt_orders(halt_orders)));
         rows.extend(quarantine.iter().map(Row::quarantine));
         rows.extend(owned.iter().map(Row::owned));
+        rows.extend(baseline.iter().map(Row::baseline));
+        rows.extend(rulings.iter().map(Row::ruling));
         rows.extend(past.iter().map(Row::past));
         rows.extend(first_start.iter().map(|first_start| Row::first_start(*first_start)));
         rows.extend((!interventions.is_empty()).then(|| Row::interventions(interventions)));

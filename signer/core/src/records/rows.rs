@@ -10,12 +10,12 @@ use super::{
     event::{Closed, EventRecord, Objection, RefusedEvent, Tombstone},
     gaps::{Comparison, GapList, KeyDate, LostHistory, Statement},
     keys::*,
-    policy::{SourceNames, VolumeEntry},
+    policy::{Baseline, SourceNames, VolumeEntry},
     promise::{ApprovalRecord, CertificateRecord, Equivocation, OutboxRecord},
     readiness::{FirstStart, HaltOrders, Owned, Past, Quarantine, Succession},
     row::{Family, Row, encode},
 };
-use crate::values::{Halt, Intervention};
+use crate::values::{Halt, Intervention, Ruling};
 
 /// Makes a function of `Row` from each line of a table.
 macro_rules! rows {
@@ -34,6 +34,10 @@ rows! {
     quarantine(quarantine: &Quarantine) = promise(Meta, QUARANTINE, quarantine);
     end_quarantine() = promised_deletion(Meta, QUARANTINE);
     owned(owned: &Owned) = promise(Meta, OWNED, owned);
+    baseline(baseline: &Baseline) = promise(Meta, BASELINE, baseline);
+    forget_baseline() = promised_deletion(Meta, BASELINE);
+    ruling(ruling: &Ruling) = promise(Meta, ruling_key(ruling), ruling);
+    forget_ruling(ruling: &Ruling) = deletion(Meta, ruling_key(ruling));
     past(past: &Past) = promise(Meta, PAST, past);
     first_start(first_start: FirstStart) = promise(Meta, BIRTH, &first_start);
     interventions(interventions: &Vec<Intervention>) = promise(Meta, INTERVENTIONS, interventions);

@@ -13,12 +13,13 @@ use super::{
     chain::{ChainRecord, Cursor, ParentRecord},
     event::{Closed, EventRecord, Objection, RefusedEvent, Tombstone},
     gaps::{Comparison, Gap, GapList, KeyDate, Known, LostHistory, Statement},
-    policy::{SourceNames, VolumeEntry},
+    policy::{Baseline, SourceNames, VolumeEntry},
     promise::{ApprovalRecord, CertificateRecord, Equivocation, OutboxRecord},
     readiness::{FirstStart, HaltOrders, Owned, Past, Quarantine, Succession, Word},
 };
 use crate::values::{
-    BlockId, Denial, DenialCode, EMPTY_SINCE_8, EMPTY_SINCE_9, Halt, Intervention, UnixSeconds,
+    BlockId, Denial, DenialCode, EMPTY_SINCE_8, EMPTY_SINCE_9, EMPTY_SINCE_11, Halt, Intervention, Ruling,
+    UnixSeconds,
 };
 
 /// A value that some version of this program recorded.
@@ -37,7 +38,7 @@ unchanged! {
     u64, Halt, HaltOrders, Quarantine, FirstStart, Vec<Intervention>, Vec<Equivocation>, TransactionId,
     ProposalId, Partial, Proposal, Outpoint, Comparison, LostHistory, SourceNames, KeyDate, ApprovalRecord,
     CertificateRecord, OutboxRecord, Statement, ParentRecord, VolumeEntry, Objection, Script, RefusedEvent,
-    AuditLog, Refusals, PeerLog, Owned
+    AuditLog, Refusals, PeerLog, Owned, Baseline, Ruling
 }
 
 /// Up to version 9, the record had no deadline. It gets that of the policy at the next start.
@@ -150,11 +151,12 @@ impl Recorded for Succession {
 impl Recorded for AuditEntry<'static> {
     fn read_version(version: u8, bytes: &[u8]) -> Option<Self> {
         let entry = borsh::from_slice(bytes).ok();
-        if version > 8 || entry.is_some() {
+        if version > 10 || entry.is_some() {
             return entry;
         }
-        let requests: &[u8] = if version < 8 { &EMPTY_SINCE_8 } else { &[] };
-        let completed = borsh::from_slice(&[bytes, requests, &EMPTY_SINCE_9].concat()).ok();
+        let added: [(u8, &[u8]); 3] = [(8, &EMPTY_SINCE_8), (9, &EMPTY_SINCE_9), (11, &EMPTY_SINCE_11)];
+        let lacking = added.into_iter().filter(|(since, _)| version < *since).flat_map(|(_, empty)| empty);
+        let completed = borsh::from_slice(&Vec::from_iter(bytes.iter().chain(lacking).copied())).ok();
         completed.filter(|entry: &Self| matches!(entry.fact, AuditFact::Policy { .. }))
     }
 }

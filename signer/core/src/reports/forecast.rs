@@ -13,9 +13,9 @@ pub enum Forecast {
         /// The fee of that transaction.
         fee: Sompi,
     },
-    /// It would be taken, and wait for room in these volumes.
+    /// It would be taken, and held.
     Held {
-        /// A rule of the policy that has no room for it.
+        /// The first rule of the policy that holds it.
         denial: Denial,
         /// All volumes that have no room for it now.
         by: Vec<HeldBy>,

@@ -5,6 +5,7 @@ use serde::Serialize;
 
 use super::{
     health::MemberHealth,
+    held::StopView,
     readiness::{PredecessorView, QuarantineView, SignedPolicyView, SuccessorView},
 };
 use crate::{coordinator::Coordinator, prelude::*};
@@ -74,6 +75,8 @@ pub struct GroupView {
     pub successor: Option<SuccessorView>,
     /// The policy of this member's owners, if its key is pinned to any.
     pub signed_policy: Option<SignedPolicyView>,
+    /// The guardians' stops that hold, the freezes first.
+    pub stops: Vec<StopView>,
 }
 
 /// A member as this signer sees it.
@@ -152,6 +155,7 @@ impl<R: Rules> Coordinator<R> {
             predecessor: self.predecessor_view(),
             successor: self.successor_view(),
             signed_policy: self.signed_policy_view(),
+            stops: self.stops(),
         }
     }
 
@@ -234,6 +238,11 @@ impl GroupView {
     /// The first reason why a member cannot take part, as far as this signer knows.
     pub fn trouble_of(&self, member: &MemberView) -> Option<Trouble> {
         member.trouble
+    }
+
+    /// The stops that freeze the group.
+    pub fn freezes(&self) -> impl Iterator<Item = &StopView> {
+        self.stops.iter().filter(|stop| stop.ruling.says.event().is_none())
     }
 
     /// The number of members that say that they can approve and sign, this one included.

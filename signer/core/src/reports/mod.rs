@@ -6,6 +6,7 @@ pub(crate) mod explain;
 pub(crate) mod forecast;
 pub(crate) mod group;
 pub(crate) mod health;
+pub(crate) mod held;
 pub(crate) mod history;
 pub mod inspect;
 pub(crate) mod open;

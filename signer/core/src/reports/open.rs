@@ -19,7 +19,7 @@ const TRANSACTION: usize = 1_536;
 pub enum OpenState {
     /// It waits only for the members, or for this member's Kaspa node to show its transaction.
     InProgress,
-    /// It waits for room in a volume, or may have been paid in a history that this member lacks.
+    /// It waits for room in a volume, for people or for time, or may have been paid in a history that this member lacks.
     Held,
     /// It asks for more than the group has.
     LacksFunds,

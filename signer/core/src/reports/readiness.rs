@@ -57,13 +57,32 @@ pub struct SignedPolicyView {
     pub confirmed: bool,
     /// Whether this version can read its rules. If not, this member signs nothing.
     pub readable: bool,
+    /// Until when a payment must also fit the policy before it. None if there is no delay, or it has ended.
+    #[serde(rename = "delayedUntil")]
+    pub delayed_until: Option<UnixSeconds>,
 }
 
 impl<R: Rules> Coordinator<R> {
+    /// The baseline with its file, while a later policy waits for its delay.
+    pub fn baseline(&self) -> Option<(&PolicySignature, &str)> {
+        let baseline = self.policy.baseline.as_ref().filter(|baseline| baseline.next.is_some())?;
+        Some((&baseline.signature, &baseline.file))
+    }
+
+    /// Whether an event of this source is held unless it comes as [`Input::ProvenByBoth`].
+    pub fn needs_baseline_proof(&self, source: &SourceName) -> bool {
+        self.policy.proves_otherwise(source)
+    }
+
     pub(crate) fn signed_policy_view(&self) -> Option<SignedPolicyView> {
         let Owned { signature, file: _, confirmed } = self.readiness.owned.as_ref()?;
         let readable = !self.readiness.is_policy_unread;
-        Some(SignedPolicyView { signature: signature.clone(), confirmed: confirmed.is_some(), readable })
+        Some(SignedPolicyView {
+            signature: signature.clone(),
+            confirmed: confirmed.is_some(),
+            readable,
+            delayed_until: self.policy.delayed_until(),
+        })
     }
 
     pub(crate) fn quarantine_view(&self) -> Option<QuarantineView> {
@@ -86,7 +105,7 @@ impl<R: Rules> Coordinator<R> {
         let proposed = self.policy.rules.internal.successor.as_ref()?;
         Some(SuccessorView {
             address: self.setup.shown(proposed),
-            confirmed: self.facts().successor().is_some(),
+            confirmed: self.readiness.confirmed_successor.as_ref() == Some(proposed),
         })
     }
 }

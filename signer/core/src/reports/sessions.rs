@@ -4,6 +4,7 @@ use std::ops::Bound;
 
 use serde::Serialize;
 
+use super::held::AboveView;
 use crate::{
     coordinator::Coordinator,
     facts::{chain::paid::TransactionFee, tracked::Tracked},
@@ -27,6 +28,8 @@ pub struct SessionView {
     pub amount: Option<Sompi>,
     /// The recipient's address, or the script in hex if there is no address for it.
     pub recipient: Option<String>,
+    /// The name that the policy gives the recipient.
+    pub recipient_name: Option<String>,
     /// The client's note.
     pub memo: Option<String>,
     /// The hash of all that it asks for. None if only the chain showed the event.
@@ -35,6 +38,10 @@ pub struct SessionView {
     pub first_seen: Option<UnixSeconds>,
     /// Until when it may get its first approval.
     pub deadline: Option<UnixSeconds>,
+    /// The deadline that the request itself has. It is part of the payload.
+    pub own_deadline: Option<UnixSeconds>,
+    /// The lines of `above` that it must meet, while it waits.
+    pub above: Vec<AboveView>,
     /// The rule that holds or denies it now.
     pub denial: Option<Denial>,
     /// The reason why it is not paid yet.
@@ -116,6 +123,12 @@ impl<R: Rules> Coordinator<R> {
         self.events.open_keys(range, limit).iter().filter_map(|event| self.session(event)).collect()
     }
 
+    /// The same for the events that were held when they were last checked.
+    pub fn held_sessions(&self, after: Option<EventKey>, limit: usize) -> Vec<SessionView> {
+        let range = (after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded);
+        self.events.held.range(range).take(limit).filter_map(|event| self.session(event)).collect()
+    }
+
     fn blank(&self, event: &EventKey) -> SessionView {
         let unseen = self.facts().maybe_paid(event);
         SessionView {
@@ -125,10 +138,13 @@ impl<R: Rules> Coordinator<R> {
             id: None,
             amount: None,
             recipient: None,
+            recipient_name: None,
             memo: None,
             payload: None,
             first_seen: None,
             deadline: None,
+            own_deadline: None,
+            above: Vec::new(),
             denial: None,
             blocked: None,
             funds_under_way: false,
@@ -158,6 +174,7 @@ impl<R: Rules> Coordinator<R> {
         SessionView {
             amount: payment.map(|payment| payment.amount),
             recipient: payment.map(|payment| self.setup.shown(&payment.recipient)),
+            recipient_name: payment.and_then(|payment| self.name_of(&payment.recipient)),
             payload: payment.map(|payment| payment.payload).filter(|payload| *payload != UNKNOWN_PAYLOAD),
             kind: Some(tombstone.kind),
             transaction: Some(tombstone.transaction),
@@ -190,10 +207,13 @@ impl<R: Rules> Coordinator<R> {
             id: told.evidence.request_id(),
             amount: Some(told.payment.amount),
             recipient: Some(self.setup.shown(&told.payment.recipient)),
+            recipient_name: self.name_of(&told.payment.recipient),
             memo: Some(told.memo.clone()),
             payload: Some(told.payment.payload),
             first_seen: Some(session.seen),
             deadline: self.facts().deadline_of(told, session.dates()),
+            own_deadline: told.deadline,
+            above: if self.events.waiting.contains(event) { self.above(session) } else { Vec::new() },
             denial: self.denial_of(event),
             blocked: session.shortage.as_ref().map(Shortage::to_string).or_else(|| session.blocked.clone()),
             funds_under_way: session.shortage.as_ref().is_some_and(Shortage::passes),
@@ -213,6 +233,10 @@ impl<R: Rules> Coordinator<R> {
             ..blank
         };
         self.with_chain(self.with_proposal(view))
+    }
+
+    fn name_of(&self, recipient: &Script) -> Option<String> {
+        self.policy.rules.names.get(recipient).cloned()
     }
 
     fn denial_of(&self, event: &EventKey) -> Option<Denial> {
@@ -269,7 +293,14 @@ impl<R: Rules> Coordinator<R> {
             return view;
         }
         let payload = view.payload.map(|_| PayloadHash::derive(&paid.recipient, paid.amount, &[]));
-        SessionView { amount, recipient, memo: None, payload, ..view }
+        SessionView {
+            amount,
+            recipient,
+            recipient_name: self.name_of(&paid.recipient),
+            memo: None,
+            payload,
+            ..view
+        }
     }
 
     fn unloaded_view(&self, event: &EventKey) -> Option<SessionView> {

@@ -88,6 +88,10 @@ pub enum Ignored {
     AskedTooMuch,
     /// This member has another policy of its owners, which is not an earlier one.
     OtherPolicy,
+    /// The policy does not let this key say yes, or does not name it as a guardian.
+    UnknownPerson,
+    /// The policy has lifted this stop.
+    Lifted,
 }
 
 impl Ignored {

@@ -188,6 +188,8 @@ pub enum Input {
         file: String,
         /// A value that only this member can compute, the same at each start. It is stored with a confirmation.
         stamp: igra_group::Digest,
+        /// How long a policy of these owners is the newest before it becomes the baseline.
+        delay: Option<igra_group::Period>,
         /// None if the edge cannot read them. This signer then promises nothing.
         rules: Option<Policy>,
     },
@@ -195,7 +197,19 @@ pub enum Input {
     ConfirmPolicy {
         /// The hash of its text.
         hash: igra_group::Digest,
+        /// Whether what it loosens is allowed at once, although its delay has not ended.
+        ends_delay: bool,
         /// The administrator's reason, which is never deleted.
         reason: String,
     },
+    /// In place of [`Input::Event`] or [`Input::Verified`], if the verifier of the baseline finds the same event. It is
+    /// needed while [`Coordinator::needs_baseline_proof`](crate::Coordinator::needs_baseline_proof) says so.
+    ProvenByBoth {
+        /// The member that sent the evidence. None if a client did.
+        from: Option<MemberIndex>,
+        /// The event that the evidence proves.
+        event: VerifiedEvent,
+    },
+    /// Somebody brings a yes or a stop. The core checks its signature.
+    Ruling(crate::values::Ruling),
 }

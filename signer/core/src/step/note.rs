@@ -249,4 +249,15 @@ pub enum Note {
     Intervened(crate::Intervention),
     /// This signer took a policy that its owners signed.
     PolicySigned(PolicySignature),
+    /// This policy is the baseline now, so what it loosened is allowed.
+    BaselineMoved(PolicySignature),
+    /// This signer took a yes or a stop.
+    Ruled {
+        /// The person's name in the policy.
+        by: String,
+        /// The hash of what they say.
+        hash: igra_group::Digest,
+        /// What they say, with the signature.
+        ruling: Box<crate::values::Ruling>,
+    },
 }

@@ -5,17 +5,27 @@ use igra_group::Digest;
 use super::*;
 use crate::{InterventionKind, PolicySignature, Step, StoreWarnings, Trouble};
 
-const OWNERS: u8 = 1;
+pub(super) const OWNERS: u8 = 1;
 
 /// The policy with this serial. Its hash is made of the serial too.
-fn signed(owners: u8, serial: u8, rules: Option<Policy>) -> Input {
+pub(super) fn signed(owners: u8, serial: u8, rules: Option<Policy>) -> Input {
     let (owners, hash, signed_by) = (Digest([owners; 32]), Digest([serial; 32]), vec!["anna".to_owned()]);
     let signature = PolicySignature { owners, serial: serial.into(), hash, signed_by };
-    Input::SignedPolicy { signature, file: format!("policy {serial}"), stamp: Digest([7; 32]), rules }
+    Input::SignedPolicy {
+        signature,
+        file: format!("policy {serial}"),
+        stamp: Digest([7; 32]),
+        delay: None,
+        rules,
+    }
 }
 
-fn confirm(signer: &mut Signer, serial: u8) -> Step {
-    signer.take_and_sign(Input::ConfirmPolicy { hash: Digest([serial; 32]), reason: "asked anna".to_owned() })
+pub(super) fn confirm(signer: &mut Signer, serial: u8) -> Step {
+    signer.take_and_sign(Input::ConfirmPolicy {
+        hash: Digest([serial; 32]),
+        ends_delay: false,
+        reason: "asked anna".to_owned(),
+    })
 }
 
 fn confirmed() -> (Signer, VerifiedEvent) {
@@ -25,7 +35,7 @@ fn confirmed() -> (Signer, VerifiedEvent) {
     (signer, event)
 }
 
-fn approves(signer: &mut Signer, event: &VerifiedEvent) -> bool {
+pub(super) fn approves(signer: &mut Signer, event: &VerifiedEvent) -> bool {
     signer.hear(0, &propose(0, &proposal_from(signer, event, 10)));
     signer.after(1);
     signer.coordinator.facts().own_approvals(&key(event)).count() > 0
@@ -69,7 +79,7 @@ fn a_confirmation_that_somebody_else_wrote_into_the_store_does_not_count() {
     };
 
     signer.restart();
-    signer.take_and_sign(Input::SignedPolicy { signature, file, stamp: Digest([8; 32]), rules });
+    signer.take_and_sign(Input::SignedPolicy { signature, file, stamp: Digest([8; 32]), delay: None, rules });
     signer.wallet(vec![coin(&signer.group, 10, 10)]);
 
     assert!(!approves(&mut signer, &event));

@@ -13,11 +13,11 @@ fn tag(number: u8) -> Tag {
     Tag::from_bytes([number; 32])
 }
 
-fn coins(signer: &Signer) -> Vec<Coin> {
+pub(super) fn coins(signer: &Signer) -> Vec<Coin> {
     [10, 20, 30].map(|kas| coin(&signer.group, kas as u8, kas)).to_vec()
 }
 
-fn drafted(signer: &Signer, coins: &[Coin], purpose: Purpose<'_>, tags: &[Tag]) -> Proposal {
+pub(super) fn drafted(signer: &Signer, coins: &[Coin], purpose: Purpose<'_>, tags: &[Tag]) -> Proposal {
     let view = view_of(1_000, coins.iter().cloned());
     let (tags, avoid) = (tags.iter().copied().collect(), BTreeSet::new());
     let limits = &policy().fee;

@@ -75,6 +75,16 @@ pub enum DenialCode {
     HistoryMissing,
     /// The id was used for the same invoice under another source, which may be this one under its former name.
     IdOfOtherSource,
+    /// A line of `above` needs the yes of more people.
+    AwaitsApprovers,
+    /// A line of `above` makes it wait. `allowed` is until when.
+    Wait,
+    /// The newest policy of the owners allows it, but their baseline does not. `allowed` is when the delay ends.
+    Baseline,
+    /// A guardian has refused this payment. `allowed` is the hash of the stop.
+    RefusedByGuardian,
+    /// A guardian has frozen the group. `allowed` is the hash of the stop.
+    Frozen,
 }
 
 impl Verdict {

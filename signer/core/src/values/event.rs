@@ -18,7 +18,7 @@ pub const MAX_EVIDENCE_BYTES: usize = 32 * 1024;
 #[serde(transparent)]
 pub struct SourceName(pub String);
 
-/// The proof of an event. The core looks only at its beginning. The source's verifier on each member reads it.
+/// The proof of an event. The source's verifier on each member checks it, and the core reads only names from it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, BorshDeserialize)]
 pub struct Evidence {
     /// The source whose verifier can read the bytes.
@@ -121,6 +121,15 @@ impl Evidence {
         let mut rest = self.bytes.strip_prefix(&[1])?;
         let (_source, id): (String, String) = BorshDeserialize::deserialize(&mut rest).ok()?;
         Some(id)
+    }
+
+    /// The names of those who signed, if this is the evidence of a request. They follow its source, id, recipient,
+    /// amount, deadline and memo.
+    pub fn request_approvers(&self) -> Vec<String> {
+        type Request = (String, String, String, u64, Option<u64>, String);
+        let signed: Option<(Request, Vec<(String, [u8; 64])>)> =
+            self.bytes.strip_prefix(&[1]).and_then(|rest| borsh::from_slice(rest).ok());
+        signed.into_iter().flat_map(|(_, approvals)| approvals).map(|(name, _)| name).collect()
     }
 }
 

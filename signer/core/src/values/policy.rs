@@ -6,7 +6,7 @@ use std::{
 };
 
 use borsh::{BorshDeserialize, BorshSerialize};
-use igra_group::{Sompi, digest_type, tagged_hash};
+use igra_group::{Approver, Restrictions, Sompi, digest_type, tagged_hash};
 use igra_tx::{FeeLimits, Script, exit::IdPrefix};
 
 use super::{
@@ -20,6 +20,8 @@ const POLICY_DIGEST_TAG: &str = "igra.dev 2026 policy digest v1";
 pub(crate) const EMPTY_SINCE_8: [u8; 4] = [0; 4];
 /// The same for the fields from `anyone` on, and policies up to version 8.
 pub(crate) const EMPTY_SINCE_9: [u8; 13] = [0; 13];
+/// The same for the fields from `restrictions` on, and policies up to version 10.
+pub(crate) const EMPTY_SINCE_11: [u8; 12] = [0; 12];
 
 digest_type!(
     /// The hash of a policy. Members with equal digests enforce the same rules.
@@ -28,8 +30,8 @@ digest_type!(
 
 /// The rules of one signer.
 ///
-/// The audit log stores them. So a new field goes last, and needs a new version of the records: see
-/// `records/versions.rs`.
+/// The audit log and the baseline store them. So a new field goes last, and needs a new version of the records: see
+/// `records/versions.rs`. A new rule in [`Restrictions`] does not.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Policy {
     /// The smallest payment.
@@ -60,6 +62,12 @@ pub struct Policy {
     pub exits: BTreeMap<SourceName, ExitRules>,
     /// More settings of sources. The verifier enforces them.
     pub settings: BTreeMap<SourceName, SourceSettings>,
+    /// Held payments and stops.
+    pub restrictions: Restrictions,
+    /// The keys of the people that `restrictions` names.
+    pub people: Vec<Approver>,
+    /// The names of recipients, for people.
+    pub names: BTreeMap<Script, String>,
 }
 
 impl Default for Policy {
@@ -80,6 +88,9 @@ impl Default for Policy {
             deny: BTreeSet::new(),
             exits: BTreeMap::new(),
             settings: BTreeMap::new(),
+            restrictions: Restrictions::default(),
+            people: Vec::new(),
+            names: BTreeMap::new(),
         }
     }
 }
@@ -193,12 +204,19 @@ impl Policy {
     pub fn digest(&self) -> PolicyDigest {
         let mut bytes = borsh::to_vec(self).expect("a vector takes all bytes");
         // A policy that uses no newer field keeps its digest, for old audit entries and for members of an older version.
-        if !self.anyone && self.deny.is_empty() && self.exits.is_empty() && self.settings.is_empty() {
-            bytes.truncate(bytes.len() - EMPTY_SINCE_9.len());
-            if self.requests.is_empty() {
-                bytes.truncate(bytes.len() - EMPTY_SINCE_8.len());
-            }
-        }
+        let unused = [
+            (
+                self.restrictions.is_empty() && self.people.is_empty() && self.names.is_empty(),
+                EMPTY_SINCE_11.len(),
+            ),
+            (
+                !self.anyone && self.deny.is_empty() && self.exits.is_empty() && self.settings.is_empty(),
+                EMPTY_SINCE_9.len(),
+            ),
+            (self.requests.is_empty(), EMPTY_SINCE_8.len()),
+        ];
+        let unused: usize = unused.into_iter().map_while(|(is_so, bytes)| is_so.then_some(bytes)).sum();
+        bytes.truncate(bytes.len() - unused);
         PolicyDigest::from_bytes(tagged_hash(POLICY_DIGEST_TAG, &bytes))
     }
 
@@ -207,6 +225,26 @@ impl Policy {
     pub fn deadline(&self, event: &VerifiedEvent, seen: UnixSeconds) -> Option<UnixSeconds> {
         let of_source = |rules: &SourceRules| UnixSeconds(seen.0.saturating_add(rules.deadline_seconds));
         event.deadline.into_iter().chain(self.sources.get(&event.source).map(of_source)).min()
+    }
+
+    pub(crate) fn person(&self, name: &str) -> Option<&Approver> {
+        self.people.iter().find(|person| person.name == name)
+    }
+
+    /// The guardian with this key.
+    pub(crate) fn guardian(&self, public_key: &str) -> Option<&Approver> {
+        self.with_key(public_key).filter(|person| self.restrictions.guardians.contains(&person.name))
+    }
+
+    /// The person with this key, if a line of `above` counts their yes.
+    pub(crate) fn answerer(&self, public_key: &str) -> Option<&Approver> {
+        let lines = &self.restrictions.above;
+        self.with_key(public_key)
+            .filter(|person| lines.iter().any(|line| line.approvers.contains(&person.name)))
+    }
+
+    fn with_key(&self, public_key: &str) -> Option<&Approver> {
+        self.people.iter().find(|person| person.public_key == public_key)
     }
 }
 

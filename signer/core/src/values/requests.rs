@@ -25,6 +25,13 @@ pub enum ApproverKey {
     Ed25519(String),
 }
 
+impl ApproverKey {
+    pub(crate) fn hex(&self) -> &String {
+        let (Self::Schnorr(key) | Self::Ed25519(key)) = self;
+        key
+    }
+}
+
 /// The settings of a source that [`RequestRules`] do not cover, as a JSON object in the form of the policy file: for
 /// example the validators of a bridge.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]

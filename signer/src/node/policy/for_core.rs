@@ -19,6 +19,7 @@ use crate::node::RuleNames;
 /// The rules of the file, with the core's defaults for all that it leaves out.
 pub(in crate::node) fn policy(file: &PolicyFile, group: &Group) -> Result<Policy, igra_tx::AddressError> {
     let default = Policy::default();
+    let named = |(name, to): (&String, &String)| Ok((Script::of_address(group.network(), to)?, name.clone()));
     Ok(Policy {
         amount_min: file.amount.min_sompi.unwrap_or(default.amount_min),
         amount_max: file.amount.max_sompi,
@@ -34,6 +35,15 @@ pub(in crate::node) fn policy(file: &PolicyFile, group: &Group) -> Result<Policy
         deny: scripts(&file.destinations.deny, group)?,
         exits: file.sources.iter().filter_map(|source| exits(source, &file.batch)).collect(),
         settings: file.sources.iter().filter_map(settings).collect(),
+        restrictions: file.restrictions.clone(),
+        people: file
+            .restrictions
+            .names()
+            .into_iter()
+            .filter_map(|name| file.approver(name))
+            .cloned()
+            .collect(),
+        names: file.destinations.names.iter().map(named).collect::<Result<_, _>>()?,
     })
 }
 

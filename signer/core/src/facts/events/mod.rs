@@ -2,6 +2,7 @@
 
 pub(crate) mod closing;
 pub(crate) mod contradictions;
+pub(crate) mod held;
 pub(crate) mod intake;
 pub(crate) mod lapsed;
 pub(crate) mod source_names;

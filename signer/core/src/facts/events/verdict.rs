@@ -74,7 +74,18 @@ impl<R: Rules> Facts<'_, R> {
         let is_ruled_out = is_denied && verdict.code() != Some(DenialCode::VolumeExceeded);
         match passed.filter(|_| !approved && !is_ruled_out) {
             Some(deadline) => Verdict::Deny { denial: Denial::deadline_passed(now, deadline) },
-            None => verdict,
+            None if is_denied => verdict,
+            None => {
+                let is_late = |policy: &Policy| {
+                    !approved && policy.deadline(event, dates.seen).is_some_and(|last| now > last)
+                };
+                let by_baseline = || self.held_by_baseline(event, is_late, beside, now);
+                let by_volume = (verdict != Verdict::Allow).then_some(verdict);
+                self.held_by_people(event, dates.seen, now)
+                    .or(by_volume)
+                    .or_else(by_baseline)
+                    .unwrap_or(Verdict::Allow)
+            }
         }
     }
 }

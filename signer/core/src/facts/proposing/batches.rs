@@ -96,8 +96,7 @@ impl<R: Rules> Facts<'_, R> {
         }
         loop {
             let drafted = self.draft_payments(&tried, avoid, &[]);
-            let fits =
-                drafted.as_ref().is_ok_and(|proposal| proposal.fee() < Some(self.policy.rules.fee.max));
+            let fits = drafted.as_ref().is_ok_and(|proposal| proposal.fee() < Some(self.policy.fee.max));
             if fits || tried.len() <= 1 {
                 return (tried, drafted.map(|draft| self.mined(draft)));
             }

@@ -33,7 +33,7 @@ impl<R: Rules> Facts<'_, R> {
         let paid = signed.filter_map(|tracked| fee_rate(&self.setup.group, tracked.body()?)).max();
         let Some(paid) = paid else { return Ok(void) };
         let more = FeeRate::new(paid.saturating_add(paid / 10).saturating_add(1));
-        Ok(raise_fee(&self.setup.group, &void, more, &self.policy.rules.fee).unwrap_or(void))
+        Ok(raise_fee(&self.setup.group, &void, more, &self.policy.fee).unwrap_or(void))
     }
 
     pub(crate) fn draft(
@@ -43,7 +43,7 @@ impl<R: Rules> Facts<'_, R> {
         must_share: &[&Proposal],
     ) -> Result<Proposal, DraftError> {
         let tags = self.readiness.served_tags();
-        let order = Draft { purpose, tags: &tags, limits: &self.policy.rules.fee, avoid, must_share };
+        let order = Draft { purpose, tags: &tags, limits: &self.policy.fee, avoid, must_share };
         let drafted = draft(&self.setup.group, &self.chain.view, &order)?;
         Ok(self.with_enough_coins(drafted))
     }
@@ -54,6 +54,6 @@ impl<R: Rules> Facts<'_, R> {
         // two would work against each other.
         let consolidated = self.policy.rules.internal.consolidate.as_ref().map(|rules| rules.coins / 2);
         let coins = consolidated.map_or(ENOUGH_COINS, |half| ENOUGH_COINS.min(half as usize));
-        divide_change(&self.setup.group, &self.chain.view, drafted, &self.policy.rules.fee, coins)
+        divide_change(&self.setup.group, &self.chain.view, drafted, &self.policy.fee, coins)
     }
 }

@@ -86,7 +86,7 @@ impl<R: Rules> Facts<'_, R> {
             avoid = signed;
         }
         let tags = self.readiness.served_tags();
-        let limits = &self.policy.rules.fee;
+        let limits = &self.policy.fee;
         let order = Draft { purpose: *purpose, tags: &tags, limits, avoid: &avoid, must_share: &[] };
         let drafted = draft(&self.setup.group, &self.chain.view, &order);
         // A merge is there to make a coin as large as possible.

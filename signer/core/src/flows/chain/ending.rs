@@ -51,6 +51,7 @@ impl<R: Rules> Coordinator<R> {
         }
         self.reload_event(&event);
         self.turns.forget(event);
+        self.rulings.forget(event, |_| true, &mut self.out);
         let session = self.events.remove(&event);
         if session.as_ref().is_some_and(|session| session.objection != Objection::default()) {
             self.out.write(Row::forget_objection(&event));
@@ -178,7 +179,8 @@ impl<R: Rules> Coordinator<R> {
             .map(|tracked| (tracked.id, tracked.is_live()))
             .collect();
         ended.keys().for_each(|id| self.forget_proposal(id));
-        let counted = self.policy.rules.internal.fees.seconds.max(COUNTED_AT_LEAST);
+        let counted =
+            self.policy.both().map(|policy| policy.internal.fees.seconds).fold(COUNTED_AT_LEAST, u64::max);
         let is_over = |cost: &Cost| {
             let is_old = cost.approved.0.saturating_add(counted) <= self.setup.now.utc.0;
             let is_dead = ended.get(&cost.proposal) == Some(&false);

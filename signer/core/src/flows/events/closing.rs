@@ -11,6 +11,8 @@ impl<R: Rules> Coordinator<R> {
     pub(crate) fn close_due(&mut self, event: &EventKey) -> bool {
         let Some(note) = self.facts().to_close(event) else { return false };
         self.turns.forget(*event);
+        // A closed event may be opened again, so its stops stay.
+        self.rulings.forget(*event, |says| !says.is_stop(), &mut self.out);
         self.events.reopened.remove(event);
         self.events.remove(event);
         for id in self.proposals.close_round(event).unwrap_or_default() {

@@ -138,6 +138,20 @@ impl<R: Rules> Coordinator<R> {
         taken
     }
 
+    pub(crate) fn on_proven_by_both(
+        &mut self,
+        from: Option<MemberIndex>,
+        event: VerifiedEvent,
+    ) -> Result<(), Ignored> {
+        let taken = match from {
+            Some(from) => self.on_verified(from, event.clone()),
+            None => self.on_event(event.clone(), None),
+        };
+        self.events.note_baseline_proof(&event);
+        self.recheck(event.payment.event);
+        taken
+    }
+
     pub(crate) fn on_verify_failed(
         &mut self,
         from: MemberIndex,

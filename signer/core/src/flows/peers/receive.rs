@@ -6,7 +6,7 @@ impl<R: Rules> Coordinator<R> {
     pub(crate) fn on_received(&mut self, envelope: Vec<u8>) -> Result<(), Ignored> {
         let Opened { header, body } = open(&self.setup.group, &envelope).map_err(Ignored::Unopened)?;
         if header.member == self.setup.me {
-            return self.on_own_message(&header, &body);
+            return self.on_own_message(&header, &body, &envelope);
         }
         let last = self.peers.duplicates.heard(header.member);
         let seen = self.peers.duplicates.take(header.member, header.epoch, header.sequence);
@@ -58,6 +58,7 @@ impl<R: Rules> Coordinator<R> {
             }
             Message::Announce(announce) => self.on_announce(from, announce),
             Message::Announces(announces) => self.on_announces(from, announces),
+            Message::Signed(told) => self.on_rulings(from, told, &envelope),
             Message::Propose(propose) => self.on_propose(from, propose),
             Message::Approve(approve) => self.on_approve(from, approve, envelope),
             Message::Refuse(refuse) => self.on_refuse(from, refuse),

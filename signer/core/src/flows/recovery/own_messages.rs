@@ -4,13 +4,23 @@
 use crate::{coordinator::Coordinator, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
-    pub(crate) fn on_own_message(&mut self, header: &Header, body: &[u8]) -> Result<(), Ignored> {
+    pub(crate) fn on_own_message(
+        &mut self,
+        header: &Header,
+        body: &[u8],
+        envelope: &[u8],
+    ) -> Result<(), Ignored> {
         let message = Message::decode(header.kind, body);
         if let Some(Message::Audit(head)) = message {
             self.audit.check_own_head(header.epoch, head, &self.archive, &mut self.out);
         }
         if self.out.is_foreign(header, body) {
             self.on_foreign_epoch(header.epoch);
+        } else if header.epoch == self.out.epoch
+            && let Some(Message::Signed(told)) = message
+        {
+            self.note_own_stops(&told, envelope);
+            return Ok(());
         }
         if let Some(Message::Approve(approve)) = message {
             self.on_own_promise(header.epoch, &approve);

@@ -15,7 +15,7 @@ impl<R: Rules> Coordinator<R> {
     pub(crate) fn take_approval_envelope(&mut self, envelope: Vec<u8>) -> Result<(), Ignored> {
         let Opened { header, body } = open(&self.setup.group, &envelope).map_err(Ignored::Unopened)?;
         if header.member == self.setup.me {
-            return self.on_own_message(&header, &body);
+            return self.on_own_message(&header, &body, &envelope);
         }
         match Message::decode(header.kind, &body) {
             Some(Message::Approve(approve)) => self.on_approve(header.member, approve, envelope),

@@ -56,6 +56,15 @@ impl Events {
         self.change(event, |session| session.proof_round = round).is_some()
     }
 
+    /// Notes that the verifier of the baseline accepts an event too, if this signer holds exactly that one.
+    pub(crate) fn note_baseline_proof(&mut self, event: &VerifiedEvent) {
+        if let Some(session) =
+            self.sessions.get_mut(&event.payment.event).filter(|known| known.event == *event)
+        {
+            session.baseline_round = Some(self.proofs.round);
+        }
+    }
+
     /// Notes that a member says that a final transaction names the event.
     pub(crate) fn note_final_claim(&mut self, event: &EventKey, from: MemberIndex) {
         self.change(event, |session| session.final_claims.insert(from));
@@ -86,7 +95,7 @@ impl Events {
         // Waiting events are counted by source, and the source may have another name now.
         self.stop_waiting(&key);
         self.change(&key, |session| {
-            session.event = event;
+            (session.event, session.baseline_round) = (event, None);
             out.write(Row::event(&key, &session.record(), is_promise));
         });
         self.wait(key);

@@ -25,6 +25,8 @@ pub(crate) struct Session {
     pub objection: Objection,
     /// The round in which the verifier judged its evidence last; see `Proofs`.
     pub proof_round: u64,
+    /// The round in which the verifier of the baseline accepted it too.
+    pub baseline_round: Option<u64>,
     /// Members that say that a final transaction names it.
     pub final_claims: BTreeSet<MemberIndex>,
     /// Members that say that it has lapsed at them.
@@ -75,6 +77,7 @@ impl Session {
             verdict: None,
             objection: Objection::default(),
             proof_round: 0,
+            baseline_round: None,
             final_claims: BTreeSet::new(),
             lapsed_at: BTreeSet::new(),
             held_payments: BTreeMap::new(),

@@ -1,9 +1,12 @@
 //! The policy in force, and the payments that count against its volumes.
 
+pub(crate) mod baseline;
 pub(crate) mod spending;
 pub(crate) mod sums;
 pub(crate) mod verdict;
 pub(crate) mod volumes;
+
+use igra_tx::FeeLimits;
 
 use self::volumes::Volumes;
 use crate::prelude::*;
@@ -17,20 +20,31 @@ const MAX_NAMES_SENT: usize = 256;
 /// The policy, with what its rules need to know of the past.
 #[readonly::make]
 pub(crate) struct PolicyInForce {
+    /// The newest rules.
     pub rules: Policy,
     pub digest: PolicyDigest,
+    /// Only a member whose owners have a delay keeps one.
+    pub baseline: Option<Baseline>,
+    /// Whether the baseline has other rules than the newest ones.
+    differs: bool,
+    /// The fees that both allow.
+    pub fee: FeeLimits,
     pub volumes: Volumes,
     pub source_names: SourceNames,
 }
 
 impl PolicyInForce {
     /// The volumes are restored later, because they depend on the chain.
-    pub(crate) fn restore(rules: Policy, source_names: SourceNames) -> Self {
-        Self { digest: rules.digest(), rules, volumes: Volumes::default(), source_names }
+    pub(crate) fn restore(rules: Policy, baseline: Option<Baseline>, source_names: SourceNames) -> Self {
+        let (digest, fee, volumes) = (rules.digest(), rules.fee, Volumes::default());
+        let mut policy = Self { rules, digest, baseline, differs: false, fee, volumes, source_names };
+        policy.compare();
+        policy
     }
 
     pub(crate) fn replace(&mut self, rules: Policy) {
         (self.digest, self.rules) = (rules.digest(), rules);
+        self.compare();
     }
 
     /// Records names on this signer's own word.

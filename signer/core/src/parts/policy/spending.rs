@@ -115,7 +115,8 @@ impl PolicyInForce {
     /// from memory. Those below `open` are final.
     pub(crate) fn recall_spent(&mut self, tip: u64, open: u64, archive: &Archive) {
         let since = self.counted_since(tip);
-        let without = self.rules.volumes.iter().all(|rule| rule.scope != VolumeScope::Destination);
+        let without =
+            self.both().flat_map(|policy| &policy.volumes).all(|rule| rule.scope != VolumeScope::Destination);
         if since >= self.volumes.since && self.volumes.without_destinations == without {
             return self.volumes.forget_before(since);
         }
@@ -152,7 +153,7 @@ impl PolicyInForce {
 
     /// The DAA score from which on accepted payments may count for a rule of the policy.
     fn counted_since(&self, tip: u64) -> u64 {
-        let longest = self.rules.volumes.iter().map(|rule| rule.window.seconds()).max();
+        let longest = self.both().flat_map(|policy| &policy.volumes).map(|rule| rule.window.seconds()).max();
         longest.map_or(u64::MAX, |seconds| daa_score_before(tip, seconds.saturating_mul(LEEWAY)))
     }
 }

@@ -38,6 +38,8 @@ pub(crate) struct Readiness {
     pub owned: Option<Owned>,
     /// That policy has rules that this version cannot read.
     pub is_policy_unread: bool,
+    /// How long a looser policy of these owners waits.
+    pub delay: Option<igra_group::Period>,
     /// The value with which this member marks a confirmation as its own.
     stamp: Option<igra_group::Digest>,
     halt_orders: HaltOrders,

@@ -5,7 +5,7 @@
 //! policy. An editor could also forge a store. So a confirmation counts only with a stamp that the edge derives from the
 //! member's key.
 
-use igra_group::Digest;
+use igra_group::{Digest, Period};
 
 use super::Readiness;
 use crate::prelude::*;
@@ -16,12 +16,17 @@ impl Readiness {
         self.owned.as_ref().is_some_and(|owned| owned.confirmed.is_none() || self.is_policy_unread)
     }
 
+    /// Whether the edge has brought the owners' policy since the start, and could read it.
+    pub(crate) fn has_read_policy(&self) -> bool {
+        self.stamp.is_some() && !self.is_policy_unread
+    }
+
     /// Records a policy of other owners, or a later one of the same owners. The same one may come again.
     pub(crate) fn take_signed(
         &mut self,
         signature: PolicySignature,
         file: String,
-        (stamp, is_read): (Digest, bool),
+        (stamp, delay, is_read): (Digest, Option<Period>, bool),
         out: &mut Out,
     ) -> Result<(), Ignored> {
         let last = self.owned.as_ref().filter(|last| last.signature.owners == signature.owners);
@@ -33,27 +38,29 @@ impl Readiness {
             out.note(Note::PolicySigned(signature.clone()));
             out.write(Row::owned(self.owned.insert(Owned { signature, file, confirmed })));
         }
-        (self.stamp, self.is_policy_unread) = (Some(stamp), !is_read);
+        (self.stamp, self.delay, self.is_policy_unread) = (Some(stamp), delay, !is_read);
         if self.owned.as_ref().is_some_and(|owned| owned.confirmed != self.stamp) {
             self.doubt_policy(out);
         }
         Ok(())
     }
 
-    pub(crate) fn confirm_policy(&mut self, hash: Digest, out: &mut Out) -> Result<(), Ignored> {
+    /// Returns whether that is new.
+    pub(crate) fn confirm_policy(&mut self, hash: Digest, out: &mut Out) -> Result<bool, Ignored> {
         let (owned, stamp) = self.owned.as_mut().zip(self.stamp).ok_or(Ignored::NothingToClear)?;
         if owned.signature.hash != hash {
             return Err(Ignored::OtherPolicy);
         }
-        if owned.confirmed.replace(stamp).is_some() {
-            return Err(Ignored::Duplicate);
+        if self.is_policy_unread {
+            return Err(Ignored::Stopped);
         }
-        out.write(Row::owned(owned));
-        Ok(())
+        let is_new = owned.confirmed.replace(stamp).is_none();
+        out.write_all(is_new.then(|| Row::owned(owned)));
+        Ok(is_new)
     }
 
     /// A store that went back in time may lack a later policy too.
-    pub(super) fn doubt_policy(&mut self, out: &mut Out) {
+    pub(crate) fn doubt_policy(&mut self, out: &mut Out) {
         if let Some(owned) = self.owned.as_mut().filter(|owned| owned.confirmed.is_some()) {
             owned.confirmed = None;
             out.write(Row::owned(owned));

@@ -5,6 +5,7 @@
 
 pub(crate) mod case;
 pub(crate) mod funds;
+pub(crate) mod held;
 pub(crate) mod members;
 
 use self::case::{Case, Explanation, Reason, duration, list};
@@ -188,6 +189,10 @@ impl Case<'_> {
         let (reason, text) = match code {
             DenialCode::Cancelled => return self.cancelled(actual),
             DenialCode::DeadlinePassed => return self.expired(),
+            DenialCode::AwaitsApprovers => return self.awaits_approvers(),
+            DenialCode::Wait => return self.waits(denial),
+            DenialCode::Baseline => return self.awaits_baseline(denial),
+            DenialCode::RefusedByGuardian | DenialCode::Frozen => return self.stopped(denial),
             DenialCode::Unproven if actual == "unknown_source" => (
                 Reason::ApproversMissing,
                 "The policy no longer has its source: put the source back under the same name, or cancel the payment.".to_owned(),
@@ -304,6 +309,11 @@ impl Case<'_> {
         }
         if let Some(Denial { code: DenialCode::Cancelled, actual, .. }) = &self.event.denial {
             return self.cancelled(actual);
+        }
+        if let Some(stop @ Denial { code: DenialCode::RefusedByGuardian | DenialCode::Frozen, .. }) =
+            &self.event.denial
+        {
+            return self.stopped(stop);
         }
         if let Some(explanation) = self.without_coin() {
             return explanation;

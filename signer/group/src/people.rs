@@ -1,9 +1,33 @@
-//! Checks the signatures of people: approvers and owners.
+//! The keys of people, who are approvers, guardians and owners, and the check of their signatures.
 
+use borsh::{BorshDeserialize, BorshSerialize};
 use ed25519_dalek::VerifyingKey;
 use secp256k1::{Message, SECP256K1, XOnlyPublicKey, schnorr};
+use serde::{Deserialize, Serialize};
 
-use crate::{Approver, ApproverScheme};
+/// A person or program whose signature counts.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(BorshSerialize, BorshDeserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct Approver {
+    /// The name by which the rules of a policy call this key.
+    pub name: String,
+    /// How this approver signs.
+    pub scheme: ApproverScheme,
+    /// The public key: 64 digits of lower-case hex in both schemes.
+    pub public_key: String,
+}
+
+/// The kind of an approver's signature.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(BorshSerialize, BorshDeserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum ApproverScheme {
+    /// BIP-340 over secp256k1, x-only key.
+    Schnorr,
+    /// Ed25519, as in RFC 8032.
+    Ed25519,
+}
 
 /// The public key of somebody whose signature counts.
 #[derive(Clone, Debug)]

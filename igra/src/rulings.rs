@@ -1,0 +1,113 @@
+//! The commands with which people answer held payments and stop the group: `held`, `approve --event`, `refuse` and
+//! `freeze`.
+//!
+//! A member can hide a payment or drop an answer. It cannot get a yes for something else than is shown, and it cannot
+//! claim that other members hold a stop.
+
+pub mod held;
+pub mod stop;
+mod sure;
+pub mod yes;
+
+use std::path::PathBuf;
+
+use anyhow::{Context, Result, bail};
+use clap::Args;
+use futures::future::join_all;
+use igra_core::{Ruling, Says};
+use igra_group::Group;
+use igra_keys::ApproverKey;
+use igra_operator::validate::group_of;
+use serde_json::Value;
+
+use crate::{
+    access::Access,
+    desk::Members,
+    group_file,
+    output::in_words,
+    own_key::{self, Scheme},
+    progress::Progress,
+    reach::Reached,
+    signer::Signer,
+};
+
+/// The key with which a person signs.
+#[derive(Args, Debug)]
+pub struct KeyFile {
+    /// The file of your key [default: the approver.key of your access]
+    #[arg(long, value_name = "FILE")]
+    pub key: Option<PathBuf>,
+    /// The scheme of that key, as the policy has it
+    #[arg(long, value_enum, default_value_t, requires = "key")]
+    pub scheme: Scheme,
+}
+
+/// Where the group's public keys are.
+#[derive(Args, Debug)]
+pub struct GroupFile {
+    /// The SignerGroup, or a member's config.yaml. It is needed without Kubernetes
+    #[arg(long, value_name = "FILE")]
+    pub config: Option<PathBuf>,
+}
+
+/// A group, and those of its members that this person can reach.
+pub struct Contact {
+    group: Group,
+    signers: Vec<Signer>,
+    access: Option<Access>,
+}
+
+impl Contact {
+    pub async fn open(members: &Members, file: &GroupFile) -> Result<Self> {
+        let known = file.config.as_deref().map(group_file::read).transpose()?.map(|(group, _)| group);
+        if !members.url.is_empty() {
+            let group = known
+                .context("--url needs --config with the group's SignerGroup, or a member's config.yaml")?;
+            let access = members.access.clone().map(|folder| Access { folder });
+            let token = access.as_ref().map(Access::token_if_there).transpose()?.flatten();
+            let signers = members.url.iter().map(|url| Signer::at(url, token.clone())).collect();
+            return Ok(Self { group, signers, access });
+        }
+        let (cluster, resource) = members.target.group(members.group.as_deref()).await?;
+        let reached = Reached::of(cluster, resource)?;
+        let group = known.or_else(|| group_of(&reached.group.spec));
+        let group =
+            group.context("the SignerGroup is not valid: name an earlier copy of it with --config")?;
+        // A ruling needs no token, so a guardian without one can still stop the group.
+        let token = reached.access.token().unwrap_or_default();
+        let signer = |member| Signer::of(&reached.cluster, &reached.group, member, &token);
+        let signers = reached.local().into_iter().map(signer).collect();
+        Ok(Self { group, signers, access: Some(reached.access) })
+    }
+
+    fn key(&self, file: &KeyFile) -> Result<ApproverKey> {
+        match (&file.key, &self.access) {
+            (Some(key), _) => Some(own_key::read(key, file.scheme)?),
+            (None, Some(access)) => access.approver()?,
+            (None, None) => None,
+        }
+        .context("you have no approver key for this group here: name its file with --key")
+    }
+
+    fn sign(&self, says: Says, key: &ApproverKey) -> Ruling {
+        Ruling { public_key: key.public_key(), signature: key.sign(&says.hash(self.group.id()).0), says }
+    }
+
+    /// Gives a ruling to each member, and returns those that have it. They pass it on to the others.
+    async fn send(&mut self, ruling: &Ruling, progress: &Progress) -> Result<Vec<String>> {
+        let sent =
+            join_all(self.signers.iter_mut().map(|signer| signer.post::<Value>("/v1/signed", ruling))).await;
+        let (mut taken, mut refusals) = (Vec::new(), Vec::new());
+        for (Signer { member, .. }, answer) in self.signers.iter().zip(sent) {
+            match answer {
+                Ok(_) => taken.push(member.clone()),
+                Err(error) => refusals.push(format!("{member}: {}", in_words(&error))),
+            }
+        }
+        if taken.is_empty() {
+            bail!("no member has taken it\n{}", refusals.join("\n"));
+        }
+        refusals.into_iter().for_each(|refusal| progress.warn(refusal));
+        Ok(taken)
+    }
+}

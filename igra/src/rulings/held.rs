@@ -1,0 +1,94 @@
+//! `igra held`: shows which payments are held, for whom and until when, and the stops.
+
+use anyhow::Result;
+use clap::Args;
+use igra_config::text::visible;
+use k8s_openapi::jiff::Timestamp;
+use serde_json::json;
+
+use super::{Contact, GroupFile, sure::Stop};
+use crate::{
+    desk::Members,
+    follow::{Event, Page},
+    output::Output,
+    signer::first_answer,
+};
+
+pub const EXAMPLES: &str = "Examples:
+  igra held
+  igra held --url https://alpha.example.org --config group.yaml --access anna
+
+Say yes to a payment with `igra approve --event EVENT`, or stop it with `igra refuse EVENT`.";
+
+const MAX_SHOWN: usize = 5_000;
+
+#[derive(Args, Debug)]
+pub struct Held {
+    #[command(flatten)]
+    members: Members,
+    #[command(flatten)]
+    group_file: GroupFile,
+    #[arg(long, value_enum, default_value_t)]
+    output: Output,
+}
+
+impl Held {
+    pub async fn run(self) -> Result<()> {
+        let mut contact = Contact::open(&self.members, &self.group_file).await?;
+        let stops = contact.stops().await?;
+        let (mut held, mut after) = (Vec::new(), Some(String::new()));
+        while let Some(query) = after.as_ref().filter(|_| held.len() < MAX_SHOWN) {
+            let page: Page =
+                first_answer(&mut contact.signers, &format!("/v1/events?held=true&limit=500{query}")).await?;
+            after = page.next.filter(|_| !page.events.is_empty()).map(|next| format!("&after={next}"));
+            held.extend(page.events);
+        }
+        if self.output == Output::Json {
+            println!("{}", json!({"held": held, "more": after.is_some(), "stops": stops}));
+            return Ok(());
+        }
+        let mut lines: Vec<String> =
+            stops.iter().flat_map(about_stop).chain(held.iter().flat_map(about_payment)).collect();
+        lines.extend(held.is_empty().then(|| "No payment is held.".to_owned()));
+        lines.extend(after.map(|_| format!("More than these {MAX_SHOWN} payments are held.")));
+        println!(
+            "{}",
+            Vec::from_iter(lines.iter().map(|line| visible(line).to_string())).join("\n").trim_end()
+        );
+        Ok(())
+    }
+}
+
+fn about_stop(stop: &Stop) -> [String; 4] {
+    let says = &stop.ruling.says;
+    let what = says.event().map_or("frozen the group".to_owned(), |event| format!("refused {event}"));
+    [
+        format!("{} has {what}: {}", stop.by, says.reason().unwrap_or_default()),
+        format!("  stop     {}", stop.hash),
+        format!("           {}", stop.standing()),
+        String::new(),
+    ]
+}
+
+fn about_payment(event: &Event) -> Vec<String> {
+    let mut lines = vec![event.summary(), format!("  event    {}", event.event)];
+    for line in &event.above {
+        let lacks = usize::from(line.approvals).saturating_sub(line.answered.len());
+        lines.extend((!line.answered.is_empty()).then(|| format!("  yes of   {}", line.answered.join(", "))));
+        lines.extend((lacks > 0).then(|| format!("  needs    {lacks} of {}", line.unanswered.join(", "))));
+        lines.extend(line.until.map(|until| format!("  waits    until {}", time(until))));
+    }
+    let other =
+        event.denial.as_ref().filter(|denial| !["awaits_approvers", "wait"].contains(&denial.code.as_str()));
+    lines.extend(other.map(|denial| format!("  held by  {} ({})", denial.rule, denial.code)));
+    lines.extend(event.deadline.map(|deadline| format!("  expires  {}", time(deadline))));
+    lines.push(String::new());
+    lines
+}
+
+pub fn time(seconds: u64) -> Timestamp {
+    i64::try_from(seconds)
+        .ok()
+        .and_then(|seconds| Timestamp::from_second(seconds).ok())
+        .unwrap_or(Timestamp::MAX)
+}

@@ -1,0 +1,123 @@
+//! Holds a payment that the newest policy does not deny: for a guardian's stop, for people's answers, for a wait, or
+//! because the baseline does not allow it yet.
+//!
+//! A hold is never a reason for a void, and it reserves nothing. The payment's deadline runs on.
+
+use igra_group::{Above, Approver};
+
+use crate::{
+    facts::Facts,
+    parts::{events::Stage, rulings::RulingId},
+    prelude::*,
+};
+
+impl<'a, R: Rules> Facts<'a, R> {
+    /// The first hold by a stop or by a line of `above`. `seen` is when this member first saw the event.
+    pub(crate) fn held_by_people(
+        &self,
+        event: &VerifiedEvent,
+        seen: UnixSeconds,
+        now: UnixSeconds,
+    ) -> Option<Verdict> {
+        if let Some(denial) = self.stop_of(&event.payment.event) {
+            return Some(Verdict::Hold { denial, until: None });
+        }
+        let lines = || self.lines_for(event.payment.amount);
+        let rule = |line: &Above| format!("above {}", line.amount.0);
+        let lacks_answers = lines().find_map(|(policy, line)| {
+            let given =
+                line.approvers.iter().filter(|name| self.has_said_yes(policy.person(name), event)).count();
+            let denial = || Denial::new(DenialCode::AwaitsApprovers, &rule(line), given, line.approvals);
+            (given < usize::from(line.approvals)).then(|| Verdict::Hold { denial: denial(), until: None })
+        });
+        lacks_answers.or_else(|| {
+            let (line, wait) =
+                lines().filter_map(|(_, line)| Some((line, line.wait?))).max_by_key(|line| line.1)?;
+            let until = UnixSeconds(seen.0.saturating_add(wait.seconds()));
+            let denial = || Denial::new(DenialCode::Wait, &rule(line), now.0, until.0);
+            (now < until).then(|| Verdict::Hold { denial: denial(), until: Some(until) })
+        })
+    }
+
+    /// The lines of `above` that a payment must meet, each with its policy.
+    pub(crate) fn lines_for(&self, amount: Sompi) -> impl Iterator<Item = (&'a Policy, &'a Above)> {
+        let policies = self.policies().filter(|_| R::holds(Rule::Above));
+        policies.flat_map(move |policy| policy.restrictions.lines_for(amount).map(move |line| (policy, line)))
+    }
+
+    /// The policies that a payment must fit, the newest first.
+    pub(crate) fn policies(&self) -> impl Iterator<Item = &'a Policy> + use<'a, R> {
+        self.policy.both().take(if R::holds(Rule::Baseline) { 2 } else { 1 })
+    }
+
+    /// Whether a person has signed the request, or a yes to exactly this payment.
+    pub(crate) fn has_said_yes(&self, person: Option<&Approver>, event: &VerifiedEvent) -> bool {
+        let Some(Approver { public_key, .. }) = person else { return false };
+        let yes = Says::Yes { event: event.payment.event, payload: event.payment.payload };
+        let mut rulings = self.rulings.about(Some(event.payment.event));
+        // The verifier has checked the signatures of the request against the keys of the newest policy.
+        let keys = self.policy.rules.requests.get(&event.source).map(|rules| &rules.approvers);
+        let is_person =
+            |name: &String| keys.and_then(|keys| keys.get(name)).is_some_and(|key| key.hex() == public_key);
+        rulings.any(|(_, ruling)| ruling.public_key == *public_key && ruling.says == yes)
+            || event.evidence.request_approvers().iter().any(is_person)
+    }
+
+    /// The freeze or the refusal that stops an event.
+    pub(crate) fn stop_of(&self, event: &EventKey) -> Option<Denial> {
+        let freeze = self.stop_about(None, DenialCode::Frozen);
+        freeze.or_else(|| self.stop_about(Some(*event), DenialCode::RefusedByGuardian))
+    }
+
+    pub(crate) fn is_frozen(&self) -> bool {
+        self.stop_about(None, DenialCode::Frozen).is_some()
+    }
+
+    fn stop_about(&self, event: Option<EventKey>, code: DenialCode) -> Option<Denial> {
+        self.rulings.about(event).filter(|_| R::holds(Rule::Stops)).find_map(|(id, ruling)| {
+            let (reason, guardian) = (ruling.says.reason()?, self.guardian_of(id)?);
+            Some(Denial::new(code, "guardians", format!("{}: {reason}", guardian.name), id.hash))
+        })
+    }
+
+    /// The guardian of a stop, if the stop holds: the newest policy names the key, and has not lifted it.
+    pub(crate) fn guardian_of(&self, stop: &RulingId) -> Option<&'a Approver> {
+        let rules = &self.policy.rules;
+        rules.guardian(&stop.public_key).filter(|_| !rules.restrictions.lifted.contains(&stop.hash))
+    }
+
+    /// Whether a stop holds, and its event, if it has one, may still be paid.
+    pub(crate) fn holds_something(&self, stop: &RulingId) -> bool {
+        let is_over = |event| matches!(self.stage(&event), Stage::Closed(_) | Stage::Ended(_));
+        self.guardian_of(stop).is_some() && !stop.event.is_some_and(is_over)
+    }
+
+    /// The hold of a payment that the baseline does not allow, or whose evidence the baseline does not accept.
+    pub(crate) fn held_by_baseline(
+        &self,
+        event: &VerifiedEvent,
+        is_late: impl Fn(&Policy) -> bool,
+        beside: &[(EventKey, VolumeEntry)],
+        now: UnixSeconds,
+    ) -> Option<Verdict> {
+        let baseline = self.policies().nth(1)?;
+        let rule = match baseline.verdict(event, &self.policy.volumes, beside, now) {
+            Verdict::Hold { denial, .. } | Verdict::Deny { denial } => denial.rule,
+            Verdict::Allow if is_late(baseline) => "deadline".to_owned(),
+            Verdict::Allow if self.lacks_baseline_proof(event) => "sources".to_owned(),
+            Verdict::Allow => return None,
+        };
+        let until = self.policy.delayed_until();
+        Some(Verdict::Hold {
+            denial: Denial::new(DenialCode::Baseline, &rule, now.0, until.unwrap_or(now).0),
+            until,
+        })
+    }
+
+    /// An event without a session gets no approval, so it needs no proof yet.
+    fn lacks_baseline_proof(&self, event: &VerifiedEvent) -> bool {
+        let session = self.events.sessions.get(&event.payment.event);
+        session.is_some_and(|session| session.baseline_round != Some(self.events.proofs.round))
+            && self.policy.proves_otherwise(&event.source)
+    }
+}

@@ -1,0 +1,108 @@
+//! Shows whom a held payment waits for, and the stops that hold.
+
+use igra_group::Digest;
+use schemars::JsonSchema;
+use serde::Serialize;
+
+use crate::{coordinator::Coordinator, parts::events::session::Session, prelude::*};
+
+/// One line of `above` that a payment must meet.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct AboveView {
+    /// How many people must say yes.
+    pub approvals: u8,
+    /// Those who have, by a yes or by their signature of the request.
+    pub answered: Vec<String>,
+    /// Those who may, and have not.
+    pub unanswered: Vec<String>,
+    /// When the line's wait ends at this member.
+    pub until: Option<UnixSeconds>,
+}
+
+/// A stop that holds at this member.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct StopView {
+    /// A policy lifts the stop by listing this under `lifted`.
+    pub hash: Digest,
+    /// The guardian's name.
+    pub by: String,
+    /// The stop with its signature.
+    pub ruling: Ruling,
+}
+
+/// Who stopped what and why, for example `anna has frozen the group: laptop stolen`.
+impl std::fmt::Display for StopView {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let what = self
+            .ruling
+            .says
+            .event()
+            .map_or("frozen the group".to_owned(), |event| format!("refused {event}"));
+        write!(f, "{} has {what}: {}", self.by, self.ruling.says.reason().unwrap_or_default())
+    }
+}
+
+impl AboveView {
+    /// How many more people must say yes.
+    pub fn lacks(&self) -> usize {
+        usize::from(self.approvals).saturating_sub(self.answered.len())
+    }
+}
+
+impl<R: Rules> Coordinator<R> {
+    /// The stops that hold, the freezes first.
+    pub fn stops(&self) -> Vec<StopView> {
+        let stops = self.rulings.stops.keys().filter(|id| self.facts().holds_something(id));
+        let view = |id| {
+            let (by, ruling) =
+                (self.facts().guardian_of(id)?.name.clone(), self.rulings.all.get(id)?.clone());
+            Some(StopView { hash: id.hash, by, ruling })
+        };
+        stops.filter_map(view).collect()
+    }
+
+    /// The signed messages in which members have carried those stops. A client that opens them sees who holds which,
+    /// and need not believe this member.
+    pub fn proofs_of_stops(&self) -> BTreeSet<Vec<u8>> {
+        let stops = self.rulings.stops.iter().filter(|(id, _)| self.facts().holds_something(id));
+        let proofs: BTreeSet<&[u8]> = stops.flat_map(|(_, by)| by.values()).map(AsRef::as_ref).collect();
+        proofs.into_iter().map(<[u8]>::to_vec).collect()
+    }
+
+    /// For each person whom a line of `above` names, how many payments could use their yes.
+    pub fn awaited_answers(&self) -> BTreeMap<String, usize> {
+        let lines = self.facts().policies().flat_map(|policy| &policy.restrictions.above);
+        let mut counts: BTreeMap<String, usize> =
+            lines.flat_map(|line| &line.approvers).map(|name| (name.clone(), 0)).collect();
+        let awaits = |session: &&Session| {
+            session.verdict.as_ref().and_then(Verdict::code) == Some(DenialCode::AwaitsApprovers)
+        };
+        for session in
+            self.events.held.iter().filter_map(|event| self.events.sessions.get(event)).filter(awaits)
+        {
+            let lines = self.above(session).into_iter().filter(|line| line.lacks() > 0);
+            for name in BTreeSet::from_iter(lines.flat_map(|line| line.unanswered)) {
+                *counts.entry(name).or_default() += 1;
+            }
+        }
+        counts
+    }
+
+    pub(crate) fn above(&self, session: &Session) -> Vec<AboveView> {
+        let (facts, mut views) = (self.facts(), Vec::new());
+        for (policy, line) in facts.lines_for(session.event.payment.amount) {
+            let has_answered = |name: &String| facts.has_said_yes(policy.person(name), &session.event);
+            let (answered, unanswered) = line.approvers.iter().cloned().partition(has_answered);
+            let until = line.wait.map(|wait| UnixSeconds(session.seen.0.saturating_add(wait.seconds())));
+            let view = AboveView { approvals: line.approvals, answered, unanswered, until };
+            if !views.contains(&view) {
+                views.push(view);
+            }
+        }
+        views
+    }
+}

@@ -1,0 +1,271 @@
+//! Tests that a payment must fit the newest policy of the owners and the baseline.
+
+use igra_group::{Digest, Period};
+use igra_tx::Purpose;
+use proptest::prelude::*;
+
+use super::{
+    kit::recipient,
+    owners::{OWNERS, approves, confirm, signed},
+    sweeping::{coins, drafted},
+    *,
+};
+use crate::{InternalRules, RequestRules, SourceName, StoreWarnings};
+
+const DELAY: u64 = 100;
+const KAS: u64 = 100_000_000;
+
+fn deliver(signer: &mut Signer, serial: u8, policy: &Policy) {
+    let Input::SignedPolicy { signature, file, stamp, rules, .. } =
+        signed(OWNERS, serial, Some(policy.clone()))
+    else {
+        unreachable!()
+    };
+    let delay = Period::from_seconds(DELAY);
+    assert_eq!(
+        signer.take_and_sign(Input::SignedPolicy { signature, file, stamp, delay, rules }).ignored(),
+        None
+    );
+}
+
+/// A member whose baseline is this policy, with the serial 1.
+fn with_baseline(policy: &Policy) -> Signer {
+    let mut signer = Signer::with_policy(1, Q2, policy.clone());
+    deliver(&mut signer, 1, policy);
+    confirm(&mut signer, 1);
+    signer
+}
+
+/// As the edge does it: the core starts under the stored policy, and then gets the file.
+pub(super) fn restart(signer: &mut Signer, serial: u8, policy: &Policy) {
+    let mut step = signer.restart_under(policy.clone(), StoreWarnings::default());
+    signer.prove_again(&mut step);
+    deliver(signer, serial, policy);
+    signer.greeted();
+    signer.wallet(coins(signer));
+}
+
+fn pass(signer: &mut Signer, seconds: u64) {
+    signer.now.utc.0 += seconds;
+    signer.after(seconds * 1_000);
+}
+
+fn at_most(kas: u64) -> Policy {
+    Policy { amount_max: Some(Sompi(kas * KAS)), ..policy() }
+}
+
+fn told(signer: &mut Signer, event: VerifiedEvent) -> VerifiedEvent {
+    signer.take_and_sign(Input::Event(event.clone()));
+    event
+}
+
+fn code(signer: &Signer, event: &VerifiedEvent) -> Option<DenialCode> {
+    signer.coordinator.session(&key(event))?.denial.map(|denial| denial.code)
+}
+
+#[test]
+fn what_a_policy_loosens_is_held_for_one_delay_and_then_goes_on_by_itself() {
+    let mut signer = with_baseline(&at_most(2));
+    deliver(&mut signer, 2, &at_most(9));
+    let until = signer.coordinator.view().signed_policy.unwrap().delayed_until;
+    assert_eq!(until.map(|until| until.0 - signer.now.utc.0), Some(DELAY));
+    let event = told(&mut signer, event(1));
+
+    pass(&mut signer, DELAY - 1);
+    assert!(!approves(&mut signer, &event));
+    assert_eq!(
+        (state(&signer, &event), code(&signer, &event)),
+        (SessionState::Held, Some(DenialCode::Baseline))
+    );
+    pass(&mut signer, 1);
+
+    assert_eq!(code(&signer, &event), None);
+    assert_eq!(signer.coordinator.view().signed_policy.unwrap().delayed_until, None);
+}
+
+#[test]
+fn what_a_policy_tightens_holds_at_once() {
+    let mut signer = with_baseline(&at_most(9));
+    let event = told(&mut signer, event(1));
+
+    deliver(&mut signer, 2, &at_most(2));
+
+    assert!(!approves(&mut signer, &event));
+    assert_eq!(code(&signer, &event), Some(DenialCode::AmountAboveMax));
+}
+
+#[test]
+fn a_hold_by_the_baseline_is_no_reason_for_a_void() {
+    let mut signer = with_baseline(&at_most(2));
+    deliver(&mut signer, 2, &at_most(9));
+    let event = told(&mut signer, event(1));
+
+    let void = drafted(&signer, &coins(&signer), Purpose::Void(&[key(&event)]), &[]);
+
+    assert!(!signer.hear(0, &propose(0, &void)).sent_kinds().contains(&MessageKind::Approve));
+}
+
+#[test]
+fn a_policy_that_is_replaced_in_time_never_becomes_the_baseline() {
+    let mut signer = with_baseline(&at_most(2));
+    deliver(&mut signer, 2, &at_most(9));
+    pass(&mut signer, DELAY - 1);
+    deliver(&mut signer, 3, &at_most(8));
+    let event = told(&mut signer, event(1));
+
+    pass(&mut signer, DELAY - 1);
+
+    assert_eq!(code(&signer, &event), Some(DenialCode::Baseline));
+}
+
+#[test]
+fn a_mistake_that_tightens_binds_no_longer_than_it_is_the_newest() {
+    let mut signer = with_baseline(&at_most(9));
+    deliver(&mut signer, 2, &at_most(2));
+    deliver(&mut signer, 3, &at_most(9));
+
+    let event = told(&mut signer, event(1));
+
+    assert!(approves(&mut signer, &event));
+}
+
+#[test]
+fn a_restart_neither_ends_a_delay_nor_begins_it_anew() {
+    let mut signer = with_baseline(&at_most(2));
+    deliver(&mut signer, 2, &at_most(9));
+    let event = told(&mut signer, event(1));
+    pass(&mut signer, DELAY - 10);
+
+    restart(&mut signer, 2, &at_most(9));
+
+    assert_eq!(code(&signer, &event), Some(DenialCode::Baseline));
+    pass(&mut signer, 10);
+    assert_eq!(code(&signer, &event), None);
+}
+
+#[test]
+fn a_policy_that_was_replaced_while_the_member_was_down_does_not_become_its_baseline() {
+    let mut signer = with_baseline(&at_most(2));
+    deliver(&mut signer, 2, &at_most(9));
+    signer.now.utc.0 += 2 * DELAY;
+
+    signer.restart_under(at_most(9), StoreWarnings::default());
+    signer.after(1);
+    deliver(&mut signer, 3, &at_most(8));
+
+    let event = told(&mut signer, event(1));
+    assert_eq!(code(&signer, &event), Some(DenialCode::Baseline));
+}
+
+#[test]
+fn a_confirmation_ends_a_delay_only_if_it_says_so_and_is_then_on_record() {
+    let mut signer = with_baseline(&at_most(2));
+    deliver(&mut signer, 2, &at_most(9));
+    let event = told(&mut signer, event(1));
+    assert_eq!(confirm(&mut signer, 2).ignored(), Some(Ignored::Duplicate));
+    assert_eq!(code(&signer, &event), Some(DenialCode::Baseline));
+
+    signer.take(Input::ConfirmPolicy {
+        hash: Digest([2; 32]),
+        ends_delay: true,
+        reason: "urgent".to_owned(),
+    });
+
+    assert!(approves(&mut signer, &event));
+    let interventions = signer.coordinator.view().interventions;
+    assert!(
+        interventions.iter().any(|it| it.about.ends_with("before the end of its delay")),
+        "{interventions:?}"
+    );
+}
+
+#[test]
+fn a_request_needs_the_proof_of_both_policies_if_they_have_other_approvers() {
+    let with_approvals = |approvals| {
+        let rules = RequestRules { approvals, ..RequestRules::default() };
+        Policy { requests: [(SourceName("test".to_owned()), rules)].into(), ..policy() }
+    };
+    let mut signer = with_baseline(&with_approvals(2));
+    deliver(&mut signer, 2, &with_approvals(1));
+    let event = told(&mut signer, event(1));
+    assert_eq!(code(&signer, &event), Some(DenialCode::Baseline));
+
+    signer.take(Input::ProvenByBoth { from: None, event: event.clone() });
+
+    assert_eq!(code(&signer, &event), None);
+    restart(&mut signer, 2, &with_approvals(1));
+    assert_eq!(code(&signer, &event), Some(DenialCode::Baseline), "a proof is not taken from the store");
+}
+
+#[test]
+fn a_fee_must_fit_both_policies() {
+    let mut thrifty = policy();
+    thrifty.fee.max = Sompi(1);
+    let mut signer = with_baseline(&thrifty);
+    deliver(&mut signer, 2, &policy());
+    let event = told(&mut signer, event(1));
+    let proposal = propose(0, &proposal_from(&signer, &event, 10));
+
+    let step = signer.hear(0, &proposal);
+
+    assert!(!step.sent_kinds().contains(&MessageKind::Approve) && !step.refusals().is_empty(), "{step:?}");
+}
+
+#[test]
+fn coins_move_only_to_a_successor_that_both_policies_name() {
+    let successor = recipient(9);
+    let moving = Policy {
+        internal: InternalRules { successor: Some(successor.clone()), ..Default::default() },
+        ..policy()
+    };
+    let mut signer = with_baseline(&policy());
+    deliver(&mut signer, 2, &moving);
+    signer.take(Input::ConfirmSuccessor { successor: successor.clone(), reason: "we move".to_owned() });
+    let migration = drafted(&signer, &coins(&signer), Purpose::Migrate(&successor), &[]);
+    let is_approved = |signer: &Signer| signer.coordinator.facts().successor().is_some();
+    assert!(!signer.hear(0, &propose(0, &migration)).sent_kinds().contains(&MessageKind::Approve));
+    assert!(!is_approved(&signer));
+
+    pass(&mut signer, DELAY);
+
+    assert!(is_approved(&signer));
+}
+
+fn any_policy() -> impl Strategy<Value = Policy> {
+    (0..4_u64, 2..8_u64, any::<bool>(), any::<bool>(), 3..12_u64).prop_map(
+        |(min, max, anyone, lists, limit)| {
+            let window = VolumeWindow::Rolling { seconds: 60 };
+            Policy {
+                amount_min: Sompi(min * KAS),
+                anyone,
+                allow: [recipient(if lists { 1 } else { 2 })].into(),
+                volumes: vec![Volume { window, limit: Sompi(limit * KAS), scope: VolumeScope::Group }],
+                ..at_most(max)
+            }
+        },
+    )
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(48))]
+
+    #[test]
+    fn two_policies_allow_exactly_what_both_allow(
+        (baseline, newest) in (any_policy(), any_policy()),
+        kas in 1..8_u64,
+        restarts: bool,
+    ) {
+        let allows = |signer: &mut Signer| {
+            let event = told(signer, event_of(1, kas * KAS));
+            approves(signer, &event)
+        };
+        let alone = |policy: &Policy| allows(&mut Signer::with_policy(1, Q2, policy.clone()));
+        let mut signer = with_baseline(&baseline);
+        deliver(&mut signer, 2, &newest);
+        if restarts {
+            restart(&mut signer, 2, &newest);
+        }
+
+        prop_assert_eq!(allows(&mut signer), alone(&baseline) && alone(&newest));
+    }
+}

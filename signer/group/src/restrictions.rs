@@ -1,0 +1,195 @@
+//! The rules that have one form in a GroupPolicy, in a signer's file, in its core and in its store.
+//!
+//! A new rule is a field here, its check in the core's `facts/events/held.rs`, and its sentence in `loosens.rs` of
+//! `igra-config`.
+//! It needs no new version of the records, because they store a list of [`Stored`].
+
+use std::{borrow::Cow, collections::BTreeSet, fmt, io};
+
+use borsh::{BorshDeserialize, BorshSerialize};
+use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
+use serde::{Deserialize, Serialize};
+
+use crate::{AmountError, Digest, Period, Sompi};
+
+const MAX_LINES: usize = 16;
+
+/// Rules that hold payments until people have answered, or until time has passed.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct Restrictions {
+    /// What larger payments need besides their source's proof. A payment must meet each line whose amount it exceeds.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 16))]
+    pub above: Vec<Above>,
+    /// Names from `approvers`. Each of them alone can refuse a payment, or freeze the group.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 32), inner(length(max = 40)))]
+    pub guardians: Vec<String>,
+    /// The hashes of the guardians' stops that have ended. A stop holds again if its hash is taken off this list.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 1024))]
+    pub lifted: Vec<Digest>,
+}
+
+/// What a payment of more than an amount needs: people, time, or both.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, BorshSerialize, BorshDeserialize)]
+#[serde(deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct Above {
+    /// The line concerns payments of more than this amount, in KAS and in quotes.
+    pub amount: Kas,
+    /// How many of `approvers` must say yes. The signatures of the request count too.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    #[schemars(range(max = 32))]
+    pub approvals: u8,
+    /// Names from the policy's `approvers`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 32), inner(length(max = 40)))]
+    pub approvers: Vec<String>,
+    /// How long a member holds the payment after it has first seen it, for example `12h`. It must be shorter than the
+    /// deadline of each source.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub wait: Option<Period>,
+}
+
+/// An amount that files have as a text in KAS.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize)]
+#[serde(try_from = "String", into = "String")]
+pub struct Kas(pub Sompi);
+
+/// One rule in the store. A new kind goes last.
+#[derive(BorshSerialize, BorshDeserialize)]
+enum Stored {
+    Above(Above),
+    Guardian(String),
+    Lifted(Digest),
+}
+
+impl Restrictions {
+    /// Whether there is no rule. Files and digests then leave them out, and earlier versions can read the policy.
+    pub fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
+
+    /// The lines that a payment of this amount must meet.
+    pub fn lines_for(&self, amount: Sompi) -> impl Iterator<Item = &Above> {
+        self.above.iter().filter(move |line| amount > line.amount.0)
+    }
+
+    /// The approvers that a rule names.
+    pub fn names(&self) -> BTreeSet<&String> {
+        self.above.iter().flat_map(|line| &line.approvers).chain(&self.guardians).collect()
+    }
+
+    /// Checks that each rule can be met, with these approvers and the shortest deadline of a source in seconds.
+    ///
+    /// # Errors
+    /// The key of the first mistake, and what is wrong there.
+    pub fn check(&self, approvers: &BTreeSet<&String>, deadline: u64) -> Result<(), (String, String)> {
+        let Self { above, guardians, lifted: _ } = self;
+        let check_names = |key: String, names: &[String]| {
+            let mut seen = BTreeSet::new();
+            match names.iter().find(|name| !approvers.contains(name) || !seen.insert(*name)) {
+                Some(name) if approvers.contains(name) => Err((key, format!("{name:?} is there twice"))),
+                Some(name) => Err((key, format!("{name:?} is not among the approvers"))),
+                None => Ok(()),
+            }
+        };
+        if above.len() > MAX_LINES {
+            return Err(("above".to_owned(), format!("at most {MAX_LINES} lines")));
+        }
+        for (at, line) in above.iter().enumerate() {
+            check_names(format!("above.{at}.approvers"), &line.approvers)?;
+            line.check(deadline).map_err(|(key, what)| (format!("above.{at}.{key}"), what))?;
+        }
+        check_names("guardians".to_owned(), guardians)
+    }
+}
+
+impl Above {
+    fn check(&self, deadline: u64) -> Result<(), (&'static str, String)> {
+        let (approvals, approvers) = (usize::from(self.approvals), self.approvers.len());
+        if approvals > approvers || approvals == 0 && approvers > 0 {
+            return Err(("approvals", format!("from 1 to the number of approvers, which is {approvers}")));
+        }
+        match self.wait {
+            None if approvals == 0 => {
+                Err(("approvals", "a line needs approvals, a wait, or both".to_owned()))
+            }
+            Some(wait) if wait.seconds() >= deadline => Err((
+                "wait",
+                format!("a source has a deadline of {deadline} seconds, so its payments would expire first"),
+            )),
+            Some(_) | None => Ok(()),
+        }
+    }
+}
+
+/// The line as a sentence.
+impl fmt::Display for Above {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { amount, approvals, approvers, wait } = self;
+        let people = (*approvals > 0).then(|| format!("needs {approvals} of {}", approvers.join(", ")));
+        let needs = Vec::from_iter(people.into_iter().chain(wait.map(|wait| format!("waits {wait}"))));
+        write!(f, "a payment above {} {}", amount.0, needs.join(", and "))
+    }
+}
+
+impl BorshSerialize for Restrictions {
+    fn serialize<W: io::Write>(&self, writer: &mut W) -> io::Result<()> {
+        let Self { above, guardians, lifted } = self.clone();
+        let rules = above.into_iter().map(Stored::Above).chain(guardians.into_iter().map(Stored::Guardian));
+        BorshSerialize::serialize(
+            &Vec::from_iter(rules.chain(lifted.into_iter().map(Stored::Lifted))),
+            writer,
+        )
+    }
+}
+
+impl BorshDeserialize for Restrictions {
+    fn deserialize_reader<R: io::Read>(reader: &mut R) -> io::Result<Self> {
+        let mut all = Self::default();
+        for rule in Vec::deserialize_reader(reader)? {
+            match rule {
+                Stored::Above(line) => all.above.push(line),
+                Stored::Guardian(name) => all.guardians.push(name),
+                Stored::Lifted(stop) => all.lifted.push(stop),
+            }
+        }
+        Ok(all)
+    }
+}
+
+impl TryFrom<String> for Kas {
+    type Error = AmountError;
+
+    fn try_from(text: String) -> Result<Self, AmountError> {
+        text.parse().map(Self)
+    }
+}
+
+impl From<Kas> for String {
+    fn from(amount: Kas) -> Self {
+        amount.0.to_kas()
+    }
+}
+
+impl JsonSchema for Kas {
+    fn inline_schema() -> bool {
+        true
+    }
+
+    fn schema_name() -> Cow<'static, str> {
+        "Kas".into()
+    }
+
+    fn json_schema(_: &mut SchemaGenerator) -> Schema {
+        json_schema!({"type": "string", "pattern": "^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$"})
+    }
+}
+
+fn is_zero(number: &u8) -> bool {
+    *number == 0
+}

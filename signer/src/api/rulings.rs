@@ -1,0 +1,68 @@
+//! The routes for yeses and stops. Their signatures are all the authority that they need.
+
+use axum::{Json, body::Bytes, extract::State, http::StatusCode};
+use igra_core::{Ignored, Input, MAX_REASON_BYTES, Ruling, StopView};
+use igra_group::Digest;
+use schemars::JsonSchema;
+use serde::Serialize;
+
+use super::{Api, auth::MayRead, error::ApiError, handlers::unknown_event, moving::read};
+
+/// The answer to a ruling.
+#[derive(Serialize, JsonSchema)]
+pub(super) struct Taken {
+    /// The hash of what it says. A policy lifts a stop by it.
+    hash: Digest,
+    /// False if this member had it already.
+    new: bool,
+}
+
+/// The stops that hold at this member.
+#[derive(Serialize, JsonSchema)]
+pub(super) struct Stops {
+    stops: Vec<StopView>,
+    /// The members' own signed messages that carried these stops, in hex. They prove which member holds which.
+    messages: Vec<String>,
+}
+
+/// Takes a yes or a stop. Sending it twice is not an error.
+pub(super) async fn take(State(api): State<Api>, body: Bytes) -> Result<Json<Taken>, ApiError> {
+    let ruling: Ruling = read(&body, "{\"publicKey\": \"…\", \"says\": {…}, \"signature\": \"…\"}")?;
+    if !ruling.says.is_well_formed() {
+        let message = format!("a reason has from 1 to {MAX_REASON_BYTES} bytes, and no control characters");
+        return Err(ApiError::bad_request("malformed_request", "reason", message));
+    }
+    // Anybody may call, so only signatures of known people get as far as the loop.
+    (api.verifier)().check_ruling(&ruling)?;
+    let (hash, is_stop) = (ruling.says.hash(api.identity.group), ruling.says.is_stop());
+    match api.handle.order(Input::Ruling(ruling)).await? {
+        Ok(()) => Ok(Json(Taken { hash, new: true })),
+        Err(Ignored::Duplicate) => Ok(Json(Taken { hash, new: false })),
+        Err(why) => Err(refusal(&why, is_stop)),
+    }
+}
+
+pub(super) async fn list(_: MayRead, State(api): State<Api>) -> Result<Json<Stops>, ApiError> {
+    let (stops, proofs) = api.handle.stops().await?;
+    Ok(Json(Stops { stops, messages: proofs.iter().map(hex::encode).collect() }))
+}
+
+fn refusal(why: &Ignored, is_stop: bool) -> ApiError {
+    let not_allowed =
+        |message| ApiError::new(StatusCode::FORBIDDEN, "forbidden", message).with("field", "publicKey");
+    let message = match why {
+        Ignored::UnknownEvent => return unknown_event(),
+        Ignored::UnknownPerson if is_stop => {
+            return not_allowed("the policy does not name this key under `guardians`");
+        }
+        Ignored::UnknownPerson => return not_allowed("no line of the policy's `above` names this key"),
+        Ignored::Mismatch => {
+            "this member holds another payment under this event, so the yes does not count here"
+        }
+        Ignored::Lifted => "the policy has lifted this stop: sign a new one",
+        Ignored::TooMany => "this guardian has 256 stops: let the owners lift some, or freeze the group",
+        Ignored::ClosedEvent => "the event has expired, or was cancelled or denied",
+        _ => "a transaction has paid or voided the event",
+    };
+    ApiError::new(StatusCode::CONFLICT, "nothing_to_do", message).with("why", why.as_str())
+}
