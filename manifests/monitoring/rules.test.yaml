@@ -80,8 +80,7 @@ tests:
       exp_annotations:
         summary: Payments of group desk are held
         description: >-
-          The policy holds payments of treasury/desk. The oldest has waited for 1h 10m 0s. A volume is full, or they may
-          have been paid before a restore.
+          The policy holds payments of treasury/desk. The oldest has waited for 1h 10m 0s. `igra held` says for what.
         runbook: docs/runbook.md#payments-are-held-or-a-budget-is-nearly-used
 
 # A volume fills.
@@ -309,6 +308,79 @@ tests:
         summary: Signer beta of group desk has no owners any more
         description: The signer beta of treasury/desk runs with a key that is not pinned, so it follows whoever may edit its policy.
         runbook: docs/runbook.md#a-member-has-lost-its-owners
+
+# Desk's policy is changed and changed back between two scrapes. Till's changes while its signer restarts. Safe has owners,
+# and the signer of shop only restarts.
+- interval: 1m
+  input_series:
+  - {series: 'igra_policy_changes_total{namespace="treasury", group="desk", member="alpha"}', values: 0+0x10 2+0x90}
+  - {series: 'igra_policy_info{namespace="treasury", group="desk", member="alpha", digest="aa"}', values: 1+0x100}
+  - {series: 'igra_policy_info{namespace="treasury", group="till", member="alpha", digest="aa", instance="first"}', values: 1+0x10 stale}
+  - {series: 'igra_policy_info{namespace="treasury", group="till", member="alpha", digest="bb", instance="second"}', values: _x12 1+0x88}
+  - {series: 'igra_policy_info{namespace="treasury", group="shop", member="alpha", digest="aa", instance="first"}', values: 1+0x10 stale}
+  - {series: 'igra_policy_info{namespace="treasury", group="shop", member="alpha", digest="aa", instance="second"}', values: _x12 1+0x88}
+  - {series: 'igra_policy_changes_total{namespace="treasury", group="safe", member="alpha"}', values: 0+0x10 1+0x90}
+  - {series: 'igra_pinned{namespace="treasury", group="safe", member="alpha"}', values: 1+0x100}
+  alert_rule_test:
+  - {alertname: IgraPolicyChanged, eval_time: 10m, exp_alerts: []}
+  - alertname: IgraPolicyChanged
+    eval_time: 13m
+    exp_alerts:
+    - exp_labels: {namespace: treasury, group: desk, severity: warning}
+      exp_annotations:
+        summary: The policy of group desk was changed
+        description: >-
+          Within the last hour, signers of treasury/desk took a policy that no owners signed. The group's Events say what
+          it loosens.
+        runbook: docs/runbook.md#a-policy-was-changed
+    - exp_labels: {namespace: treasury, group: till, severity: warning}
+      exp_annotations:
+        summary: The policy of group till was changed
+        description: >-
+          Within the last hour, signers of treasury/till took a policy that no owners signed. The group's Events say what
+          it loosens.
+        runbook: docs/runbook.md#a-policy-was-changed
+  - {alertname: IgraPolicyChanged, eval_time: 80m, exp_alerts: []}
+
+# Owners sign a policy with a delay of a day. A payment waits for bo, and anna freezes the group.
+- interval: 1m
+  input_series:
+  - {series: 'igra_policy_delayed_until_timestamp_seconds{namespace="treasury", group="desk", member="alpha"}', values: _x10 87000+0x30}
+  - {series: 'igra_payments_awaiting{namespace="treasury", group="desk", member="alpha", approver="anna"}', values: 0+0x40}
+  - {series: 'igra_payments_awaiting{namespace="treasury", group="desk", member="alpha", approver="bo"}', values: 0+0x10 2+0x30}
+  - {series: 'igra_stops{namespace="treasury", group="desk", member="alpha", kind="refusal"}', values: 1+0x40}
+  - {series: 'igra_stops{namespace="treasury", group="desk", member="alpha", kind="freeze"}', values: 0+0x10 1+0x30}
+  alert_rule_test:
+  - {alertname: IgraPolicyDelayed, eval_time: 9m, exp_alerts: []}
+  - {alertname: IgraApproverAwaited, eval_time: 11m, exp_alerts: []}
+  - {alertname: IgraGroupFrozen, eval_time: 10m, exp_alerts: []}
+  - alertname: IgraPolicyDelayed
+    eval_time: 11m
+    exp_alerts:
+    - exp_labels: {namespace: treasury, group: desk, severity: warning}
+      exp_annotations:
+        summary: A new policy of group desk is in its delay
+        description: >-
+          What the newest policy of treasury/desk loosens is allowed from 1970-01-02 00:10:00 +0000 UTC on. If its owners
+          do not know it, halt the group before then.
+        runbook: docs/runbook.md#a-policy-was-changed
+  - alertname: IgraApproverAwaited
+    eval_time: 13m
+    exp_alerts:
+    - exp_labels: {namespace: treasury, group: desk, approver: bo, severity: warning}
+      exp_annotations:
+        summary: Payments of group desk wait for bo
+        description: >-
+          Payments of treasury/desk need more approvals, and bo has not answered. Payments waiting: 2.
+        runbook: docs/runbook.md#payments-are-held-or-a-budget-is-nearly-used
+  - alertname: IgraGroupFrozen
+    eval_time: 11m
+    exp_alerts:
+    - exp_labels: {namespace: treasury, group: desk, severity: critical}
+      exp_annotations:
+        summary: Group desk is frozen
+        description: A guardian has frozen treasury/desk. It pays nothing until a new policy lifts the stop.
+        runbook: docs/runbook.md#a-guardian-has-frozen-the-group
 
 # A Kaspa node is not synced any more.
 - interval: 1m

@@ -66,7 +66,7 @@ groups:
       summary: Payments of group {{ $labels.group }} are held
       description: >-
         The policy holds payments of {{ $labels.namespace }}/{{ $labels.group }}. The oldest has waited for
-        {{ humanizeDuration $value }}. A volume is full, or they may have been paid before a restore.
+        {{ humanizeDuration $value }}. `igra held` says for what.
       runbook: docs/runbook.md#payments-are-held-or-a-budget-is-nearly-used
 
   - alert: IgraBudgetNearlyUsed
@@ -79,6 +79,59 @@ groups:
         {{ humanizePercentage $value }} of the volume {{ $labels.rule }} of {{ $labels.namespace }}/{{ $labels.group }}
         is used. Payments that do not fit are held.
       runbook: docs/runbook.md#payments-are-held-or-a-budget-is-nearly-used
+
+- name: igra-policy
+  rules:
+  # The counter shows a change that was undone between two scrapes, and the digest one that came with a restart.
+  - alert: IgraPolicyChanged
+    expr: |
+      max by (namespace, group) (
+        (
+          sum by (namespace, group, member) (increase(igra_policy_changes_total[1h])) > 0
+          or count by (namespace, group, member) (
+            max by (namespace, group, member, digest) (max_over_time(igra_policy_info[1h]))
+          ) > 1
+        )
+        unless on (namespace, group, member) igra_pinned == 1
+      )
+    labels: {severity: warning}
+    annotations:
+      summary: The policy of group {{ $labels.group }} was changed
+      description: >-
+        Within the last hour, signers of {{ $labels.namespace }}/{{ $labels.group }} took a policy that no owners
+        signed. The group's Events say what it loosens.
+      runbook: docs/runbook.md#a-policy-was-changed
+
+  - alert: IgraPolicyDelayed
+    expr: min by (namespace, group) (igra_policy_delayed_until_timestamp_seconds)
+    labels: {severity: warning}
+    annotations:
+      summary: A new policy of group {{ $labels.group }} is in its delay
+      description: >-
+        What the newest policy of {{ $labels.namespace }}/{{ $labels.group }} loosens is allowed from
+        {{ humanizeTimestamp $value }} on. If its owners do not know it, halt the group before then.
+      runbook: docs/runbook.md#a-policy-was-changed
+
+  - alert: IgraApproverAwaited
+    expr: max by (namespace, group, approver) (igra_payments_awaiting) > 0
+    for: 1m
+    labels: {severity: warning}
+    annotations:
+      summary: Payments of group {{ $labels.group }} wait for {{ $labels.approver }}
+      description: >-
+        Payments of {{ $labels.namespace }}/{{ $labels.group }} need more approvals, and {{ $labels.approver }} has not
+        answered. Payments waiting: {{ $value }}.
+      runbook: docs/runbook.md#payments-are-held-or-a-budget-is-nearly-used
+
+  - alert: IgraGroupFrozen
+    expr: max by (namespace, group) (igra_stops{kind="freeze"}) > 0
+    labels: {severity: critical}
+    annotations:
+      summary: Group {{ $labels.group }} is frozen
+      description: >-
+        A guardian has frozen {{ $labels.namespace }}/{{ $labels.group }}. It pays nothing until a new policy lifts the
+        stop.
+      runbook: docs/runbook.md#a-guardian-has-frozen-the-group
 
 - name: igra-members
   rules:

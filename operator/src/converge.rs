@@ -15,7 +15,7 @@ use crate::{
     build::{self, Intent, POLICY_FILE, TEMPLATE, kind::Kind, object::Observed},
     context::Operator,
     differ::foreign_pod_field,
-    fetch::found::Key,
+    fetch::{catch_up, found::Key},
     members::template_hash,
     status::facts::Sync,
     storage::{self, Claim, Volume},
@@ -97,7 +97,13 @@ pub(crate) async fn deliver_policy(
         let has_another = old.is_some_and(|old| (old, old_signed.unwrap_or_default()) != (policy, signed));
         if has_another && is_controlled_by(&map, &object.uid().unwrap_or_default()) {
             let fields = json!({"data": {POLICY_FILE: policy, SIGNED_POLICY_FILE: signed}});
-            errors.extend(change_fields(operator, Kind::ConfigMap, &map, fields).await.err());
+            match change_fields(operator, Kind::ConfigMap, &map, fields).await {
+                Ok(()) => {
+                    let (key, before) = (Key::of(&map), map.resource_version());
+                    catch_up(|| operator.cache.version(Kind::ConfigMap, &key) != before).await;
+                }
+                Err(error) => errors.push(error),
+            }
         }
     }
     errors

@@ -26,6 +26,7 @@ mod old_names;
 mod payments;
 mod plan;
 mod pod;
+mod policy_change;
 pub mod quantity;
 mod reconcile;
 mod report;

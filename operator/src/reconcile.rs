@@ -59,11 +59,15 @@ pub(crate) async fn reconcile_group(
     let found_policy = cache.policies.get(&key.sibling(&object.spec.policy_ref.name));
     let policy = found_policy.as_ref().and_then(|found| found.0.as_ref().ok());
     let valid = operator.judge(object, found_policy.as_deref());
-    let policy_text = validate::policy_file(&object.spec, policy).map(|file| file.to_yaml());
+    let policy_file = validate::policy_file(&object.spec, policy);
+    let policy_text = policy_file.as_ref().map(PolicyFile::to_yaml);
 
     // Build and apply.
     let is_disabled =
         object.spec.paused || object.annotations().get(RECONCILE).is_some_and(|value| value == "disabled");
+    if let Some(file) = policy_file.as_ref().filter(|_| !is_disabled) {
+        operator.announce_policy(object, file).await;
+    }
     let managed = valid.as_ref().ok().filter(|_| !is_disabled);
     let turn = status::updating(object.status.as_ref());
     let observed = operator.observe(object, &pods);
@@ -107,7 +111,8 @@ pub(crate) async fn reconcile_group(
         old: object.status.as_ref(),
         now,
     };
-    if !operator.report(&found, facts.old, &status::status(&facts)).await? {
+    let status = status::name_other_images(status::status(&facts), &operator.images.others);
+    if !operator.report(&found, facts.old, &status).await? {
         return Ok(Action::requeue(LOOK_AGAIN));
     }
 

@@ -49,6 +49,9 @@ spec:
       variables.signer.terminationMessagePath == '/dev/termination-log' &&
       variables.signer.?volumeMounts.orValue([]).all(m, !has(m.subPath) && !has(m.subPathExpr) &&
       m.mountPath == (m.name == 'data' ? '/var/lib/igra' : '/etc/igra/' + m.name))
+  - message: the pod may not look names up in another way, because owners name the Kaspa nodes
+    expression: >-
+      !has(variables.pod.hostAliases) && !has(variables.pod.dnsConfig) && variables.pod.dnsPolicy == 'ClusterFirst'
   - message: the pod may have no privileges, no token and no access to its machine
     expression: >-
       !variables.pod.?automountServiceAccountToken.orValue(true) &&

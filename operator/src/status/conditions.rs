@@ -11,7 +11,7 @@ use crate::{
     rollout::Step,
     storage::Volume,
 };
-use igra_config::health::{HISTORY, PREDECESSOR};
+use igra_config::health::{FROZEN, HISTORY, PREDECESSOR};
 use igra_crds::{ConditionStatus, ConditionType, RECONCILE, Reason};
 
 pub(super) fn all(facts: &Facts<'_>) -> Vec<(ConditionType, Verdict)> {
@@ -89,7 +89,10 @@ fn available(facts: &Facts<'_>) -> Verdict {
     let (waiting, holding) = (ready_with(PREDECESSOR), ready_with(HISTORY));
     // While local members wait for a predecessor, those elsewhere probably do too.
     let able = if waiting == 0 { ready + elsewhere } else { ready - waiting };
-    if able.saturating_sub(holding) >= quorum {
+    // A freeze reaches all members, so one report stands for those elsewhere too.
+    if let Some(members) = described(facts.lines.iter().filter(|line| line.has_trouble(FROZEN)).take(1)) {
+        (ConditionStatus::False, Reason::Frozen, members)
+    } else if able.saturating_sub(holding) >= quorum {
         (ConditionStatus::True, Reason::QuorumReady, counted)
     } else if able >= quorum {
         let why = format!(

@@ -8,7 +8,7 @@ use kube::runtime::events::{Event, EventType};
 use super::payment::needs_attention;
 
 /// The API server refuses a longer note.
-const MAX_NOTE_BYTES: usize = 1024;
+pub(crate) const MAX_NOTE_BYTES: usize = 1024;
 
 /// One Event for each condition that has changed. A new group gets only the one about `Valid`, and warnings.
 pub fn events(old: Option<&SignerGroupStatus>, new: &SignerGroupStatus) -> Vec<Event> {
@@ -65,9 +65,15 @@ fn is_warning(condition: &Condition, old: Option<&SignerGroupStatus>, new: &Sign
     let is_planned =
         new.conditions.iter().any(|other| planned.iter().any(|reason| other.reason == reason.as_ref()));
     [ConditionType::Valid, ConditionType::Synced, ConditionType::Progressing].into_iter().any(fails)
-        || [Reason::PolicyRefused, Reason::TokensRefused, Reason::MembersQuarantined, Reason::ResizeRefused]
-            .into_iter()
-            .any(says)
+        || [
+            Reason::Frozen,
+            Reason::PolicyRefused,
+            Reason::TokensRefused,
+            Reason::MembersQuarantined,
+            Reason::ResizeRefused,
+        ]
+        .into_iter()
+        .any(says)
         || !is_planned
             && (is_lost(ConditionType::Available)
                 || is_lost(ConditionType::Ready) && says(Reason::MembersNotReady))

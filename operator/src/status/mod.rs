@@ -1,7 +1,7 @@
 //! Builds the status of a group from what is known about it. These are pure functions.
 
 mod conditions;
-mod events;
+pub(crate) mod events;
 pub(crate) mod facts;
 mod paused;
 pub mod payment;
@@ -12,7 +12,7 @@ mod summary;
 mod tests;
 pub(crate) mod words;
 
-pub(crate) use self::policy::policy_status_beside;
+pub(crate) use self::policy::{name_other_images, policy_status_beside};
 pub use self::{
     events::{events, payment_events},
     policy::{policy_status, revision},

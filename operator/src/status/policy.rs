@@ -2,8 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use igra_config::health::POLICY;
-use igra_crds::{ConditionStatus, ConditionType, GroupPolicy, GroupPolicyStatus, Reason, SignerGroup};
+use igra_config::health::{OWNERS, POLICY};
+use igra_crds::{
+    ConditionStatus, ConditionType, GroupPolicy, GroupPolicyStatus, Reason, SignerGroup, SignerGroupStatus,
+};
 use k8s_openapi::jiff::Timestamp;
 use kube::ResourceExt;
 
@@ -103,6 +105,11 @@ pub(super) fn programmed(facts: &Facts<'_>) -> Verdict {
             if validate::is_unlimited(&policy.spec) {
                 message = format!("{message}. Warning: {UNLIMITED}");
             }
+            // The check of a ready member can only warn, which it does while a delay runs.
+            let delayed = facts.lines.iter().filter(|line| line.status.ready && line.has_trouble(OWNERS));
+            if let Some(members) = names(delayed) {
+                message = format!("{message}; {members} hold what it loosens until its delay has passed");
+            }
             (ConditionStatus::True, Reason::PolicyInForce, message)
         }
     }
@@ -168,6 +175,19 @@ pub(super) fn owners_required(facts: &Facts<'_>) -> Verdict {
             (ConditionStatus::True, Reason::AllPinned, message.to_owned())
         }
     }
+}
+
+/// The operator cannot tell how old an image is, so the condition names those that an editor could choose.
+pub(crate) fn name_other_images(mut status: SignerGroupStatus, others: &[String]) -> SignerGroupStatus {
+    let pinned =
+        status.conditions.iter_mut().find(|condition| condition.reason == Reason::AllPinned.as_ref());
+    if let Some(pinned) = pinned.filter(|_| !others.is_empty()) {
+        pinned.message += &format!(
+            ". An editor can also give the keys to {}: take each one that is older than owners off signerImages",
+            others.join(", ")
+        );
+    }
+    status
 }
 
 /// Why members may enforce another policy than the one that the group names.

@@ -61,6 +61,8 @@ async fn bounds(stage: &Stage) -> Result<()> {
         (signer("terminationMessagePath", cat[1].clone()), "usual paths"),
         (signer("volumeMounts", json!([{"name": "config", "mountPath": "/usr/local/bin"}])), "usual paths"),
         (signer("securityContext", json!({"runAsNonRoot": false})), "no privileges"),
+        (json!({"hostAliases": [{"ip": "127.0.0.9", "hostnames": ["kaspad"]}]}), "look names up"),
+        (json!({"dnsConfig": {"searches": ["thief.example"]}}), "look names up"),
         (json!({"hostPID": true}), "no privileges"),
         (json!({"initContainers": [{"name": "first", "image": NEXT_IMAGE}]}), "one container"),
         (volume("more", "secret", json!({"secretName": "treasury-beta"})), "no other volumes"),
