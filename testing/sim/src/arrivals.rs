@@ -41,6 +41,7 @@ impl<R: Rules> World<R> {
         self.model.tell(&fact);
         self.successors.iter_mut().for_each(|successors| successors.is_told(fact));
         self.total_loss.is_told(fact);
+        self.people_hear_of(fact);
         if self.scenario.deadline_seconds < NO_DEADLINE {
             self.model.may_stop(key, Reason::Deadline);
         }
@@ -119,10 +120,7 @@ impl<R: Rules> World<R> {
             self.model.withdraw(key);
             self.tell("world", |_| format!("the source takes event {key:?} back"));
             // A new policy makes signers ask their verifiers again.
-            for member in self.members() {
-                let policy = self.signers[&member].policy.clone();
-                self.input(member, Input::Policy(policy));
-            }
+            self.members().into_iter().for_each(|member| self.read_policy(member));
         }
     }
 
@@ -140,7 +138,7 @@ impl<R: Rules> World<R> {
                 self.checks.fail(format!("an allowed event is denied: {denial:?}"));
                 true
             }
-            (Intake::New, Fate::MustNot) => {
+            (Intake::New, Fate::MustNot) if !self.signers[&member].policy.anyone => {
                 self.checks.fail("a forbidden event is let in".to_owned());
                 true
             }

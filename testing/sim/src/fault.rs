@@ -67,6 +67,8 @@ pub enum Fault {
     ApprovalOfChanged,
     Pause,
     Cancel,
+    GuardianStop,
+    StolenOwnerKeys,
 }
 
 /// A fault's row: its group and name in the matrix, and the chances per mille that a seed draws from. If nothing is
@@ -80,7 +82,7 @@ enum Chances {
     Liars,
     /// It strikes certain members, which each seed chooses.
     Chosen,
-    /// It cannot concern the core, or the core knows nothing of it yet.
+    /// It cannot concern the core.
     Never(&'static str),
 }
 
@@ -157,15 +159,12 @@ const LINES: &[Line] = &[
     (Fault::OtherSuccessor, "config", "a stranger as successor", Of(&[0, 0, 30])),
     (Fault::OtherDigest, "config", "other digest", Of(&[0, 0, 20])),
     (Fault::PreviousVersion, "config", "previous version", Chosen),
-    (Fault::ApprovalLate, "people", "approves too late", Never("the core knows no approval by people yet")),
-    (
-        Fault::ApprovalOfChanged,
-        "people",
-        "approves what changed",
-        Never("the core knows no approval by people yet"),
-    ),
+    (Fault::ApprovalLate, "people", "approves too late", Chosen),
+    (Fault::ApprovalOfChanged, "people", "approves what changed", Chosen),
     (Fault::Pause, "people", "pauses", Of(&[0, 0, 30])),
     (Fault::Cancel, "people", "cancels", Of(&[0, 0, 200])),
+    (Fault::GuardianStop, "people", "a guardian stops payments", Chosen),
+    (Fault::StolenOwnerKeys, "people", "thieves sign a policy", Chosen),
 ];
 
 impl Fault {

@@ -22,6 +22,8 @@ pub(crate) struct Signer<R: Rules> {
     pub disk: Disk,
     pub keys: Keys,
     pub policy: Policy,
+    /// The serial of that policy, if owners sign it.
+    pub serial: u64,
     /// Its configuration has another digest than the others'.
     pub odd: bool,
     /// Changes with each start and each stop.
@@ -53,6 +55,7 @@ impl<R: Rules> Signer<R> {
             disk: Disk::default(),
             keys,
             policy: policy(),
+            serial: 0,
             odd: false,
             life: 0,
             started: 0,
@@ -133,6 +136,9 @@ impl<R: Rules> World<R> {
             return;
         }
         self.plan_tick(member);
+        if self.scenario.oversight.owners {
+            self.read_policy(member);
+        }
         self.confirm_successor(member);
         self.meet_everybody(member);
         self.node_moves(member);

@@ -39,6 +39,8 @@ impl<R: Rules> World<R> {
         }
         self.part();
         self.release_swept();
+        self.confirm_policies();
+        self.approvers_look();
         self.twins_live();
         self.successors_live();
         self.at(self.time + BLOCK_MS, ScheduledEvent::Mine);

@@ -16,9 +16,7 @@ impl<R: Rules> World<R> {
             self.model.moves_to(successor);
         }
         for member in self.members() {
-            let policy = self.usual_policy();
-            self.signer(member).policy = policy.clone();
-            self.input(member, Input::Policy(policy));
+            self.give_policy(member, self.usual_policy());
             self.confirm_successor(member);
         }
     }

@@ -55,6 +55,12 @@ pub enum OmittedRule {
     CoinsComparedOff,
     /// A signer that was released without its history pays every request.
     UnknownHeldOff,
+    /// The newest policy of the owners counts at once.
+    BaselineOff,
+    /// A large payment waits for nobody and nothing.
+    AboveOff,
+    /// A guardian's stop holds nothing.
+    StopsOff,
 }
 
 impl OmittedRule {
@@ -80,6 +86,9 @@ impl OmittedRule {
             OmittedRule::AwaitsPredecessorOff => Some(Rule::AwaitsPredecessor),
             OmittedRule::CoinsComparedOff => Some(Rule::CoinsCompared),
             OmittedRule::UnknownHeldOff => Some(Rule::UnknownHeld),
+            OmittedRule::BaselineOff => Some(Rule::Baseline),
+            OmittedRule::AboveOff => Some(Rule::Above),
+            OmittedRule::StopsOff => Some(Rule::Stops),
         }
     }
 }

@@ -21,11 +21,7 @@ impl<R: Rules> World<R> {
     pub(crate) fn usual_policy(&self) -> Policy {
         let mut policy = policy_of(&self.scenario);
         policy.internal.successor = self.successor();
-        policy
-    }
-
-    pub(crate) fn set_usual_policy(&mut self, member: MemberIndex) {
-        self.signer(member).policy = self.usual_policy();
+        self.with_people(policy)
     }
 
     /// Sometimes somebody changes something at this member.
@@ -98,12 +94,11 @@ impl<R: Rules> World<R> {
             }
         }
         self.model.allows_fee(policy.fee.max);
-        self.signer(member).policy = policy.clone();
+        self.give_policy(member, policy);
         // Events that it denies now may also be voided.
         if self.somebody_denies() {
             self.model.may_stop_all(Reason::Denied);
         }
-        self.input(member, Input::Policy(policy));
     }
 
     /// Whether a member's policy allows less than the usual one.
@@ -118,9 +113,7 @@ impl<R: Rules> World<R> {
             self.restart_as(member, false);
         }
         if self.signers[&member].policy != self.usual_policy() {
-            self.set_usual_policy(member);
-            let policy = self.usual_policy();
-            self.input(member, Input::Policy(policy));
+            self.give_policy(member, self.usual_policy());
             self.confirm_successor(member);
         }
     }

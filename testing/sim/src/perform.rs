@@ -8,7 +8,7 @@ use igra_core::{
     UnixSeconds, VerifiedEvent, messages, rules::Rules,
 };
 use igra_group::{MemberIndex, Sompi};
-use igra_tx::{EventKey, Proposal, ProposalId, ProposalKind, sign};
+use igra_tx::{EventKey, Proposal, ProposalKind, sign};
 use rand::Rng;
 
 use crate::{
@@ -136,8 +136,7 @@ impl<R: Rules> World<R> {
             _other => None,
         });
         self.checks.unpaying.extend(unpaying);
-        let pays = |id: &ProposalId| !self.checks.unpaying.contains(id);
-        approvals.retain(|id, _| pays(id));
+        approvals.retain(|id, _| !self.checks.unpaying.contains(id));
         for effect in effects {
             let Effect::Note(note) = effect else { continue };
             if let Note::Dead { proposal, .. } = note {
@@ -169,6 +168,7 @@ impl<R: Rules> World<R> {
                 for event in events {
                     let deadline = self.model.told(event).and_then(|told| told.deadline);
                     self.checks.approves_in_time(member, event, deadline, now, &approvals);
+                    self.check_people_allow(member, *event);
                 }
                 approvals.insert(*proposal, events.clone());
                 if self.scenario.volume > 0 {
@@ -328,6 +328,9 @@ impl<R: Rules> World<R> {
     fn note(&mut self, member: MemberIndex, note: Note) {
         if matches!(note, Note::PaymentsEnded | Note::Approved { kind: ProposalKind::Migrate, .. }) {
             self.checks.promised.has_written_move(member);
+        }
+        if let Note::Ruled { hash, ruling, .. } = &note {
+            self.rulings.is_written(member, *hash, &ruling.says);
         }
         if let Note::Final { transaction, .. } = &note
             && !self.liars.has(member)

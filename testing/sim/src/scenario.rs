@@ -11,6 +11,7 @@ use rand::{Rng, SeedableRng, rngs::StdRng, seq::SliceRandom};
 use crate::{
     fault::Fault,
     keys::{SHAPES, Shape, name},
+    oversight::Oversight,
 };
 
 /// One in twenty-four.
@@ -64,6 +65,7 @@ pub struct Scenario {
     pub restored: BTreeMap<MemberIndex, Fault>,
     /// When the faults end, all disks are replaced by unmarked copies, and all nodes forget what came since.
     pub total_loss: bool,
+    pub oversight: Oversight,
 }
 
 impl Scenario {
@@ -107,8 +109,11 @@ impl Scenario {
             again_ms,
             restored,
             total_loss: false,
+            oversight: Oversight::default(),
         };
         scenario.draw_ways_of_life(rng);
+        // It takes no number from the run, so a seed without oversight runs as if there were no such thing.
+        scenario.oversight = Oversight::draw(rng.clone(), &scenario);
         scenario
     }
 
@@ -139,6 +144,7 @@ impl Scenario {
             again_ms: 0,
             restored: BTreeMap::new(),
             total_loss: false,
+            oversight: Oversight::default(),
         }
     }
 
@@ -218,7 +224,7 @@ impl fmt::Display for Scenario {
         for member in &self.previous {
             write!(f, "; {} speaks the {}", name(*member), Fault::PreviousVersion.name())?;
         }
-        Ok(())
+        self.oversight.fmt(f)
     }
 }
 

@@ -24,6 +24,8 @@ pub(crate) fn input(group: &Group, input: &Input) -> String {
         Input::NodeDown => "node down".to_owned(),
         Input::Submitted { transaction, outcome } => format!("node on {transaction:?}: {outcome:?}"),
         Input::Policy(_) => "another policy".to_owned(),
+        Input::SignedPolicy { signature, .. } => format!("policy {} of the owners", signature.serial),
+        Input::Ruling(ruling) => format!("somebody says {:?}", ruling.says),
         Input::Tick => "time".to_owned(),
         other => format!("{other:?}"),
     }

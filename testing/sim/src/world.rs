@@ -7,14 +7,15 @@ use igra_core::{
     Input, Millis, Timing,
     rules::{Rules, Strict},
 };
-use igra_group::{Group, MemberIndex, Sompi};
+use igra_group::{Digest, Group, MemberIndex, Sompi};
+use igra_tx::EventKey;
 use rand::{Rng, SeedableRng, rngs::StdRng};
 
 use crate::{
     chain::Chain, checks::Checks, fault::Fault, feed::Fact, fingerprint::Fingerprint, keys::group,
     liar::Liars, life::Signer, matrix::Matrix, miners::BLOCK_MS, model::Model, network::Network,
-    phases::Phases, recorder::Recorder, scenario::Scenario, second_copy::SecondCopies, story,
-    successors::Successors, total_loss::TotalLoss,
+    phases::Phases, recorder::Recorder, rulings::Rulings, scenario::Scenario, second_copy::SecondCopies,
+    story, successors::Successors, total_loss::TotalLoss,
 };
 
 /// The wall clock time at the start of a run.
@@ -95,6 +96,12 @@ pub(crate) enum ScheduledEvent {
         life: Option<u64>,
         input: Box<Input>,
     },
+    /// Thieves deliver a policy.
+    Theft,
+    /// The guardian refuses this event, or freezes the group.
+    Stop(Option<EventKey>),
+    /// A new policy lifts this stop.
+    Lift(Digest),
     Heal,
     Calm,
 }
@@ -124,6 +131,7 @@ pub(crate) struct World<R: Rules> {
     pub moving: bool,
     pub successors: Option<Successors<R>>,
     pub total_loss: TotalLoss,
+    pub rulings: Rulings,
     pub trace: Option<Vec<String>>,
     pub recorder: Option<Recorder>,
     pub fingerprint: Fingerprint,
@@ -196,6 +204,7 @@ impl<R: Rules> World<R> {
             moving: false,
             successors,
             total_loss: TotalLoss::default(),
+            rulings: Rulings::default(),
             trace: trace.then(Vec::new),
             recorder: None,
             fingerprint: Fingerprint::default(),
@@ -220,7 +229,7 @@ impl<R: Rules> World<R> {
         // The group is new: its signers have seen its wallet before the first coin and the first fault.
         self.chaos = false;
         for member in self.members() {
-            self.set_usual_policy(member);
+            self.signer(member).policy = self.usual_policy();
             self.start_signer(member);
         }
         self.chaos = true;
@@ -241,6 +250,8 @@ impl<R: Rules> World<R> {
             self.at(at, ScheduledEvent::Event(fact));
         }
         self.plan_faulty();
+        self.plan_theft();
+        self.plan_freeze();
         if let Some(member) = self.scenario.away {
             let at = self.rng.gen_range(0..self.scenario.chaos_ms / 2);
             self.at(at, ScheduledEvent::Leaves(member));
@@ -365,6 +376,9 @@ impl<R: Rules> World<R> {
             ScheduledEvent::ToSuccessor { successor, life, input } => {
                 self.reach_successor(successor, life, *input)
             }
+            ScheduledEvent::Theft => self.steal(),
+            ScheduledEvent::Stop(event) => self.guardian_stops(event),
+            ScheduledEvent::Lift(stop) => self.lift(stop),
             ScheduledEvent::Heal => self.heal(),
             ScheduledEvent::Calm => self.calm_down(),
         }

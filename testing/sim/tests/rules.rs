@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use igra_group::MemberIndex;
-use igra_sim::{Fault, OmittedRule, Scenario, Shape, run_in};
+use igra_sim::{Fault, OmittedRule, Oversight, Scenario, Shape, run_in};
 
 const MAX_SEEDS: u64 = 400;
 
@@ -153,4 +153,26 @@ fn an_event_whose_payment_lost_its_parent_never_ends_if_parents_do_not_count() {
         ..Scenario::quiet(shape(3, 2, 2))
     };
     holds(noticed(&scenario, OmittedRule::ParentsOff), "sees no end");
+}
+
+fn overseen(oversight: Oversight) -> Scenario {
+    Scenario { oversight, events: 4, ..Scenario::quiet(shape(3, 2, 2)) }
+}
+
+#[test]
+fn thieves_with_the_owners_keys_are_paid_if_their_policy_counts_at_once() {
+    let scenario = overseen(Oversight { owners: true, thieves: true, ..Oversight::default() });
+    holds(noticed(&scenario, OmittedRule::BaselineOff), "is paid against the policy");
+}
+
+#[test]
+fn a_large_payment_that_waits_for_nobody_is_noticed() {
+    let scenario = overseen(Oversight { above: true, wait: true, ..Oversight::default() });
+    holds(noticed(&scenario, OmittedRule::AboveOff), "without the people that it needs");
+}
+
+#[test]
+fn a_payment_against_a_guardians_stop_is_noticed() {
+    let scenario = overseen(Oversight { stops: true, ..Oversight::default() });
+    holds(noticed(&scenario, OmittedRule::StopsOff), "although a guardian stopped it");
 }
