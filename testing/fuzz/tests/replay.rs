@@ -21,7 +21,7 @@ fn every_input_that_is_kept_for_a_target_of_sources_passes() {
 }
 
 #[test]
-fn every_signed_policy_that_is_kept_passes() {
+fn every_policy_and_ruling_that_is_kept_passes() {
     replay_all(&owners::TARGETS);
 }
 
@@ -33,6 +33,14 @@ fn a_policy_that_was_signed_once_keeps_its_hash_and_its_rules() {
 
     assert_eq!(signed.hash().to_string(), "a47614c64216ac5e767bc76ff400ccf890b030dfd834f50d0ca4c727c19ea280");
     assert_eq!((signed.lacks(), signed.rules(file).unwrap().sources.len()), (0, 4));
+}
+
+/// Stores keep these too, and policies lift a stop by its hash.
+#[test]
+fn a_yes_and_a_stop_that_were_signed_once_stay_valid() {
+    for signed in [include_str!("../corpus/ruling/yes"), include_str!("../corpus/ruling/stop")] {
+        assert!(owners::is_signed_by_anna(&serde_json::from_str(signed).unwrap()), "{signed}");
+    }
 }
 
 #[test]
