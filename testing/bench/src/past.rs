@@ -1,4 +1,5 @@
-//! Measures a signer that has made a million payments: its start, its memory and the time for a new event.
+//! Measures a signer that has made a million payments: its start, its memory, and the times for a new event and for a
+//! verdict.
 
 use std::{
     collections::BTreeMap,
@@ -10,20 +11,23 @@ use std::{
 };
 
 use igra_core::{
-    AcceptedBlock, AcceptedTransaction, BatchRules, BlockId, ChainUpdate, Coordinator, Effect, Input, Millis,
-    Now, Policy, Records, Row, Step, StoreWarnings, UnixSeconds, WalletUpdate,
+    AcceptedBlock, AcceptedTransaction, BatchRules, BlockId, ChainUpdate, Coordinator, Effect, Input, Intake,
+    Millis, Now, Policy, PolicySignature, Records, Row, Step, StoreWarnings, UnixSeconds, Volume,
+    VolumeScope, VolumeWindow, WalletUpdate,
 };
-use igra_group::{MemberIndex, Sompi};
+use igra_group::{Digest, MemberIndex, Period, Sompi};
 use igra_signer::store::{Identity, Store};
 use igra_tx::{Coin, FeeRate, Outpoint, Proposal, Script, TransactionId};
 
 use crate::{
     core::{PATIENT, policy, resident_kib},
     kit::{Keyed, event},
-    timing::report,
+    timing::{bench, report},
 };
 
 const PAYMENTS: u64 = 1_000_000;
+const BEGIN: u64 = 1_000;
+const EACH_SECOND: u64 = 16;
 const IN_ONE: u64 = 64;
 const COINS: u32 = 32;
 const MEASURED: u64 = 2_000;
@@ -44,7 +48,7 @@ pub fn benches() {
 
 /// Pays a million events, one transaction after another, in a group of one.
 pub fn pay_into(folder: &Path) {
-    let mut life = Life::begin(folder, Now { monotonic: Millis(1), utc: UnixSeconds(1_000) });
+    let mut life = Life::begin(folder, Now { monotonic: Millis(1), utc: UnixSeconds(BEGIN) });
     life.chain(Vec::new());
     life.wallet();
     // With a single coin, each payment would wait for the change of the one before.
@@ -55,6 +59,7 @@ pub fn pay_into(folder: &Path) {
     }
     life.wallet();
     for number in 0..PAYMENTS {
+        life.now.utc = UnixSeconds(BEGIN + number / EACH_SECOND);
         life.take(Input::Event(event(number)));
         if (number + 1) % IN_ONE == 0 {
             life.write();
@@ -64,7 +69,8 @@ pub fn pay_into(folder: &Path) {
 
 fn measure(folder: &Path) {
     let (before, start) = (resident_kib(), Instant::now());
-    let mut life = Life::begin(folder, Now { monotonic: Millis(1), utc: UnixSeconds(1_000) });
+    let utc = UnixSeconds(BEGIN + PAYMENTS / EACH_SECOND);
+    let mut life = Life::begin(folder, Now { monotonic: Millis(1), utc });
     let (ready, held) = (start.elapsed(), resident_kib().saturating_sub(before));
     println!("after {PAYMENTS} payments: ready after {} ms, {held} KiB more resident", ready.as_millis());
     let mut times: Vec<Duration> = Vec::new();
@@ -88,6 +94,37 @@ fn measure(folder: &Path) {
     let times = ended.collect();
     report("handle an event that ended", times);
     println!("after these: {} KiB more resident", resident_kib().saturating_sub(before));
+    verdicts(&mut life);
+}
+
+/// Each policy has a volume of each scope, whose window has all payments. The first one alone is the floor.
+fn verdicts(life: &mut Life) {
+    for (serial, name) in [(1, "floor: a verdict under one policy"), (2, "a verdict under two policies")] {
+        let (hash, window) = (Digest([serial; 32]), VolumeWindow::Rolling { seconds: 86_400 });
+        let limit = Sompi(u64::from(serial) * 2 * PAYMENTS * igra_group::SOMPI_PER_KAS);
+        let scopes = [VolumeScope::Group, VolumeScope::Source(event(0).source), VolumeScope::Destination];
+        let volumes = scopes.map(|scope| Volume { window, limit, scope }).to_vec();
+        life.take(Input::SignedPolicy {
+            signature: PolicySignature {
+                owners: Digest([0; 32]),
+                serial: serial.into(),
+                hash,
+                signed_by: Vec::new(),
+            },
+            file: String::new(),
+            stamp: Digest([0; 32]),
+            delay: Period::from_seconds(3_600),
+            rules: Some(Policy { volumes, ..policy() }),
+        });
+        life.chain(Vec::new());
+        life.wallet();
+        life.take(Input::ConfirmPolicy { hash, ends_delay: false, reason: String::new() });
+        let signed = life.coordinator.view().signed_policy.expect("it has owners");
+        assert_eq!((signed.confirmed, signed.delayed_until.is_some()), (true, serial == 2));
+        assert!(life.coordinator.budgets(life.now.utc)[0].used.0 >= PAYMENTS * igra_group::SOMPI_PER_KAS);
+        let event = event(2 * PAYMENTS);
+        bench(name, || assert_eq!(life.coordinator.intake(&event, life.now), Intake::New));
+    }
 }
 
 /// The only member of a group, with its store and a chain that accepts every transaction.
