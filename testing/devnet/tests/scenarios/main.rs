@@ -5,6 +5,7 @@ mod books;
 mod far;
 mod fees;
 mod forgotten;
+mod held;
 mod lists;
 mod looking;
 mod lost_log;

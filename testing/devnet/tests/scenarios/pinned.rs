@@ -3,12 +3,15 @@
 
 use std::{fs, path::PathBuf};
 
-use igra_config::{Config, SIGNED_POLICY_FILE, SignedPolicy};
+use igra_config::{
+    ApiSource, Approver, ApproverScheme, Config, PolicyFile, SIGNED_POLICY_FILE, SignedPolicy, SourceRule,
+};
+use igra_devnet::Fleet;
 use igra_group::Sompi;
 use igra_signer::node::EXIT_CONFIG;
 use serde_json::{Value, json};
 
-use crate::world::{AMOUNT, FUNDS, Plan, World};
+use crate::world::{AMOUNT, FUNDS, Plan, World, commands};
 
 const GUIDE: &str = include_str!("../../../../docs/guides/owners.md");
 const TOO_MUCH: Sompi = Sompi(4 * AMOUNT.0);
@@ -138,19 +141,88 @@ async fn members_on_empty_stores_pay_nothing_under_an_old_policy() {
     world.stop().await;
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn what_owners_loosen_waits_across_a_restart_until_administrators_end_the_delay() {
+    let mut world = with_delay(Some("1h")).await;
+    for member in EVERYBODY {
+        pin(&mut world, member).await;
+        confirm(&world, member).await;
+    }
+    let by_desk = world.fleet.request("by-desk", world.recipient(), TOO_MUCH);
+    // Thieves with the owners' keys raise the limit, and add their own approver to the source.
+    let thief = world.shell("igra-signer keygen --member eve --network simnet --out eve --output json").await;
+    let public_key = serde_json::from_str::<Value>(&thief).unwrap()["publicKey"].as_str().unwrap().to_owned();
+    let thief = Approver { name: "eve".to_owned(), scheme: ApproverScheme::Schnorr, public_key };
+    let api = ApiSource {
+        approvers: vec!["desk".to_owned(), thief.name.clone()],
+        approvals: 1,
+        ..Default::default()
+    };
+    let loosen = |policy: &mut PolicyFile| {
+        policy.amount.max_sompi = Some(TOO_MUCH);
+        policy.approvers.push(thief.clone());
+        policy.sources = vec![SourceRule::new(Fleet::SOURCE, api.clone())];
+    };
+    world.fleet.change_policy(loosen).unwrap();
+    follow(&world, "Change", 0).await;
+    for member in EVERYBODY {
+        world.until_group(member, |group| group["signedPolicy"]["delayedUntil"].is_u64()).await;
+    }
+    world.fleet.signers[0].api.post_event(&by_desk).await.unwrap();
+    let (to, url) = (world.recipient(), world.fleet.signers[0].api.url());
+    let pay_as_eve = format!(
+        "igra pay {to} 1 --id by-eve --access eve --policy alpha/policy.yaml --url {url} --timeout 0s"
+    );
+    world.shell(&format!("mv eve/signing.key eve/approver.key; {pay_as_eve}")).await;
+    world.fleet.signers[1].kill().await.unwrap();
+    world.fleet.signers[1].start().unwrap();
+    world.ready().await;
+
+    let allowed_by_both = pay(&world, "usual", 1).await;
+    for (id, rule) in [("by-desk", "amount.max"), ("by-eve", "sources")] {
+        for member in EVERYBODY {
+            world
+                .until(id, member, |view| {
+                    view["denial"]["code"] == "baseline" && view["denial"]["rule"] == rule
+                })
+                .await;
+        }
+    }
+    world.paid_once(&[allowed_by_both]).await;
+    let health = world.fleet.signers[1].api.health().await.unwrap().body.to_string();
+    assert!(health.contains("holds what it loosens until"), "{health}");
+
+    for signer in &world.fleet.signers[..2] {
+        signer
+            .command(&["policy", "confirm", "--end-delay", "--reason", "urgent", &hash(&world)])
+            .await
+            .unwrap();
+    }
+    for id in ["by-desk", "by-eve"] {
+        world.paid_at(id, 2).await;
+    }
+    world.stop().await;
+}
+
 /// A group that pays up to [`AMOUNT`] at once. Two of its three owners have signed that, and no member is pinned yet.
 async fn with_signed_policy() -> World {
+    with_delay(None).await
+}
+
+async fn with_delay(delay: Option<&str>) -> World {
     let mut world = World::prepare(World::node().await, Plan::default()).await;
     world.fleet.require_approval().unwrap();
     world.fleet.change_policy(|policy| policy.amount.max_sompi = Some(AMOUNT)).unwrap();
     world.begin(&[FUNDS; 3]).await;
     let mut keys = Vec::new();
     for name in ["anna", "bo", "cy"] {
-        let entry = world.shell(&commands("1. Name the owners").replace("anna", name)).await;
+        let entry = world.shell(&commands(GUIDE, "1. Name the owners").replace("anna", name)).await;
         let entry: Value = serde_yaml::from_str(&entry).unwrap();
         keys.push(json!({"name": name, "scheme": "schnorr", "publicKey": entry["members"][0]["publicKey"]}));
     }
-    fs::write(path(&world, "owners.yaml"), json!({"threshold": 2, "keys": keys}).to_string()).unwrap();
+    let mut owners = json!({"threshold": 2, "keys": keys});
+    delay.into_iter().for_each(|delay| owners["delay"] = delay.into());
+    fs::write(path(&world, "owners.yaml"), owners.to_string()).unwrap();
     follow(&world, "Sign", 0).await;
     // A later policy needs a later second.
     let serial = signed(&world).binding().serial;
@@ -203,20 +275,13 @@ async fn answer_to(world: &World, id: &str, amount: Sompi) -> Value {
 
 /// Runs the commands of a section for this member. Nobody is there to be asked.
 async fn follow(world: &World, section: &str, member: usize) {
-    let commands = commands(section).replace("alpha/", &format!("{}/", world.fleet.signers[member].name));
+    let commands =
+        commands(GUIDE, section).replace("alpha/", &format!("{}/", world.fleet.signers[member].name));
     let hashes = match path(world, SIGNED_POLICY_FILE).exists() {
         true => format!("HASH={} OWNERS={}\n", hash(world), signed(world).binding().owners),
         false => String::new(),
     };
     world.shell(&(hashes + &commands.replace("policy sign", "policy sign --yes"))).await;
-}
-
-fn commands(section: &str) -> String {
-    let text = GUIDE
-        .split("\n#")
-        .find(|text| text.lines().next().unwrap().trim_start_matches(['#', ' ']) == section)
-        .expect(section);
-    text.split("```").filter_map(|block| block.strip_prefix("sh")).collect()
 }
 
 fn hash(world: &World) -> String {

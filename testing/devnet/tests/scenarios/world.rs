@@ -308,3 +308,12 @@ impl World {
 pub fn transaction(view: &Value) -> String {
     view["transaction"].as_str().unwrap_or_else(|| panic!("no transaction: {view}")).to_owned()
 }
+
+/// The shell commands under a heading of a guide.
+pub fn commands(guide: &str, section: &str) -> String {
+    let text = guide
+        .split("\n#")
+        .find(|text| text.lines().next().unwrap().trim_start_matches(['#', ' ']) == section)
+        .expect(section);
+    text.split("```").filter_map(|block| block.strip_prefix("sh")).collect()
+}

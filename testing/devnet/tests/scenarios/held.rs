@@ -1,0 +1,206 @@
+//! Tests held payments and stops by the commands of `docs/guides/held.md`, with people who have only a key and a URL.
+
+use std::{fs, net::SocketAddr, sync::Arc};
+
+use igra_config::{Approver, ApproverScheme};
+use igra_group::Sompi;
+use rustls::{
+    ServerConfig,
+    pki_types::{CertificateDer, PrivateKeyDer, pem::PemObject},
+};
+use serde_json::{Value, json};
+use tokio::{
+    net::{TcpListener, TcpStream},
+    task::JoinHandle,
+};
+use tokio_rustls::TlsAcceptor;
+
+use crate::world::{AMOUNT, FUNDS, Plan, World, commands};
+
+const GUIDE: &str = include_str!("../../../../docs/guides/held.md");
+const LARGE: Sompi = Sompi(80 * igra_group::SOMPI_PER_KAS);
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_large_payment_is_made_once_two_people_have_said_yes_at_different_members() {
+    let mut world = guarded().await;
+    world.pay("small", 0).await;
+    let request =
+        format!("igra pay landlord 80 --id rent --policy alpha/policy.yaml --timeout 0s {}", at(&world, 0));
+    world.shell(&request).await;
+    world.until("rent", 2, |view| view["denial"]["code"] == "awaits_approvers").await;
+
+    follow(&world, "Answer a held payment", "rent", ("anna", 0)).await;
+    world.until("rent", 1, |view| view["above"][0]["answered"] == json!(["anna"])).await;
+    world.fleet.signers[0].kill().await.unwrap();
+    world.fleet.signers[1].kill().await.unwrap();
+    world.fleet.signers[1].start().unwrap();
+    world.until("rent", 1, |view| view["state"] == "held").await;
+    let held = world.shell(&format!("igra held --config beta/config.yaml {}", at(&world, 1))).await;
+    for part in ["rent: 80 KAS to", "[landlord]", "yes of   anna", "needs    1 of bo, cy"] {
+        assert!(held.contains(part), "{held}");
+    }
+    let page = world.shell(&format!("curl --silent {}/", world.fleet.signers[2].api.url())).await;
+    assert!(page.contains("landlord") && page.contains("bo") && page.contains("anna"), "{page}");
+    shows_metric(&world, 2, "igra_payments_awaiting{approver=\"bo\"} 1").await;
+    assert_eq!(world.coins_of_recipient().await.len(), 1);
+
+    follow(&world, "Answer a held payment", "rent", ("bo", 2)).await;
+
+    let transaction = world.paid_at("rent", 1).await;
+    assert!(world.coins_of_recipient().await.contains(&(transaction, LARGE.0)));
+    let audit = world.fleet.signers[1].command(&["audit"]).await.unwrap();
+    assert!(audit.contains("anna said yes") && audit.contains("bo said yes"), "{audit}");
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_freeze_at_one_member_binds_all_across_restarts_until_a_policy_lifts_it() {
+    let mut world = guarded().await;
+    world.fleet.signers[2].stop().await.unwrap();
+
+    let told = follow(&world, "Freeze the group", "", ("cy", 0)).await;
+    assert!(told.contains("it is sure: alpha, beta hold it"), "{told}");
+    assert_eq!(follow(&world, "Freeze the group", "", ("cy", 1)).await.lines().last(), told.lines().last());
+    world.fleet.signers[0].kill().await.unwrap();
+    world.fleet.signers[1].kill().await.unwrap();
+    [1, 2].into_iter().for_each(|member| world.fleet.signers[member].start().unwrap());
+    world.ready().await;
+    world.post("meanwhile", 2).await;
+    world.post("refused", 2).await;
+    let refusal = follow(&world, "Refuse one", "refused", ("anna", 2)).await;
+    assert!(refusal.contains("it is sure"), "{refusal}");
+    for member in [1, 2] {
+        world.until("meanwhile", member, |view| view["denial"]["code"] == "frozen").await;
+        shows_metric(&world, member, "igra_stops{kind=\"freeze\"} 1").await;
+    }
+    world.paid_once(&[]).await;
+
+    let lifted: Value = serde_yaml::from_str(told.lines().last().unwrap()).unwrap();
+    let lifted: Vec<_> = serde_json::from_value(lifted["lifted"].clone()).unwrap();
+    world.fleet.change_policy(|policy| policy.restrictions.lifted.clone_from(&lifted)).unwrap();
+
+    let paid = world.paid_at("meanwhile", 1).await;
+    world.until("refused", 1, |view| view["denial"]["code"] == "refused_by_guardian").await;
+    world.paid_once(&[paid]).await;
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_guardian_is_told_if_a_stop_is_not_sure_or_not_allowed_and_can_use_tls() {
+    let mut world = guarded().await;
+    let (proxy, port) = tls_proxy(&world, world.fleet.signers[0].api.api()).await;
+    for member in [1, 2] {
+        world.fleet.signers[member].stop().await.unwrap();
+    }
+    world.shell("igra-signer keygen --member eve --network simnet --out eve").await;
+    let freeze = format!(
+        "igra freeze --reason why --timeout 1s --config alpha/config.yaml --url https://localhost:{port}"
+    );
+
+    for (trusted, options, cause) in [
+        ("alpha/config.yaml", "--access anna", "TLS failed"),
+        ("proxy.crt", "--key eve/signing.key", "approver"),
+        ("proxy.crt", "--access cy", "cy/approver.key is encrypted"),
+        ("proxy.crt", "--access anna", "it is NOT sure: it is held only by alpha"),
+    ] {
+        let told =
+            world.shell(&format!("! SSL_CERT_FILE={trusted} {freeze} {options} 2>&1 </dev/null")).await;
+        assert!(told.contains(cause), "{told}");
+    }
+    proxy.abort();
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_approver_signs_a_request_with_nothing_but_a_key() {
+    let mut world = prepared().await;
+    let two = igra_config::ApiSource {
+        approvers: vec!["anna".into(), "bo".into()],
+        approvals: 2,
+        ..Default::default()
+    };
+    let source = igra_config::SourceRule::new(igra_devnet::Fleet::SOURCE, two);
+    world.fleet.change_policy(|policy| policy.sources = vec![source.clone()]).unwrap();
+    world.begin(&[FUNDS]).await;
+    let desk = format!("--policy alpha/policy.yaml --access anna {}", at(&world, 0));
+    world.shell(&format!("igra pay landlord {} --id rent {desk}", AMOUNT.to_kas())).await;
+
+    world.shell("env -u HOME KUBECONFIG=/none igra approve rent.json --key bo/approver.key --yes").await;
+    world.shell(&format!("igra approve rent.json --yes {desk}")).await;
+
+    world.paid_once(&[world.paid_at("rent", 0).await]).await;
+    world.stop().await;
+}
+
+async fn guarded() -> World {
+    let mut world = prepared().await;
+    world.begin(&[FUNDS; 3]).await;
+    world
+}
+
+/// A group with the rules of the guide. Cy's key is encrypted.
+async fn prepared() -> World {
+    let world = World::prepare(World::node().await, Plan::default()).await;
+    fs::write(world.fleet.folder().join("passphrase"), "a long secret of cy").unwrap();
+    let mut approvers = Vec::new();
+    for (name, options) in [("anna", ""), ("bo", ""), ("cy", "--encrypt-with passphrase")] {
+        let keygen = format!(
+            "igra-signer keygen --member {name} --network simnet --out {name} --output json {options}"
+        );
+        let entry = world.shell(&format!("{keygen}; mv {name}/signing.key {name}/approver.key")).await;
+        let public_key =
+            serde_json::from_str::<Value>(&entry).unwrap()["publicKey"].as_str().unwrap().to_owned();
+        approvers.push(Approver { name: name.to_owned(), scheme: ApproverScheme::Schnorr, public_key });
+    }
+    let rules = GUIDE.split("```").find_map(|block| block.strip_prefix("yaml")).unwrap();
+    let change = |policy: &mut igra_config::PolicyFile| {
+        (policy.approvers, policy.restrictions) = (approvers.clone(), serde_yaml::from_str(rules).unwrap());
+        policy.destinations.names.insert("landlord".to_owned(), world.recipient().to_owned());
+    };
+    world.fleet.change_policy(change).unwrap();
+    world
+}
+
+/// One person runs the commands of a section at one member. Returns all that they print.
+async fn follow(world: &World, section: &str, id: &str, (person, member): (&str, usize)) -> String {
+    let options = format!("--config gamma/config.yaml --access {person} {}", at(world, member));
+    let commands = commands(GUIDE, section).replace("approve ", "approve --yes ");
+    let lines =
+        commands.lines().filter(|line| !line.is_empty()).map(|line| format!("{line} {options} 2>&1\n"));
+    let variables = format!("export IGRA_KEY_PASSPHRASE_FILE=passphrase EVENT={}\n", World::key(id));
+    world.shell(&(variables + &String::from_iter(lines))).await
+}
+
+fn at(world: &World, member: usize) -> String {
+    format!("--url {}", world.fleet.signers[member].api.url())
+}
+
+async fn shows_metric(world: &World, member: usize, line: &str) {
+    let is_shown = async || {
+        let text = world.fleet.signers[member].api.metrics().await.unwrap();
+        if text.contains(line) { Ok(()) } else { Err(text) }
+    };
+    world.eventually(is_shown).await;
+}
+
+/// Returns the port of a proxy with the certificate `proxy.crt`.
+async fn tls_proxy(world: &World, signer: SocketAddr) -> (JoinHandle<()>, u16) {
+    let certificate = "openssl req -x509 -newkey ed25519 -nodes -keyout proxy.key -out proxy.crt -subj /CN=localhost \
+                       -addext subjectAltName=DNS:localhost -addext basicConstraints=critical,CA:FALSE";
+    world.shell(certificate).await;
+    let chain = vec![CertificateDer::from_pem_file(world.fleet.folder().join("proxy.crt")).unwrap()];
+    let key = PrivateKeyDer::from_pem_file(world.fleet.folder().join("proxy.key")).unwrap();
+    #[expect(deprecated, reason = "the provider of the test's HTTP client serves too")]
+    let config = ServerConfig::builder().with_no_client_auth().with_single_cert(chain, key).unwrap();
+    let (acceptor, listener) =
+        (TlsAcceptor::from(Arc::new(config)), TcpListener::bind("127.0.0.1:0").await.unwrap());
+    let port = listener.local_addr().unwrap().port();
+    let serve = async move {
+        loop {
+            let Ok(mut client) = acceptor.accept(listener.accept().await.unwrap().0).await else { continue };
+            let mut signer = TcpStream::connect(signer).await.unwrap();
+            tokio::spawn(async move { tokio::io::copy_bidirectional(&mut client, &mut signer).await });
+        }
+    };
+    (tokio::spawn(serve), port)
+}
