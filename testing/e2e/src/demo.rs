@@ -1,5 +1,5 @@
 //! The demo. It shows step by step how a group starts on Kubernetes and pays an event exactly once on a real Kaspa
-//! node.
+//! node, and how a group with owners refuses an editor and holds a large payment.
 
 use std::path::Path;
 
@@ -16,6 +16,7 @@ use crate::{
     process,
     progress::Progress,
     stage::{GROUP, OPERATOR_NAMESPACE, Stage},
+    vault::{VAULT, Vault},
 };
 
 const PAYMENT: Sompi = Sompi(12_500_000_000);
@@ -24,7 +25,7 @@ const PAYMENT: Sompi = Sompi(12_500_000_000);
 /// installed in the cluster, also after a failure or Ctrl-C.
 pub async fn play(environment: Environment, keep: bool, clean_up: bool) -> Result<()> {
     let kubectl = Kubectl::new(&environment);
-    for namespace in [OPERATOR_NAMESPACE, GROUP] {
+    for namespace in [OPERATOR_NAMESPACE, GROUP, VAULT] {
         kubectl.refuse_existing(namespace).await?;
     }
     let played = tokio::select! {
@@ -33,8 +34,9 @@ pub async fn play(environment: Environment, keep: bool, clean_up: bool) -> Resul
     };
     if clean_up {
         kubectl.remove_group(GROUP, GROUP).await?;
+        kubectl.remove_group(VAULT, VAULT).await?;
         kubectl.remove_operator(OPERATOR_NAMESPACE).await?;
-        kubectl.remove_namespaces(&[GROUP, OPERATOR_NAMESPACE]).await?;
+        kubectl.remove_namespaces(&[GROUP, VAULT, OPERATOR_NAMESPACE]).await?;
         println!("removed everything except the two CRDs and the deletion guards, which the chart keeps");
     }
     played
@@ -57,6 +59,7 @@ async fn story(environment: Environment, keep: bool) -> Result<()> {
     progress
         .step("over the limit is refused", refused(&stage, &large, StatusCode::UNPROCESSABLE_ENTITY))
         .await?;
+    with_owners(&stage, &progress).await?;
 
     show(&stage, &transaction, &key).await?;
     if keep {
@@ -65,6 +68,15 @@ async fn story(environment: Environment, keep: bool) -> Result<()> {
         stage.node.halt().await?;
     }
     Ok(())
+}
+
+async fn with_owners(stage: &Stage, progress: &Progress) -> Result<()> {
+    let vault = progress.step("igra init --owners: a second group, vault", Vault::found(stage)).await?;
+    let patch = async { Ok(((), vault.refuses_patch("kubectl").await?)) };
+    progress.step("a kubectl patch that allows another address is refused", patch).await?;
+    let event = progress.step("igra pay: 80 KAS to landlord is held", vault.holds_payment()).await?;
+    let yes = async { Ok(((), vault.pays_after_yes(&event).await?)) };
+    progress.step("igra approve: bo says yes, and it is paid", yes).await
 }
 
 async fn pay(stage: &Stage, ask: &Ask<'_>) -> Result<((String, String), String)> {
@@ -112,10 +124,10 @@ fn why(answer: &Value) -> String {
 }
 
 async fn show(stage: &Stage, transaction: &str, key: &str) -> Result<()> {
-    let status = process::output(igra(&stage.environment, GROUP).arg("status")).await?;
+    let status = process::output(igra(&stage.environment, GROUP).args(["status", GROUP])).await?;
     let pods = stage.kubectl.run(&["get", "pods", "--namespace", GROUP]).await?;
     println!("\ntransaction  {transaction}\nevent        {key}\n");
-    println!("$ igra status\n{status}\n$ kubectl get pods --namespace {GROUP}\n{pods}");
+    println!("$ igra status {GROUP}\n{status}\n$ kubectl get pods --namespace {GROUP}\n{pods}");
     let (kubeconfig, token) = (stage.environment.kubeconfig.display(), stage.fleet.token()?);
     println!("Look further while it is kept up (cargo xtask demo --keep):");
     println!("  export KUBECONFIG={kubeconfig}");
@@ -126,7 +138,7 @@ async fn show(stage: &Stage, transaction: &str, key: &str) -> Result<()> {
         folder(&stage.environment.igra),
         folder(&stage.environment.kubectl)
     );
-    println!("  igra pay {} 2", stage.recipient);
+    println!("  igra pay {} 2 --group {GROUP}", stage.recipient);
     println!("  kubectl describe signergroup {GROUP} --namespace {GROUP}");
     println!("  kubectl logs deployment/igra-operator --namespace {OPERATOR_NAMESPACE}");
     println!("  kubectl port-forward --namespace {GROUP} service/{GROUP}-api 8080 &");

@@ -6,6 +6,7 @@
 pub mod api;
 pub mod demo;
 pub mod draining;
+mod editor;
 pub mod environment;
 pub mod first_day;
 pub mod first_hour;
@@ -32,5 +33,6 @@ mod sources;
 pub mod stage;
 pub mod two_clusters;
 pub mod upgrade;
+mod vault;
 pub mod wait;
 pub mod watching;

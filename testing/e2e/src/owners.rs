@@ -22,7 +22,9 @@ async fn play(stage: &Stage) -> Result<String> {
     stage.node.fund(&fleet.address()?, "500").await?;
     patch_policy(&shell, json!({"destinations": {"allow": [shop]}})).await?;
     shell.run("kubectl wait grouppolicy bank -n bank --for=condition=Programmed --timeout 3m; cp -r keys keys-before").await?;
-    name_owners(&shell).await?;
+    let events = shell.run("kubectl events -n bank --for signergroup/bank --types Warning").await?;
+    ensure!(events.contains(&format!("the new policy is looser in 1 way: {shop} may be paid")), "{events}");
+    name_owners(&shell, None).await?;
     follow(&shell, "2. Sign the present policy").await?;
 
     // The command is killed while a member is stopped, and the others pay meanwhile.
@@ -90,14 +92,18 @@ async fn a_new_volume_needs_the_owners_file(stage: &Stage, shell: &Shell<'_>) ->
     fleet.condition("Ready", "True", 180).await.map(drop)
 }
 
-async fn name_owners(shell: &Shell<'_>) -> Result<()> {
+/// Makes their keys and `owners.yaml`, and returns their entries.
+pub(crate) async fn name_owners(shell: &Shell<'_>, delay: Option<&str>) -> Result<Vec<Value>> {
     let mut keys = Vec::new();
     for name in ["anna", "bo", "cy"] {
         let entry = shell.run(&commands(shell, "1. Name the owners")?.replace("anna", name)).await?;
         let entry: Value = serde_yaml::from_str(&entry).context("keygen prints YAML")?;
         keys.push(json!({"name": name, "scheme": "schnorr", "publicKey": entry["members"][0]["publicKey"]}));
     }
-    Ok(fs::write(shell.folder.join("owners.yaml"), json!({"threshold": 2, "keys": keys}).to_string())?)
+    let mut owners = json!({"threshold": 2, "keys": keys});
+    delay.into_iter().for_each(|delay| owners["delay"] = delay.into());
+    fs::write(shell.folder.join("owners.yaml"), owners.to_string())?;
+    Ok(keys)
 }
 
 async fn patch_policy(shell: &Shell<'_>, spec: Value) -> Result<String> {
@@ -114,8 +120,8 @@ async fn follow(shell: &Shell<'_>, heading: &str) -> Result<String> {
 }
 
 /// The commands under a heading, for this group. Nobody is there to be asked.
-fn commands(shell: &Shell<'_>, heading: &str) -> Result<String> {
-    let commands = shell.commands(GUIDE, heading)?.replace("treasury", GROUP);
+pub(crate) fn commands(shell: &Shell<'_>, heading: &str) -> Result<String> {
+    let commands = shell.commands(GUIDE, heading)?.replace("treasury", shell.group);
     Ok(commands
         .replace("policy sign", "policy sign --yes")
         .replace("owners set", "owners set --yes")

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use crate::{
     api::{Ask, PAID, http_client, submit},
-    draining,
+    draining, editor,
     environment::Environment,
     first_hour,
     fleet::{self, Fleet, MEMBERS, Wish, condition_of},
@@ -31,6 +31,7 @@ pub async fn test(environment: Environment, all: bool, only: Option<&str>) -> Re
     run.short("a kaspawallet pays under each sample policy", sources::each_sample_pays(stage)).await;
     run.long("a list of 10 000 payments", sources::a_long_list_arrives(stage)).await;
     run.long("a group with owners follows no editor", owners::an_editor_moves_nothing(stage)).await;
+    run.long("an editor tries everything against owners", editor::tries_everything(stage)).await;
     run.short("bad requests are refused", bad_requests_are_refused(stage)).await;
     run.short("Prometheus finds the signers", watching::signers_are_scraped(stage)).await;
     run.long("the Prometheus operator accepts the monitors", monitors::every_pod_is_scraped_once(stage))
