@@ -65,8 +65,9 @@ pub(crate) async fn reconcile_group(
     // Build and apply.
     let is_disabled =
         object.spec.paused || object.annotations().get(RECONCILE).is_some_and(|value| value == "disabled");
+    let signed = policy.and_then(|policy| policy.spec.signed.as_deref()).unwrap_or_default();
     if let Some(file) = policy_file.as_ref().filter(|_| !is_disabled) {
-        operator.announce_policy(object, file).await;
+        operator.announce_policy(object, file, signed).await;
     }
     let managed = valid.as_ref().ok().filter(|_| !is_disabled);
     let turn = status::updating(object.status.as_ref());
@@ -82,7 +83,6 @@ pub(crate) async fn reconcile_group(
         && !is_disabled
         && (managed.is_none() || !outcome.held_back.is_empty())
     {
-        let signed = policy.and_then(|policy| policy.spec.signed.as_deref()).unwrap_or_default();
         outcome.errors.extend(converge::deliver_policy(&operator, object, text, signed).await);
     }
     outcome.errors.extend(stopped.err());

@@ -151,7 +151,7 @@ fn ready(facts: &Facts<'_>) -> Verdict {
     }
     match (policy::programmed(facts), available(facts)) {
         (bad @ (ConditionStatus::False, _, _), _)
-        | (_, bad @ (_, Reason::BelowQuorum | Reason::LacksHistory, _)) => bad,
+        | (_, bad @ (_, Reason::BelowQuorum | Reason::LacksHistory | Reason::Frozen, _)) => bad,
         (_, _) => (
             ConditionStatus::True,
             Reason::AllMembersReady,

@@ -84,6 +84,14 @@ fn a_group_is_available_if_a_quorum_is_ready() {
 }
 
 #[test]
+fn a_frozen_group_is_not_ready_although_its_members_are() {
+    let frozen = Some(crate::health::Health::warning("frozen", "anna has frozen the group"));
+    let lines = [Line { health: frozen, ..line("alpha", true) }, line("beta", true), line("gamma", true)];
+    let status = status(&facts(&samples::group(|_| {}), &lines));
+    assert_eq!([of(&status, "Available").1, of(&status, "Ready").1], ["Frozen"; 2]);
+}
+
+#[test]
 fn a_members_line_says_how_far_new_settings_have_come() {
     let pod = |outdated| PodFacts { outdated, ..PodFacts::default() };
     let of =
