@@ -359,7 +359,7 @@ spec:
                 - window
                 type: object
               lifted:
-                description: The hashes of the guardians' stops that have ended. A stop holds again if its hash is taken off this list.
+                description: The hashes of the guardians' stops that have ended. A stop is in force again if its hash is taken off this list.
                 items:
                   pattern: ^[0-9a-f]{64}$
                   type: string

@@ -8,9 +8,10 @@ use std::{
 
 use anyhow::{Context, Result, anyhow, ensure};
 use clap::Args;
+use hex::FromHex;
 use igra_crds::PaymentRequest;
 use igra_events::{ApprovalJson, Request, RequestJson};
-use igra_group::Network;
+use igra_group::{Approver, Network, PublicKey};
 use igra_tx::EventKey;
 use k8s_openapi::jiff::Timestamp;
 
@@ -22,7 +23,6 @@ use crate::{
     own_key,
     pay::send,
     progress::Progress,
-    request::Source,
     rulings::{Contact, GroupFile, KeyFile},
 };
 
@@ -123,9 +123,19 @@ impl Approve {
         self.ask(&request, network, &format!("the group {group} on {network}"), None)?;
         let key = own_key::read(key, self.key_file.scheme)?;
         let approver = self.name.clone().unwrap_or_else(|| key.public_key());
-        let signature = hex::encode(key.sign(&request.hash(network, group)));
-        asked.json.approvals.retain(|other| other.approver != approver && other.approver != key.public_key());
-        asked.json.approvals.push(ApprovalJson { approver, signature });
+        let (hash, scheme) = (request.hash(network, group), self.key_file.scheme.into());
+        let mine = PublicKey::of(&Approver { name: String::new(), scheme, public_key: key.public_key() });
+        let is_mine = |other: &ApprovalJson| {
+            mine.as_ref()
+                .zip(FromHex::from_hex(&other.signature).ok())
+                .is_some_and(|(key, it)| key.verifies(&hash, &it))
+        };
+        asked.json.approvals.retain(|other| !is_mine(other));
+        ensure!(
+            asked.json.approvals.iter().all(|other| other.approver != approver),
+            "another key has signed as {approver}: check your --key and --name, or leave --name out"
+        );
+        asked.json.approvals.push(ApprovalJson { approver, signature: hex::encode(key.sign(&hash)) });
         asked.save()?;
         println!(
             "Signed. Send {0} to the next approver, or to the person who asked: igra approve {0}",
@@ -157,7 +167,10 @@ impl Approve {
             anyhow::bail!(refusal);
         }
         self.ask(&request, desk.wallet.network, &group, desk.rules.name_of(&request.recipient))?;
-        Source::name_signatures(&desk.rules, &mut asked.json);
+        for name in desk.source.name_signatures(&desk.rules, desk.wallet, &mut asked.json)? {
+            Progress::new()
+                .warn(format!("the signature of {name:?} is removed: no approver of this source made it"));
+        }
         desk.source.add_signature(desk.wallet, &mut asked.json)?;
         asked.save()
     }

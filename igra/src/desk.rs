@@ -75,11 +75,13 @@ impl From {
     }
 
     pub async fn open(&self) -> Result<Desk> {
-        match &self.policy {
-            None if self.members.url.is_empty() => self.on_kubernetes().await,
+        let mut desk = match &self.policy {
+            None if self.members.url.is_empty() => self.on_kubernetes().await?,
             None => anyhow::bail!("--url needs --policy with the signers' policy.yaml"),
-            Some(file) => self.at_urls(Rules::of_file(file, PolicyFile::load(file)?)).await,
-        }
+            Some(file) => self.at_urls(Rules::of_file(file, PolicyFile::load(file)?)).await?,
+        };
+        desk.check_names().await;
+        Ok(desk)
     }
 
     async fn on_kubernetes(&self) -> Result<Desk> {
@@ -123,12 +125,27 @@ impl From {
 }
 
 impl Desk {
+    /// An editor can write any name into the GroupPolicy. So a name counts only if the members give it the same address.
+    async fn check_names(&mut self) {
+        if self.rules.has_names() {
+            let groups = self.groups().await;
+            let agree = |name: &str, to: &str| groups.iter().all(|group| group["recipientNames"][name] == to);
+            self.rules.keep_names(|name, to| !groups.is_empty() && agree(name, to));
+        }
+    }
+
+    async fn groups(&mut self) -> Vec<serde_json::Value> {
+        join_all(self.signers.iter_mut().map(|signer| signer.get("/v1/group")))
+            .await
+            .into_iter()
+            .flatten()
+            .collect()
+    }
+
     /// The sources that the members remember and the policy has no more. Lines of a list may have been paid under them.
     pub async fn former_sources(&mut self) -> BTreeSet<String> {
-        let groups =
-            join_all(self.signers.iter_mut().map(|signer| signer.get::<serde_json::Value>("/v1/group")))
-                .await;
-        let names = groups.iter().flatten().filter_map(|group| group["knownSources"].as_array()).flatten();
+        let groups = self.groups().await;
+        let names = groups.iter().filter_map(|group| group["knownSources"].as_array()).flatten();
         names
             .filter_map(|name| name.as_str())
             .filter(|name| !self.rules.has_source(name))

@@ -47,6 +47,12 @@ pub struct Event {
     /// The number of payments in that transaction.
     #[serde(default)]
     pub fee_shared_by: Option<u32>,
+    /// `pay` or `void`, once it has a proposal.
+    #[serde(default, skip_serializing)]
+    pub kind: Option<String>,
+    /// The members whose partial is known.
+    #[serde(default, skip_serializing)]
+    pub partials: Vec<serde_json::Value>,
     pub source: Option<String>,
     pub recipient_name: Option<String>,
     pub deadline: Option<u64>,

@@ -82,6 +82,9 @@ pub struct Init {
     /// The GroupPolicy that they sign; it is written if it is not there [default: GROUP-policy.yaml]
     #[arg(long, value_name = "FILE", requires = "owners")]
     policy: Option<PathBuf>,
+    /// With --owners: do not ask whether that is their newest policy
+    #[arg(long, requires = "owners")]
+    yes: bool,
     /// The size of each member's volume
     #[arg(long, value_name = "SIZE", default_value = "10Gi")]
     storage: String,
@@ -164,7 +167,10 @@ impl Init {
         self.give_access(&cluster, &access, &progress).await?;
         let policy = match &owners {
             Some(owners) => self.signed_policy(owners, &group, &access)?,
-            None => Some(self.first_policy(&access)?),
+            None => {
+                self.check_pins_have_policy(&cluster, &group).await?;
+                Some(self.first_policy(&access)?)
+            }
         };
         let Some(policy) = policy else { return Ok(()) };
         self.give_policy(&cluster, &policy, &progress).await?;

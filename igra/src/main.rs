@@ -137,7 +137,7 @@ fn main() -> ExitCode {
         Command::Approve(approve) => block_on(approve.run()),
         Command::Held(held) => block_on(held.run()),
         Command::Refuse(refuse) => block_on(refuse.run()),
-        Command::Freeze(freeze) => block_on(freeze.run(None)),
+        Command::Freeze(freeze) => block_on(freeze.run()),
         Command::Policy(policy) => block_on(policy.run()),
         Command::Owners(owners) => block_on(owners.run()),
         Command::Halt(halt) => block_on(halt.run()),

@@ -19,12 +19,17 @@ pub enum Scheme {
     Ed25519,
 }
 
+impl From<Scheme> for ApproverScheme {
+    fn from(scheme: Scheme) -> Self {
+        match scheme {
+            Scheme::Schnorr => Self::Schnorr,
+            Scheme::Ed25519 => Self::Ed25519,
+        }
+    }
+}
+
 pub fn read(file: &Path, scheme: Scheme) -> Result<ApproverKey> {
-    let scheme = match scheme {
-        Scheme::Schnorr => ApproverScheme::Schnorr,
-        Scheme::Ed25519 => ApproverScheme::Ed25519,
-    };
-    Ok(ApproverKey::from_secret(scheme, &secret(file)?, &file.display().to_string())?)
+    Ok(ApproverKey::from_secret(scheme.into(), &secret(file)?, &file.display().to_string())?)
 }
 
 pub fn secret(file: &Path) -> Result<Secret> {

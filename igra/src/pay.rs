@@ -151,7 +151,11 @@ impl Pay {
         let recipient = list::address(named.unwrap_or(recipient), desk.wallet.network).map_err(|why| {
             anyhow::anyhow!(
                 "{why}{}",
-                if recipient.contains(':') { "" } else { ", and the policy has no such name" }
+                if recipient.contains(':') {
+                    ""
+                } else {
+                    ", and it is no name on which the policy and all members agree"
+                }
             )
         })?;
         let id = self.id.clone().unwrap_or_else(|| id_of(&recipient, amount, &self.memo));

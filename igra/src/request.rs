@@ -1,7 +1,10 @@
 //! Makes signed payment requests that the group's policy accepts.
 
+use std::collections::BTreeMap;
+
 use anyhow::{Context, Result, bail, ensure};
-use igra_config::ApiSource;
+use hex::FromHex;
+use igra_config::{ApiSource, PublicKey};
 use igra_crds::SignerGroup;
 use igra_events::{ApprovalJson, Request, RequestJson};
 use igra_group::{GroupId, Network};
@@ -50,8 +53,8 @@ impl Source {
         let me = rules
             .approvers
             .iter()
-            .find(|(_, key)| Some(key) == public_key.as_ref())
-            .map(|(name, _)| name.clone());
+            .find(|approver| Some(&approver.public_key) == public_key.as_ref())
+            .map(|approver| approver.name.clone());
         let fits =
             |api: &ApiSource| api.trust_ingress || me.as_ref().is_some_and(|me| api.approvers.contains(me));
         let sources = Vec::from_iter(
@@ -106,15 +109,31 @@ impl Source {
         Ok(json)
     }
 
-    /// Gives their names to signatures that were made without the policy, and stand under a public key.
-    pub fn name_signatures(rules: &Rules, json: &mut RequestJson) {
-        for approval in &mut json.approvals {
-            if let Some((name, _)) = rules.approvers.iter().find(|(_, key)| *key == approval.approver) {
-                approval.approver.clone_from(name);
+    /// Puts each signature under the name of the approver who made it, because `--key` signs without the policy. One wrong
+    /// signature would spoil the request, so it removes those of nobody, and returns the names under which they stood.
+    pub fn name_signatures(
+        &self,
+        rules: &Rules,
+        wallet: Wallet,
+        json: &mut RequestJson,
+    ) -> Result<Vec<String>> {
+        let hash = json.request()?.hash(wallet.network, wallet.group);
+        let names =
+            rules.sources.iter().filter(|(name, _)| *name == self.name).flat_map(|(_, api)| &api.approvers);
+        let keys = Vec::from_iter(names.filter_map(|name| {
+            Some((name, PublicKey::of(rules.approvers.iter().find(|approver| approver.name == *name)?)?))
+        }));
+        let (mut named, mut removed) = (BTreeMap::new(), Vec::new());
+        for ApprovalJson { approver, signature } in std::mem::take(&mut json.approvals) {
+            let bytes = <[u8; 64]>::from_hex(&signature);
+            match keys.iter().find(|(_, key)| bytes.is_ok_and(|bytes| key.verifies(&hash, &bytes))) {
+                Some((name, _)) => _ = named.insert((*name).clone(), signature),
+                None => removed.push(approver),
             }
         }
-        json.approvals.sort_by(|one, other| one.approver.cmp(&other.approver));
-        json.approvals.dedup_by(|one, other| one.approver == other.approver);
+        json.approvals
+            .extend(named.into_iter().map(|(approver, signature)| ApprovalJson { approver, signature }));
+        Ok(removed)
     }
 
     /// Adds this person's signature, unless it is there already.

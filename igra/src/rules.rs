@@ -7,8 +7,10 @@ use std::{
 };
 
 use anyhow::Result;
-use igra_config::{ApiSource, PolicyFile, Scope, VolumeRule};
-use igra_crds::{ApiSourceSpec, DestinationsSpec, GroupPolicySpec, ScopeName, VolumeSpec};
+use igra_config::{ApiSource, Approver, ApproverScheme, PolicyFile, Scope, VolumeRule};
+use igra_crds::{
+    ApiSourceSpec, ApproverSchemeName, ApproverSpec, DestinationsSpec, GroupPolicySpec, ScopeName, VolumeSpec,
+};
 use igra_group::Sompi;
 use igra_tx::SMALLEST_PAYMENT;
 
@@ -18,8 +20,7 @@ pub struct Rules {
     pub name: String,
     /// The sources of requests, by name.
     pub sources: Vec<(String, ApiSource)>,
-    /// The name and the public key of each approver.
-    pub approvers: Vec<(String, String)>,
+    pub approvers: Vec<Approver>,
     pub volumes: Vec<Volume>,
     min: Option<Sompi>,
     max: Option<Sompi>,
@@ -48,6 +49,13 @@ impl Rules {
             trust_ingress,
             without_token,
         };
+        let approver = |ApproverSpec { name, scheme, public_key }| {
+            let scheme = match scheme {
+                ApproverSchemeName::Schnorr => ApproverScheme::Schnorr,
+                ApproverSchemeName::Ed25519 => ApproverScheme::Ed25519,
+            };
+            Approver { name, scheme, public_key }
+        };
         let volume = |VolumeSpec { name, limit, scope, .. }| {
             Ok(Volume {
                 name,
@@ -62,11 +70,7 @@ impl Rules {
                 .into_iter()
                 .filter_map(|source| Some((source.name, api(source.api?))))
                 .collect(),
-            approvers: policy
-                .approvers
-                .into_iter()
-                .map(|approver| (approver.name, approver.public_key))
-                .collect(),
+            approvers: policy.approvers.into_iter().map(approver).collect(),
             volumes: policy.volumes.into_iter().map(volume).collect::<Result<_>>()?,
             min: bounds.min.as_deref().map(Sompi::from_kas).transpose()?,
             max: bounds.max.as_deref().map(Sompi::from_kas).transpose()?,
@@ -90,11 +94,7 @@ impl Rules {
                 .iter()
                 .filter_map(|source| Some((source.name.clone(), source.api()?.clone())))
                 .collect(),
-            approvers: policy
-                .approvers
-                .into_iter()
-                .map(|approver| (approver.name, approver.public_key))
-                .collect(),
+            approvers: policy.approvers,
             volumes: policy.volumes.into_iter().map(volume).collect(),
             min: policy.amount.min_sompi,
             max: policy.amount.max_sompi,
@@ -103,6 +103,14 @@ impl Rules {
             deny: policy.destinations.deny.into_iter().collect(),
             names: policy.destinations.names,
         }
+    }
+
+    pub fn has_names(&self) -> bool {
+        !self.names.is_empty()
+    }
+
+    pub fn keep_names(&mut self, counts: impl Fn(&str, &str) -> bool) {
+        self.names.retain(|name, address| counts(name, address));
     }
 
     /// The address for which a name of the policy stands.

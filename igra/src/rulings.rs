@@ -2,7 +2,7 @@
 //! `freeze`.
 //!
 //! A member can hide a payment or drop an answer. It cannot get a yes for something else than is shown, and it cannot
-//! claim that other members hold a stop.
+//! claim that other members have a stop.
 
 pub mod held;
 pub mod stop;
@@ -14,10 +14,11 @@ use std::path::PathBuf;
 use anyhow::{Context, Result, bail};
 use clap::Args;
 use futures::future::join_all;
-use igra_core::{Ruling, Says};
+use igra_core::{Ruling, Says, UnixSeconds};
 use igra_group::Group;
 use igra_keys::ApproverKey;
 use igra_operator::validate::group_of;
+use k8s_openapi::jiff::Timestamp;
 use serde_json::Value;
 
 use crate::{
@@ -96,7 +97,7 @@ impl Contact {
     /// Gives a ruling to each member, and returns those that have it. They pass it on to the others.
     async fn send(&mut self, ruling: &Ruling, progress: &Progress) -> Result<Vec<String>> {
         let sent =
-            join_all(self.signers.iter_mut().map(|signer| signer.post::<Value>("/v1/signed", ruling))).await;
+            join_all(self.signers.iter_mut().map(|signer| signer.post::<Value>("/v1/rulings", ruling))).await;
         let (mut taken, mut refusals) = (Vec::new(), Vec::new());
         for (Signer { member, .. }, answer) in self.signers.iter().zip(sent) {
             match answer {
@@ -110,4 +111,8 @@ impl Contact {
         refusals.into_iter().for_each(|refusal| progress.warn(refusal));
         Ok(taken)
     }
+}
+
+fn now() -> UnixSeconds {
+    UnixSeconds(Timestamp::now().as_second().unsigned_abs())
 }

@@ -57,11 +57,64 @@ fn a_group_policy_collects_signatures_until_its_rules_change() {
     assert!(first["lacks"] == 0 && shown.matches("may believe the Kaspa node").count() == 3, "{shown}");
     assert!(last.contains("signed: |") && !last.contains("resourceVersion"), "{last}");
     write(&folder, "resource.yaml", &last.replace("max: '5'", "max: '7'"));
-    assert!(sign(&folder, "resource.yaml", "bo").unwrap_err().contains("name the last policy with --old"));
+    let refusal = sign(&folder, "resource.yaml", "bo").unwrap_err();
+    assert!(refusal.contains("changed after anna, bo signed") && refusal.contains("--old"), "{refusal}");
 
     let (second, _) = sign(&folder, "resource.yaml --owners owners.yaml --config group.yaml", "bo").unwrap();
 
     assert_eq!((&second["signedBy"], second["hash"] == first["hash"]), (&json!(["bo"]), false));
+}
+
+#[test]
+fn owners_are_warned_of_lines_that_hold_less_than_they_seem_to_or_that_need_a_removed_key() {
+    let folder = folder();
+    let mut owners: Value = serde_json::from_str(&read(&folder, "owners.yaml")).unwrap();
+    owners["delay"] = "24h".into();
+    write(&folder, "owners.yaml", &owners.to_string());
+    let policy = |approvers: &[Value], above: Value| {
+        let source = json!({"name": "desk", "api": {"approvers": ["anna"], "approvals": 1}});
+        let policy =
+            json!({"amount": {"maxSompi": 500_000_000}, "approvers": approvers, "sources": [source]});
+        write(
+            &folder,
+            "policy.yaml",
+            &format!("{}restrictions: {{above: {above}}}", serde_yaml::to_string(&policy).unwrap()),
+        );
+    };
+    let people = owners["keys"].as_array().unwrap();
+    policy(people, json!([{"amount": "1", "approvals": 2, "approvers": ["anna", "bo"]}]));
+    assert!(!sign(&folder, &format!("{FIRST} --out last.yaml"), "anna").unwrap().1.contains("Warning"));
+    write(&folder, "last.yaml", &dated(&folder, "last.yaml", 1).to_yaml());
+    ["anna", "bo"].into_iter().for_each(|owner| drop(sign(&folder, "last.yaml", owner).unwrap()));
+    policy(
+        &people[..1],
+        json!([{"amount": "1", "approvals": 1, "approvers": ["anna"]}, {"amount": "5", "wait": "1h"}]),
+    );
+
+    let (_, shown) = sign(&folder, "policy.yaml --old last.yaml", "anna").unwrap();
+
+    for warning in [
+        "until the delay ends, a payment above 1 KAS needs 2 of anna, bo",
+        "those who sign a request of desk can meet the line above 1 KAS",
+        "no payment may be above 5 KAS",
+    ] {
+        assert!(shown.contains(&format!("Warning: {warning}")), "{shown}");
+    }
+}
+
+#[test]
+fn a_wrong_value_in_a_group_policy_is_named_by_its_field() {
+    let folder = folder();
+    for (spec, field) in [
+        ("above: [{amount: 50, wait: 1h}]", "spec.above[0].amount"),
+        ("above: [{amount: '50', wait: 1d}]", "spec.above[0].wait"),
+        ("lifted: [abc]", "spec.lifted[0]"),
+        ("amount: {max: 5}", "spec.amount.max"),
+    ] {
+        write(&folder, "resource.yaml", &resource(spec));
+        let refusal = sign(&folder, "resource.yaml", "anna").unwrap_err();
+        assert!(refusal.contains(field), "{refusal}");
+    }
 }
 
 #[test]

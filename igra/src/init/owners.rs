@@ -15,10 +15,10 @@ use super::Init;
 use crate::{
     access::Access,
     cluster::Cluster,
-    group_file,
+    confirm, group_file, keys,
     output::Output,
     policy::{
-        confirm::{Order, check_for, local_members},
+        confirm::{Order, QUESTION, check_for, local_members, show},
         file::{self, Document},
     },
     progress::Progress,
@@ -114,6 +114,21 @@ Next:
         }
     }
 
+    /// Pinned members would not start under a policy without signatures.
+    pub(super) async fn check_pins_have_policy(&self, cluster: &Cluster, group: &SignerGroup) -> Result<()> {
+        let policy = cluster.policies().get_opt(&self.name).await?;
+        for member in group.spec.members.iter().filter(|member| member.local.is_some()) {
+            let found = keys::find(cluster, &keys::secret_name(&self.name, &member.name)).await?;
+            ensure!(
+                found.is_none_or(|found| found.owners.is_none())
+                    || policy.iter().any(|it| it.spec.signed.is_some()),
+                "the keys of {} have owners: add --owners, or first apply the policy that they signed",
+                member.name
+            );
+        }
+        Ok(())
+    }
+
     /// A member on a new store signs nothing until it gets this order.
     pub(super) async fn confirm_policy(
         &self,
@@ -122,6 +137,8 @@ Next:
         progress: &Progress,
     ) -> Result<()> {
         let signed = file::complete(&self.policy_file())?;
+        show(&signed);
+        confirm::ask(QUESTION, self.yes)?;
         let order =
             Order { signed: &signed, reason: "igra init", ends_delay: false, timeout: self.timeout.into() };
         for (member, local) in local_members(cluster, group, progress).await? {

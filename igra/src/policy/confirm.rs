@@ -28,6 +28,8 @@ pub const EXAMPLES: &str = "Examples:
 A member with owners signs nothing after a new volume or a quarantine, until it gets this order. Take the file from the owners,
 and not from the cluster: somebody may have put an old policy there. You need the right to exec into the members' pods.";
 
+pub const QUESTION: &str = "Have the owners told you that this is their newest policy?";
+
 const EVERY: Duration = Duration::from_secs(2);
 /// Parts of those refusals of a member that waiting does not end.
 const LASTING: [&str; 2] = ["is not pinned to owners", "cannot read the policy"];
@@ -64,7 +66,7 @@ impl Confirm {
         let mut missed = Vec::new();
         let members = local_members(&cluster, &group, &progress).await?;
         show(&signed);
-        confirm::ask("Have the owners told you that this is their newest policy?", self.yes)?;
+        confirm::ask(QUESTION, self.yes)?;
         for (member, _) in members {
             let order = Order {
                 signed: &signed,

@@ -5,7 +5,9 @@ use std::{fs, path::Path};
 use anyhow::{Context, Result, anyhow, ensure};
 use igra_config::{PolicyFile, SignedPolicy, text};
 use igra_crds::GroupPolicy;
+use igra_group::Restrictions;
 use igra_operator::validate::{rules_of, signed_policy};
+use serde_json::json;
 use serde_yaml::Value;
 
 /// The fields that a cluster adds. With them, the file could not be applied after a change of the status.
@@ -35,7 +37,7 @@ impl Document {
         }
         let place = || file.display().to_string();
         ensure!(yaml["kind"] == "GroupPolicy", "{} is not a GroupPolicy", place());
-        let GroupPolicy { spec, .. } = serde_yaml::from_value(yaml.clone()).with_context(place)?;
+        let GroupPolicy { spec, .. } = resource(&yaml).with_context(place)?;
         // A misspelled limit would be left out of what the owners sign.
         if let Some(field) = unknown_field(&yaml["spec"], &serde_yaml::to_value(&spec)?) {
             anyhow::bail!("{}: spec{field} is not a field of a GroupPolicy", place());
@@ -45,6 +47,16 @@ impl Document {
         let signed = signed_policy(&spec).transpose().with_context(place)?;
         Ok(Self::Resource { yaml, rules, signed: signed.map(Box::new) })
     }
+}
+
+/// Its errors name their field. The restrictions are read alone first, because serde loses the path of flattened fields.
+fn resource(yaml: &Value) -> Result<GroupPolicy> {
+    let known = json!(schemars::schema_for!(Restrictions))["properties"].take();
+    let mut restrictions = yaml["spec"].as_mapping().cloned().unwrap_or_default();
+    restrictions.retain(|name, _| name.as_str().is_some_and(|name| known.get(name).is_some()));
+    serde_path_to_error::deserialize::<_, Restrictions>(Value::Mapping(restrictions))
+        .map_err(|error| anyhow!("spec.{error}"))?;
+    serde_path_to_error::deserialize(yaml.clone()).map_err(|error| anyhow!("{error}"))
 }
 
 /// The policy in a file, if enough owners have signed it.

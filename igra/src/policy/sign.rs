@@ -108,6 +108,17 @@ impl Sign {
                     begun.signed_by().is_empty() && old.is_none()
                         || begun.rules(&self.policy).is_ok_and(|own| own == rules)
                 };
+                if let Some(signed) = begun.as_ref().filter(|begun| !has_rules(begun)) {
+                    let changed =
+                        format!("the rules were changed after {} signed", signed.signed_by().join(", "));
+                    let advice =
+                        "name the last policy with --old, or give --owners and --config if this is the first";
+                    ensure!(
+                        old.is_some() || self.owners.is_some(),
+                        "{changed}, so all owners sign again: {advice}"
+                    );
+                    eprintln!("Warning: {changed}. Those signatures no longer count.");
+                }
                 // A begun policy may name other owners or nodes than the old one. The words say so.
                 let new = self.draft(&rules, begun.as_ref().filter(has_rules).or(old))?;
                 Ok((

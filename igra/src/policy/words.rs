@@ -3,7 +3,7 @@
 use igra_config::{
     ApiSource, Approver, Binding, FeeRule, PolicyFile, SharedSettings, SignedPolicy, SourceKind, SourceRule,
 };
-use igra_group::Restrictions;
+use igra_group::Above;
 use k8s_openapi::jiff::Timestamp;
 use serde_json::json;
 
@@ -56,7 +56,39 @@ pub(super) fn warnings(signed: &SignedPolicy, rules: &PolicyFile, old: Option<&S
     let before = delayed.and_then(|old| old.rules("".as_ref()).ok());
     let gaps =
         before.iter().flat_map(|old| rules.sources.iter().filter_map(|source| gap(source, rules, old)));
-    settings.transport_ids.keys().filter_map(warning).chain(gaps).collect()
+    let lines = before
+        .iter()
+        .flat_map(|old| old.restrictions.above.iter().filter_map(|line| former_line(line, rules, old)));
+    let idle = rules.restrictions.above.iter().flat_map(|line| idle_line(line, rules));
+    settings.transport_ids.keys().filter_map(warning).chain(gaps).chain(lines).chain(idle).collect()
+}
+
+/// During the delay, a payment must still meet the lines of the policy before.
+fn former_line(line: &Above, rules: &PolicyFile, old: &PolicyFile) -> Option<String> {
+    let is_kept = |known: &&Approver| rules.approvers.iter().any(|new| new.public_key == known.public_key);
+    let kept = line.approvers.iter().filter_map(|name| old.approver(name)).filter(is_kept).count();
+    (kept < usize::from(line.approvals))
+        .then(|| format!("Warning: until the delay ends, {line}, although this policy removes keys that are needed for that."))
+}
+
+/// A line that holds less than it seems to.
+fn idle_line(line: &Above, rules: &PolicyFile) -> Vec<String> {
+    let amount = line.amount.0;
+    if rules.amount.max_sompi.is_some_and(|max| max <= amount) {
+        return vec![format!("Warning: no payment may be above {amount}, so that line holds nothing.")];
+    }
+    let is_enough = |source: &&SourceRule| {
+        let Some(api) = source.api() else { return false };
+        let among = api.approvers.iter().filter(|name| line.approvers.contains(name)).count();
+        line.wait.is_none() && among.min(api.approvals.into()) >= usize::from(line.approvals)
+    };
+    let warning = |source: &SourceRule| {
+        format!(
+            "Warning: those who sign a request of {} can meet the line above {amount} without anybody else.",
+            source.name
+        )
+    };
+    rules.sources.iter().filter(is_enough).map(warning).collect()
 }
 
 /// During the delay, an event needs a proof that both policies accept.
@@ -133,7 +165,7 @@ fn limits(rules: &PolicyFile) -> Vec<String> {
         consolidate,
         successor,
         internal_fees,
-        restrictions: Restrictions { above, guardians, lifted },
+        restrictions,
     } = rules;
     let mut lines: Vec<String> = approvers.iter().map(|approver| key("approver", approver)).collect();
     lines.extend(sources.iter().map(source));
@@ -149,11 +181,7 @@ fn limits(rules: &PolicyFile) -> Vec<String> {
     lines.extend(destinations.allow.iter().map(|to| format!("{to} may be paid")));
     lines.extend(destinations.deny.iter().map(|to| format!("{to} is never paid")));
     lines.extend(destinations.names.iter().map(|(name, to)| format!("the name {name} stands for {to}")));
-    lines.extend(above.iter().map(ToString::to_string));
-    lines.extend(
-        guardians.iter().map(|name| format!("{name} alone may refuse a payment, or freeze the group")),
-    );
-    lines.extend(lifted.iter().map(|stop| format!("the stop {stop} is lifted")));
+    lines.extend(restrictions.sentences());
     let FeeRule { max_sompi_per_gram, max_sompi, replace_after_ms } = fee;
     lines.extend(max_sompi.map(|max| format!("a fee is at most {max}")));
     lines.extend(max_sompi_per_gram.map(|max| format!("a fee is at most {max} sompi for each gram")));

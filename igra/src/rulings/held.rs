@@ -3,10 +3,11 @@
 use anyhow::Result;
 use clap::Args;
 use igra_config::text::visible;
+use igra_core::UnixSeconds;
 use k8s_openapi::jiff::Timestamp;
 use serde_json::json;
 
-use super::{Contact, GroupFile, sure::Stop};
+use super::{Contact, GroupFile, now, sure::Stop};
 use crate::{
     desk::Members,
     follow::{Event, Page},
@@ -21,6 +22,8 @@ pub const EXAMPLES: &str = "Examples:
 Say yes to a payment with `igra approve --event EVENT`, or stop it with `igra refuse EVENT`.";
 
 const MAX_SHOWN: usize = 5_000;
+/// Members repeat their stops every few seconds. This leaves room for clocks that differ.
+const FRESH_SECONDS: u64 = 120;
 
 #[derive(Args, Debug)]
 pub struct Held {
@@ -35,7 +38,7 @@ pub struct Held {
 impl Held {
     pub async fn run(self) -> Result<()> {
         let mut contact = Contact::open(&self.members, &self.group_file).await?;
-        let stops = contact.stops().await?;
+        let stops = contact.stops(UnixSeconds(now().0.saturating_sub(FRESH_SECONDS))).await?;
         let (mut held, mut after) = (Vec::new(), Some(String::new()));
         while let Some(query) = after.as_ref().filter(|_| held.len() < MAX_SHOWN) {
             let page: Page =
@@ -60,10 +63,8 @@ impl Held {
 }
 
 fn about_stop(stop: &Stop) -> [String; 4] {
-    let says = &stop.ruling.says;
-    let what = says.event().map_or("frozen the group".to_owned(), |event| format!("refused {event}"));
     [
-        format!("{} has {what}: {}", stop.by, says.reason().unwrap_or_default()),
+        format!("{} has {}", stop.by, stop.ruling.says),
         format!("  stop     {}", stop.hash),
         format!("           {}", stop.standing()),
         String::new(),

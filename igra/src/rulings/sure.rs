@@ -1,17 +1,24 @@
-//! Finds the stops, and which members hold each one. It believes only messages that the members have signed.
+//! Finds the stops, and which members have each one. It believes only messages that the members have signed.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
 
 use anyhow::{Context, Result};
 use futures::future::join_all;
 use igra_core::{
-    Ruling,
-    messages::{Message, open},
+    Ruling, UnixSeconds,
+    messages::{Message, RulingsMessage, open},
 };
 use igra_group::{Digest, Group};
 use serde::{Deserialize, Serialize};
+use tokio::time::timeout;
 
 use super::Contact;
+
+/// One member that hangs must not keep a guardian waiting.
+const PATIENCE: Duration = Duration::from_secs(3);
 
 /// A stop that some member shows.
 #[derive(Debug, Serialize)]
@@ -21,14 +28,16 @@ pub struct Stop {
     /// The guardian's name, as a member says.
     pub by: String,
     pub ruling: Ruling,
-    pub held_by: BTreeSet<String>,
+    /// The members that vouch for it.
+    pub members: BTreeSet<String>,
     /// Whether too few members lack it to sign a payment.
     pub sure: bool,
 }
 
-/// The answer of `GET /v1/signed`.
+/// The answer of `GET /v1/rulings`.
 #[derive(Deserialize)]
 struct Shown {
+    member: String,
     stops: Vec<Named>,
     messages: Vec<String>,
 }
@@ -40,51 +49,65 @@ struct Named {
 }
 
 impl Contact {
-    /// The stops that any member shows, the freezes first. Fails if no member answers.
-    pub(super) async fn stops(&mut self) -> Result<Vec<Stop>> {
-        let answers = join_all(self.signers.iter_mut().map(|signer| signer.get::<Shown>("/v1/signed"))).await;
-        let (shown, mut errors): (Vec<_>, Vec<_>) = answers.into_iter().partition(Result::is_ok);
+    /// The stops that any member shows, the freezes first. A member's message counts if it is not older than `since`,
+    /// because a policy may have lifted the stop there afterwards. Fails if no member answers.
+    pub(super) async fn stops(&mut self, since: UnixSeconds) -> Result<Vec<Stop>> {
+        let asked = self.signers.iter_mut().map(async |signer| {
+            let answer = timeout(PATIENCE, signer.get::<Shown>("/v1/rulings")).await;
+            answer.with_context(|| format!("{} does not answer", signer.member))?
+        });
+        let (shown, mut errors): (Vec<_>, Vec<_>) =
+            join_all(asked).await.into_iter().partition(Result::is_ok);
         if shown.is_empty() {
             errors.pop().context("the group has no members here")??;
         }
-        Ok(stops(shown.into_iter().flatten().collect(), &self.group))
+        Ok(stops(shown.into_iter().flatten().collect(), &self.group, since))
     }
 }
 
-fn stops(shown: Vec<Shown>, group: &Group) -> Vec<Stop> {
+fn stops(shown: Vec<Shown>, group: &Group, since: UnixSeconds) -> Vec<Stop> {
     let id = |ruling: &Ruling| (ruling.says.event(), ruling.says.hash(group.id()), ruling.public_key.clone());
-    let mut holders: BTreeMap<_, BTreeSet<String>> = BTreeMap::new();
-    for (member, rulings) in
-        shown.iter().flat_map(|shown| &shown.messages).filter_map(|hex| vouched(hex, group))
-    {
-        rulings.iter().for_each(|ruling| _ = holders.entry(id(ruling)).or_default().insert(member.clone()));
+    let mut vouching: BTreeMap<_, BTreeSet<String>> = BTreeMap::new();
+    let messages = shown.iter().flat_map(|shown| &shown.messages).filter_map(|hex| opened(hex, group));
+    for (member, told) in messages.filter(|(_, told)| told.vouches && told.time >= since) {
+        told.rulings
+            .iter()
+            .for_each(|ruling| _ = vouching.entry(id(ruling)).or_default().insert(member.clone()));
+    }
+    // A member's own answer is newer than any message that another one has kept.
+    for own in &shown {
+        let has = BTreeSet::from_iter(own.stops.iter().map(|named| id(&named.ruling)));
+        vouching
+            .iter_mut()
+            .filter(|(id, _)| !has.contains(id))
+            .for_each(|(_, members)| _ = members.remove(&own.member));
     }
     let named = shown.into_iter().flat_map(|shown| shown.stops).map(|named| (id(&named.ruling), named));
     let stop = |(id, Named { by, ruling })| {
-        let held_by = holders.remove(&id).unwrap_or_default();
-        let sure = group.members().len() - held_by.len() < usize::from(group.threshold().needed());
-        Stop { hash: ruling.says.hash(group.id()), by, ruling, held_by, sure }
+        let members = vouching.remove(&id).unwrap_or_default();
+        let sure = group.members().len() - members.len() < usize::from(group.threshold().needed());
+        Stop { hash: ruling.says.hash(group.id()), by, ruling, members, sure }
     };
     BTreeMap::from_iter(named).into_iter().map(stop).collect()
 }
 
-/// The member that signed this message, and the rulings for which it vouches.
-fn vouched(envelope: &str, group: &Group) -> Option<(String, Vec<Ruling>)> {
+/// A message with rulings, and the name of the member that signed it.
+fn opened(envelope: &str, group: &Group) -> Option<(String, RulingsMessage)> {
     let opened = open(group, &hex::decode(envelope).ok()?).ok()?;
-    let Message::Signed(told) = Message::decode(opened.header.kind, &opened.body)? else { return None };
-    Some((group.member(opened.header.member)?.name.clone(), told.vouches.then_some(told.rulings)?))
+    let Message::Rulings(told) = Message::decode(opened.header.kind, &opened.body)? else { return None };
+    Some((group.member(opened.header.member)?.name.clone(), told))
 }
 
 impl Stop {
     /// Whether it is sure, in words.
     pub fn standing(&self) -> String {
-        let members = Vec::from_iter(self.held_by.iter().map(String::as_str)).join(", ");
-        match (self.sure, self.held_by.is_empty()) {
-            (true, _) => format!("it is sure: {members} hold it, and the others cannot pay alone"),
+        let members = Vec::from_iter(self.members.iter().map(String::as_str)).join(", ");
+        match (self.sure, self.members.is_empty()) {
+            (true, _) => format!("it is sure: {members} have it, and the others cannot pay alone"),
             (false, false) => {
-                format!("it is NOT sure: it is held only by {members}, so the others can still pay")
+                format!("it is NOT sure: it is confirmed only by {members}, so the others can still pay")
             }
-            (false, true) => "it is NOT sure: no member vouches for it".to_owned(),
+            (false, true) => "it is NOT sure: no member confirms it".to_owned(),
         }
     }
 }
@@ -92,8 +115,8 @@ impl Stop {
 #[cfg(test)]
 mod tests {
     use igra_core::{
-        Says, UnixSeconds,
-        messages::{Header, MessageKind, Signed, sign_message},
+        Says,
+        messages::{Header, MessageKind, sign_message},
     };
     use igra_group::MemberIndex;
     use igra_keys::test_keys::{ed25519_key, group};
@@ -110,29 +133,43 @@ mod tests {
         let group = group();
         let transport = group.member(MemberIndex(signer)).unwrap().transport;
         let key = (1..=u8::MAX).map(ed25519_key).find(|key| key.id() == transport).unwrap();
-        let (member, kind) = (MemberIndex(member), MessageKind::Signed);
+        let (member, kind) = (MemberIndex(member), MessageKind::Rulings);
         let header =
             Header { network: group.network(), group: group.id(), member, epoch: 1, sequence: 1, kind };
-        let body = Message::Signed(Signed { rulings: vec![ruling], vouches }).encode();
+        let body = Message::Rulings(RulingsMessage { rulings: vec![ruling], vouches, time: UnixSeconds(50) })
+            .encode();
         hex::encode(sign_message(&header, &body, |bytes| key.sign(bytes)).unwrap())
+    }
+
+    /// The first member shows the stop with its own message and a second one.
+    fn is_sure(second: String, others: Vec<Shown>, since: u64) -> bool {
+        let stops = vec![Named { by: "anna".to_owned(), ruling: freeze("stolen") }];
+        let first =
+            Shown { member: name(0), stops, messages: vec![message(0, 0, freeze("stolen"), true), second] };
+        super::stops([first].into_iter().chain(others).collect(), &group(), UnixSeconds(since))[0].sure
+    }
+
+    fn name(member: u8) -> String {
+        group().member(MemberIndex(member)).unwrap().name.clone()
     }
 
     #[test]
     fn a_stop_is_sure_only_by_the_own_word_of_enough_members() {
-        let stolen = || freeze("stolen");
-        let is_sure = |second: String| {
-            let stops = vec![Named { by: "anna".to_owned(), ruling: stolen() }];
-            super::stops(
-                vec![Shown { stops, messages: vec![message(0, 0, stolen(), true), second] }],
-                &group(),
-            )[0]
-            .sure
-        };
+        let (stolen, is_sure) = (|| freeze("stolen"), |second| is_sure(second, Vec::new(), 50));
 
         assert!(is_sure(message(1, 1, stolen(), true)));
         assert!(!is_sure(message(0, 0, stolen(), true)), "one member counts once");
         assert!(!is_sure(message(1, 0, stolen(), true)), "a member cannot speak for another one");
         assert!(!is_sure(message(1, 1, stolen(), false)), "a member on an empty store does not count");
         assert!(!is_sure(message(1, 1, freeze("another"), true)));
+    }
+
+    #[test]
+    fn a_stop_that_was_lifted_at_a_member_is_not_sure_by_its_earlier_word() {
+        let earlier = || message(1, 1, freeze("stolen"), true);
+        let without_it = Shown { member: name(1), stops: Vec::new(), messages: Vec::new() };
+
+        assert!(!is_sure(earlier(), vec![without_it], 50));
+        assert!(!is_sure(earlier(), Vec::new(), 51));
     }
 }

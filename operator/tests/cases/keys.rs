@@ -16,6 +16,9 @@ use super::{Case, Stage, condition_of, confirmation};
 pub fn cases() -> Vec<(&'static str, Case)> {
     vec![
         ("igra_init_makes_keys_once_and_restores_lost_ones", |stage| Box::pin(made_twice(stage))),
+        ("igra_init_with_owners_makes_no_group_that_its_members_would_refuse", |stage| {
+            Box::pin(with_owners(stage))
+        }),
         ("igra_join_makes_entries_for_groups_in_several_clusters", |stage| Box::pin(joined(stage))),
     ]
 }
@@ -111,6 +114,38 @@ async fn joined(stage: &Stage) -> Result<()> {
     }
     ensure!(wallets[0] == wallets[1], "the two clusters have different wallets");
     Ok(())
+}
+
+async fn with_owners(stage: &Stage) -> Result<()> {
+    let (folder, plain) = (tempfile::tempdir()?, INIT.replace("made", "owned"));
+    let (here, owned) = (folder.path(), format!("{plain} --owners owners.yaml"));
+    std::fs::write(here.join("anna.key"), format!("{:064x}", 1))?;
+    std::fs::set_permissions(here.join("anna.key"), std::os::unix::fs::PermissionsExt::from_mode(0o600))?;
+    let anna = "79be667ef9dcbbac55a06295ce870b07029bfcdb2dce28d959f2815b16f81798";
+    let owners = format!("{{threshold: 1, keys: [{{name: anna, scheme: schnorr, publicKey: {anna}}}]}}");
+    std::fs::write(here.join("owners.yaml"), owners)?;
+    let groups: Api<SignerGroup> = Api::namespaced(stage.admin.clone(), "owned");
+    let refused = async |arguments: &str, cause: &str| {
+        let said = run(stage, here, arguments).await?;
+        ensure!(said.as_ref().is_err_and(|said| said.contains(cause)), "{said:?}");
+        anyhow::Ok(())
+    };
+
+    for _ in 0..2 {
+        ensure!(succeeds(stage, here, &owned).await?.contains("1 more of its owners must sign"));
+    }
+    succeeds(stage, here, "policy sign treasury-policy.yaml --key anna.key --yes").await?;
+    refused(&plain, "have owners: add --owners").await?;
+    ensure!(groups.get_opt("treasury").await?.is_none(), "a group was made without its owners' policy");
+
+    // The file may be an old one by now.
+    refused(&owned, "nobody can be asked here").await?;
+    succeeds(stage, here, &format!("{owned} --yes")).await?;
+    let policies: Api<GroupPolicy> = Api::namespaced(stage.admin.clone(), "owned");
+    ensure!(
+        policies.get("treasury").await?.spec.signed.is_some() && groups.get_opt("treasury").await?.is_some()
+    );
+    stage.namespace("owned").await?.delete_group("treasury").await
 }
 
 async fn succeeds(stage: &Stage, folder: &Path, arguments: &str) -> Result<String> {

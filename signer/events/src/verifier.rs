@@ -83,11 +83,11 @@ impl Verifier {
         self.prove(bytes).is_ok_and(|own| own.payment == event.payment && own.source == event.source)
     }
 
-    /// Checks that an approver of the policy has signed a yes or a stop. The core decides whether it counts.
+    /// Fails if a yes or a stop has the key of an approver, and not that person's signature. The core decides whether it
+    /// counts, because it also knows the people of the baseline.
     pub fn check_ruling(&self, ruling: &Ruling) -> Result<(), VerifyError> {
         let Some(person) = self.approvers.iter().find(|person| person.public_key == ruling.public_key) else {
-            let message = "the policy has no approver with this key";
-            return Err(VerifyError::at(VerifyCode::UnknownApprover, "publicKey", message));
+            return Ok(());
         };
         let message = "the signature is not for this content and this group";
         let refusal = || VerifyError::at(VerifyCode::InvalidSignature, "signature", message);

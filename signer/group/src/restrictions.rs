@@ -1,6 +1,6 @@
 //! The rules that have one form in a GroupPolicy, in a signer's file, in its core and in its store.
 //!
-//! A new rule is a field here, its check in the core's `facts/events/held.rs`, and its sentence in `loosens.rs` of
+//! A new rule is a field here, its check in the core's `facts/events/held.rs`, and how it loosens in `loosens.rs` of
 //! `igra-config`.
 //! It needs no new version of the records, because they store a list of [`Stored`].
 
@@ -27,7 +27,7 @@ pub struct Restrictions {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 32), inner(length(max = 40)))]
     pub guardians: Vec<String>,
-    /// The hashes of the guardians' stops that have ended. A stop holds again if its hash is taken off this list.
+    /// The hashes of the guardians' stops that have ended. A stop is in force again if its hash is taken off this list.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 1024))]
     pub lifted: Vec<Digest>,
@@ -78,6 +78,15 @@ impl Restrictions {
         self.above.iter().filter(move |line| amount > line.amount.0)
     }
 
+    /// Each rule as a sentence, for those who sign it.
+    pub fn sentences(&self) -> Vec<String> {
+        let Self { above, guardians, lifted } = self;
+        let guardians =
+            guardians.iter().map(|name| format!("{name} alone may refuse a payment, or freeze the group"));
+        let lifted = lifted.iter().map(|stop| format!("the stop {stop} is lifted"));
+        above.iter().map(ToString::to_string).chain(guardians).chain(lifted).collect()
+    }
+
     /// The approvers that a rule names.
     pub fn names(&self) -> BTreeSet<&String> {
         self.above.iter().flat_map(|line| &line.approvers).chain(&self.guardians).collect()
@@ -109,6 +118,11 @@ impl Restrictions {
 }
 
 impl Above {
+    /// When the wait of a payment ends that was first seen at this time. Both are seconds since 1970.
+    pub fn end_of_wait(&self, seen: u64) -> Option<u64> {
+        Some(seen.saturating_add(self.wait?.seconds()))
+    }
+
     fn check(&self, deadline: u64) -> Result<(), (&'static str, String)> {
         let (approvals, approvers) = (usize::from(self.approvals), self.approvers.len());
         if approvals > approvers || approvals == 0 && approvers > 0 {

@@ -189,8 +189,10 @@ pub struct GroupAnswer {
     interventions: Vec<Intervention>,
     /// The policy of this member's owners. Null if its key is not pinned to any.
     signed_policy: Option<igra_core::SignedPolicyView>,
-    /// The guardians' stops that hold at this member, the freezes first.
+    /// The guardians' stops that are in force at this member, the freezes first.
     stops: Vec<igra_core::StopView>,
+    /// The address for which each name stands. During a delay it has only those on which both policies agree.
+    recipient_names: std::collections::BTreeMap<String, String>,
 }
 
 #[derive(Debug, Serialize, JsonSchema)]
@@ -335,6 +337,7 @@ impl GroupAnswer {
             interventions,
             signed_policy,
             stops,
+            recipient_names,
         } = view;
         Self {
             group,
@@ -370,6 +373,7 @@ impl GroupAnswer {
             interventions,
             signed_policy,
             stops,
+            recipient_names,
         }
     }
 }

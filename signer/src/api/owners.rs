@@ -48,7 +48,8 @@ pub async fn confirm(
             "this member has another policy: give it the newest signed-policy.yaml of the owners, and confirm again"
         }
         Ignored::NotFollowed => {
-            "this member's Kaspa node has not shown the wallet yet, which may still show that its store is old: try again"
+            "this member's Kaspa node has not shown the wallet yet, which may still show that its store is old: try again. If \
+             the baseline names none of its nodes, end the delay"
         }
         Ignored::Stopped => {
             "this member cannot read the policy: upgrade it, or let the owners sign another one"

@@ -71,14 +71,14 @@ pub fn all() -> Vec<Route> {
             .takes::<orders::Order>()
             .gives::<EventAnswer>(),
         Route::post(
-            "/v1/signed",
+            "/v1/rulings",
             rulings::take,
             Everybody,
             "Takes a signed yes to a held payment, or a stop",
         )
         .takes::<igra_core::Ruling>()
         .gives::<rulings::Taken>(),
-        Route::get("/v1/signed", rulings::list, Read, "The stops, and which members hold them")
+        Route::get("/v1/rulings", rulings::list, Read, "The stops, and which members have them")
             .gives::<rulings::Stops>(),
         Route::post("/v1/halt", orders::halt, Halt, "Halts this member: it approves and signs nothing")
             .takes::<orders::Order>()

@@ -1,7 +1,7 @@
 //! The routes for yeses and stops. Their signatures are all the authority that they need.
 
 use axum::{Json, body::Bytes, extract::State, http::StatusCode};
-use igra_core::{Ignored, Input, MAX_REASON_BYTES, Ruling, StopView};
+use igra_core::{Ignored, Input, MAX_REASON_BYTES, MAX_STOPS, Ruling, StopView};
 use igra_group::Digest;
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -17,11 +17,13 @@ pub(super) struct Taken {
     new: bool,
 }
 
-/// The stops that hold at this member.
+/// The stops that are in force at this member.
 #[derive(Serialize, JsonSchema)]
 pub(super) struct Stops {
+    /// The name of this member.
+    member: String,
     stops: Vec<StopView>,
-    /// The members' own signed messages that carried these stops, in hex. They prove which member holds which.
+    /// The members' own signed messages that carried these stops, in hex. They prove which member has which.
     messages: Vec<String>,
 }
 
@@ -32,7 +34,7 @@ pub(super) async fn take(State(api): State<Api>, body: Bytes) -> Result<Json<Tak
         let message = format!("a reason has from 1 to {MAX_REASON_BYTES} bytes, and no control characters");
         return Err(ApiError::bad_request("malformed_request", "reason", message));
     }
-    // Anybody may call, so only signatures of known people get as far as the loop.
+    // Anybody may call, so a false signature does not get as far as the loop.
     (api.verifier)().check_ruling(&ruling)?;
     let (hash, is_stop) = (ruling.says.hash(api.identity.group), ruling.says.is_stop());
     match api.handle.order(Input::Ruling(ruling)).await? {
@@ -44,7 +46,11 @@ pub(super) async fn take(State(api): State<Api>, body: Bytes) -> Result<Json<Tak
 
 pub(super) async fn list(_: MayRead, State(api): State<Api>) -> Result<Json<Stops>, ApiError> {
     let (stops, proofs) = api.handle.stops().await?;
-    Ok(Json(Stops { stops, messages: proofs.iter().map(hex::encode).collect() }))
+    Ok(Json(Stops {
+        member: api.identity.member.clone(),
+        stops,
+        messages: proofs.iter().map(hex::encode).collect(),
+    }))
 }
 
 fn refusal(why: &Ignored, is_stop: bool) -> ApiError {
@@ -56,11 +62,14 @@ fn refusal(why: &Ignored, is_stop: bool) -> ApiError {
             return not_allowed("the policy does not name this key under `guardians`");
         }
         Ignored::UnknownPerson => return not_allowed("no line of the policy's `above` names this key"),
+        Ignored::VerifyFailed => return not_allowed("this key did not sign it for this group"),
         Ignored::Mismatch => {
             "this member holds another payment under this event, so the yes does not count here"
         }
         Ignored::Lifted => "the policy has lifted this stop: sign a new one",
-        Ignored::TooMany => "this guardian has 256 stops: let the owners lift some, or freeze the group",
+        Ignored::TooMany => {
+            &format!("this guardian has {MAX_STOPS} stops: let the owners lift some, or freeze the group")
+        }
         Ignored::ClosedEvent => "the event has expired, or was cancelled or denied",
         _ => "a transaction has paid or voided the event",
     };

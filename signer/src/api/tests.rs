@@ -235,6 +235,7 @@ impl Loop {
             successor: None,
             signed_policy: None,
             stops: vec![],
+            recipient_names: BTreeMap::new(),
             predecessor: None,
             interventions: vec![],
         }

@@ -97,7 +97,7 @@ impl GroupGauges {
                 "igra_policy_delayed_until_timestamp_seconds",
                 "When the signer begins to allow what the newest policy of its owners loosens.",
             ),
-            stops: gauges(r, "stops", "Stops of guardians that hold.", &["kind"]),
+            stops: gauges(r, "stops", "Stops of guardians that are in force.", &["kind"]),
             awaited: gauges(
                 r,
                 "payments_awaiting",

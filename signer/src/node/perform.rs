@@ -42,7 +42,7 @@ impl Performer {
                 Effect::Send { to, kind, epoch, sequence, body } => {
                     let Some(envelope) = self.envelope(kind, (epoch, sequence), &body) else { continue };
                     // The core shows it to clients, as the proof that this member holds a stop.
-                    own.extend((kind == MessageKind::Signed).then(|| Input::Received(envelope.clone())));
+                    own.extend((kind == MessageKind::Rulings).then(|| Input::Received(envelope.clone())));
                     self.gossip.send(to, envelope);
                 }
                 Effect::Relay { to, envelope } => self.gossip.send(to, envelope),

@@ -33,7 +33,7 @@ impl<'a> Vault<'a> {
     pub async fn found(stage: &'a Stage) -> Result<(Self, String)> {
         let (shell, landlord) = (Shell::new(stage, VAULT)?, recipient::new_address());
         let owners = name_owners(&shell, Some("24h")).await?;
-        let options = "simnet --storage 1Gi --no-passphrase --approver desk";
+        let options = "simnet --storage 1Gi --no-passphrase --approver desk --yes";
         let commands = commands(&shell, "A new group")?.replace("testnet-10", options);
         let (draft, sign_and_make) = commands.split_once(EDIT).context("the guide has no editor")?;
         shell.run(draft).await?;

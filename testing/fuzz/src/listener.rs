@@ -248,7 +248,7 @@ impl Listener {
             | Message::History(_)
             | Message::Health(_)
             | Message::Ability(_)
-            | Message::Signed(_)
+            | Message::Rulings(_)
             | Message::Lapsed(_)
             | Message::FormerSources(_)
             | Message::Reopen(_)

@@ -39,7 +39,7 @@ pub fn policy(bytes: &[u8]) {
     assert_eq!(borsh::from_slice(&stored).ok(), Some(policy.restrictions), "the baseline is stored whole");
 }
 
-/// A body of `POST /v1/signed`. Anna has signed only the two in the corpus.
+/// A body of `POST /v1/rulings`. Anna has signed only the two in the corpus.
 pub fn ruling(bytes: &[u8]) {
     let parse = |bytes: &[u8]| serde_json::from_slice::<Ruling>(bytes).ok();
     let Some(ruling) = parse(bytes) else { return };

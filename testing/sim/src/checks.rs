@@ -117,7 +117,7 @@ impl Checks {
                 | Message::FormerSources(_)
                 | Message::Reopen(_)
                 | Message::FirstPaid(_)
-                | Message::Signed(_)
+                | Message::Rulings(_)
                 | Message::Audit(_),
             ) => {}
             None => self.fail(format!("{member:?} sends a {kind:?} that does not read")),

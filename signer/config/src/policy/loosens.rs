@@ -11,7 +11,7 @@ const DAY_SECONDS: u64 = 86_400;
 impl PolicyFile {
     /// One sentence for each way in which this policy is looser than the old one. They hold the names that people gave.
     pub fn loosens(&self, old: &Self) -> Vec<String> {
-        // Batches change no limit, and approvers count only through their sources.
+        // Batches change no limit, and approvers count only through sources and restrictions.
         let Self {
             amount,
             volumes,
@@ -91,8 +91,12 @@ impl PolicyFile {
         let ended = lifted.iter().filter(|stop| !before.lifted.contains(stop));
         lines
             .map(|line| format!("it is no longer so that {line}"))
-            .chain(gone.map(|name| format!("{name} is no guardian any more, so the stops of that key end")))
-            .chain(ended.map(|stop| format!("the stop {stop} is lifted")))
+            .chain(
+                gone.map(|name| {
+                    format!("{name} is no guardian any more, so the stops of that key end at once")
+                }),
+            )
+            .chain(ended.map(|stop| format!("the stop {stop} is lifted at once")))
             .collect()
     }
 
@@ -284,8 +288,8 @@ internalFees: {{maxSompi: 8000, seconds: 3600}}
             ("5m", "4m", line),
             ("[anna]", "[anna, bo]", line),
             ("approvers: [anna], approvals: 1, ", "", line),
-            ("[bo]", "[]", "bo is no guardian any more, so the stops of that key end"),
-            ("[bo]", &format!("[bo], lifted: [{stop}]"), &format!("the stop {stop} is lifted")),
+            ("[bo]", "[]", "bo is no guardian any more, so the stops of that key end at once"),
+            ("[bo]", &format!("[bo], lifted: [{stop}]"), &format!("the stop {stop} is lifted at once")),
         ] {
             let (old, new) = (with(strict), with(&strict.replace(from, to)));
             assert_eq!(new.loosens(&old), [expected]);

@@ -30,12 +30,8 @@ impl<R: Rules> Coordinator<R> {
         )?;
         self.policy.forget_baseline_of_others(signature.owners, &mut self.out);
         if let Some(delay) = delay {
-            self.policy.begin_delay(
-                signature.hash,
-                self.setup.now.utc.0.saturating_add(delay.seconds()),
-                &mut self.out,
-            );
-            // A baseline says nothing about other peers or depths, so only an administrator can let them count.
+            self.policy.begin_delay(signature.hash, delay, self.setup.now, &mut self.out);
+            // The baseline was signed for other transport ids, quorum or depths, so an administrator must confirm these.
             if !self.policy.has_baseline(self.setup.config) {
                 self.readiness.doubt_policy(&mut self.out);
             }
@@ -50,25 +46,27 @@ impl<R: Rules> Coordinator<R> {
         ends_delay: bool,
         reason: String,
     ) -> Result<(), Ignored> {
+        self.readiness.check_is_newest(hash)?;
+        let (about, is_early) =
+            (format!("the policy with hash {hash}"), ends_delay && self.policy.delayed_until().is_some());
+        // This needs no node, because the baseline of an old store may forbid all nodes that the member has.
+        if is_early {
+            let about = format!("{about}, before the end of its delay");
+            self.intervene(InterventionKind::PolicyConfirmed, about, reason.clone());
+            self.make_baseline();
+        }
+        if !self.readiness.awaits_policy() {
+            return if is_early { Ok(()) } else { Err(Ignored::Duplicate) };
+        }
         // The node may still show that the store is old, which would undo the confirmation.
-        if self.readiness.awaits_policy()
-            && (!self.chain.synced || self.readiness.first_start == FirstStart::Undecided)
-        {
+        if !self.chain.synced || self.readiness.first_start == FirstStart::Undecided {
             return Err(Ignored::NotFollowed);
         }
-        let has_baseline = self.policy.has_baseline(self.setup.config);
-        let is_early = self.policy.delayed_until().is_some() && (ends_delay || !has_baseline);
-        if !self.readiness.confirm_policy(hash, &mut self.out)? && !is_early {
-            return Err(Ignored::Duplicate);
-        }
-        let early = if is_early { ", before the end of its delay" } else { "" };
-        self.intervene(
-            InterventionKind::PolicyConfirmed,
-            format!("the policy with hash {hash}{early}"),
-            reason,
-        );
-        if is_early || !has_baseline {
-            self.make_baseline();
+        self.readiness.confirm_policy(&mut self.out);
+        self.intervene(InterventionKind::PolicyConfirmed, about, reason);
+        match self.policy.baseline {
+            Some(_) => self.policy.adopt_settings(self.setup.config, &mut self.out),
+            None => self.make_baseline(),
         }
         self.turns.recheck_all();
         self.tell_stops(To::All);
@@ -84,9 +82,7 @@ impl<R: Rules> Coordinator<R> {
     /// A member that has just started waits for its edge, which may bring a later policy. Rules that it cannot read never
     /// become its baseline.
     pub(crate) fn end_of_delay(&self) -> Option<Millis> {
-        let until = self.policy.delayed_until().filter(|_| self.readiness.has_read_policy())?;
-        let Now { monotonic, utc } = self.setup.now;
-        Some(monotonic.plus(Millis(until.0.saturating_sub(utc.0).saturating_mul(1_000))))
+        self.policy.end_of_delay(self.setup.now).filter(|_| self.readiness.has_read_policy())
     }
 
     fn make_baseline(&mut self) {
@@ -108,6 +104,7 @@ impl<R: Rules> Coordinator<R> {
         self.greet_all();
         // It may have lifted a stop.
         self.ask_for_waiting_signatures();
+        Vec::from_iter(self.promises.own.keys().copied()).into_iter().for_each(|id| self.progress(id));
     }
 
     /// Records what follows from the present policy. It may also have changed while this signer was stopped.

@@ -10,8 +10,6 @@ use crate::{
     prelude::*,
 };
 
-// Maximum number of stops that are kept of one guardian, besides one freeze.
-const MAX_STOPS: usize = 256;
 // Maximum number of rulings on events that one regular exchange sends.
 const MAX_SENT: usize = 8 * MAX_RULINGS;
 
@@ -26,11 +24,11 @@ impl<R: Rules> Coordinator<R> {
     pub(crate) fn on_rulings(
         &mut self,
         from: MemberIndex,
-        told: Signed,
+        told: RulingsMessage,
         envelope: &[u8],
     ) -> Result<(), Ignored> {
         if told.rulings.len() > MAX_RULINGS || !told.rulings.iter().all(Ruling::may_be_valid) {
-            return Err(Ignored::Malformed(MessageKind::Signed));
+            return Err(Ignored::Malformed(MessageKind::Rulings));
         }
         let envelope: Option<Arc<[u8]>> = told.vouches.then(|| envelope.into());
         let (mut heard, mut stops) = (Err(Ignored::Duplicate), Vec::new());
@@ -41,13 +39,13 @@ impl<R: Rules> Coordinator<R> {
             stops.extend((is_stop && taken.is_ok()).then_some(id));
             heard = heard.or(taken);
         }
-        // Every member can then show that this one holds them.
+        // Every member can then show that this one has them.
         self.tell_rulings(To::All, stops);
         heard
     }
 
     /// The edge hands this member's own messages back once it has signed them, so that it can show them too.
-    pub(crate) fn note_own_stops(&mut self, told: &Signed, envelope: &[u8]) {
+    pub(crate) fn note_own_stops(&mut self, told: &RulingsMessage, envelope: &[u8]) {
         let envelope: Option<Arc<[u8]>> = told.vouches.then(|| envelope.into());
         for ruling in &told.rulings {
             self.rulings.note_carried(
@@ -96,13 +94,15 @@ impl<R: Rules> Coordinator<R> {
         Ok(())
     }
 
-    /// Deletes a stop of the same guardian that holds nothing, if there is no room. There is always room for a freeze.
+    /// Deletes a stop of the same guardian that is not in force, if there is no room. There is always room for a freeze.
+    /// Two stops that are not in force must not replace each other, or members would pass them on without end.
     fn make_room_for(&mut self, stop: &RulingId) -> Result<(), Ignored> {
         let own = || self.rulings.stops.keys().filter(|other| other.public_key == stop.public_key);
         if own().count() < MAX_STOPS {
             return Ok(());
         }
-        let Some(idle) = own().find(|other| !self.facts().holds_something(other)).cloned() else {
+        let idle = own().find(|other| !self.facts().is_in_force(other));
+        let Some(idle) = idle.filter(|_| self.facts().is_in_force(stop)).cloned() else {
             let is_first_freeze = stop.event.is_none() && own().all(|other| other.event.is_some());
             return if is_first_freeze { Ok(()) } else { Err(Ignored::TooMany) };
         };
@@ -111,7 +111,7 @@ impl<R: Rules> Coordinator<R> {
     }
 
     pub(crate) fn tell_stops(&mut self, to: To) {
-        let stops = self.rulings.stops.keys().filter(|id| self.facts().holds_something(id));
+        let stops = self.rulings.stops.keys().filter(|id| self.facts().is_in_force(id));
         self.tell_rulings(to, stops.cloned().collect());
     }
 
@@ -120,16 +120,17 @@ impl<R: Rules> Coordinator<R> {
         let mut due = Vec::from_iter(self.rulings.about(None).map(|(id, _)| id.clone()));
         due.extend(self.rulings.next_to_send(MAX_SENT));
         due.retain(|id| match self.rulings.stops.contains_key(id) {
-            true => self.facts().holds_something(id),
+            true => self.facts().is_in_force(id),
             false => id.event.is_some_and(|event| self.events.waiting.contains(&event)),
         });
         self.tell_rulings(To::All, due);
     }
 
     fn tell_rulings(&mut self, to: To, ids: Vec<RulingId>) {
+        let (vouches, time) = (!self.readiness.awaits_policy(), self.setup.now.utc);
         for page in ids.chunks(MAX_RULINGS) {
             let rulings = page.iter().filter_map(|id| self.rulings.all.get(id)).cloned().collect();
-            self.out.send(to, &Message::Signed(Signed { rulings, vouches: !self.readiness.awaits_policy() }));
+            self.out.send(to, &Message::Rulings(RulingsMessage { rulings, vouches, time }));
         }
     }
 }

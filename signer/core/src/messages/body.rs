@@ -7,13 +7,13 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::kind::MessageKind;
-use crate::values::{AuditHead, Evidence, PolicyDigest, RefusalCode, Ruling, SourceName};
+use crate::values::{AuditHead, Evidence, PolicyDigest, RefusalCode, Ruling, SourceName, UnixSeconds};
 
 /// Maximum number of events in one [`History`]. The others follow page by page.
 pub const MAX_HISTORY_EVENTS: usize = 500;
 /// Maximum number of events in one [`Message::Announces`].
 pub const MAX_ANNOUNCES: usize = 64;
-/// Maximum number of rulings in one [`Signed`].
+/// Maximum number of rulings in one [`RulingsMessage`].
 pub const MAX_RULINGS: usize = 16;
 /// Maximum number of entries in one [`Digest`]. The others follow page by page.
 pub const MAX_DIGEST_ENTRIES: usize = 100;
@@ -66,17 +66,19 @@ pub enum Message {
     /// The same as one [`Self::Announce`] for each, under one signature.
     Announces(Vec<Announce>),
     /// The receiver verifies each ruling by itself.
-    Signed(Signed),
+    Rulings(RulingsMessage),
 }
 
-/// Yeses and stops that the sender holds.
+/// Yeses and stops that the sender has.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-pub struct Signed {
+pub struct RulingsMessage {
     /// The rulings.
     pub rulings: Vec<Ruling>,
     /// False if the sender has owners and no confirmed policy. An editor may have started it on an empty store, and may
     /// go back to one without these stops.
     pub vouches: bool,
+    /// When the sender said so. A policy may have lifted a stop since.
+    pub time: UnixSeconds,
 }
 
 /// The first message to a peer.
@@ -377,7 +379,7 @@ macro_rules! bodies {
 
 bodies! {
     Hello, Status, Announce, Propose, Approve, Refuse, Certificate, Partial, Final, Hint, Digest, Body,
-    AskHistory, History, Health, Audit, Ability, Lapsed, FormerSources, Reopen, FirstPaid, Announces, Signed
+    AskHistory, History, Health, Audit, Ability, Lapsed, FormerSources, Reopen, FirstPaid, Announces, Rulings
 }
 
 /// A member's bit in a [`KnownProposal`].

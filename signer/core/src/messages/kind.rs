@@ -53,7 +53,7 @@ pub enum MessageKind {
     /// Several events with their evidence.
     Announces,
     /// Yeses and stops that people have signed.
-    Signed,
+    Rulings,
 }
 
 impl MessageKind {

@@ -75,8 +75,10 @@ pub struct GroupView {
     pub successor: Option<SuccessorView>,
     /// The policy of this member's owners, if its key is pinned to any.
     pub signed_policy: Option<SignedPolicyView>,
-    /// The guardians' stops that hold, the freezes first.
+    /// The guardians' stops that are in force, the freezes first.
     pub stops: Vec<StopView>,
+    /// The address for which each name stands.
+    pub recipient_names: BTreeMap<String, String>,
 }
 
 /// A member as this signer sees it.
@@ -156,6 +158,7 @@ impl<R: Rules> Coordinator<R> {
             successor: self.successor_view(),
             signed_policy: self.signed_policy_view(),
             stops: self.stops(),
+            recipient_names: self.recipient_names(),
         }
     }
 

@@ -1,4 +1,4 @@
-//! Shows whom a held payment waits for, and the stops that hold.
+//! Shows whom a held payment waits for, the names of recipients, and the stops that are in force.
 
 use igra_group::Digest;
 use schemars::JsonSchema;
@@ -21,7 +21,7 @@ pub struct AboveView {
     pub until: Option<UnixSeconds>,
 }
 
-/// A stop that holds at this member.
+/// A stop that is in force at this member.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
@@ -37,12 +37,7 @@ pub struct StopView {
 /// Who stopped what and why, for example `anna has frozen the group: laptop stolen`.
 impl std::fmt::Display for StopView {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let what = self
-            .ruling
-            .says
-            .event()
-            .map_or("frozen the group".to_owned(), |event| format!("refused {event}"));
-        write!(f, "{} has {what}: {}", self.by, self.ruling.says.reason().unwrap_or_default())
+        write!(f, "{} has {}", self.by, self.ruling.says)
     }
 }
 
@@ -54,9 +49,9 @@ impl AboveView {
 }
 
 impl<R: Rules> Coordinator<R> {
-    /// The stops that hold, the freezes first.
+    /// The stops that are in force, the freezes first.
     pub fn stops(&self) -> Vec<StopView> {
-        let stops = self.rulings.stops.keys().filter(|id| self.facts().holds_something(id));
+        let stops = self.rulings.stops.keys().filter(|id| self.facts().is_in_force(id));
         let view = |id| {
             let (by, ruling) =
                 (self.facts().guardian_of(id)?.name.clone(), self.rulings.all.get(id)?.clone());
@@ -65,10 +60,10 @@ impl<R: Rules> Coordinator<R> {
         stops.filter_map(view).collect()
     }
 
-    /// The signed messages in which members have carried those stops. A client that opens them sees who holds which,
+    /// The signed messages in which members have carried those stops. A client that opens them sees who has which,
     /// and need not believe this member.
     pub fn proofs_of_stops(&self) -> BTreeSet<Vec<u8>> {
-        let stops = self.rulings.stops.iter().filter(|(id, _)| self.facts().holds_something(id));
+        let stops = self.rulings.stops.iter().filter(|(id, _)| self.facts().is_in_force(id));
         let proofs: BTreeSet<&[u8]> = stops.flat_map(|(_, by)| by.values()).map(AsRef::as_ref).collect();
         proofs.into_iter().map(<[u8]>::to_vec).collect()
     }
@@ -92,12 +87,24 @@ impl<R: Rules> Coordinator<R> {
         counts
     }
 
+    /// The address of each name on which the newest policy and the baseline agree. People pay by these, so a member
+    /// whose policy nobody has confirmed shows none.
+    pub(crate) fn recipient_names(&self) -> BTreeMap<String, String> {
+        let named = |to| Some((self.name_of(to)?, self.setup.shown(to)));
+        self.policy.rules.names.keys().filter_map(named).collect()
+    }
+
+    pub(crate) fn name_of(&self, recipient: &Script) -> Option<String> {
+        let name = self.policy.rules.names.get(recipient).filter(|_| !self.readiness.awaits_policy())?;
+        self.facts().policies().all(|policy| policy.names.get(recipient) == Some(name)).then(|| name.clone())
+    }
+
     pub(crate) fn above(&self, session: &Session) -> Vec<AboveView> {
         let (facts, mut views) = (self.facts(), Vec::new());
         for (policy, line) in facts.lines_for(session.event.payment.amount) {
             let has_answered = |name: &String| facts.has_said_yes(policy.person(name), &session.event);
             let (answered, unanswered) = line.approvers.iter().cloned().partition(has_answered);
-            let until = line.wait.map(|wait| UnixSeconds(session.seen.0.saturating_add(wait.seconds())));
+            let until = line.end_of_wait(session.seen.0).map(UnixSeconds);
             let view = AboveView { approvals: line.approvals, answered, unanswered, until };
             if !views.contains(&view) {
                 views.push(view);

@@ -81,7 +81,7 @@ impl<R: Rules> Coordinator<R> {
             signature: signature.clone(),
             confirmed: confirmed.is_some(),
             readable,
-            delayed_until: self.policy.delayed_until(),
+            delayed_until: self.facts().end_of_delay_utc(),
         })
     }
 

@@ -235,10 +235,6 @@ impl<R: Rules> Coordinator<R> {
         self.with_chain(self.with_proposal(view))
     }
 
-    fn name_of(&self, recipient: &Script) -> Option<String> {
-        self.policy.rules.names.get(recipient).cloned()
-    }
-
     fn denial_of(&self, event: &EventKey) -> Option<Denial> {
         match self.facts().verdict_on(event)? {
             Verdict::Allow => None,

@@ -12,7 +12,7 @@ use super::{
 };
 use crate::{InternalRules, RequestRules, SourceName, StoreWarnings};
 
-const DELAY: u64 = 100;
+const DELAY: u64 = 900;
 const KAS: u64 = 100_000_000;
 
 fn deliver(signer: &mut Signer, serial: u8, policy: &Policy) {
@@ -134,13 +134,94 @@ fn a_restart_neither_ends_a_delay_nor_begins_it_anew() {
     let mut signer = with_baseline(&at_most(2));
     deliver(&mut signer, 2, &at_most(9));
     let event = told(&mut signer, event(1));
-    pass(&mut signer, DELAY - 10);
+    pass(&mut signer, 200);
 
     restart(&mut signer, 2, &at_most(9));
 
+    pass(&mut signer, DELAY - 201);
     assert_eq!(code(&signer, &event), Some(DenialCode::Baseline));
-    pass(&mut signer, 10);
+    pass(&mut signer, 1);
     assert_eq!(code(&signer, &event), None);
+}
+
+#[test]
+fn a_delay_that_ended_while_the_member_was_down_leaves_ten_minutes_to_halt_it() {
+    let mut signer = with_baseline(&at_most(2));
+    deliver(&mut signer, 2, &at_most(9));
+    signer.now.utc.0 += 2 * DELAY;
+
+    restart(&mut signer, 2, &at_most(9));
+
+    let event = told(&mut signer, event(1));
+    let until = signer.coordinator.view().signed_policy.unwrap().delayed_until;
+    assert_eq!(until.map(|until| until.0 - signer.now.utc.0), Some(600));
+    pass(&mut signer, 599);
+    assert_eq!(code(&signer, &event), Some(DenialCode::Baseline));
+    pass(&mut signer, 1);
+    assert_eq!(code(&signer, &event), None);
+}
+
+#[test]
+fn a_clock_that_is_ahead_for_a_moment_does_not_end_a_delay() {
+    let mut signer = with_baseline(&at_most(2));
+    deliver(&mut signer, 2, &at_most(9));
+
+    signer.now.utc.0 += 2 * DELAY;
+    signer.after(1);
+    signer.now.utc.0 -= 2 * DELAY;
+
+    let event = told(&mut signer, event(1));
+    assert_eq!(code(&signer, &event), Some(DenialCode::Baseline));
+}
+
+#[test]
+fn the_confirmation_of_other_settings_does_not_end_the_delay() {
+    let mut signer = with_baseline(&at_most(2));
+    signer.group = super::kit::group(3, 2, Some(Q3));
+    restart(&mut signer, 2, &at_most(9));
+    assert_eq!(signer.coordinator.troubles()[1], Some(crate::Trouble::AwaitsPolicy));
+
+    assert_eq!(confirm(&mut signer, 2).ignored(), None);
+
+    restart(&mut signer, 2, &at_most(9));
+    let [large, small] = [event(1), event_of(2, KAS)].map(|event| told(&mut signer, event));
+    assert_eq!(code(&signer, &large), Some(DenialCode::Baseline));
+    assert!(approves(&mut signer, &small));
+}
+
+/// Its baseline may name none of the nodes that it has.
+#[test]
+fn a_restored_member_without_a_node_can_end_its_delay_but_is_not_confirmed_by_that() {
+    let mut signer = with_baseline(&at_most(2));
+    signer.restart_under(at_most(2), StoreWarnings { backup: true, other_volume: false });
+    deliver(&mut signer, 2, &at_most(9));
+
+    let step =
+        signer.take(Input::ConfirmPolicy { hash: Digest([2; 32]), ends_delay: true, reason: String::new() });
+
+    assert_eq!((step.ignored(), signer.coordinator.baseline()), (Some(Ignored::NotFollowed), None));
+    assert!(!signer.coordinator.view().signed_policy.unwrap().confirmed);
+}
+
+#[test]
+fn a_name_counts_only_while_both_policies_give_it_to_the_same_address() {
+    let named = |names: [(u8, &str); 2]| Policy {
+        names: names.map(|(to, name)| (recipient(to), name.to_owned())).into(),
+        ..policy()
+    };
+    let mut signer = with_baseline(&named([(1, "landlord"), (2, "shop")]));
+    let names = |signer: &Signer| Vec::from_iter(signer.coordinator.view().recipient_names.into_keys());
+
+    deliver(&mut signer, 2, &named([(3, "landlord"), (2, "shop")]));
+
+    assert_eq!(names(&signer), ["shop"]);
+    pass(&mut signer, DELAY);
+    assert_eq!(names(&signer), ["landlord", "shop"]);
+    signer.restart_under(
+        named([(3, "landlord"), (2, "shop")]),
+        StoreWarnings { backup: true, other_volume: false },
+    );
+    assert_eq!(names(&signer), [""; 0], "the store and its policy may be old");
 }
 
 #[test]

@@ -14,7 +14,7 @@ use super::{
 use crate::{
     ApproverKey, AuditCheck, AuditHead, Evidence, InternalRules, Journal, RequestRules, Ruling, Says,
     SourceName, StoreWarnings, UnixSeconds,
-    messages::{self, Signed},
+    messages::{self, RulingsMessage},
 };
 
 const KAS: u64 = 100_000_000;
@@ -269,6 +269,62 @@ fn a_stop_keeps_the_partial_of_an_approved_payment_back_until_it_is_lifted() {
 }
 
 #[test]
+fn a_stopped_payment_that_all_have_approved_gets_its_void_after_the_deadline() {
+    let (mut signer, event) = knowing(Q3, guarded(), 2);
+    let proposal = proposal_from(&signer, &event, 10);
+    signer.hear(0, &propose(0, &proposal));
+    signer.take(Input::Ruling(stop(&signer, "anna", Some(&event))));
+    [0, 2].into_iter().for_each(|other| drop(signer.hear(other, &approve(&signer, other, 1, &proposal))));
+
+    signer.now.utc.0 += 1_001;
+
+    signer.after(1);
+    assert!(signer.coordinator.facts().needs_void(&key(&event)));
+}
+
+#[test]
+fn a_partial_from_before_a_freeze_is_neither_sent_again_nor_combined_until_it_is_lifted() {
+    let (mut trio, event) = (trio(), event_of(1, KAS));
+    trio.give(2, Input::Policy(policy()));
+    [1, 2].into_iter().for_each(|member| trio.kill(member));
+    trio.tell(0, &event);
+    trio.run(1_000);
+    assert_eq!(trio.members[0].coordinator.session(&key(&event)).unwrap().partials.len(), 1);
+    let freeze = stop(&trio.members[0], "anna", None);
+    trio.give(0, Input::Ruling(freeze.clone()));
+
+    trio.revive(2);
+    trio.run(70_000);
+
+    assert_eq!(trio.paid_at(&key(&event)), None);
+    trio.give(0, Input::Policy(edited(|rules| rules.lifted.push(freeze.says.hash(group(3, 2, None).id())))));
+    trio.run(5_000);
+    assert!(trio.paid_at(&key(&event)).is_some());
+}
+
+#[test]
+fn two_stops_of_a_closed_event_do_not_replace_each_other() {
+    let (mut signer, closed) = knowing(Q2, guarded(), 2);
+    signer.take(Input::Cancel { event: key(&closed), by: "anna".to_owned() });
+    for _ in 0..3 {
+        signer.now.utc.0 += 8 * 86_400;
+        signer.after(8 * 86_400_000);
+    }
+    assert!(matches!(
+        signer.coordinator.facts().stage(&key(&closed)),
+        crate::parts::events::Stage::Closed(_)
+    ));
+    (2..257).for_each(|id| drop(signer.take(Input::Ruling(stop(&signer, "anna", Some(&event(id)))))));
+    let mut refuse = |time| {
+        let says =
+            Says::Stop { time: UnixSeconds(time), reason: "why".to_owned(), event: Some(key(&closed)) };
+        signer.take(Input::Ruling(ruling(&signer.group, "anna", says))).ignored()
+    };
+
+    assert_eq!([refuse(1), refuse(2)], [None, Some(Ignored::TooMany)]);
+}
+
+#[test]
 fn a_stop_holds_while_the_newest_policy_names_its_guardian_also_after_a_restart() {
     let (mut signer, event) = knowing(Q2, guarded(), 2);
     assert_eq!(signer.take(Input::Ruling(stop(&signer, "cy", None))).ignored(), Some(Ignored::UnknownPerson));
@@ -314,7 +370,7 @@ fn a_member_whose_policy_nobody_has_confirmed_does_not_vouch_for_a_stop() {
     signer.take_and_sign(signed(OWNERS, 1, Some(guarded())));
     let vouches = |step: crate::Step| {
         let told = step.sent().into_iter().filter_map(|(_, message)| match message {
-            Message::Signed(told) => Some(told.vouches),
+            Message::Rulings(told) => Some(told.vouches),
             _ => None,
         });
         Vec::from_iter(told)
@@ -336,11 +392,14 @@ fn a_stop_is_shown_with_the_messages_of_the_members_that_vouch_for_it() {
     };
 
     for (from, vouches) in [(0, true), (2, false)] {
-        signer.hear(from, &Message::Signed(Signed { rulings: rulings.clone(), vouches }));
+        signer.hear(
+            from,
+            &Message::Rulings(RulingsMessage { rulings: rulings.clone(), vouches, time: UnixSeconds(1) }),
+        );
     }
 
     assert_eq!(carriers(&signer), [0]);
-    signer.hear(0, &Message::Signed(Signed { rulings, vouches: false }));
+    signer.hear(0, &Message::Rulings(RulingsMessage { rulings, vouches: false, time: UnixSeconds(2) }));
     assert_eq!(carriers(&signer), [0; 0], "it has lost its store since");
 }
 
@@ -363,8 +422,9 @@ fn the_frozen_rows_of_a_member_with_a_baseline_and_rulings_still_hold_its_paymen
     assert_eq!(codes, [Some(DenialCode::AwaitsApprovers), Some(DenialCode::RefusedByGuardian)]);
     assert_eq!(signer.coordinator.session(&key(&event(1))).unwrap().above[0].answered, ["anna"]);
     let signed = signer.coordinator.view().signed_policy.unwrap();
-    assert_eq!((signed.confirmed, signed.delayed_until), (true, Some(UnixSeconds(1_000_100))));
+    assert!(signed.confirmed);
+    assert_eq!(signer.coordinator.policy.delayed_until(), Some(UnixSeconds(1_000_100)));
     let (mut check, entries) = (AuditCheck::from_the_first(), signer.rows.rows_from(Family::Audit, &[], 99));
-    entries.iter().zip(1..).for_each(|((_, entry), number)| drop(check.take(number, entry)));
+    entries.iter().zip(1..).for_each(|((_, entry), number)| check.take(number, entry));
     assert_eq!(check.finish(Some(AuditHead::recorded(&signer.rows))), []);
 }

@@ -9,6 +9,8 @@ use serde::{Deserialize, Serialize};
 use super::time::UnixSeconds;
 
 const RULING_TAG: &str = "igra.dev 2026 ruling v1";
+/// Maximum number of stops that a member keeps of one guardian, besides one freeze.
+pub const MAX_STOPS: usize = 256;
 /// The longest reason of a stop.
 pub const MAX_REASON_BYTES: usize = 256;
 
@@ -26,7 +28,7 @@ pub struct Ruling {
     pub signature: [u8; 64],
 }
 
-/// The content of a ruling. Its position is part of what is signed.
+/// The content of a ruling. The order of the variants is signed, so a new one goes last.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub enum Says {
@@ -80,6 +82,17 @@ impl Says {
         self.reason().is_none_or(|reason| {
             (1..=MAX_REASON_BYTES).contains(&reason.len()) && !reason.chars().any(char::is_control)
         })
+    }
+}
+
+/// What the person has done, for example `frozen the group: laptop stolen`.
+impl std::fmt::Display for Says {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Self::Yes { event, .. } => write!(f, "said yes to {event}"),
+            Self::Stop { reason, event: Some(event), .. } => write!(f, "refused {event}: {reason}"),
+            Self::Stop { reason, event: None, .. } => write!(f, "frozen the group: {reason}"),
+        }
     }
 }
 

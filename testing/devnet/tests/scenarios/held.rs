@@ -59,8 +59,11 @@ async fn a_freeze_at_one_member_binds_all_across_restarts_until_a_policy_lifts_i
     world.fleet.signers[2].stop().await.unwrap();
 
     let told = follow(&world, "Freeze the group", "", ("cy", 0)).await;
-    assert!(told.contains("it is sure: alpha, beta hold it"), "{told}");
-    assert_eq!(follow(&world, "Freeze the group", "", ("cy", 1)).await.lines().last(), told.lines().last());
+    assert!(told.contains("it is sure: alpha, beta have it"), "{told}");
+    // Two stops of the same second and reason would have one hash.
+    let again =
+        format!("igra freeze --reason again --config beta/config.yaml --access anna {}", at(&world, 1));
+    let told = world.shell(&again).await;
     world.fleet.signers[0].kill().await.unwrap();
     world.fleet.signers[1].kill().await.unwrap();
     [1, 2].into_iter().for_each(|member| world.fleet.signers[member].start().unwrap());
@@ -71,7 +74,7 @@ async fn a_freeze_at_one_member_binds_all_across_restarts_until_a_policy_lifts_i
     assert!(refusal.contains("it is sure"), "{refusal}");
     for member in [1, 2] {
         world.until("meanwhile", member, |view| view["denial"]["code"] == "frozen").await;
-        shows_metric(&world, member, "igra_stops{kind=\"freeze\"} 1").await;
+        shows_metric(&world, member, "igra_stops{kind=\"freeze\"} 2").await;
     }
     world.paid_once(&[]).await;
 
@@ -99,15 +102,44 @@ async fn a_guardian_is_told_if_a_stop_is_not_sure_or_not_allowed_and_can_use_tls
 
     for (trusted, options, cause) in [
         ("alpha/config.yaml", "--access anna", "TLS failed"),
-        ("proxy.crt", "--key eve/signing.key", "approver"),
+        ("proxy.crt", "--key eve/signing.key", "does not name this key under `guardians`"),
         ("proxy.crt", "--access cy", "cy/approver.key is encrypted"),
-        ("proxy.crt", "--access anna", "it is NOT sure: it is held only by alpha"),
+        ("proxy.crt", "--access anna", "it is NOT sure: it is confirmed only by alpha"),
     ] {
         let told =
             world.shell(&format!("! SSL_CERT_FILE={trusted} {freeze} {options} 2>&1 </dev/null")).await;
         assert!(told.contains(cause), "{told}");
     }
     proxy.abort();
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_refusal_fails_for_a_mistyped_event_and_for_a_payment_that_is_made() {
+    let mut world = prepared().await;
+    let never_final = |config: &mut igra_config::Config| config.depths.final_ = 36_000;
+    world.fleet.signers.iter().for_each(|signer| drop(signer.change_config(never_final).unwrap()));
+    world.begin(&[FUNDS]).await;
+    world.post("late", 0).await;
+    world.until("late", 0, |view| view["state"] == "settled").await;
+
+    for (id, cause) in [("mistyped", "no member knows this event"), ("late", "too late")] {
+        let options = format!("--reason why --config alpha/config.yaml --access anna {}", at(&world, 0));
+        let told = world.shell(&format!("! igra refuse {} {options} 2>&1", World::key(id))).await;
+        assert!(told.contains(cause), "{told}");
+    }
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_name_that_the_members_give_another_address_pays_nobody() {
+    let world = guarded().await;
+    let (landlord, thief) = (world.recipient(), igra_devnet::up::fresh_address());
+    world.shell(&format!("sed s/{landlord}/{thief}/ alpha/policy.yaml > his.yaml")).await;
+
+    let told = world.shell(&format!("! igra pay landlord 1 --policy his.yaml {} 2>&1", at(&world, 0))).await;
+
+    assert!(told.contains("no name on which the policy and all members agree"), "{told}");
     world.stop().await;
 }
 
@@ -125,9 +157,11 @@ async fn an_approver_signs_a_request_with_nothing_but_a_key() {
     let desk = format!("--policy alpha/policy.yaml --access anna {}", at(&world, 0));
     world.shell(&format!("igra pay landlord {} --id rent {desk}", AMOUNT.to_kas())).await;
 
+    world.shell("igra approve rent.json --key bo/transport.key --yes").await;
     world.shell("env -u HOME KUBECONFIG=/none igra approve rent.json --key bo/approver.key --yes").await;
-    world.shell(&format!("igra approve rent.json --yes {desk}")).await;
+    let told = world.shell(&format!("igra approve rent.json --yes {desk} 2>&1")).await;
 
+    assert!(told.contains("is removed: no approver of this source made it"), "{told}");
     world.paid_once(&[world.paid_at("rent", 0).await]).await;
     world.stop().await;
 }

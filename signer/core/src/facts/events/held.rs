@@ -31,9 +31,8 @@ impl<'a, R: Rules> Facts<'a, R> {
             (given < usize::from(line.approvals)).then(|| Verdict::Hold { denial: denial(), until: None })
         });
         lacks_answers.or_else(|| {
-            let (line, wait) =
-                lines().filter_map(|(_, line)| Some((line, line.wait?))).max_by_key(|line| line.1)?;
-            let until = UnixSeconds(seen.0.saturating_add(wait.seconds()));
+            let ends = lines().filter_map(|(_, line)| Some((line, UnixSeconds(line.end_of_wait(seen.0)?))));
+            let (line, until) = ends.max_by_key(|(_, until)| *until)?;
             let denial = || Denial::new(DenialCode::Wait, &rule(line), now.0, until.0);
             (now < until).then(|| Verdict::Hold { denial: denial(), until: Some(until) })
         })
@@ -69,6 +68,19 @@ impl<'a, R: Rules> Facts<'a, R> {
         freeze.or_else(|| self.stop_about(Some(*event), DenialCode::RefusedByGuardian))
     }
 
+    /// Whether a stop keeps the partials of a proposal back.
+    pub(crate) fn is_stopped(&self, proposal: &Proposal) -> bool {
+        match proposal.kind {
+            ProposalKind::Pay => proposal.events.iter().any(|event| self.stop_of(event).is_some()),
+            ProposalKind::Migrate => self.is_frozen(),
+            ProposalKind::Void | ProposalKind::Sweep | ProposalKind::Consolidate => false,
+        }
+    }
+
+    pub(crate) fn has_stops(&self) -> bool {
+        self.rulings.stops.keys().any(|stop| self.is_in_force(stop))
+    }
+
     pub(crate) fn is_frozen(&self) -> bool {
         self.stop_about(None, DenialCode::Frozen).is_some()
     }
@@ -80,14 +92,14 @@ impl<'a, R: Rules> Facts<'a, R> {
         })
     }
 
-    /// The guardian of a stop, if the stop holds: the newest policy names the key, and has not lifted it.
+    /// The guardian of a stop, if the newest policy names the key and has not lifted the stop.
     pub(crate) fn guardian_of(&self, stop: &RulingId) -> Option<&'a Approver> {
         let rules = &self.policy.rules;
         rules.guardian(&stop.public_key).filter(|_| !rules.restrictions.lifted.contains(&stop.hash))
     }
 
-    /// Whether a stop holds, and its event, if it has one, may still be paid.
-    pub(crate) fn holds_something(&self, stop: &RulingId) -> bool {
+    /// Whether a stop has its guardian, and its event, if it has one, may still be paid.
+    pub(crate) fn is_in_force(&self, stop: &RulingId) -> bool {
         let is_over = |event| matches!(self.stage(&event), Stage::Closed(_) | Stage::Ended(_));
         self.guardian_of(stop).is_some() && !stop.event.is_some_and(is_over)
     }
@@ -101,17 +113,23 @@ impl<'a, R: Rules> Facts<'a, R> {
         now: UnixSeconds,
     ) -> Option<Verdict> {
         let baseline = self.policies().nth(1)?;
-        let rule = match baseline.verdict(event, &self.policy.volumes, beside, now) {
-            Verdict::Hold { denial, .. } | Verdict::Deny { denial } => denial.rule,
-            Verdict::Allow if is_late(baseline) => "deadline".to_owned(),
-            Verdict::Allow if self.lacks_baseline_proof(event) => "sources".to_owned(),
+        let (rule, until) = match baseline.verdict(event, &self.policy.volumes, beside, now) {
+            Verdict::Hold { denial, until } => (denial.rule, until),
+            Verdict::Deny { denial } => (denial.rule, None),
+            Verdict::Allow if is_late(baseline) => ("deadline".to_owned(), None),
+            Verdict::Allow if self.lacks_baseline_proof(event) => ("sources".to_owned(), None),
             Verdict::Allow => return None,
         };
-        let until = self.policy.delayed_until();
-        Some(Verdict::Hold {
-            denial: Denial::new(DenialCode::Baseline, &rule, now.0, until.unwrap_or(now).0),
-            until,
-        })
+        // The end of the delay needs no timer here, because all events are rechecked then.
+        let end = self.end_of_delay_utc().unwrap_or(now);
+        Some(Verdict::Hold { denial: Denial::new(DenialCode::Baseline, &rule, now.0, end.0), until })
+    }
+
+    /// When the newest policy becomes the baseline, by the clock as it stands now.
+    pub(crate) fn end_of_delay_utc(&self) -> Option<UnixSeconds> {
+        let Now { monotonic, utc } = self.setup.now;
+        let left = self.policy.end_of_delay(self.setup.now)?.0 - monotonic.0;
+        Some(UnixSeconds(utc.0.saturating_add(left.div_ceil(1_000))))
     }
 
     /// An event without a session gets no approval, so it needs no proof yet.

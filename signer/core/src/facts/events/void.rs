@@ -79,7 +79,11 @@ impl<R: Rules> Facts<'_, R> {
         match self.void_reason(event) {
             Some(VoidReason::Cancelled) => true,
             Some(VoidReason::DeadlinePassed | VoidReason::Contradicted) => {
-                !self.is_certified(event, ProposalKind::Pay, |_| true)
+                // A stopped payment gets no partials, however many members approved it.
+                let is_stopped = self.stop_of(event).is_some();
+                !self.is_certified(event, ProposalKind::Pay, |tracked| {
+                    !is_stopped || tracked.assembled.is_some()
+                })
             }
             // Members that see this do not raise the fee of the payment, so a payment that pays too little does not
             // count.

@@ -18,12 +18,13 @@ pub(crate) const MAX_PROPOSALS: usize = 8;
 const MAX_PAGES: usize = 16;
 
 impl<R: Rules> Facts<'_, R> {
-    /// Whether peers may have something that this signer needs.
+    /// Whether peers may have something that this signer needs, or may need its stops.
     pub(crate) fn has_to_catch_up(&self) -> bool {
         let live = self.events.open_len() > 0 || !self.proposals.internal.known.is_empty();
         live || !self.readiness.handshake_done
             || self.readiness.quarantine.is_some()
             || self.asks_for_history()
+            || self.has_stops()
     }
 
     pub(crate) fn waiting_after(&self, told: Option<EventKey>) -> BTreeSet<EventKey> {

@@ -79,7 +79,9 @@ impl<R: Rules> Coordinator<R> {
         let Some(body) = tracked.body.clone() else { return };
         let none = KnownProposal { proposal: id, body: false, approvals: 0, partials: 0 };
         let theirs = *theirs.unwrap_or(&none);
-        let lacking = |has: u16, member: &MemberIndex| *member != to && has & bit(*member) == 0;
+        let is_stopped = self.facts().is_stopped(&body);
+        let lacking =
+            |has: u16, member: &MemberIndex| !is_stopped && *member != to && has & bit(*member) == 0;
         // If quorum and threshold are equal, the approval carries the partial.
         let approvals = tracked.approvals.iter().filter(|(member, _)| lacking(theirs.approvals, member));
         let partials =

@@ -58,7 +58,7 @@ impl<R: Rules> Coordinator<R> {
             }
             Message::Announce(announce) => self.on_announce(from, announce),
             Message::Announces(announces) => self.on_announces(from, announces),
-            Message::Signed(told) => self.on_rulings(from, told, &envelope),
+            Message::Rulings(told) => self.on_rulings(from, told, &envelope),
             Message::Propose(propose) => self.on_propose(from, propose),
             Message::Approve(approve) => self.on_approve(from, approve, envelope),
             Message::Refuse(refuse) => self.on_refuse(from, refuse),

@@ -17,7 +17,7 @@ impl<R: Rules> Coordinator<R> {
         if self.out.is_foreign(header, body) {
             self.on_foreign_epoch(header.epoch);
         } else if header.epoch == self.out.epoch
-            && let Some(Message::Signed(told)) = message
+            && let Some(Message::Rulings(told)) = message
         {
             self.note_own_stops(&told, envelope);
             return Ok(());

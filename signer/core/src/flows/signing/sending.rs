@@ -33,9 +33,12 @@ impl<R: Rules> Coordinator<R> {
         self.out.send(to, &Message::Partial(PartialMessage { proposal: id, signatures }));
     }
 
-    /// A signer in quarantine sends only promises for sweeps. That also holds for promises made before.
+    /// A signer in quarantine sends only promises for sweeps. That also holds for promises made before. A member
+    /// that lacks a stop could complete the payment, so it gets no promise of a stopped one.
     fn to_send(&self, id: &ProposalId) -> Option<Tracked<'_>> {
         let withholds = R::holds(Rule::SweepsOnly) && self.readiness.quarantine.is_some();
-        self.facts().tracked(id).filter(|tracked| !withholds || tracked.is(ProposalKind::Sweep))
+        let tracked =
+            self.facts().tracked(id).filter(|tracked| !withholds || tracked.is(ProposalKind::Sweep))?;
+        tracked.body.as_ref().is_none_or(|body| !self.facts().is_stopped(body)).then_some(tracked)
     }
 }

@@ -124,7 +124,7 @@ impl<R: Rules> Coordinator<R> {
                 && tracked.signers().len() >= usize::from(self.setup.group.threshold().needed())
         };
         let Some(tracked) = self.facts().tracked(&id).filter(is_due) else { return };
-        let Some(proposal) = tracked.body() else { return };
+        let Some(proposal) = tracked.body().filter(|body| !self.facts().is_stopped(body)) else { return };
         let mut partials = tracked.partials.clone();
         partials.extend(tracked.own_partial().map(|own| (self.setup.me, own.clone())));
         let transaction = match combine(&self.setup.group, proposal, &partials) {

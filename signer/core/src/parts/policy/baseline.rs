@@ -1,12 +1,16 @@
-//! Keeps the baseline: the last policy of the owners that was this member's newest for a whole delay.
+//! Keeps the baseline: the last policy of the owners that was this member's newest for a whole delay, or that its
+//! administrator has made the baseline.
 //!
 //! A payment must fit the newest policy and the baseline. So what a policy tightens holds at once, and what it loosens
 //! waits. Nothing is classified as tighter or looser.
 
-use igra_group::{ConfigDigest, Digest};
+use igra_group::{ConfigDigest, Digest, Period};
 
 use super::PolicyInForce;
 use crate::prelude::*;
+
+/// After a start, a delay goes on for at least so long. While the member was down, nobody could halt it.
+const AFTER_START_SECONDS: u64 = 600;
 
 impl PolicyInForce {
     /// The rules of the baseline, if they are not the newest ones.
@@ -19,7 +23,7 @@ impl PolicyInForce {
         std::iter::once(&self.rules).chain(self.earlier())
     }
 
-    /// When the newest policy becomes the baseline, if it is not yet.
+    /// The end of the delay as the store has it.
     pub(crate) fn delayed_until(&self) -> Option<UnixSeconds> {
         self.baseline.as_ref()?.next.map(|(_, until)| until)
     }
@@ -37,12 +41,29 @@ impl PolicyInForce {
     }
 
     /// Begins the delay of the newest policy, unless it has begun or ended.
-    pub(crate) fn begin_delay(&mut self, newest: Digest, until: u64, out: &mut Out) {
+    pub(crate) fn begin_delay(&mut self, newest: Digest, delay: Period, now: Now, out: &mut Out) {
         let is_new = |baseline: &&mut Baseline| {
             baseline.signature.hash != newest && baseline.next.is_none_or(|(hash, _)| hash != newest)
         };
+        let after = |seconds: u64| now.monotonic.plus(Millis(seconds * 1_000));
         if let Some(baseline) = self.baseline.as_mut().filter(is_new) {
-            baseline.next = Some((newest, UnixSeconds(until)));
+            baseline.next = Some((newest, UnixSeconds(now.utc.0.saturating_add(delay.seconds()))));
+            self.earliest_end = Some(after(delay.seconds()));
+            out.write(Row::baseline(baseline));
+        }
+        self.earliest_end.get_or_insert(after(delay.seconds().min(AFTER_START_SECONDS)));
+    }
+
+    /// The delay must have passed on both clocks, so a step of the wall clock does not end it.
+    pub(crate) fn end_of_delay(&self, Now { monotonic, utc }: Now) -> Option<Millis> {
+        let left = Millis(self.delayed_until()?.0.saturating_sub(utc.0).saturating_mul(1_000));
+        Some(monotonic.plus(left)).max(self.earliest_end)
+    }
+
+    /// Lets the baseline's rules count under other settings. Its delay goes on.
+    pub(crate) fn adopt_settings(&mut self, config: ConfigDigest, out: &mut Out) {
+        if let Some(baseline) = self.baseline.as_mut().filter(|baseline| baseline.config != config) {
+            baseline.config = config;
             out.write(Row::baseline(baseline));
         }
     }
@@ -57,16 +78,17 @@ impl PolicyInForce {
             next: None,
             rules,
         })));
-        self.compare();
+        self.combine();
     }
 
     pub(crate) fn forget_baseline_of_others(&mut self, owners: Digest, out: &mut Out) {
         let other = self.baseline.take_if(|baseline| baseline.signature.owners != owners);
         out.write_all(other.map(|_| Row::forget_baseline()));
-        self.compare();
+        self.combine();
     }
 
-    pub(super) fn compare(&mut self) {
+    /// Updates what follows from both policies.
+    pub(super) fn combine(&mut self) {
         self.differs = self.baseline.as_ref().is_some_and(|baseline| baseline.rules != self.rules);
         let earlier = self.earlier().map_or(self.rules.fee, |earlier| earlier.fee);
         self.fee.max = self.rules.fee.max.min(earlier.max);

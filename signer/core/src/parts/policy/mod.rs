@@ -27,6 +27,8 @@ pub(crate) struct PolicyInForce {
     pub baseline: Option<Baseline>,
     /// Whether the baseline has other rules than the newest ones.
     differs: bool,
+    /// The delay does not end before this time of the process.
+    earliest_end: Option<Millis>,
     /// The fees that both allow.
     pub fee: FeeLimits,
     pub volumes: Volumes,
@@ -37,14 +39,15 @@ impl PolicyInForce {
     /// The volumes are restored later, because they depend on the chain.
     pub(crate) fn restore(rules: Policy, baseline: Option<Baseline>, source_names: SourceNames) -> Self {
         let (digest, fee, volumes) = (rules.digest(), rules.fee, Volumes::default());
-        let mut policy = Self { rules, digest, baseline, differs: false, fee, volumes, source_names };
-        policy.compare();
+        let mut policy =
+            Self { rules, digest, baseline, differs: false, earliest_end: None, fee, volumes, source_names };
+        policy.combine();
         policy
     }
 
     pub(crate) fn replace(&mut self, rules: Policy) {
         (self.digest, self.rules) = (rules.digest(), rules);
-        self.compare();
+        self.combine();
     }
 
     /// Records names on this signer's own word.

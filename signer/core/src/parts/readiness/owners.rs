@@ -45,18 +45,20 @@ impl Readiness {
         Ok(())
     }
 
-    /// Returns whether that is new.
-    pub(crate) fn confirm_policy(&mut self, hash: Digest, out: &mut Out) -> Result<bool, Ignored> {
-        let (owned, stamp) = self.owned.as_mut().zip(self.stamp).ok_or(Ignored::NothingToClear)?;
+    /// Fails unless the newest policy has this hash, and can be read.
+    pub(crate) fn check_is_newest(&self, hash: Digest) -> Result<(), Ignored> {
+        let (owned, _) = self.owned.as_ref().zip(self.stamp).ok_or(Ignored::NothingToClear)?;
         if owned.signature.hash != hash {
             return Err(Ignored::OtherPolicy);
         }
-        if self.is_policy_unread {
-            return Err(Ignored::Stopped);
+        if self.is_policy_unread { Err(Ignored::Stopped) } else { Ok(()) }
+    }
+
+    pub(crate) fn confirm_policy(&mut self, out: &mut Out) {
+        if let Some(owned) = &mut self.owned {
+            owned.confirmed = self.stamp;
+            out.write(Row::owned(owned));
         }
-        let is_new = owned.confirmed.replace(stamp).is_none();
-        out.write_all(is_new.then(|| Row::owned(owned)));
-        Ok(is_new)
     }
 
     /// A store that went back in time may lack a later policy too.

@@ -1,6 +1,6 @@
-//! Keeps the yeses and stops that people have signed, and the messages in which members have said that they hold a stop.
+//! Keeps the yeses and stops that people have signed, and the messages in which members have said that they have a stop.
 //!
-//! A ruling is kept until its event has ended, also while no policy counts it. So a stop holds again if a policy that
+//! A ruling is kept until its event has ended, also while no policy counts it. So a stop is in force again if a policy that
 //! lifted it is replaced.
 
 use std::{ops::Bound, sync::Arc};
@@ -71,7 +71,7 @@ impl Rulings {
         Vec::from_iter(useless.map(|(id, _)| id.clone())).iter().for_each(|id| self.remove(id, out));
     }
 
-    /// Keeps a member's message as the proof that it holds a stop. None says that it no longer vouches for it.
+    /// Keeps a member's message as the proof that it has a stop. None says that it no longer vouches for it.
     pub(crate) fn note_carried(&mut self, id: &RulingId, by: MemberIndex, envelope: Option<&Arc<[u8]>>) {
         let Some(carriers) = self.stops.get_mut(id) else { return };
         match envelope {
