@@ -127,7 +127,8 @@ impl Evidence {
     /// amount, deadline and memo.
     pub fn request_approvers(&self) -> Vec<String> {
         type Request = (String, String, String, u64, Option<u64>, String);
-        let signed: Option<(Request, Vec<(String, [u8; 64])>)> =
+        type Approval = (String, [u8; 64]);
+        let signed: Option<(Request, Vec<Approval>)> =
             self.bytes.strip_prefix(&[1]).and_then(|rest| borsh::from_slice(rest).ok());
         signed.into_iter().flat_map(|(_, approvals)| approvals).map(|(name, _)| name).collect()
     }
