@@ -28,6 +28,8 @@ use crate::{
 const PAYMENTS: u64 = 1_000_000;
 const BEGIN: u64 = 1_000;
 const EACH_SECOND: u64 = 16;
+/// This chain makes an hour's blocks for each transaction, so only a window of years has all payments.
+const WINDOW: VolumeWindow = VolumeWindow::Rolling { seconds: 100_000_000 };
 const IN_ONE: u64 = 64;
 const COINS: u32 = 32;
 const MEASURED: u64 = 2_000;
@@ -100,7 +102,7 @@ fn measure(folder: &Path) {
 /// Each policy has a volume of each scope, whose window has all payments. The first one alone is the floor.
 fn verdicts(life: &mut Life) {
     for (serial, name) in [(1, "floor: a verdict under one policy"), (2, "a verdict under two policies")] {
-        let (hash, window) = (Digest([serial; 32]), VolumeWindow::Rolling { seconds: 86_400 });
+        let (hash, window) = (Digest([serial; 32]), WINDOW);
         let limit = Sompi(u64::from(serial) * 2 * PAYMENTS * igra_group::SOMPI_PER_KAS);
         let scopes = [VolumeScope::Group, VolumeScope::Source(event(0).source), VolumeScope::Destination];
         let volumes = scopes.map(|scope| Volume { window, limit, scope }).to_vec();
@@ -127,6 +129,12 @@ fn verdicts(life: &mut Life) {
     }
 }
 
+fn batched() -> Policy {
+    // The store keeps the payments for as long as a volume counts them.
+    let volumes = vec![Volume { window: WINDOW, limit: Sompi(u64::MAX), scope: VolumeScope::Group }];
+    Policy { volumes, batch: BatchRules { most: IN_ONE as u8, wait: Millis(1_000_000) }, ..policy() }
+}
+
 /// The only member of a group, with its store and a chain that accepts every transaction.
 struct Life {
     keyed: Keyed,
@@ -145,10 +153,9 @@ impl Life {
         let identity = Identity::of(&keyed.group, ME, None).expect("the group has one member");
         let store = Store::open(folder, &identity).expect("a folder of its own can be written");
         let records = Records::load(Arc::new(store.clone())).expect("it wrote this itself");
-        let policy = Policy { batch: BatchRules { most: IN_ONE as u8, wait: Millis(1_000_000) }, ..policy() };
         let group = keyed.group.clone();
         let (coordinator, step) =
-            Coordinator::restore(group, ME, policy, PATIENT, records, StoreWarnings::default(), now);
+            Coordinator::restore(group, ME, batched(), PATIENT, records, StoreWarnings::default(), now);
         let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime needs nothing");
         let (coins, daa) = (BTreeMap::new(), 10_000_000);
         Self { keyed, coordinator, store, runtime, now, daa, coins, rows: step.writes }
