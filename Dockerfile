@@ -2,12 +2,12 @@
 #
 # By default the binaries are compiled here:
 #     docker build --target signer -t igra.dev/signer:dev .
-# With BINARIES=prebuilt they are taken from the build context, which then needs to hold just these two files,
+# With BINARIES=prebuilt they are taken from the build context, which then needs to hold just these three files,
 # compiled on a machine whose C library is not newer than Debian 12's:
 #     docker build --target signer --build-arg BINARIES=prebuilt -f Dockerfile -t igra.dev/signer:dev FOLDER
-# PROGRAMS lists the packages to compile. It must include the programs of the target.
+# PROGRAMS lists the packages to compile. It must include the programs of the target. Only scheduled backups need igra.
 ARG BINARIES
-ARG PROGRAMS="igra-operator igra-signer"
+ARG PROGRAMS="igra-operator igra-signer igra"
 
 FROM docker.io/library/rust:1.95-bookworm AS builder
 RUN apt-get update \
@@ -23,7 +23,8 @@ RUN cargo build --release --locked $(printf -- '--package %s ' $PROGRAMS) \
  && cd target/release && cp $PROGRAMS /binaries/
 
 FROM scratch AS prebuilt
-COPY igra-operator igra-signer /binaries/
+# A pattern may match nothing.
+COPY igra-operator igra-signer igr[a] /binaries/
 
 # The default stands here, because buildah 1.28 would skip a stage that only the default of an ARG names.
 FROM ${BINARIES:-builder} AS binaries
@@ -36,7 +37,7 @@ USER 65532:65532
 ENTRYPOINT ["/usr/local/bin/igra-operator"]
 
 FROM docker.io/library/debian:bookworm-slim AS signer
-COPY --from=binaries /binaries/igra-signer /usr/local/bin/igra-signer
+COPY --from=binaries /binaries/igra-signer /binaries/igr[a] /usr/local/bin/
 USER 65532:65532
 ENTRYPOINT ["/usr/local/bin/igra-signer"]
 

@@ -4,13 +4,16 @@
 use std::{
     env, fs,
     io::{ErrorKind, Write},
-    os::unix::fs::OpenOptionsExt,
+    os::unix::fs::{OpenOptionsExt, symlink},
     path::{Path, PathBuf},
 };
 
 use anyhow::{Context, Result, bail};
+use igra_crds::SignerGroup;
 use igra_group::{GroupId, Network};
 use igra_keys::{ApproverKey, KeyError, Secret, new_token};
+use igra_operator::validate::group_of;
+use kube::ResourceExt;
 use zeroize::Zeroizing;
 
 use crate::{own_key, passphrase::Passphrase};
@@ -26,10 +29,20 @@ const HALT_TOKEN: &str = "halt.token";
 const APPROVER_KEY: &str = "approver.key";
 
 impl Access {
-    /// The folder belongs to the wallet, whatever the cluster, the namespace and the group are called.
-    pub fn to(group: &str, id: GroupId) -> Result<Self> {
-        let folder = format!("{group}-{}", &id.to_string()[..8]);
-        Ok(Self { folder: configuration()?.join(folder) })
+    /// The folder belongs to the wallet, whatever the cluster and the namespace are called. A successor has the people of
+    /// its predecessor, so its folder is a link to that one.
+    pub fn to(group: &SignerGroup, id: GroupId) -> Result<Self> {
+        let ending = |id: GroupId| format!("-{}", &id.to_string()[..8]);
+        let folder = configuration()?.join(group.name_any() + &ending(id));
+        let predecessor = group_of(&group.spec).and_then(|wallet| Some(ending(wallet.predecessor()?.id())));
+        if let Some(ending) = predecessor.filter(|_| !folder.exists()) {
+            let mut names =
+                fs::read_dir(configuration()?).into_iter().flatten().flatten().map(|it| it.file_name());
+            if let Some(old) = names.find(|name| name.to_string_lossy().ends_with(&ending)) {
+                symlink(old, &folder).with_context(|| format!("could not make {}", folder.display()))?;
+            }
+        }
+        Ok(Self { folder })
     }
 
     /// Makes what is missing, also an administrator's token for each of these members.

@@ -6,7 +6,7 @@ use igra_crds::{GroupPolicy, SignerGroup};
 use k8s_openapi::api::core::v1::Namespace;
 use kube::{
     Api, Client, Config, ResourceExt,
-    api::{ListParams, PostParams},
+    api::{ApiResource, DynamicObject, ListParams, PostParams},
     config::KubeConfigOptions,
 };
 use serde_json::json;
@@ -124,6 +124,11 @@ impl Cluster {
         K: kube::Resource<Scope = kube::core::NamespaceResourceScope, DynamicType = ()>,
     {
         Api::namespaced(self.client.clone(), &self.namespace)
+    }
+
+    /// The same without types, so that the fields of a later version stay.
+    pub fn untyped<K: kube::Resource<DynamicType = ()>>(&self) -> Api<DynamicObject> {
+        Api::namespaced_with(self.client.clone(), &self.namespace, &ApiResource::erase::<K>(&()))
     }
 
     /// Makes the namespace if it does not exist. It admits only pods of the Pod Security level *restricted*, as all

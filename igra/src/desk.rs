@@ -12,6 +12,7 @@ use serde::Deserialize;
 use crate::{
     access::Access,
     cluster::Target,
+    group_answer::GroupAnswer,
     progress::Progress,
     request::{Source, Wallet},
     rules::Rules,
@@ -88,7 +89,7 @@ impl From {
         let (cluster, group) = self.members.target.group(self.members.group.as_deref()).await?;
         let wallet = Wallet::of(&group)?;
         let name = group.metadata.name.clone().unwrap_or_default();
-        let access = Access::to(&name, wallet.group)?;
+        let access = Access::to(&group, wallet.group)?;
         let policy = &group.spec.policy_ref.name;
         let resource = cluster
             .policies()
@@ -140,6 +141,36 @@ impl Desk {
             .into_iter()
             .flatten()
             .collect()
+    }
+
+    async fn views(&mut self) -> Vec<GroupAnswer> {
+        join_all(self.signers.iter_mut().map(GroupAnswer::of)).await.into_iter().flatten().collect()
+    }
+
+    /// The group whose place this one has taken. Fails while its coins have not come, because it may still pay.
+    pub async fn predecessor(&mut self) -> Result<Option<GroupId>> {
+        let views = self.views().await;
+        let predecessor = views.iter().find_map(GroupAnswer::succeeded);
+        ensure!(
+            predecessor.is_some() || views.iter().all(|it| it.predecessor.is_none()),
+            "{} pays nothing until the coins of its predecessor have come: see igra move",
+            self.group
+        );
+        Ok(predecessor)
+    }
+
+    /// Fails if all members say that the group has moved.
+    pub async fn check_not_moved(&mut self) -> Result<()> {
+        let views = self.views().await;
+        let successor = views.iter().find_map(|it| Some(format!(" {}", it.successor.as_ref()?.address)));
+        ensure!(
+            views.is_empty() || !views.iter().all(GroupAnswer::has_moved),
+            "{} has moved to its successor{}. When the move is final, run the same command for that group: it goes on, and \
+             pays nothing twice",
+            self.group,
+            successor.unwrap_or_default()
+        );
+        Ok(())
     }
 
     /// The sources that the members remember and the policy has no more. Lines of a list may have been paid under them.

@@ -2,11 +2,12 @@
 
 mod objects;
 mod owners;
+mod predecessor;
 
 use std::{path::PathBuf, time::Duration};
 
 use anyhow::{Context, Result, ensure};
-use clap::Args;
+use clap::{ArgGroup, Args};
 use igra_config::{Owners, TokenHash};
 use igra_crds::{ConditionStatus, ConditionType, GroupPolicy, SignerGroup, TOKENS_FILE};
 use igra_group::{Depths, Group, Member, MemberKey, Network, SignatureScheme};
@@ -16,6 +17,7 @@ use kube::{Api, Resource, ResourceExt, api::PostParams};
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::json;
 
+use self::predecessor::Predecessor;
 use crate::{
     access::Access,
     card::person,
@@ -26,6 +28,7 @@ use crate::{
     passphrase::Passphrase,
     progress::Progress,
     ready,
+    token::Tokens,
 };
 
 /// The limits of a new policy.
@@ -36,15 +39,17 @@ pub const EXAMPLES: &str = "Examples:
   igra init treasury --network testnet-10 --threshold 2 --members alpha,beta,gamma --node grpc://kaspad:16210
   igra init treasury --network mainnet --threshold 2 --entry alpha.yaml --entry beta.yaml --entry gamma.yaml \\
     --node grpc://kaspad:16110 --expose LoadBalancer
+  igra init treasury2 --succeeds treasury --threshold 2 --members alpha,beta,delta
 
 The keys are made on this machine. They go to encrypted backups in the folder `keys`, and then into the cluster. Move the
 backups to a safe place offline. Your own token and approver key go to ~/.config/igra.
 
 A second run continues after an interruption, and changes nothing that is there. A group of several clusters needs the
 entries of all members, which `igra join` prints. With --owners, the first run writes a policy for them to sign, and the next
-run makes the group.";
+run makes the group. With --succeeds, `igra move` then moves the coins.";
 
 #[derive(Args, Debug)]
+#[command(group = ArgGroup::new("has_owners").args(["owners", "succeeds"]).multiple(true))]
 pub struct Init {
     #[command(flatten)]
     group: GroupName,
@@ -53,9 +58,14 @@ pub struct Init {
     /// Whether the cluster chooses the user of each pod.
     #[arg(skip)]
     has_assigned_users: bool,
+    #[arg(skip)]
+    old: Option<Box<Predecessor>>,
+    /// The group whose place this one takes. It gives the namespace, the settings, the policy, the owners and the tokens
+    #[arg(long, value_name = "GROUP", conflicts_with_all = ["network", "approver", "storage", "storage_class", "access_mode"])]
+    succeeds: Option<String>,
     /// The Kaspa network: mainnet, testnet-10, devnet or simnet
-    #[arg(long, value_name = "NETWORK")]
-    network: Network,
+    #[arg(long, value_name = "NETWORK", required_unless_present = "succeeds")]
+    network: Option<Network>,
     /// How many members must sign a payment
     #[arg(long, value_name = "NUMBER")]
     threshold: u8,
@@ -66,7 +76,7 @@ pub struct Init {
     #[arg(long, value_name = "FILE", conflicts_with = "members")]
     entry: Vec<PathBuf>,
     /// The members' Kaspa node; repeat it for others that help out
-    #[arg(long, value_name = "GRPC://HOST:PORT", required = true)]
+    #[arg(long, value_name = "GRPC://HOST:PORT", required_unless_present = "succeeds")]
     node: Vec<String>,
     /// The folder for backups of the keys
     #[arg(long, value_name = "FOLDER", default_value = "keys")]
@@ -80,10 +90,10 @@ pub struct Init {
     #[arg(long, value_name = "FILE")]
     owners: Option<PathBuf>,
     /// The GroupPolicy that they sign; it is written if it is not there [default: GROUP-policy.yaml]
-    #[arg(long, value_name = "FILE", requires = "owners")]
+    #[arg(long, value_name = "FILE", requires = "has_owners")]
     policy: Option<PathBuf>,
     /// With --owners: do not ask whether that is their newest policy
-    #[arg(long, requires = "owners")]
+    #[arg(long, requires = "has_owners")]
     yes: bool,
     /// The size of each member's volume
     #[arg(long, value_name = "SIZE", default_value = "10Gi")]
@@ -113,15 +123,22 @@ impl Init {
     pub async fn run(mut self) -> Result<()> {
         self.name = self.group.required()?;
         self.check()?;
-        let (owners, progress) = (self.owners.as_deref().map(Owners::load).transpose()?, Progress::new());
+        let (mut owners, progress) = (self.owners.as_deref().map(Owners::load).transpose()?, Progress::new());
+        if let Some(name) = &self.succeeds {
+            ensure!(*name != self.name, "the successor needs a name of its own");
+            let old = Predecessor::find(&self.target, name).await?;
+            (owners, self.network) = (owners.or(old.owners.clone()), Some(old.wallet.network()));
+            self.old = Some(Box::new(old));
+        }
         let is_alone = owners.as_ref().is_some_and(|owners| owners.threshold < 2);
-        ensure!(!is_alone || self.network != Network::Mainnet, "on mainnet at least 2 owners must sign");
-        let cluster = self.target.connect(&self.name).await?;
+        ensure!(!is_alone || self.network() != Network::Mainnet, "on mainnet at least 2 owners must sign");
+        let namespace = self.old.as_ref().and_then(|old| old.group.namespace());
+        let cluster = self.target.connect(namespace.as_ref().unwrap_or(&self.name)).await?;
         self.has_assigned_users = cluster.assigns_users().await?;
         let places = KeyPlaces {
             cluster: &cluster,
             group: &self.name,
-            network: self.network,
+            network: self.network(),
             folder: &self.backup,
             passphrase: &self.passphrase,
             existing: &Default::default(),
@@ -162,9 +179,13 @@ impl Init {
         };
         self.dry_run(&cluster, &members).await?;
         members::complete_backups(&members, &public, &places, &progress)?;
-        let (access, mut group) = (Access::to(&self.name, wallet.id())?, self.group(&members)?);
+        let mut group = self.group(&members)?;
+        let access = Access::to(&group, wallet.id())?;
         group.metadata.namespace = Some(cluster.namespace.clone());
-        self.give_access(&cluster, &access, &progress).await?;
+        match &self.succeeds {
+            Some(old) => progress.done(format!("the settings and the tokens of {old}")),
+            None => self.give_access(&cluster, &access, &progress).await?,
+        }
         let policy = match &owners {
             Some(owners) => self.signed_policy(owners, &group, &access)?,
             None => {
@@ -187,10 +208,10 @@ impl Init {
 
     /// Makes the tokens. They outlive a group, so those of an earlier one may be there.
     async fn give_access(&self, cluster: &Cluster, access: &Access, progress: &Progress) -> Result<()> {
-        access.make(self.network, &[])?;
+        access.make(self.network(), &[])?;
         access.keep_name(&self.approver_name())?;
         let (name, namespace) = (self.tokens_name(), &cluster.namespace);
-        if !create(&cluster.api(), &self.tokens(access)?).await? {
+        if !create(&cluster.api(), &Tokens::first(&name, self.approver_name(), access)?).await? {
             let file = cluster
                 .api::<Secret>()
                 .get(&name)
@@ -219,6 +240,8 @@ impl Init {
                 self.name
             );
             progress.done("policy, signed by the owners");
+        } else if let Some(old) = self.succeeds.as_ref().filter(|_| is_new) {
+            progress.done(format!("a copy of the policy of {old}"));
         } else if is_new {
             progress.done(format!(
                 "policy: it pays nobody yet, at most {FIRST_MAX_KAS} KAS at once and {FIRST_DAY_KAS} KAS a day"
@@ -231,6 +254,10 @@ impl Init {
             ));
         }
         Ok(())
+    }
+
+    fn network(&self) -> Network {
+        self.network.expect("the arguments or the predecessor name it")
     }
 
     /// Finds mistakes before anything is made.
@@ -253,7 +280,7 @@ impl Init {
             let key = format!("{at:064x}");
             let entry = Entry {
                 name: name.clone(),
-                network: self.network,
+                network: self.network(),
                 public_key: key.clone(),
                 transport_id: key,
                 addresses: Vec::new(),
@@ -276,7 +303,8 @@ impl Init {
         let names: Vec<&str> = group.spec.members.iter().map(|member| member.name.as_str()).collect();
         let network = serde_json::to_value(group.spec.network)?;
         let is_same = group.spec.threshold == self.threshold
-            && network == self.network.as_str()
+            && network == self.network().as_str()
+            && (self.old.is_none() || group.spec.predecessor == self.group(&[])?.spec.predecessor)
             && (self.members.is_empty() || names == self.members);
         ensure!(
             is_same,
@@ -321,7 +349,7 @@ impl Init {
         let existing = members::existing_wallet(members)?;
         let members = members.iter().map(member).collect::<Result<Vec<_>>>()?;
         let (depths, dust) = (Depths::default(), Group::DEFAULT_DUST);
-        let group = Group::new(self.network, scheme, self.threshold, None, members, depths, dust)?;
+        let group = Group::new(self.network(), scheme, self.threshold, None, members, depths, dust)?;
         let Some((address, order)) = existing else { return Ok(group) };
         let group = group.in_order(&order)?.expecting(Some(&address)).ok();
         group.with_context(|| format!("this is not the wallet {address}: it needs the wallet's threshold, and an entry for each cosigner"))
@@ -347,7 +375,8 @@ impl Init {
             .status
             .as_ref()
             .is_some_and(|status| status.has(ConditionType::Ready, ConditionStatus::True));
-        if self.owners.is_some() && !is_ready {
+        let has_owners = self.owners.is_some() || self.old.as_ref().is_some_and(|old| old.owners.is_some());
+        if has_owners && (!is_ready || self.old.is_some()) {
             self.confirm_policy(cluster, &group, progress).await?;
         }
         if !timeout.is_zero() && !is_suspended && !sweeps_for_long {
@@ -371,6 +400,19 @@ impl Init {
             return Ok(());
         }
         let (name, namespace) = (&self.name, &cluster.namespace);
+        if let Some(old) = &self.succeeds {
+            println!(
+                "
+The group's address: {address}
+
+Next:
+1. Copy the backups in {backup} to safe places offline.
+2. Move the coins. Until then {old} pays, and {name} does not:
+   igra move {old} --to {name}",
+                backup = self.backup.display(),
+            );
+            return Ok(());
+        }
         let allow = match self.owners {
             Some(_) => "The owners say who may be paid: see igra policy sign --help.".to_owned(),
             None => format!(
@@ -385,9 +427,10 @@ The group's address: {address}
 
 Next:
 1. Move the backups in {backup} to safe places offline. If the cluster is lost, those of {quorum} members save the coins.
-2. Send a small amount to the address, unless it has coins already.
-3. {allow}
-4. Pay:
+2. Switch on backups of what the group pays: see igra backup --help.
+3. Send a small amount to the address, unless it has coins already.
+4. {allow}
+5. Pay:
    igra pay ADDRESS 1.5 --group {name}",
             backup = self.backup.display(),
             quorum = usize::from(self.threshold).max(group.spec.members.len() / 2 + 1),

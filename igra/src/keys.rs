@@ -8,7 +8,7 @@ use std::{
 
 use anyhow::{Context, Result, bail, ensure};
 use igra_config::KeysConfig;
-use igra_crds::{MEMBER_NAME_MAX, RESERVED_MEMBER_NAMES};
+use igra_crds::{LocalMember, MEMBER_NAME_MAX, PASSWORD_FILE, RESERVED_MEMBER_NAMES};
 use igra_group::{Digest, Network};
 use igra_keys::{Backup, Entry, MemberSecrets, kaspawallet::FromKaspawallet};
 use k8s_openapi::api::core::v1::Secret;
@@ -16,6 +16,7 @@ use kube::{
     ResourceExt,
     api::{DeleteParams, ObjectMeta, Patch, PatchParams, PostParams},
 };
+use zeroize::Zeroizing;
 
 use crate::{cluster::Cluster, passphrase::Passphrase};
 
@@ -252,6 +253,24 @@ pub async fn delete(cluster: &Cluster, name: &str) -> Result<()> {
         Err(kube::Error::Api(status)) if status.is_not_found() => Ok(()),
         done => done.map(drop).with_context(|| format!("could not delete the Secret {name}")),
     }
+}
+
+/// The password with which the member opens its key, if it has one.
+pub async fn password(cluster: &Cluster, local: &LocalMember) -> Result<Option<Zeroizing<String>>> {
+    let Some(name) = local.key_password_secret_ref.as_ref().map(|secret| &secret.name) else {
+        return Ok(None);
+    };
+    let secret = cluster
+        .api::<Secret>()
+        .get(name)
+        .await
+        .with_context(|| format!("could not read the Secret {name}"))?;
+    let bytes =
+        Zeroizing::new(secret.data.and_then(|mut files| files.remove(PASSWORD_FILE)).unwrap_or_default().0);
+    let password =
+        str::from_utf8(&bytes).ok().and_then(|text| text.lines().next()).filter(|line| !line.is_empty());
+    let password = password.with_context(|| format!("the Secret {name} has no {PASSWORD_FILE}"))?;
+    Ok(Some(Zeroizing::new(password.to_owned())))
 }
 
 fn entry(backup: &Backup) -> Entry {

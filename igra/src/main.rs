@@ -11,6 +11,7 @@ extern crate anstream;
 mod access;
 mod approve;
 mod audit;
+mod backup;
 mod beside;
 mod budget;
 mod cancel;
@@ -21,13 +22,16 @@ mod desk;
 mod earlier;
 mod fees;
 mod follow;
+mod group_answer;
 mod group_file;
 mod halt;
+mod history;
 mod init;
 mod join;
 mod keys;
 mod manifest;
 mod members;
+mod moving;
 mod output;
 mod own_key;
 mod owners;
@@ -38,6 +42,7 @@ mod policy;
 mod progress;
 mod reach;
 mod ready;
+mod recover;
 mod request;
 mod restore;
 mod resume;
@@ -45,6 +50,7 @@ mod rules;
 mod rulings;
 mod signer;
 mod status;
+mod suspension;
 mod token;
 mod url;
 mod why;
@@ -74,6 +80,15 @@ enum Command {
     /// Bring a member's keys back from their backup.
     #[command(after_help = restore::EXAMPLES)]
     Restore(restore::Restore),
+    /// Save what a lost cluster needs besides the keys, now or on a schedule.
+    #[command(after_help = backup::EXAMPLES)]
+    Backup(backup::BackUp),
+    /// Make a lost group again, from such a backup and the backups of its keys.
+    #[command(after_help = recover::EXAMPLES)]
+    Recover(recover::Recover),
+    /// Move the coins and the history of a group to its successor, to replace members.
+    #[command(after_help = moving::EXAMPLES)]
+    Move(moving::Move),
     /// Show a group: its members, its money, and the payments that wait.
     #[command(after_help = status::EXAMPLES)]
     Status(status::Status),
@@ -132,6 +147,9 @@ fn main() -> ExitCode {
         Command::Init(init) => block_on(init.run()),
         Command::Join(join) => block_on(join.run()),
         Command::Restore(restore) => block_on(restore.run()),
+        Command::Backup(backup) => block_on(backup.run()),
+        Command::Recover(recover) => block_on(recover.run()),
+        Command::Move(moving) => block_on(moving.run()),
         Command::Status(status) => block_on(status.run()),
         Command::Pay(pay) => block_on(pay.run()),
         Command::Approve(approve) => block_on(approve.run()),

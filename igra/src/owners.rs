@@ -3,26 +3,20 @@
 //! The backup gets the pin before the Secret is deleted, so a key is never in only one place that is about to go. Each step
 //! looks at what is there, so the command can be run again after any interruption.
 
-mod suspension;
+use std::path::PathBuf;
 
-use std::{
-    path::PathBuf,
-    time::{Duration, Instant},
-};
-
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, ensure};
 use clap::{Args, Subcommand};
 use igra_config::SignedPolicy;
-use igra_crds::{LocalMember, MemberSpec, PASSWORD_FILE, SignerGroup};
+use igra_crds::{LocalMember, MemberSpec, SignerGroup};
 use igra_group::Digest;
 use igra_keys::{Backup, MemberSecrets};
 use igra_operator::validate::{group_of, signed_policy};
-use k8s_openapi::api::core::v1::{Pod, Secret};
+use k8s_openapi::api::core::v1::Pod;
 use kube::{ResourceExt, api::ListParams};
 use serde_json::json;
 use zeroize::Zeroizing;
 
-use self::suspension::Suspension;
 use crate::{
     beside::Beside,
     cluster::{Cluster, Target},
@@ -36,6 +30,7 @@ use crate::{
     },
     progress::Progress,
     ready::condition,
+    suspension::{Mark, Suspension},
 };
 
 const EXAMPLES: &str = "Examples:
@@ -45,8 +40,6 @@ const EXAMPLES: &str = "Examples:
 The owners sign the GroupPolicy first, and somebody applies it. Take the file from them. The command writes the pin into the
 backups of the keys, makes each member's Secret anew, and confirms the policy. No coin moves. Afterwards, replace every older
 copy of the backups. To change the owners, run it with --replace and a policy that the new ones signed.";
-
-const EVERY: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Subcommand)]
 pub enum Owners {
@@ -117,8 +110,7 @@ impl Set {
             members.push(self.prepare(&cluster, &group, (member, local), signed.binding().owners).await?);
         }
         // A member that an interrupted run left stopped comes first, so that two are never away.
-        members
-            .sort_by_key(|member| (Suspension::left_by_us(&group) != Some(&member.name), !member.is_pinned));
+        members.sort_by_key(|member| (!Mark::PINNING.has(&group, &member.name), !member.is_pinned));
         show(&signed);
         for owner in &signed.owners().keys {
             eprintln!("owner {} has the key {}", owner.name, owner.public_key);
@@ -204,7 +196,7 @@ impl Set {
             "igra has not made the Secret {secret} from these keys, so it does not replace it"
         );
         let is_pinned = found.is_some_and(|found| found.owners == Some(owners));
-        let is_ours = Suspension::left_by_us(group) == Some(&name);
+        let is_ours = Mark::PINNING.has(group, &name);
         let is_suspended = group.spec.suspend || local.suspend && !is_ours;
         let beside = Beside::new(cluster, group, &name);
         if !is_pinned && !is_ours && beside.is_ready().await? == Some(true) {
@@ -212,7 +204,7 @@ impl Set {
             knows_owners
                 .with_context(|| format!("could not see that {name} knows owners: is it upgraded?"))?;
         }
-        let password = password(cluster, local).await?;
+        let password = keys::password(cluster, local).await?;
         Ok(Member { name, secret, file, backup, secrets, password, is_pinned, is_suspended })
     }
 
@@ -226,7 +218,7 @@ impl Set {
     ) -> Result<()> {
         let Member { name, secret, file, backup, secrets, password, is_pinned, is_suspended } = member;
         let (owners, beside) = (signed.binding().owners, Beside::new(cluster, group, &name));
-        let suspension = Suspension::of(cluster, group, &name);
+        let suspension = Suspension::of(cluster, group, &name, Mark::PINNING);
         let (backup, secrets) = match secrets.signing().owners() == Some(owners) {
             true => (backup, secrets),
             false => {
@@ -237,7 +229,7 @@ impl Set {
         };
         progress.done(format!("the backup {} has the pin", file.display()));
         let was_ready = beside.is_ready().await? == Some(true);
-        let is_ours = Suspension::left_by_us(group) == Some(&name);
+        let is_ours = Mark::PINNING.has(group, &name);
         let others_pay = pays_without(cluster, group, &name).await?;
         // A machine keeps an immutable Secret for as long as any of its pods names it, also as a pull secret.
         let unused = async || {
@@ -253,7 +245,7 @@ impl Set {
             if !is_suspended {
                 suspension.set(true).await?;
             }
-            self.wait(progress, unused).await?;
+            progress.wait(*self.timeout, unused).await?;
             keys::delete(cluster, &secret).await?;
             keys::create(
                 cluster,
@@ -262,7 +254,7 @@ impl Set {
             .await?;
         }
         if !is_pinned || is_ours {
-            self.wait(progress, unused).await?;
+            progress.wait(*self.timeout, unused).await?;
         }
         progress.done(format!("the Secret {secret} has the pin"));
         if is_suspended {
@@ -277,27 +269,11 @@ impl Set {
         if !(was_ready || is_ours && others_pay) {
             return Ok(());
         }
-        self.wait(progress, async || {
-            Ok((beside.is_ready().await? != Some(true)).then(|| format!("{name} to be ready")))
-        })
-        .await
-    }
-
-    /// Waits for as long as the function names something to wait for.
-    async fn wait(
-        &self,
-        progress: &Progress,
-        awaited: impl AsyncFn() -> Result<Option<String>>,
-    ) -> Result<()> {
-        let began = Instant::now();
-        while let Some(what) = awaited().await? {
-            if began.elapsed() > *self.timeout {
-                bail!("waited in vain for {what}. Run this command again to go on");
-            }
-            progress.doing(format!("waiting for {what}"));
-            tokio::time::sleep(EVERY).await;
-        }
-        Ok(())
+        progress
+            .wait(*self.timeout, async || {
+                Ok((beside.is_ready().await? != Some(true)).then(|| format!("{name} to be ready")))
+            })
+            .await
     }
 }
 
@@ -317,22 +293,4 @@ async fn user_of(cluster: &Cluster, secret: &str) -> Result<Option<String>> {
     let pods = cluster.api::<Pod>().list(&ListParams::default()).await.context("could not list the pods")?;
     let quoted = json!(secret).to_string();
     Ok(pods.iter().find(|pod| json!(pod.spec).to_string().contains(&quoted)).map(Pod::name_any))
-}
-
-/// The password with which the member opens its key, if it has one.
-async fn password(cluster: &Cluster, local: &LocalMember) -> Result<Option<Zeroizing<String>>> {
-    let Some(name) = local.key_password_secret_ref.as_ref().map(|secret| &secret.name) else {
-        return Ok(None);
-    };
-    let secret = cluster
-        .api::<Secret>()
-        .get(name)
-        .await
-        .with_context(|| format!("could not read the Secret {name}"))?;
-    let bytes =
-        Zeroizing::new(secret.data.and_then(|mut files| files.remove(PASSWORD_FILE)).unwrap_or_default().0);
-    let password =
-        str::from_utf8(&bytes).ok().and_then(|text| text.lines().next()).filter(|line| !line.is_empty());
-    let password = password.with_context(|| format!("the Secret {name} has no {PASSWORD_FILE}"))?;
-    Ok(Some(Zeroizing::new(password.to_owned())))
 }

@@ -77,9 +77,11 @@ pub async fn pay(
     let form = igra_events::list::Options { name: options.name.clone(), decimal_mark: options.decimal_mark };
     let (mut payments, mut problems) = list::read(file, &desk, &form)?;
     let _lock = (!options.check).then(|| Lock::take(&results::file_for(file))).transpose()?;
-    let results = Results::resume(results::file_for(file), &mut payments, desk.wallet, |name| {
-        desk.rules.has_source(name)
-    })?;
+    let predecessor = desk.predecessor().await?;
+    let results =
+        Results::resume(results::file_for(file), &mut payments, (desk.wallet, predecessor), |name| {
+            desk.rules.has_source(name)
+        })?;
     for Payment { line, request, .. } in payments.iter().filter(|payment| !payment.paid_earlier) {
         problems.extend(desk.rules.refusal(&request.recipient, request.amount).map(|why| (*line, why)));
     }
@@ -100,6 +102,9 @@ pub async fn pay(
     results.write(&payments)?;
     let sent = send(&mut desk, &mut payments).await;
     results.write(&payments)?;
+    if sent.is_err() {
+        desk.check_not_moved().await?;
+    }
     sent.context("the list was not sent to its end. The same command goes on, and pays nothing twice")?;
     // The report says what is still under way when the time is over.
     let _ = tokio::time::timeout(timeout, follow(&mut desk, &mut payments)).await;
@@ -111,6 +116,7 @@ pub async fn pay(
     if report.is_success(!timeout.is_zero()) {
         return Ok(());
     }
+    desk.check_not_moved().await?;
     let open =
         payments.iter().filter(|payment| !payment.is_settled()).min_by_key(|payment| payment.is_under_way());
     let why = why(&mut desk, open.expect("a list that failed has a line that is not settled")).await;
@@ -138,6 +144,9 @@ async fn check_and_show(
         list::refuse(repeats::in_results(payments, &results.left))?;
         list::refuse(repeats::in_group(payments, desk).await?)?;
         list::refuse(repeats::vanished(payments))?;
+    }
+    if !payments.iter().all(Payment::has_paid_id) {
+        desk.check_not_moved().await?;
     }
     let (balance, shortages) = check::shortages(payments, desk).await?;
     drop(progress);
@@ -203,6 +212,10 @@ async fn follow(desk: &mut Desk, payments: &mut [Payment]) {
         {
             Progress::new().warn(why(desk, stopped).await);
             has_told = true;
+        }
+        let is_in_chain = |payment: &Payment| payment.state == Some(SessionState::Accepted);
+        if !payments.iter().any(is_in_chain) && desk.check_not_moved().await.is_err() {
+            return;
         }
         sleep(batches::PAUSE).await;
         let asked = known::keys(payments, Payment::is_under_way);

@@ -3,7 +3,7 @@
 pub mod confirm;
 pub mod file;
 mod sign;
-mod words;
+pub mod words;
 
 use clap::Subcommand;
 

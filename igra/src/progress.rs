@@ -1,7 +1,12 @@
 //! Shows the steps of a command on standard error. On a terminal, the present step changes in place.
 
-use std::{cell::RefCell, io::IsTerminal, time::Duration};
+use std::{
+    cell::RefCell,
+    io::IsTerminal,
+    time::{Duration, Instant},
+};
 
+use anyhow::{Result, ensure};
 use igra_config::text::visible;
 use indicatif::{ProgressBar, ProgressStyle};
 
@@ -38,6 +43,22 @@ impl Progress {
         self.line.suspend(|| eprintln!("✓ {}", lines_as_text(text.as_ref())));
     }
 
+    /// Waits for as long as the function names something to wait for.
+    pub async fn wait(
+        &self,
+        timeout: Duration,
+        mut awaited: impl AsyncFnMut() -> Result<Option<String>>,
+    ) -> Result<()> {
+        let began = Instant::now();
+        while let Some(what) = awaited().await? {
+            ensure!(began.elapsed() <= timeout, "waited in vain for {what}. Run this command again to go on");
+            self.doing(format!("waiting for {what}"));
+            tokio::time::sleep((began.elapsed() / 30).clamp(Duration::from_secs(1), Duration::from_secs(10)))
+                .await;
+        }
+        Ok(())
+    }
+
     /// Keeps a line that the user should read.
     pub fn warn(&self, text: impl AsRef<str>) {
         self.line.suspend(|| eprintln!("! {}", lines_as_text(text.as_ref())));
@@ -53,7 +74,7 @@ impl Drop for Progress {
 /// A bar for many equal steps. Without a terminal, it prints a line every ten seconds.
 pub struct Bar {
     bar: ProgressBar,
-    printed: RefCell<std::time::Instant>,
+    printed: RefCell<Instant>,
 }
 
 impl Bar {
@@ -61,7 +82,7 @@ impl Bar {
         let bar = ProgressBar::new(steps as u64).with_message(name.to_owned());
         let template = "{msg} {wide_bar} {pos}/{len} ({eta} left)";
         bar.set_style(ProgressStyle::with_template(template).expect("a valid template"));
-        Self { bar, printed: RefCell::new(std::time::Instant::now()) }
+        Self { bar, printed: RefCell::new(Instant::now()) }
     }
 
     pub fn step(&self) {
@@ -70,7 +91,7 @@ impl Bar {
         if !std::io::stderr().is_terminal() && printed.elapsed() > Duration::from_secs(10) {
             let total = self.bar.length().unwrap_or_default();
             eprintln!("  {} {} of {total}", self.bar.message(), self.bar.position());
-            *printed = std::time::Instant::now();
+            *printed = Instant::now();
         }
     }
 }

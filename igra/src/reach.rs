@@ -3,7 +3,6 @@
 use anyhow::{Result, ensure};
 use clap::Args;
 use igra_crds::SignerGroup;
-use kube::ResourceExt;
 
 use crate::{
     access::Access,
@@ -46,7 +45,7 @@ impl Reach {
 impl Reached {
     pub fn of(cluster: Cluster, group: SignerGroup) -> Result<Self> {
         let wallet = Wallet::of(&group)?;
-        let access = Access::to(&group.name_any(), wallet.group)?;
+        let access = Access::to(&group, wallet.group)?;
         Ok(Self { cluster, group, wallet, access })
     }
 

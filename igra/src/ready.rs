@@ -28,6 +28,17 @@ pub async fn wait(
     timeout: Duration,
     progress: &Progress,
 ) -> Result<SignerGroup> {
+    wait_for("Ready", cluster, name, timeout, progress).await
+}
+
+/// The same for another condition.
+pub async fn wait_for(
+    kind: &str,
+    cluster: &Cluster,
+    name: &str,
+    timeout: Duration,
+    progress: &Progress,
+) -> Result<SignerGroup> {
     let began = Instant::now();
     let (mut reads, mut advanced) = (Reads::default(), began);
     let mut refused_since = None;
@@ -35,7 +46,7 @@ pub async fn wait(
         let group = cluster.groups().get(name).await?;
         let status = group.status.clone().unwrap_or_default();
         let is_current = status.observed_generation == group.metadata.generation;
-        let ready = condition(&status, "Ready").filter(|_| is_current);
+        let ready = condition(&status, kind).filter(|_| is_current);
         if ready.is_some_and(|ready| ready.status == "True") {
             let members = status.ready_members.as_deref().unwrap_or("all");
             progress.done(format!("ready: {members} members"));

@@ -33,6 +33,7 @@ const PATIENCE: Duration = Duration::from_secs(15);
 const MAX_PAUSES: usize = 3;
 /// Kubernetes brings a changed Secret into the pods within this time.
 const TOKENS_ARRIVE: Duration = Duration::from_secs(150);
+const BETWEEN_PAGES: Duration = Duration::from_millis(200);
 const MAX_ANSWER_BYTES: usize = 8 * 1024 * 1024;
 
 /// The signer of one member.
@@ -86,6 +87,8 @@ pub struct Refused {
     pub status: u16,
     pub code: String,
     pub message: String,
+    #[serde(default)]
+    pub details: serde_json::Value,
 }
 
 impl fmt::Display for Refused {
@@ -182,6 +185,11 @@ impl Signer {
 
     pub async fn get<T: DeserializeOwned>(&mut self, path: &str) -> Result<T> {
         self.call(Method::GET, path, None).await
+    }
+
+    /// For one of many pages. All callers through the API server share one rate limit, and this leaves them half of it.
+    pub async fn get_gently<T: DeserializeOwned>(&mut self, path: &str) -> Result<T> {
+        tokio::join!(self.get(path), tokio::time::sleep(BETWEEN_PAGES)).0
     }
 
     /// Every call of ours can be repeated safely, so a broken connection is tried a second time.

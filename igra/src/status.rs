@@ -53,6 +53,10 @@ struct Seen {
     signed_policy: Value,
     #[serde(default)]
     stops: Vec<Value>,
+    #[serde(default)]
+    history: Value,
+    #[serde(default)]
+    successor: Value,
 }
 
 #[derive(Debug, Deserialize, Serialize)]
@@ -69,6 +73,8 @@ struct Inside {
     waiting: Vec<Event>,
     /// Whether there are more events than were looked at.
     more: bool,
+    /// When the last backup was saved, in seconds since 1970.
+    last_backup: Option<u64>,
 }
 
 impl Status {
@@ -89,6 +95,10 @@ impl Status {
                 if let Ok(inside) = &inside {
                     print_money(inside);
                     print_holds(&inside.seen);
+                    match inside.last_backup {
+                        Some(saved) => println!("backup   {}", time(saved)),
+                        None => println!("backup   none: see igra backup --help"),
+                    }
                 }
                 print_members(&group, &status, inside.as_ref().ok());
                 match &inside {
@@ -123,7 +133,13 @@ async fn look_inside(cluster: &Cluster, group: &SignerGroup) -> Result<Inside> {
     for key in keys.iter().take(MAX_SHOWN) {
         waiting.push(first_answer(signers, &format!("/v1/events/{key}")).await?);
     }
-    Ok(Inside { seen, waiting, more: !saw_all || keys.len() > MAX_SHOWN })
+    let backup: Value = first_answer(signers, "/v1/backups").await.unwrap_or_default();
+    Ok(Inside {
+        seen,
+        waiting,
+        more: !saw_all || keys.len() > MAX_SHOWN,
+        last_backup: backup["saved"].as_u64(),
+    })
 }
 
 fn print_group(cluster: &Cluster, group: &SignerGroup, status: &SignerGroupStatus, is_halted: bool) {
@@ -164,7 +180,13 @@ fn print_money(Inside { seen, .. }: &Inside) {
     }
 }
 
-fn print_holds(Seen { signed_policy, stops, .. }: &Seen) {
+fn print_holds(Seen { signed_policy, stops, history, successor, .. }: &Seen) {
+    if history["moved"] == true {
+        println!(
+            "moved    to {}, and pays nothing more",
+            visible(successor["address"].as_str().unwrap_or("its successor"))
+        );
+    }
     if let Some(until) = signed_policy["delayedUntil"].as_u64() {
         println!("delay    what the newest policy loosens is held until {}", time(until));
     }
@@ -231,7 +253,9 @@ fn as_json(cluster: &Cluster, group: &SignerGroup, inside: &Result<Inside>) -> V
         "status": group.status,
     });
     match inside {
-        Ok(Inside { seen, waiting, more }) => {
+        Ok(Inside { seen, waiting, more, last_backup }) => {
+            all["lastBackup"] = json!(last_backup);
+            all["moved"] = json!(seen.history["moved"] == true);
             all["more"] = json!(more);
             all["funds"] =
                 json!({"balanceSompi": seen.balance_sompi, "spendableSompi": seen.spendable_sompi});

@@ -13,7 +13,7 @@ use igra_config::{Role, TokenEntry, TokenHash, text::visible};
 use igra_keys::new_token;
 use serde_json::json;
 
-use self::secret::Tokens;
+pub use self::secret::Tokens;
 use crate::{
     card::{Card, checked},
     output::Output,

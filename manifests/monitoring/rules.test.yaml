@@ -642,3 +642,22 @@ tests:
           It has lost its rights in a namespace, or the namespace was deleted. Changes of groups and policies there have
           no effect.
         runbook: docs/runbook.md#the-operator-is-down
+
+# Desk was never backed up. Of the members of till, only beta has heard of the backup in the tenth hour.
+- interval: 1m
+  input_series:
+  - {series: 'igra_last_backup_timestamp_seconds{namespace="treasury", group="desk", member="alpha"}', values: 0+0x1000}
+  - {series: 'igra_last_backup_timestamp_seconds{namespace="treasury", group="till", member="alpha"}', values: 0+0x1000}
+  - {series: 'igra_last_backup_timestamp_seconds{namespace="treasury", group="till", member="beta"}', values: 0+0x600 36000+0x400}
+  alert_rule_test:
+  - {alertname: IgraBackupOld, eval_time: 950m, exp_alerts: []}
+  - alertname: IgraBackupOld
+    eval_time: 970m
+    exp_alerts:
+    - exp_labels: {namespace: treasury, group: desk, severity: warning}
+      exp_annotations:
+        summary: Group desk has no recent backup
+        description: >-
+          No backup of treasury/desk was saved for 15 hours. If the cluster is lost, a person may have to find out what the
+          group paid.
+        runbook: docs/runbook.md#backups-are-old

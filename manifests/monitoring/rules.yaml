@@ -414,3 +414,15 @@ groups:
         The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} cannot write its audit log to
         its daily files or to standard output. The entries are safe in its store. Entries waiting: {{ $value }}.
       runbook: docs/runbook.md#memory-or-disk-run-out
+
+  # Half of what a Kaspa node remembers. The hour gives a new group time for its first backup.
+  - alert: IgraBackupOld
+    expr: time() - max by (namespace, group) (igra_last_backup_timestamp_seconds) > 15 * 3600
+    for: 1h
+    labels: {severity: warning}
+    annotations:
+      summary: Group {{ $labels.group }} has no recent backup
+      description: >-
+        No backup of {{ $labels.namespace }}/{{ $labels.group }} was saved for 15 hours. If the cluster is lost, a person
+        may have to find out what the group paid.
+      runbook: docs/runbook.md#backups-are-old

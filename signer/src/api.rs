@@ -7,6 +7,7 @@ mod admin;
 mod answers;
 mod audit;
 mod auth;
+mod backups;
 mod budgets;
 mod connection;
 mod error;

@@ -12,6 +12,7 @@ mod error;
 mod folder;
 mod health;
 mod intake;
+mod last_backup;
 mod last_error;
 mod log;
 mod memory;
@@ -167,6 +168,7 @@ struct Signer {
     disk: Disk,
     /// Tells the writer of the audit log's copies the newest entry.
     audited: tokio::sync::watch::Sender<u64>,
+    last_backup: last_backup::LastBackup,
     /// Answers to effects, for the next turn.
     own: VecDeque<Input>,
 }
@@ -309,6 +311,10 @@ impl Signer {
                 let known = self.coordinator.knows_ended_through();
                 turn.answer(answer, (known, self.coordinator.ended_events(after, limit)));
             }
+            Request::Past { after, limit, answer } => {
+                let known = self.coordinator.knows_ended_through();
+                turn.answer(answer, (known, self.coordinator.past_events(after, limit)));
+            }
             Request::Closed { after, limit, answer } => {
                 turn.answer(answer, self.coordinator.closed_events(after, limit));
             }
@@ -323,6 +329,16 @@ impl Signer {
             Request::Compact { answer } => {
                 tokio::spawn(compact(self.store.clone()));
                 turn.answer(answer, ());
+            }
+            Request::SealBackup { hash, by, answer } => {
+                let Performer { group, transport_key, .. } = &self.performer;
+                turn.answer(answer, crate::keys::BackupSeal::new(transport_key, group.id(), hash, by));
+            }
+            Request::LastBackup { is_now, answer } => {
+                if is_now {
+                    self.last_backup.note(self.clock.now().utc, &self.metrics);
+                }
+                turn.answer(answer, self.last_backup.time);
             }
             Request::Order { input, answer } => {
                 let ignored = self.input(*input, turn);

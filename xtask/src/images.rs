@@ -38,7 +38,7 @@ pub fn make(places: &Places) -> Result<Images> {
     setup::provide_base_image(places)?;
     let started = Instant::now();
     let context = places.scratch("image-context")?;
-    for program in ["igra-operator", "igra-signer"] {
+    for program in ["igra-operator", "igra-signer", "igra"] {
         strip(&workspace::built(places, program)?, &context.join(program))?;
     }
     let images =
@@ -74,9 +74,13 @@ pub fn strip(from: &Path, to: &Path) -> Result<()> {
 
 fn image(places: &Places, context: &Path, target: &str) -> Result<Image> {
     let dockerfile = places.root.join("Dockerfile");
-    let binary = context.join(format!("igra-{target}"));
     let mut contents = fs::read(&dockerfile).context("could not read the Dockerfile")?;
-    contents.extend(fs::read(&binary).with_context(|| format!("could not read {}", binary.display()))?);
+    for program in
+        [format!("igra-{target}")].into_iter().chain((target == "signer").then(|| "igra".to_owned()))
+    {
+        let binary = context.join(program);
+        contents.extend(fs::read(&binary).with_context(|| format!("could not read {}", binary.display()))?);
+    }
     let mark = fnv1a(&contents);
     let folder = places::made(places.cache.join("image-archives"))?;
     let archive = folder.join(format!("{target}-{mark}.tar"));

@@ -4,37 +4,28 @@ use std::collections::BTreeMap;
 
 use anyhow::{Context, Result};
 use igra_config::HostPort;
-use igra_crds::{GroupPolicy, SignerGroup, TOKENS_FILE};
+use igra_crds::{GroupPolicy, SignerGroup};
 use igra_group::Network;
-use k8s_openapi::api::core::v1::Secret;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 use super::{FIRST_DAY_KAS, FIRST_MAX_KAS, Init};
 use crate::{
     access::Access,
-    card::Card,
     keys::secret_name,
     members::{self, Joined, KeysAre},
 };
 
 impl Init {
-    /// The Secret with the hashes of this person's tokens.
-    pub(super) fn tokens(&self, access: &Access) -> Result<Secret> {
-        let tokens = Card::of(self.approver_name(), String::new(), access, &[])?.entries();
-        let file = serde_yaml::to_string(&json!({"tokens": tokens}))?;
-        object(json!({
-            "metadata": {"name": self.tokens_name()},
-            "stringData": {TOKENS_FILE: file},
-        }))
-    }
-
     pub(super) fn tokens_name(&self) -> String {
         format!("{}-tokens", self.name)
     }
 
     /// It has limits from the start, so that a new destination alone cannot empty the wallet.
     pub(super) fn first_policy(&self, access: &Access) -> Result<GroupPolicy> {
+        if let Some(old) = &self.old {
+            return Ok(old.policy_for(&self.name));
+        }
         let approver = access.approver()?.context("the approver's key was made a moment ago")?;
         let name = self.approver_name();
         object(json!({
@@ -69,7 +60,7 @@ impl Init {
             member
         };
         let mut spec = json!({
-            "network": self.network,
+            "network": self.network(),
             "threshold": self.threshold,
             "members": members.iter().map(member).collect::<Vec<_>>(),
             "policyRef": {"name": self.name},
@@ -90,10 +81,11 @@ impl Init {
         if self.has_assigned_users {
             spec["pod"] = json!({"securityContext": {}});
         }
-        if self.network == Network::Simnet {
+        if self.network() == Network::Simnet {
             // A node on simnet makes blocks only when it is asked to.
             spec["depths"] = json!({"coin": 10, "deposit": 20, "settled": 20, "final": 200});
         }
+        let spec = self.old.iter().fold(spec, |spec, old| old.settings_for(&spec));
         object(json!({"metadata": {"name": self.name}, "spec": spec}))
     }
 }

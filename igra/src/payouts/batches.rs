@@ -53,7 +53,8 @@ pub async fn call_for_each<T, P: Serialize>(
                     Some(Err(refused)) if matches!(refused.code.as_str(), "stopped" | "forbidden") => {
                         bail!("{}: {refused}", signer.member)
                     }
-                    Some(Err(refused)) if refused.status >= 500 => {
+                    // One member may have begun a move that the others do not follow.
+                    Some(Err(refused)) if refused.status >= 500 || refused.code == "group_moved" => {
                         is_full.set(is_full.get() || refused.code == "too_many_waiting");
                         trouble = Some(format!("{}: {refused}", signer.member));
                         open.borrow_mut().push_front(payment);

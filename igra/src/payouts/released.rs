@@ -19,7 +19,8 @@ fn the_lines_that_a_release_settled_count_as_paid_with_their_transactions() {
     let mut payments =
         Vec::from_iter(lines.map(|line| Payment::new(line.number, line.request.unwrap(), network)));
 
-    let results = Results::resume(results, &mut payments, Wallet { network, group }, |_| true).unwrap();
+    let results =
+        Results::resume(results, &mut payments, (Wallet { network, group }, None), |_| true).unwrap();
 
     let found =
         Vec::from_iter(payments.iter().map(|payment| (payment.request.id.as_str(), payment.paid_earlier)));

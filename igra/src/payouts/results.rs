@@ -14,7 +14,7 @@ use igra_events::{
     Request,
     list::{Amount, table},
 };
-use igra_group::Sompi;
+use igra_group::{GroupId, Sompi};
 use serde::{
     Deserialize,
     de::{IntoDeserializer, value},
@@ -37,6 +37,8 @@ pub struct Results {
     /// The sources under which earlier runs sent lines, and which the policy has no more.
     pub former_sources: BTreeSet<String>,
     wallet: Wallet,
+    /// The group whose payments this one knows.
+    predecessor: Option<GroupId>,
 }
 
 /// One line of the file.
@@ -61,15 +63,16 @@ pub fn file_for(list: &Path) -> PathBuf {
 
 impl Results {
     /// Reads the results of earlier runs. A list has to go on with the same group and source, because its ids are new to
-    /// any other. Settled lines are not sent again, so the record of them stays even if the group has lost its own.
+    /// any other but a successor. Settled lines are not sent again, so the record of them stays even if the group has lost its own.
     pub fn resume(
         file: PathBuf,
         payments: &mut [Payment],
-        wallet: Wallet,
+        (wallet, predecessor): (Wallet, Option<GroupId>),
         is_source: impl Fn(&str) -> bool,
     ) -> Result<Self> {
         let context = format!("could not go on from {}", file.display());
-        let mut results = Self { file, left: Vec::new(), former_sources: BTreeSet::new(), wallet };
+        let mut results =
+            Self { file, left: Vec::new(), former_sources: BTreeSet::new(), wallet, predecessor };
         if results.file.exists() {
             results.read(payments, is_source).context(context)?;
         }
@@ -135,8 +138,9 @@ impl Results {
     ) -> Result<()> {
         let (paying_group, source) = fate.payer.split_once('/').unwrap_or_default();
         let is_former = !is_source(source);
+        let is_inherited = self.predecessor.is_some_and(|old| old.to_string() == paying_group);
         ensure!(
-            paying_group == group && (source == payment.request.source || is_former),
+            (paying_group == group || is_inherited) && (source == payment.request.source || is_former),
             "this list went to {}, so {group}/{} would pay it again",
             fate.payer,
             payment.request.source
@@ -148,8 +152,12 @@ impl Results {
             state == SessionState::Verified
                 || (SessionState::Approved..=SessionState::Accepted).contains(&state)
         };
-        payment.recorded =
-            if fate.state().is_some_and(is_under_way) { Recorded::Sent } else { Recorded::Seen };
+        // A successor knows only what was paid, and not what waited.
+        payment.recorded = if fate.state().is_some_and(is_under_way) && !is_inherited {
+            Recorded::Sent
+        } else {
+            Recorded::Seen
+        };
         if !fate.state().is_some_and(is_done) {
             return Ok(());
         }
@@ -251,7 +259,7 @@ pub(super) mod tests {
         assert_eq!(resumed(of_other_source), None);
         let other_group = Wallet { group: GroupId::from_bytes([1; 32]), ..WALLET };
         assert!(
-            Results::resume(file(&folder), &mut [payment(("may", "1.5", ""))], other_group, |_| true)
+            Results::resume(file(&folder), &mut [payment(("may", "1.5", ""))], (other_group, None), |_| true)
                 .is_err()
         );
     }
@@ -316,7 +324,7 @@ pub(super) mod tests {
     }
 
     pub fn resume(folder: &TempDir, payments: &mut [Payment]) -> Result<Results> {
-        Results::resume(file(folder), payments, WALLET, |_| true)
+        Results::resume(file(folder), payments, (WALLET, None), |_| true)
     }
 
     pub fn payment((id, kas, memo): (&str, &str, &str)) -> Payment {

@@ -153,7 +153,7 @@ fn shared(settings: &SharedSettings) -> Vec<String> {
     lines
 }
 
-fn limits(rules: &PolicyFile) -> Vec<String> {
+pub fn limits(rules: &PolicyFile) -> Vec<String> {
     let PolicyFile {
         amount,
         volumes,

@@ -8,8 +8,13 @@ use igra_crds::{SignerGroup, TOKENS_FILE};
 use k8s_openapi::{ByteString, api::core::v1::Secret};
 use kube::{Api, ResourceExt, api::PostParams};
 use serde::{Deserialize, Serialize};
+use serde_json::json;
 
-use crate::{card::halt_name, cluster::Cluster};
+use crate::{
+    access::Access,
+    card::{Card, halt_name},
+    cluster::Cluster,
+};
 
 /// The Secret as it was read, and its file with the changes since.
 pub struct Tokens {
@@ -38,6 +43,14 @@ impl Tokens {
             .with_context(|| format!("the Secret {name}"))?;
         let file = serde_yaml::from_str(&igra_config::text::decode(&content.0))?;
         Ok(Self { api, secret, file })
+    }
+
+    /// A new Secret with the hashes of one person's tokens.
+    pub fn first(name: &str, person: String, access: &Access) -> Result<Secret> {
+        let file = serde_yaml::to_string(
+            &json!({"tokens": Card::of(person, String::new(), access, &[])?.entries()}),
+        )?;
+        Ok(serde_json::from_value(json!({"metadata": {"name": name}, "stringData": {TOKENS_FILE: file}}))?)
     }
 
     pub fn entries(&self) -> Result<Vec<TokenEntry>> {

@@ -86,7 +86,11 @@ impl<R: Rules> Coordinator<R> {
             Input::Forbid { event, by } => self.on_forbid(event, by)?,
             Input::ReleaseQuarantine { reason } => self.on_release(reason)?,
             Input::ClosedElsewhere { closed, reason } => self.on_closed_elsewhere(closed, reason)?,
-            Input::PredecessorEnded { ended, reason } => self.on_predecessor_ended(ended, reason)?,
+            Input::PredecessorEnded { ended, reason } => {
+                self.on_past_events(ended.into_iter().map(Into::into).collect(), reason)
+            }
+            Input::PastEvents { events, reason } => self.on_past_events(events, reason),
+            Input::Moved => self.readiness.end_payments(&mut self.out),
             Input::PredecessorKnown { through, reason } => self.on_predecessor_known(through, reason)?,
             Input::HistoryKnown { through, reason } => self.on_history_known(through, reason)?,
             Input::ReleasePredecessor { reason } => self.on_release_predecessor(reason)?,

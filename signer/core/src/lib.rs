@@ -134,7 +134,7 @@ pub use reports::{
     group::{GroupView, MemberView},
     health::MemberHealth,
     held::{AboveView, StopView},
-    history::Incomplete,
+    history::{HistoryView, Incomplete},
     inspect,
     open::{OpenEvents, OpenState},
     overview::{Excerpt, Overview},

@@ -9,6 +9,7 @@ mod approvals;
 mod bytes;
 mod error;
 mod evm;
+pub mod history;
 pub mod hyperlane;
 mod json;
 pub mod layerzero;

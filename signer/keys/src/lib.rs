@@ -12,6 +12,7 @@ pub mod kaspawallet;
 mod member;
 mod old_names;
 mod protect;
+mod seal;
 mod secret;
 mod signing;
 #[doc(hidden)]
@@ -25,6 +26,7 @@ pub use encryption::{read_new_password, read_password};
 pub use error::{KeyError, WrongMember};
 pub use member::MemberSecrets;
 pub use protect::forbid_core_dumps;
+pub use seal::BackupSeal;
 pub use secret::Secret;
 pub use signing::SigningKey;
 pub use token::new_token;

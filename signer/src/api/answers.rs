@@ -193,6 +193,8 @@ pub struct GroupAnswer {
     stops: Vec<igra_core::StopView>,
     /// The address for which each name stands. During a delay it has only those on which both policies agree.
     recipient_names: std::collections::BTreeMap<String, String>,
+    /// What this member knows of the group's past.
+    history: igra_core::HistoryView,
 }
 
 #[derive(Debug, Serialize, JsonSchema)]
@@ -338,6 +340,7 @@ impl GroupAnswer {
             signed_policy,
             stops,
             recipient_names,
+            history,
         } = view;
         Self {
             group,
@@ -374,6 +377,7 @@ impl GroupAnswer {
             signed_policy,
             stops,
             recipient_names,
+            history,
         }
     }
 }

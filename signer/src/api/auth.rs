@@ -34,7 +34,7 @@ pub enum Access {
     WithoutOrders(Box<Access>),
 }
 
-/// The name under which orders over the socket are recorded.
+/// The name under which orders over the socket are recorded. `igra move` knows its own halt by it.
 pub(super) const AT_THE_SOCKET: &str = "console";
 
 /// The tokens that one member accepts, as hashes.
@@ -68,6 +68,9 @@ pub struct MaySubmit {
 
 /// A caller who may look.
 pub struct MayRead;
+
+/// The same, with the name of the caller's token. `None` if no token is needed.
+pub struct MayReadAs(pub Option<String>);
 
 /// A caller who may see the group's page. The token comes as programs send it, or as a password from a browser.
 ///
@@ -111,6 +114,14 @@ impl FromRequestParts<Api> for MayRead {
 
     async fn from_request_parts(parts: &mut Parts, api: &Api) -> Result<Self, Refused> {
         admit(api, &parts.headers, Role::Read).map(|_| Self)
+    }
+}
+
+impl FromRequestParts<Api> for MayReadAs {
+    type Rejection = Refused;
+
+    async fn from_request_parts(parts: &mut Parts, api: &Api) -> Result<Self, Refused> {
+        admit(api, &parts.headers, Role::Read).map(Self)
     }
 }
 

@@ -5,7 +5,7 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use igra_config::Role;
-use igra_core::{Denial, DenialCode, Halt, UnixSeconds};
+use igra_core::{Denial, DenialCode, GroupView, Halt, UnixSeconds};
 use igra_events::{VerifyCode, VerifyError};
 use serde_json::{Map, Value, json};
 
@@ -46,6 +46,16 @@ impl ApiError {
         Self::new(StatusCode::SERVICE_UNAVAILABLE, "stopped", message)
             .with("cause", halt.cause.as_str())
             .with("since", halt.since.0)
+    }
+
+    /// The group has moved, so the caller has to do `this` at its successor.
+    pub fn moved(group: &GroupView, this: &str) -> Self {
+        let message = format!("the group has moved to {}: {this}", group.successor_in_words());
+        let error = Self::new(StatusCode::GONE, "group_moved", message);
+        group
+            .successor
+            .iter()
+            .fold(error, |error, successor| error.with("successor", successor.address.as_str()))
     }
 
     /// A source has as many open events as it may have. Some of them end soon, so another try is worth it.
@@ -141,6 +151,7 @@ impl From<NoAnswer> for ApiError {
             NoAnswer::Busy => refused("busy").with("waiting", QUEUE),
             NoAnswer::Stopping => refused("stopping"),
             NoAnswer::DiskNearlyFull => refused("disk_nearly_full"),
+            NoAnswer::Moved => Self::new(StatusCode::GONE, "group_moved", error.to_string()),
             NoAnswer::Late => refused("late").with("withinMs", LOOP_TIMEOUT.as_millis() as u64),
         }
     }

@@ -12,7 +12,7 @@ use super::{
 };
 use crate::{
     metrics::EventOutcome,
-    node::{Submitted, utc_now},
+    node::{NoAnswer, Submitted, utc_now},
 };
 
 impl Api {
@@ -27,7 +27,14 @@ impl Api {
             .inspect_err(|_| self.metrics.event(EventOutcome::Invalid))?;
         let (key, source) = (event.payment.event, event.source.clone());
         let recipient = event.payment.recipient.to_address(self.identity.network);
-        let (intake, session) = match self.handle.submit(event).await? {
+        let submitted = self.handle.submit(event).await;
+        if matches!(submitted, Err(NoAnswer::Moved)) {
+            return Err(ApiError::moved(
+                &self.handle.group().await?,
+                "send the request there, with the same id",
+            ));
+        }
+        let (intake, session) = match submitted? {
             Submitted::Halted(halt) => return Err(ApiError::halted(&halt)),
             Submitted::Answered(intake, session) => (intake, session),
         };

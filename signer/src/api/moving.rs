@@ -9,7 +9,7 @@ use axum::{
     extract::{Query, State, rejection::QueryRejection},
     http::StatusCode,
 };
-use igra_core::{ClosedEvent, EndedEvent, Incomplete, Input, SourceName};
+use igra_core::{ClosedEvent, Incomplete, Input, PastEvent, SourceName};
 use igra_group::GroupId;
 use igra_tx::{EventKey, Script};
 use schemars::JsonSchema;
@@ -24,8 +24,9 @@ use crate::api::{
     orders::{obey, with_caller},
 };
 
-/// The most events of a page. As many also fit into the body of one request.
-const LARGEST_PAGE: usize = 100;
+/// The events of a page without `limit`. As many also fit into the body of one request.
+const USUAL_PAGE: usize = 100;
+const LARGEST_PAGE: usize = 2_000;
 
 /// The body of `POST /v1/successor/confirm`.
 #[derive(Deserialize, JsonSchema)]
@@ -43,11 +44,13 @@ pub struct History {
     through: Option<u64>,
     /// Why it does not know everything.
     incomplete: Option<Incomplete>,
-    events: Vec<EndedEvent>,
+    events: Vec<PastEvent>,
     /// The events that were cancelled or came to nothing, in the same range of keys.
     closed: Vec<ClosedEvent>,
     /// The names of all sources that the group has or had.
     sources: Vec<SourceName>,
+    /// Whether the group has moved to its successor.
+    moved: bool,
     next: Option<EventKey>,
 }
 
@@ -56,17 +59,23 @@ pub struct History {
 #[serde(deny_unknown_fields)]
 pub struct After {
     after: Option<String>,
+    limit: Option<usize>,
+    #[serde(default)]
+    amounts: bool,
 }
 
 /// The body of `POST /v1/predecessor/history`.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Told {
-    events: Vec<EndedEvent>,
+    events: Vec<PastEvent>,
     #[serde(default)]
     closed: Vec<ClosedEvent>,
     #[serde(default)]
     sources: Vec<String>,
+    /// Whether this group has moved to its successor. The member then pays nothing more.
+    #[serde(default)]
+    moved: bool,
     reason: String,
 }
 
@@ -100,21 +109,28 @@ pub async fn history(
     State(api): State<Api>,
     query: Result<Query<After>, QueryRejection>,
 ) -> Result<Json<History>, ApiError> {
-    let Query(After { after }) = query.map_err(|_| {
-        let message = "the query may have after=KEY and nothing else";
+    let query =
+        query.ok().filter(|query| query.limit.is_none_or(|limit| (1..=LARGEST_PAGE).contains(&limit)));
+    let Query(After { after, limit, amounts }) = query.ok_or_else(|| {
+        let message =
+            format!("the query may have after=KEY, amounts=true, and a limit from 1 to {LARGEST_PAGE}");
         ApiError::new(StatusCode::BAD_REQUEST, "malformed_request", message)
     })?;
-    let after = after.map(|key| event_key(&key, "after")).transpose()?;
-    let (through, mut events) = api.handle.history(after, LARGEST_PAGE + 1).await?;
-    let mut closed = api.handle.closed(after, LARGEST_PAGE + 1).await?;
-    let ended = events.iter().map(|ended| ended.event);
+    let (after, limit) =
+        (after.map(|key| event_key(&key, "after")).transpose()?, limit.unwrap_or(USUAL_PAGE));
+    let (through, mut events) = api.handle.past(after, limit + 1).await?;
+    // With amounts, a usual page would not fit into the body of a request.
+    events.iter_mut().filter(|_| !amounts).for_each(|past| *past = past.ended.into());
+    let mut closed = api.handle.closed(after, limit + 1).await?;
+    let ended = events.iter().map(|past| past.ended.event);
     let keys: BTreeSet<EventKey> = ended.chain(closed.iter().map(|closed| closed.event)).collect();
-    let next = keys.iter().nth(LARGEST_PAGE - 1).copied().filter(|_| keys.len() > LARGEST_PAGE);
-    events.retain(|ended| next.is_none_or(|last| ended.event <= last));
+    let next = keys.iter().nth(limit - 1).copied().filter(|_| keys.len() > limit);
+    events.retain(|past| next.is_none_or(|last| past.ended.event <= last));
     closed.retain(|closed| next.is_none_or(|last| closed.event <= last));
     let (through, incomplete) = (through.ok(), through.err());
-    let sources = api.handle.group().await?.known_sources;
-    Ok(Json(History { group: api.identity.group, through, incomplete, events, closed, sources, next }))
+    let view = api.handle.group().await?;
+    let (group, sources, moved) = (view.group, view.known_sources, view.history.moved);
+    Ok(Json(History { group, through, incomplete, events, closed, sources, moved, next }))
 }
 
 /// Takes a page of the history of the group's predecessor, or of this group.
@@ -125,7 +141,7 @@ pub async fn take_history(
 ) -> Result<Json<GroupAnswer>, ApiError> {
     let shape =
         "{\"events\": […], \"closed\": […], \"reason\": \"…\"}, with the lists of a page of /v1/history";
-    let Told { events: ended, closed, sources, reason } = read(&body, shape)?;
+    let Told { events: ended, closed, sources, moved, reason } = read(&body, shape)?;
     let reason = with_caller(caller.caller.as_deref(), &reason)?;
     tracing::warn!(
         ended = ended.len(),
@@ -133,6 +149,9 @@ pub async fn take_history(
         reason,
         "an administrator gives events not to be paid"
     );
+    if moved {
+        let _ = obey(&api, Input::Moved).await?;
+    }
     if !sources.is_empty() {
         let taken = obey(&api, Input::SourceNames(sources.into_iter().map(SourceName).collect())).await?;
         if ended.is_empty() && closed.is_empty() {
@@ -145,7 +164,7 @@ pub async fn take_history(
             return Ok(taken);
         }
     }
-    obey(&api, Input::PredecessorEnded { ended, reason }).await
+    obey(&api, Input::PastEvents { events: ended, reason }).await
 }
 
 /// The administrator vouches that the pages were the whole history.

@@ -12,7 +12,7 @@ use super::routes::{self, Callers, Route};
 use crate::events::VerifyCode;
 
 /// Codes of refusals that are in no other list.
-const OWN_CODES: [&str; 23] = [
+const OWN_CODES: [&str; 24] = [
     "audit_unreadable",
     "backup_failed",
     "body_too_large",
@@ -21,6 +21,7 @@ const OWN_CODES: [&str; 23] = [
     "event_replayed",
     "payment_unknown",
     "forbidden",
+    "group_moved",
     "internal",
     "late",
     "method_not_allowed",
@@ -39,7 +40,7 @@ const OWN_CODES: [&str; 23] = [
 ];
 
 /// The details that refusals may have: name, types and meaning.
-pub const DETAILS: [(&str, &[&str], &str); 16] = [
+pub const DETAILS: [(&str, &[&str], &str); 17] = [
     ("actual", &["string"], "What the payment asks for"),
     ("allowed", &["string", "integer"], "What the rule allows, or how many events may be open"),
     ("allowedBytes", &["integer"], "The largest body"),
@@ -57,6 +58,7 @@ pub const DETAILS: [(&str, &[&str], &str); 16] = [
     ("rule", &["string"], "The place in the policy of the rule that denies"),
     ("since", &["integer"], "Since when the signer is halted"),
     ("source", &["string"], "The source that has too many open events"),
+    ("successor", &["string"], "The address of the group to which this one has moved"),
     ("waiting", &["integer"], "How many requests wait"),
     ("why", &["string"], "Why an order would change nothing"),
     ("withinMs", &["integer"], "The time limit that was exceeded"),

@@ -65,7 +65,7 @@ pub async fn cancel(
 ) -> Result<Json<EventAnswer>, ApiError> {
     let (event, by) = order_for(&api, caller.caller.as_deref(), &key, &body).await?;
     tracing::warn!(%event, by, "an administrator cancels an event");
-    obey_for(&api, event, Input::Cancel { event, by }).await
+    object(&api, event, Input::Cancel { event, by }).await
 }
 
 /// Cancels an event that may be unknown here. It is an order of its own, so that a mistyped key in a cancel is noticed.
@@ -77,7 +77,7 @@ pub async fn forbid(
 ) -> Result<Json<EventAnswer>, ApiError> {
     let (event, by) = (event_key(&key, "key")?, with_caller(caller.caller.as_deref(), &reason(&body)?)?);
     tracing::warn!(%event, by, "an administrator forbids an event");
-    obey_for(&api, event, Input::Forbid { event, by }).await
+    object(&api, event, Input::Forbid { event, by }).await
 }
 
 /// The administrator vouches that the missing coins of the event's transactions never come back.
@@ -159,6 +159,21 @@ async fn order_for(
 async fn obey_for(api: &Api, event: EventKey, input: Input) -> Result<Json<EventAnswer>, ApiError> {
     api.handle.order(input).await?.map_err(|why| nothing_to_do(&why))?;
     handlers::explained(api, event).await
+}
+
+async fn object(api: &Api, event: EventKey, input: Input) -> Result<Json<EventAnswer>, ApiError> {
+    let answer = obey_for(api, event, input).await;
+    refuse_if_moved(api).await.and(answer)
+}
+
+/// The successor may have got the history already, so an objection here does not keep it from paying.
+pub(super) async fn refuse_if_moved(api: &Api) -> Result<(), ApiError> {
+    let group = api.handle.group().await?;
+    if group.history.moved {
+        Err(ApiError::moved(&group, "only a stop or a cancel there keeps that group from paying"))
+    } else {
+        Ok(())
+    }
 }
 
 fn reason(body: &[u8]) -> Result<String, ApiError> {

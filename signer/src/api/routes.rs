@@ -13,8 +13,8 @@ use serde_json::Value;
 use super::{
     Api,
     answers::{EventAnswer, GroupAnswer, HaltAnswer, Identity, Page, Receipt},
-    audit, budgets, handlers, moving, openapi, orders, owners, request_state, rpc, rulings, store, unpaid,
-    without_token,
+    audit, backups, budgets, handlers, moving, openapi, orders, owners, request_state, rpc, rulings, store,
+    unpaid, without_token,
 };
 use crate::{
     events::{RequestJson, Submission},
@@ -93,7 +93,11 @@ pub fn all() -> Vec<Route> {
             .takes::<unpaid::Unpaid>()
             .gives::<GroupAnswer>(),
         Route::get("/v1/history", moving::history, Read, "What ended in this group")
-            .query(&[("after", "The `next` of the page before")])
+            .query(&[
+                ("after", "The `next` of the page before"),
+                ("limit", "1 to 2 000, and 100 without it"),
+                ("amounts", "`true`: with the amount and the recipient of each payment"),
+            ])
             .gives::<moving::History>(),
         Route::post(
             "/v1/successor/confirm",
@@ -120,6 +124,13 @@ pub fn all() -> Vec<Route> {
         Route::post("/v1/policy/confirm", owners::confirm, AtTheSocket, "Confirms the policy of the owners")
             .takes::<owners::PolicyConfirmation>()
             .gives::<GroupAnswer>(),
+        Route::post("/v1/backups/seal", backups::seal, Read, "Signs the hash of a backup of the group")
+            .takes::<backups::Unsealed>()
+            .gives::<backups::Sealed>(),
+        Route::post("/v1/backups", backups::note, Read, "Says that a backup of the group is saved")
+            .gives::<backups::Last>(),
+        Route::get("/v1/backups", backups::last, Read, "When the last backup of the group was saved")
+            .gives::<backups::Last>(),
         Route::post("/v1/store/backup", store::back_up, AtTheSocket, "Copies the store into a new folder")
             .takes::<store::BackUp>()
             .gives::<store::BackUp>(),

@@ -6,7 +6,9 @@ use igra_group::Digest;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use super::{Api, auth::MayRead, error::ApiError, handlers::unknown_event, moving::read};
+use super::{
+    Api, auth::MayRead, error::ApiError, handlers::unknown_event, moving::read, orders::refuse_if_moved,
+};
 
 /// The answer to a ruling.
 #[derive(Serialize, JsonSchema)]
@@ -37,7 +39,11 @@ pub(super) async fn take(State(api): State<Api>, body: Bytes) -> Result<Json<Tak
     // Anybody may call, so a false signature does not get as far as the loop.
     (api.verifier)().check_ruling(&ruling)?;
     let (hash, is_stop) = (ruling.says.hash(api.identity.group), ruling.says.is_stop());
-    match api.handle.order(Input::Ruling(ruling)).await? {
+    let taken = api.handle.order(Input::Ruling(ruling)).await?;
+    if is_stop {
+        refuse_if_moved(&api).await?;
+    }
+    match taken {
         Ok(()) => Ok(Json(Taken { hash, new: true })),
         Err(Ignored::Duplicate) => Ok(Json(Taken { hash, new: false })),
         Err(why) => Err(refusal(&why, is_stop)),

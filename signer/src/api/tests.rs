@@ -89,8 +89,17 @@ impl Loop {
                 Request::Overview { answer } => drop(answer),
                 Request::Group { answer } => drop(answer.send(self.group())),
                 Request::History { after, limit, answer } => drop(answer.send(self.history(after, limit))),
+                Request::Past { after, limit, answer } => {
+                    let (known, ended) = self.history(after, limit);
+                    drop(answer.send((known, ended.into_iter().map(Into::into).collect())));
+                }
                 Request::Audit { answer, .. } => drop(answer.send(Ok(Default::default()))),
                 Request::BackUp { answer, .. } => drop(answer.send(Ok(()))),
+                Request::SealBackup { hash, by, answer } => {
+                    let key = igra_keys::TransportKey::from_secret(&igra_keys::test_keys::secret(1), "");
+                    drop(answer.send(igra_keys::BackupSeal::new(&key, group().id(), hash, by)));
+                }
+                Request::LastBackup { is_now, answer } => _ = answer.send(is_now.then_some(UnixSeconds(5))),
                 Request::Compact { answer } => drop(answer.send(())),
                 Request::Closed { after, answer, .. } => drop(answer.send(self.closed(after))),
                 Request::Order { input, answer } => drop(answer.send(self.obey(*input))),
@@ -163,9 +172,9 @@ impl Loop {
                 assert_eq!((closed, reason.as_str()), (self.closed(None), "all: from alpha's signer"));
             }
             // The tests hand back the history that this loop has given.
-            Input::PredecessorEnded { ended, reason } => {
+            Input::PastEvents { events, reason } => {
                 assert_eq!(reason, "all: from alpha's signer");
-                assert!(ended.iter().all(|ended| self.events.contains_key(&ended.event)));
+                assert!(events.iter().all(|past| self.events.contains_key(&past.ended.event)));
             }
             Input::HistoryKnown { through, reason } => {
                 assert_eq!((through, reason.as_str()), (13, "all: from our own old volume"));
@@ -236,6 +245,7 @@ impl Loop {
             signed_policy: None,
             stops: vec![],
             recipient_names: BTreeMap::new(),
+            history: Default::default(),
             predecessor: None,
             interventions: vec![],
         }

@@ -60,12 +60,14 @@ pub enum Way {
 /// A bearer token, which is wiped when it is dropped.
 pub type Token = Zeroizing<String>;
 
-/// The signer answered, and refused.
+/// The signer answered, and refused. `igra move` finds the code in this text.
 #[derive(Debug, thiserror::Error)]
 #[error("the signer refuses ({code}): {message}")]
 pub struct Refused {
     pub code: String,
     message: String,
+    /// Why an order would change nothing.
+    pub why: String,
 }
 
 impl Whom {
@@ -144,7 +146,8 @@ impl Way {
         let (ok, answer) = self.answer(method, path, body).await?;
         if !ok {
             let text = |field: &str| answer[field].as_str().unwrap_or("?").to_owned();
-            return Err(Refused { code: text("code"), message: text("message") }.into());
+            let why = answer["details"]["why"].as_str().unwrap_or_default().to_owned();
+            return Err(Refused { code: text("code"), message: text("message"), why }.into());
         }
         Ok(answer)
     }

@@ -8,13 +8,14 @@ use std::{
 
 use anyhow::{Context, bail, ensure};
 use clap::{Args, Subcommand};
-use igra_core::{ClosedEvent, EndedEvent, Incomplete};
+use igra_core::{ClosedEvent, Ignored, Incomplete, PastEvent};
+use igra_events::history::Line;
 use igra_group::GroupId;
-use serde::{Deserialize, Serialize};
-use serde_json::json;
+use serde::Deserialize;
+use serde_json::{Value, json};
 
 use crate::cli::{
-    ask::Whom,
+    ask::{Refused, Whom},
     orders::{Order, Status, Why, part, show},
 };
 
@@ -46,6 +47,9 @@ give up the old volumes, and read it with `predecessor history` at each member.
 The same file lists the requests that were cancelled or ran out of time. A member with a new volume does not know them, and the
 other members do not tell it. `predecessor cancelled` reads only these, at any time.
 
+`complete` is for a time in which the group paid nothing, although no node shows that: it was new, or all members stood still.
+If it did pay, these requests are paid again.
+
 Release only if the predecessor pays nothing more. Otherwise both groups may pay one event. Without the predecessor's history this
 signer then holds every request: see `igra-signer unpaid`. If you find a member of the old group later, its history can still be
 read here.";
@@ -70,10 +74,13 @@ pub enum Predecessor {
     Status(Status),
     /// Reads the output of `igra-signer successor history` from a member of the old group, or of this one.
     #[command(after_help = PREDECESSOR_EXAMPLES)]
-    History(Import),
+    History(ImportAll),
     /// Reads only the requests in that output that were cancelled or ran out of time. This works at any time.
     #[command(after_help = PREDECESSOR_EXAMPLES)]
     Cancelled(Import),
+    /// Says that the group paid nothing that this signer does not know, so that its history counts as complete.
+    #[command(after_help = PREDECESSOR_EXAMPLES)]
+    Complete(Order),
     /// Ends the wait on the administrator's word.
     #[command(after_help = PREDECESSOR_EXAMPLES)]
     Release(Order),
@@ -110,13 +117,22 @@ pub struct Import {
     file: PathBuf,
 }
 
+#[derive(Debug, Args)]
+pub struct ImportAll {
+    #[command(flatten)]
+    import: Import,
+    /// Take the events, but do not tell the signer that they are all
+    #[arg(long)]
+    incomplete: bool,
+}
+
 /// A page of `GET /v1/history`.
 #[derive(Deserialize)]
 struct Page {
     group: GroupId,
     through: Option<u64>,
     incomplete: Option<Incomplete>,
-    events: Vec<EndedEvent>,
+    events: Vec<PastEvent>,
     /// An earlier version of the signer leaves these out.
     #[serde(default)]
     closed: Vec<ClosedEvent>,
@@ -125,29 +141,8 @@ struct Page {
     next: Option<String>,
 }
 
-/// A line of the file. `Last` is there only if the file is whole. If the history is complete, `through` is the DAA
-/// score up to which it is.
-#[derive(Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", untagged)]
-enum Line {
-    First {
-        history_of: GroupId,
-        /// The names under which the events may have been paid.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        sources: Vec<String>,
-    },
-    Event(EndedEvent),
-    Closed(ClosedEvent),
-    Last {
-        through: Option<u64>,
-        events: u64,
-        #[serde(default)]
-        closed: u64,
-    },
-}
-
 /// Events sent with one request.
-const AT_ONCE: usize = 100;
+const AT_ONCE: usize = 80;
 /// Closed events sent with one request. They are larger: each has an administrator's reason.
 const CLOSED_AT_ONCE: usize = 5;
 
@@ -161,14 +156,14 @@ enum Wanted {
 /// Lines that were read and not sent yet, and how many there were in all.
 #[derive(Default)]
 struct Waiting {
-    events: Vec<EndedEvent>,
+    events: Vec<PastEvent>,
     closed: Vec<ClosedEvent>,
     counts: (u64, u64),
 }
 
 impl Successor {
     pub fn run(self) -> anyhow::Result<()> {
-        let fields = ["successor", "interventions"];
+        let fields = ["successor", "history", "interventions"];
         match self {
             Self::Status(status) => status.show(&fields),
             Self::Confirm(Confirm { whom, why, address }) => {
@@ -182,30 +177,52 @@ impl Successor {
 
 impl Predecessor {
     pub fn run(self) -> anyhow::Result<()> {
-        let fields = ["predecessor", "interventions"];
+        // `igra recover` reads these.
+        let fields = ["predecessor", "history", "virtualDaa", "interventions"];
         match self {
             Self::Status(status) => status.show(&fields),
             Self::Release(order) => order.give("/v1/predecessor/release", &fields),
+            Self::Complete(Order { whom, why }) => {
+                let group = whom.get("/v1/group")?;
+                let waits = group["predecessor"].is_object() && group["predecessor"]["begun"].is_null();
+                ensure!(!waits, "this signer still waits for the coins of its predecessor");
+                let through = group["history"]["lacksThrough"].as_u64().unwrap_or(0);
+                vouch(&whom, serde_json::from_value(group["group"].clone())?, Some(through), &why.reason)?;
+                show(&part(&whom.get("/v1/group")?, &fields), why.output)
+            }
             Self::Cancelled(Import { whom, why, file }) => {
                 import(&whom, &file, Wanted::Closed, &why.reason)?;
                 show(&part(&whom.get("/v1/group")?, &fields), why.output)
             }
-            Self::History(Import { whom, why, file }) => {
-                let (group, Some(through)) = import(&whom, &file, Wanted::All, &why.reason)? else {
-                    bail!(
-                        "the signer has these events now, but it still waits, because others are missing. Find out which ones. \
-                         Then `predecessor release` or `quarantine release` ends the wait on your word"
-                    );
-                };
-                let order = json!({"group": group, "through": through, "reason": why.reason});
-                show(&part(&whom.post("/v1/predecessor/known", order)?, &fields), why.output)
+            Self::History(ImportAll { import: Import { whom, why, file }, incomplete }) => {
+                let (group, through) = import(&whom, &file, Wanted::All, &why.reason)?;
+                if !incomplete {
+                    vouch(&whom, group, through, &why.reason)?;
+                }
+                show(&part(&whom.get("/v1/group")?, &fields), why.output)
             }
         }
     }
 }
 
+/// Tells the signer that it has all events up to a DAA score. A signer that misses none is left as it is.
+fn vouch(whom: &Whom, group: GroupId, through: Option<u64>, reason: &str) -> anyhow::Result<()> {
+    let through = through.context(
+        "the signer has these events now, but it still waits, because others are missing. Find out which ones. Then \
+         `predecessor release` or `quarantine release` ends the wait on your word",
+    )?;
+    let is_synced = whom.get("/v1/group")?["nodeSynced"] == true;
+    let misses_none = |refused: &Refused| refused.why == Ignored::NothingToClear.as_str();
+    match whom.post("/v1/predecessor/known", json!({"group": group, "through": through, "reason": reason})) {
+        Err(error) if is_synced && error.downcast_ref().is_some_and(misses_none) => Ok(()),
+        answer => answer.map(drop),
+    }
+}
+
 fn export(whom: &Whom, may_lack: bool, out: &mut impl Write) -> anyhow::Result<()> {
-    let mut page: Page = serde_json::from_value(whom.get("/v1/history")?)?;
+    // A signer of an earlier version would refuse the parameter.
+    let amounts = if whom.get("/v1/group")?["history"].is_object() { "amounts=true" } else { "" };
+    let mut page: Page = serde_json::from_value(whom.get(&format!("/v1/history?{amounts}"))?)?;
     // Later pages may or may not have events that end meanwhile, so the first page says how far the history reaches.
     let through = page.through;
     if through.is_none() && !may_lack {
@@ -216,14 +233,15 @@ fn export(whom: &Whom, may_lack: bool, out: &mut impl Write) -> anyhow::Result<(
         );
     }
     let (mut events, mut closed) = (0, 0);
-    write_line(out, &Line::First { history_of: page.group, sources: page.sources.clone() })?;
+    // One member may have begun a move that the others did not follow, so its word must not stop them.
+    write_line(out, &Line::First { history_of: page.group, sources: page.sources.clone(), moved: false })?;
     loop {
         events += page.events.len() as u64;
         closed += page.closed.len() as u64;
         page.events.into_iter().try_for_each(|event| write_line(out, &Line::Event(event)))?;
         page.closed.into_iter().try_for_each(|event| write_line(out, &Line::Closed(event)))?;
         let Some(next) = page.next else { break };
-        page = serde_json::from_value(whom.get(&format!("/v1/history?after={next}"))?)?;
+        page = serde_json::from_value(whom.get(&format!("/v1/history?after={next}&{amounts}"))?)?;
     }
     write_line(out, &Line::Last { through, events, closed })?;
     eprintln!("{events} events, {}; {closed} that were cancelled or came to nothing", reach(through));
@@ -271,12 +289,15 @@ fn import(whom: &Whom, file: &Path, wanted: Wanted, reason: &str) -> anyhow::Res
         serde_json::from_str::<Line>(&line)
             .with_context(|| format!("line {number} of {shown} is not part of a history"))
     });
-    let Some(Line::First { history_of, sources }) = lines.next().transpose()? else {
+    let Some(Line::First { history_of, sources, moved }) = lines.next().transpose()? else {
         bail!("{shown} is not the output of `igra-signer successor history`");
     };
-    is_of_use(whom, history_of)?;
+    let group = whom.get("/v1/group")?;
+    if is_own(&group, history_of)? && moved {
+        whom.post("/v1/predecessor/history", json!({"events": [], "moved": true, "reason": reason}))?;
+    }
     // A signer of an earlier version keeps no names, and would refuse the field.
-    if !sources.is_empty() && whom.get("/v1/group")?["knownSources"].is_array() {
+    if !sources.is_empty() && group["knownSources"].is_array() {
         whom.post("/v1/predecessor/history", json!({"events": [], "sources": sources, "reason": reason}))?;
     }
     let mut waiting = Waiting::default();
@@ -312,11 +333,10 @@ fn import(whom: &Whom, file: &Path, wanted: Wanted, reason: &str) -> anyhow::Res
     bail!("the end of {shown} is missing, and perhaps events as well: print it again")
 }
 
-/// Fails unless it is the history of the signer's group or of its predecessor.
-fn is_of_use(whom: &Whom, history_of: GroupId) -> anyhow::Result<()> {
-    let group = whom.get("/v1/group")?;
+/// Whether it is the history of the signer's group, and not of its predecessor. Fails if it is neither.
+fn is_own(group: &Value, history_of: GroupId) -> anyhow::Result<bool> {
     if group["group"].as_str() == Some(&history_of.to_string()) {
-        return Ok(());
+        return Ok(true);
     }
     let Some(predecessor) = group["predecessor"]["group"].as_str() else {
         bail!(
@@ -327,7 +347,7 @@ fn is_of_use(whom: &Whom, history_of: GroupId) -> anyhow::Result<()> {
         predecessor == history_of.to_string(),
         "this is the history of group {history_of}, but the predecessor is {predecessor}"
     );
-    Ok(())
+    Ok(false)
 }
 
 impl Waiting {
@@ -335,7 +355,7 @@ impl Waiting {
         let (events, closed) = (std::mem::take(&mut self.events), std::mem::take(&mut self.closed));
         self.counts.0 += events.len() as u64;
         self.counts.1 += closed.len() as u64;
-        // Closed events go alone, because the signer takes them even if it does not wait for a history.
+        // Closed events go alone, because a signer of an earlier version takes the others only while it waits for them.
         if !closed.is_empty() {
             let order = json!({"events": [], "closed": closed, "reason": reason});
             whom.post("/v1/predecessor/history", order)?;

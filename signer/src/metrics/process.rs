@@ -16,6 +16,7 @@ pub struct ProcessGauges {
     disk_free: IntGauge,
     disk_size: IntGauge,
     file_refused: IntGaugeVec,
+    last_backup: IntGauge,
 }
 
 /// A file that is read again while the signer runs.
@@ -40,6 +41,10 @@ impl ProcessGauges {
             memory_limit: limit.expect("each name is registered once"),
             disk_free: plain("disk_free_bytes", "Free space on the volume of the data folder."),
             disk_size: plain("disk_size_bytes", "Size of the volume of the data folder."),
+            last_backup: plain(
+                "last_backup_timestamp_seconds",
+                "When `igra backup` last saved the group, or 0 if this member has heard of no backup.",
+            ),
             file_refused: gauges(
                 r,
                 "file_refused",
@@ -54,6 +59,11 @@ impl ProcessGauges {
     /// Whether the file that is there now could not be taken.
     pub fn refused(&self, file: WatchedFile, refused: bool) {
         self.file_refused.with_label_values(&[file.as_str()]).set(refused.into());
+    }
+
+    /// In seconds since 1970.
+    pub fn backed_up(&self, time: u64) {
+        self.last_backup.set(number(time));
     }
 
     /// In bytes.

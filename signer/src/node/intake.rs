@@ -17,6 +17,9 @@ impl Signer {
         let key = event.payment.event;
         let is_full = self.coordinator.memory_of_events() >= self.room_for_events;
         let intake = match self.coordinator.intake(&event, self.clock.now()) {
+            Intake::New | Intake::Denied(_) | Intake::Full { .. } if self.coordinator.has_moved() => {
+                return Err(NoAnswer::Moved);
+            }
             // Denied events are written down as well.
             Intake::New | Intake::Denied(_) if self.disk.room().is_short() => {
                 return Err(NoAnswer::DiskNearlyFull);

@@ -4,9 +4,11 @@ use std::{collections::BTreeSet, path::PathBuf, sync::Arc, time::Duration};
 
 use igra_core::{
     BudgetView, ClosedEvent, EndedEvent, Explanation, Forecast, GroupView, Halt, Ignored, Incomplete, Input,
-    Intake, Overview, SessionView, StopView,
+    Intake, Overview, PastEvent, SessionView, StopView, UnixSeconds,
 };
 use igra_events::ProvenEvent;
+use igra_group::Digest;
+use igra_keys::BackupSeal;
 use igra_tx::EventKey;
 use tokio::{
     sync::{mpsc, oneshot},
@@ -141,6 +143,31 @@ pub enum Request {
         /// Gets the stops that hold, and the members' messages that carried them.
         answer: oneshot::Sender<(Vec<StopView>, BTreeSet<Vec<u8>>)>,
     },
+    /// The same as [`Request::History`], with amounts and recipients.
+    Past {
+        /// The last key of the previous page. `None` asks for the first page.
+        after: Option<EventKey>,
+        /// The most events in the answer.
+        limit: usize,
+        /// Gets the DAA score or the reason, and the page.
+        answer: oneshot::Sender<(Result<u64, Incomplete>, Vec<PastEvent>)>,
+    },
+    /// Signs the hash of a backup of the group.
+    SealBackup {
+        /// The hash of the backup's description.
+        hash: Digest,
+        /// The name of the caller.
+        by: String,
+        /// Gets the seal.
+        answer: oneshot::Sender<BackupSeal>,
+    },
+    /// Asks when the last backup of the group was saved.
+    LastBackup {
+        /// Whether one was saved just now.
+        is_now: bool,
+        /// Gets `None` if this member has heard of none.
+        answer: oneshot::Sender<Option<UnixSeconds>>,
+    },
     /// An administrator's order, or a ruling. Answered when everything that follows from it is on the disk, or with the reason why
     /// it has no effect.
     Order {
@@ -175,6 +202,9 @@ pub enum NoAnswer {
     /// The rest of the disk is kept for payments under way. The event was not taken.
     #[error("the signer's disk is nearly full, so it takes no new events")]
     DiskNearlyFull,
+    /// The event was not taken.
+    #[error("the group has moved to its successor, so it takes no new events")]
+    Moved,
 }
 
 /// The callers' end of the queue to the loop.
@@ -283,6 +313,25 @@ impl ApiHandle {
     /// See [`Request::Compact`].
     pub async fn compact(&self) -> Result<(), NoAnswer> {
         self.ask(|answer| Request::Compact { answer }).await
+    }
+
+    /// See [`Request::Past`].
+    pub async fn past(
+        &self,
+        after: Option<EventKey>,
+        limit: usize,
+    ) -> Result<(Result<u64, Incomplete>, Vec<PastEvent>), NoAnswer> {
+        self.ask(|answer| Request::Past { after, limit, answer }).await
+    }
+
+    /// See [`Request::SealBackup`].
+    pub async fn seal_backup(&self, hash: Digest, by: String) -> Result<BackupSeal, NoAnswer> {
+        self.ask(|answer| Request::SealBackup { hash, by, answer }).await
+    }
+
+    /// See [`Request::LastBackup`].
+    pub async fn last_backup(&self, is_now: bool) -> Result<Option<UnixSeconds>, NoAnswer> {
+        self.ask(|answer| Request::LastBackup { is_now, answer }).await
     }
 
     /// See [`Request::Order`].

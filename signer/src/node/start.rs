@@ -14,7 +14,9 @@ use super::{
     baseline::BothPolicies,
     checks::Checks,
     clock::{Clock, utc_now},
-    folder, last_error, memory,
+    folder,
+    last_backup::LastBackup,
+    last_error, memory,
     owners::{Pinned, check_nodes},
     pace::Pace,
     perform::Performer,
@@ -265,6 +267,7 @@ async fn begin(own: Own, store: Store, records: Records, edges: Edges) -> Result
     };
     let (own, suspected) = (VecDeque::new(), warnings != StoreWarnings::default() || store.is_behind());
     let mut signer = Signer {
+        last_backup: LastBackup::read(&config.data_dir, &metrics),
         coordinator,
         store,
         performer,

@@ -211,6 +211,7 @@ fn is_stuck(reason: Reason, waits: u64) -> bool {
         | Reason::MemberAway
         | Reason::PolicyDiffers
         | Reason::ConfigurationDiffers
+        | Reason::Moved
         | Reason::SignerDown => true,
     }
 }

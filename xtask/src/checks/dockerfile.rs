@@ -45,7 +45,7 @@ fn build(bench: &Bench, store: &ImageStore, target: &str, image: &str, log: &Pat
     let mut build = store.buildah(&["build", "--isolation", "chroot", "--pull-never"]);
     build.args(["--target", target, "--tag", image, &format!("--build-arg=IGRA_COMMIT={COMMIT}")]);
     // With the default, the second target would compile RocksDB again.
-    build.arg("--build-arg=PROGRAMS=igra-operator igra-signer igra-devnet");
+    build.arg("--build-arg=PROGRAMS=igra-operator igra-signer igra igra-devnet");
     build.arg(format!("--volume={}:/rust:ro", toolchain.trim()));
     build.arg(format!("--volume={}:/cargo", places::cargo_home()?.display()));
     build.arg(format!("--volume={}:/source/target", kept.display())).arg(&bench.places.root);

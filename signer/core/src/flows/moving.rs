@@ -7,21 +7,38 @@
 use crate::{coordinator::Coordinator, facts::predecessor::Awaited, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
-    /// Ends the events that ended in the predecessor. The records come in pages from one of its members. They may also
-    /// come from a member of this group, if this group's own history is incomplete here.
-    pub(crate) fn on_predecessor_ended(
-        &mut self,
-        ended: Vec<EndedEvent>,
-        reason: String,
-    ) -> Result<(), Ignored> {
-        if self.facts().untold().is_none() {
-            self.readiness.unseen_history()?;
+    /// Ends the events of a page from the history of this group or its predecessor.
+    ///
+    /// A member takes them even if it misses nothing, because it may be wrong: its key may be dated too late, and its
+    /// node does not show what was paid two groups ago.
+    pub(crate) fn on_past_events(&mut self, mut events: Vec<PastEvent>, reason: String) {
+        // Another transaction than the known one raises an alarm, unless it is only disputed.
+        let is_news = |it: &EndedEvent| match self.archive.tombstone(&it.event) {
+            Some(known) => known.transaction != it.transaction && it.daa_score > 0,
+            None => true,
+        };
+        events.retain(|past| is_news(&past.ended));
+        let page = Vec::from_iter(events.iter().map(|past| past.ended));
+        let scores = page.iter().map(|ended| ended.daa_score);
+        if let Some(first) = scores.filter(|score| self.facts().dates_the_group(*score)).min() {
+            self.drop_date_after(first);
         }
-        self.note_page(InterventionKind::EndedElsewhere, &ended, reason);
-        for EndedEvent { event, transaction, kind, daa_score } in ended {
+        self.note_page(InterventionKind::EndedElsewhere, &page, reason);
+        for PastEvent { ended, recipient, amount_sompi } in events {
+            let EndedEvent { event, transaction, kind, daa_score } = ended;
+            if daa_score == 0 {
+                self.events.dispute(event, transaction, &mut self.out);
+                continue;
+            }
+            let script = recipient.and_then(|to| Script::of_address(self.setup.group.network(), &to).ok());
+            let paid = script.zip(amount_sompi.and_then(|amount| amount.parse().ok()).map(Sompi));
+            if let Some((script, amount)) =
+                paid.filter(|_| kind == ProposalKind::Pay && !self.archive.has_ended(&event))
+            {
+                self.spend(&[event], &[igra_tx::Output { script, amount }], daa_score);
+            }
             self.end(event, kind, transaction, daa_score);
         }
-        Ok(())
     }
 
     /// Records that the pages were complete. They must cover everything that this member's node does not show.

@@ -6,6 +6,7 @@ use serde::Serialize;
 use super::{
     health::MemberHealth,
     held::StopView,
+    history::HistoryView,
     readiness::{PredecessorView, QuarantineView, SignedPolicyView, SuccessorView},
 };
 use crate::{coordinator::Coordinator, prelude::*};
@@ -79,6 +80,8 @@ pub struct GroupView {
     pub stops: Vec<StopView>,
     /// The address for which each name stands.
     pub recipient_names: BTreeMap<String, String>,
+    /// What this signer knows of the group's past.
+    pub history: HistoryView,
 }
 
 /// A member as this signer sees it.
@@ -159,6 +162,7 @@ impl<R: Rules> Coordinator<R> {
             signed_policy: self.signed_policy_view(),
             stops: self.stops(),
             recipient_names: self.recipient_names(),
+            history: self.history_view(),
         }
     }
 
@@ -241,6 +245,13 @@ impl GroupView {
     /// The first reason why a member cannot take part, as far as this signer knows.
     pub fn trouble_of(&self, member: &MemberView) -> Option<Trouble> {
         member.trouble
+    }
+
+    /// The words for the successor, for example `its successor kaspa:pq…`.
+    pub fn successor_in_words(&self) -> String {
+        self.successor
+            .as_ref()
+            .map_or("its successor".to_owned(), |it| format!("its successor {}", it.address))
     }
 
     /// The stops that freeze the group.

@@ -23,7 +23,36 @@ pub enum Incomplete {
     KeyDate,
 }
 
+/// What a signer knows of its group's past, as the API shows it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct HistoryView {
+    /// Whether its node has shown enough to tell what this member lacks.
+    pub decided: bool,
+    /// The DAA score up to which it lacks payments of the group or its predecessor. A history must reach that far.
+    pub lacks_through: Option<u64>,
+    /// Why it does not know everything.
+    pub incomplete: Option<Incomplete>,
+    /// Whether the group moves to its successor, so that this member pays nothing more.
+    pub moved: bool,
+}
+
 impl<R: Rules> Coordinator<R> {
+    /// Whether the group moves to its successor, so that this member pays nothing more.
+    pub fn has_moved(&self) -> bool {
+        self.readiness.past.moved
+    }
+
+    pub(crate) fn history_view(&self) -> HistoryView {
+        HistoryView {
+            decided: self.facts().shows_all() && self.readiness.first_start != FirstStart::Undecided,
+            lacks_through: self.facts().untold().max(self.facts().untold_of_predecessor()),
+            incomplete: self.knows_ended_through().err(),
+            moved: self.has_moved(),
+        }
+    }
+
     /// All events that ended in this group, page by page in the order of their keys, for the successor.
     pub fn ended_events(&self, after: Option<EventKey>, limit: usize) -> Vec<EndedEvent> {
         let range = (after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded);
@@ -39,6 +68,18 @@ impl<R: Rules> Coordinator<R> {
         let all: BTreeSet<EndedEvent> =
             sure.chain(self.events.disputed.range(range).take(limit).map(disputed)).collect();
         all.into_iter().take(limit).collect()
+    }
+
+    /// The same, with the amounts and the recipients that this signer knows.
+    pub fn past_events(&self, after: Option<EventKey>, limit: usize) -> Vec<PastEvent> {
+        let with_payment = |ended: EndedEvent| {
+            let tombstone = self.archive.tombstone(&ended.event).filter(|it| it.kind == ProposalKind::Pay);
+            let payment = tombstone.and_then(|tombstone| tombstone.payment);
+            let recipient =
+                payment.as_ref().and_then(|it| it.recipient.to_address(self.setup.group.network()));
+            PastEvent { ended, recipient, amount_sompi: payment.map(|it| it.amount.0.to_string()) }
+        };
+        self.ended_events(after, limit).into_iter().map(with_payment).collect()
     }
 
     /// The DAA score up to which this signer knows every event that ended.

@@ -212,4 +212,13 @@ pub enum Input {
     },
     /// Somebody brings a yes or a stop. The core checks its signature.
     Ruling(crate::values::Ruling),
+    /// An administrator gives a history of this group which says that it has moved, so it pays nothing more.
+    Moved,
+    /// The same as [`Input::PredecessorEnded`], with amounts and recipients.
+    PastEvents {
+        /// One page of them.
+        events: Vec<super::PastEvent>,
+        /// The administrator's reason, which is never deleted.
+        reason: String,
+    },
 }

@@ -6,6 +6,7 @@ mod ignored;
 mod input;
 mod note;
 mod out;
+mod past;
 
 pub use alarm::*;
 pub use effect::*;
@@ -13,3 +14,4 @@ pub use ignored::*;
 pub use input::*;
 pub use note::*;
 pub(crate) use out::*;
+pub use past::*;

@@ -176,3 +176,19 @@ fn the_store_of_an_earlier_release_names_its_first_payment() {
 
     assert_eq!(first_paid_in_greeting(&mut signer), Some(40_000));
 }
+
+#[test]
+fn a_history_with_a_payment_before_the_date_drops_the_date_although_no_peer_contradicts_it() {
+    let (mut signer, transaction) = (late_member(), TransactionId::from_bytes([88; 32]));
+    let paid = |id, daa_score| {
+        vec![EndedEvent { event: key(&event(id)), transaction, kind: ProposalKind::Pay, daa_score }]
+    };
+
+    signer.take(ended_there(paid(1, BEGAN + 1)));
+    assert_eq!(signer.coordinator.view().history.lacks_through, None);
+    signer.take(ended_there(paid(2, 40_000)));
+    signer.restart();
+
+    assert_eq!(signer.take(Input::Event(event(2))).ignored(), Some(Ignored::FinalEvent));
+    assert_eq!(signer.coordinator.view().history.lacks_through, Some(BEGAN));
+}

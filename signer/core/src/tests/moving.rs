@@ -4,9 +4,10 @@ use igra_group::{Group, MemberIndex, Sompi};
 use igra_tx::{Coin, EventKey, FeeRate, Outpoint, ProposalKind, Script, TransactionId, payload};
 
 use crate::{
-    AcceptedBlock, AcceptedTransaction, Awaited, BlockId, ChainUpdate, Effect, EndedEvent, Family, Handover,
-    Ignored, Incomplete, Input, Intake, InterventionKind, MessageKind, Note, OldCoin, RefusalCode,
-    SessionState, Step, StoreWarnings, VerifiedEvent, Waits, WalletUpdate, may_begin,
+    AcceptedBlock, AcceptedTransaction, Awaited, BlockId, ChainUpdate, DenialCode, Effect, EndedEvent,
+    Family, Handover, Ignored, Incomplete, Input, Intake, InterventionKind, MessageKind, Note, OldCoin,
+    Policy, RefusalCode, SessionState, Step, StoreWarnings, VerifiedEvent, Volume, VolumeScope, VolumeWindow,
+    Waits, WalletUpdate, may_begin,
     messages::{AskHistory, History, Message, Propose},
     tests::kit::{Signer, coin, draft, ended_there, event, group, policy, predecessor, tip_at},
 };
@@ -552,4 +553,90 @@ fn accepted_transactions_that_version_3_recorded_can_be_read_and_are_not_the_pre
     signer.restart();
     let record = signer.coordinator.chain.accepted.get(&id(9)).unwrap();
     assert_eq!((record.is_final, record.by_predecessor), (true, false));
+}
+
+#[test]
+fn a_member_whose_node_shows_everything_still_takes_what_was_paid_two_groups_ago() {
+    let mut signer = successor();
+    chain(&mut signer, 110, 150, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
+    shows(&mut signer, 150, vec![]);
+    let paid =
+        EndedEvent { event: key(&event(1)), transaction: id(7), kind: ProposalKind::Pay, daa_score: 50 };
+
+    signer.take(ended_there(vec![paid]));
+    let audited = signer.coordinator.audit_head();
+    signer.take(ended_there(vec![paid]));
+
+    assert_eq!(signer.coordinator.intake(&event(1), signer.now), Intake::Final(id(7)));
+    assert_eq!(signer.coordinator.audit_head(), audited, "the same page again leaves no trace");
+}
+
+#[test]
+fn the_groups_own_history_tells_a_new_volume_what_the_predecessor_paid() {
+    let mut signer = successor();
+    signer.take(Input::Chain(ChainUpdate { gapless: false, since_birthday: true, ..tip_at(105) }));
+    chain(&mut signer, 110, 150, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
+    shows(&mut signer, 150, vec![]);
+    assert_eq!(signer.coordinator.view().history.lacks_through, Some(105));
+    let known = |through| Input::HistoryKnown { through, reason: "from a backup".to_owned() };
+
+    assert_eq!(signer.take(known(104)).ignored(), Some(Ignored::NotFollowed));
+    signer.take(known(105));
+
+    assert!(begun(&signer), "{:?}", awaited(&signer));
+}
+
+#[test]
+fn a_member_whose_history_says_that_the_group_has_moved_pays_nothing() {
+    let mut signer = Signer::new(1, 2);
+    let refusal =
+        |signer: &Signer| signer.coordinator.facts().may_promise(ProposalKind::Pay).err().map(|it| it.code);
+    assert_eq!(refusal(&signer), None);
+
+    signer.take(Input::Moved);
+    signer.restart();
+
+    assert_eq!(refusal(&signer), Some(crate::RefusalCode::Moved));
+}
+
+#[test]
+fn a_history_with_amounts_uses_up_the_volumes_of_a_new_member_and_is_handed_on_alike() {
+    let (mut signer, payment) = (Signer::new(1, 2), event(1).payment);
+    let volume = Volume {
+        window: VolumeWindow::Rolling { seconds: 30 * 86_400 },
+        limit: payment.amount,
+        scope: VolumeScope::Group,
+    };
+    signer.take(Input::Policy(Policy { volumes: vec![volume], ..policy() }));
+    signer.take(Input::Chain(tip_at(9_000_000)));
+    let past = vec![crate::PastEvent {
+        ended: EndedEvent {
+            event: payment.event,
+            transaction: id(7),
+            kind: ProposalKind::Pay,
+            daa_score: 50,
+        },
+        recipient: payment.recipient.to_address(igra_group::Network::Simnet),
+        amount_sompi: Some(payment.amount.0.to_string()),
+    }];
+
+    for _ in 0..2 {
+        signer.take(Input::PastEvents { events: past.clone(), reason: "from a backup".to_owned() });
+    }
+
+    assert_eq!(signer.coordinator.budgets(signer.now.utc)[0].used, payment.amount);
+    assert_eq!(signer.coordinator.past_events(None, 9), past);
+}
+
+#[test]
+fn an_end_that_is_only_disputed_in_a_history_is_refused_but_not_called_void() {
+    let mut signer = successor();
+    let disputed =
+        EndedEvent { event: key(&event(1)), transaction: id(7), kind: ProposalKind::Void, daa_score: 0 };
+
+    signer.take(ended_there(vec![disputed]));
+
+    let intake = signer.coordinator.intake(&event(1), signer.now);
+    assert!(matches!(&intake, Intake::Denied(denial) if denial.code == DenialCode::Disputed), "{intake:?}");
+    assert_eq!(signer.coordinator.ended_events(None, 9), [disputed]);
 }

@@ -45,7 +45,11 @@ async fn a_group_moves_to_another_one_which_pays_nothing_before_that_and_nothing
         assert_eq!((&again["state"], &again["transaction"]), (&"paid".into(), &paid.clone().into()));
     }
     // Somebody who knows only the old address may still pay there. The old group pays nothing.
-    old.signers[0].api.post_event(&world.request("three", AMOUNT)).await.unwrap();
+    let refused = old.signers[0].api.post_event(&world.request("three", AMOUNT)).await.unwrap().body;
+    assert_eq!(
+        (&refused["code"], &refused["details"]["successor"]),
+        (&json!("group_moved"), &json!(world.fleet.address()))
+    );
     world.node.fund(&old.address(), FUNDS).await.unwrap();
     let third = world.pay("three", 1).await;
     let mut found = world.coins_of_recipient().await;

@@ -75,6 +75,12 @@ impl<R: Rules> Facts<'_, R> {
         self.gaps.list.untold().max(self.on_trust()).max(self.unseen_move())
     }
 
+    /// The same for the predecessor's payments.
+    pub(crate) fn untold_of_predecessor(&self) -> Option<u64> {
+        // `u64::MAX` means that it is not known how far.
+        self.readiness.unseen_history().ok().map(|(_, unseen)| unseen).filter(|unseen| *unseen < u64::MAX)
+    }
+
     /// The DAA score up to which this signer does not know what ended, but goes on all the same.
     pub(crate) fn on_trust(&self) -> Option<u64> {
         self.readiness.assumed_through().max(self.readiness.released_through()).max(self.doubted_date())

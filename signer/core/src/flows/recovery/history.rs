@@ -162,9 +162,10 @@ impl<R: Rules> Coordinator<R> {
     }
 
     /// An administrator says that the records of a member told all events that ended. They must cover everything that
-    /// this member's node did not show.
+    /// this member's node did not show. A group's complete history includes that of its predecessor.
     pub(crate) fn on_history_known(&mut self, through: u64, reason: String) -> Result<(), Ignored> {
-        if through < self.facts().untold().ok_or(Ignored::NothingToClear)? {
+        let needed = self.facts().untold().or(self.facts().untold_of_predecessor());
+        if through < needed.ok_or(Ignored::NothingToClear)? {
             return Err(Ignored::NotFollowed);
         }
         let about = format!("what this group paid up to DAA score {through}");

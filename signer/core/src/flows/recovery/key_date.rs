@@ -25,7 +25,14 @@ impl<R: Rules> Coordinator<R> {
 
     /// Turns the unread part into a gap, if the date is doubted.
     pub(crate) fn drop_doubted_date(&mut self) {
-        if let Some(to) = self.facts().doubted_date() {
+        if self.facts().doubted_date().is_some() {
+            self.drop_date_after(0);
+        }
+    }
+
+    /// Makes a gap of the unread part, if the group paid at this DAA score within it.
+    pub(crate) fn drop_date_after(&mut self, paid: u64) {
+        if let Some(to) = self.gaps.key_date.unread.filter(|unread| paid <= *unread) {
             self.gaps.set_unread(None, &mut self.out);
             self.gaps.add(0, to, &mut self.out);
         }

@@ -79,6 +79,8 @@ pub enum Reason {
     WaitsForMembers,
     /// The signer does not answer, so this comes from its store.
     SignerDown,
+    /// The group has moved to its successor, and pays nothing more.
+    Moved,
 }
 
 /// One payment, and what a member knows about it.

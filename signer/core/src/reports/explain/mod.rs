@@ -48,10 +48,21 @@ impl Case<'_> {
             ),
             SessionState::Accepted | SessionState::Settled => self.in_chain(),
             SessionState::Submitted | SessionState::Assembled => self.signed(),
+            _ if self.group.history.moved && !self.is_cancelled() => Explanation::new(
+                Reason::Moved,
+                format!(
+                    "The group has moved to {}: send the request there with the same id, and it is paid at most once.",
+                    self.group.successor_in_words()
+                ),
+            ),
             SessionState::Expired => self.expired(),
             SessionState::Denied | SessionState::Held => self.ruled_out(),
             SessionState::Verified | SessionState::Approved | SessionState::Signed => self.open(),
         }
+    }
+
+    fn is_cancelled(&self) -> bool {
+        self.event.denial.as_ref().is_some_and(|denial| denial.code == DenialCode::Cancelled)
     }
 
     /// Nobody of the group saw how its transaction ended.
@@ -96,9 +107,7 @@ impl Case<'_> {
                  {name}, and there is nothing to do."
             )
         };
-        let is_cancelled =
-            self.event.denial.as_ref().is_some_and(|denial| denial.code == DenialCode::Cancelled);
-        let text = match is_cancelled && self.event.kind == Some(ProposalKind::Pay) {
+        let text = match self.is_cancelled() && self.event.kind == Some(ProposalKind::Pay) {
             true => format!("It was cancelled too late. {text}"),
             false => text,
         };

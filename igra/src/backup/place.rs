@@ -1,0 +1,153 @@
+//! The place of a group's backups: a folder of this machine, or of an S3 bucket.
+
+use std::{env, fmt, fs, io::Read, sync::Arc, time::Duration};
+
+use anyhow::{Context, Result, bail, ensure};
+use igra_group::Digest;
+use object_store::{
+    Certificate, ClientOptions, ObjectStore, ObjectStoreExt, RetryConfig,
+    aws::AmazonS3Builder,
+    buffered::{BufReader, BufWriter},
+    local::LocalFileSystem,
+    path::Path,
+    prefix::PrefixStore,
+};
+use tempfile::NamedTempFile;
+use tokio::io::{AsyncWriteExt, copy, copy_buf};
+
+use crate::history::temporary_file;
+
+/// Large files go in parts of this size. S3 takes none below 5 MiB.
+const PART_BYTES: usize = 8 * 1024 * 1024;
+const TRIES_FOR: Duration = Duration::from_secs(20);
+const ONE_REQUEST: Duration = Duration::from_secs(300);
+/// Without one of these the client would ask the machine's metadata service, and fail only after a long time.
+const CREDENTIALS: [&str; 5] = [
+    "AWS_ACCESS_KEY_ID",
+    "AWS_WEB_IDENTITY_TOKEN_FILE",
+    "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI",
+    "AWS_CONTAINER_CREDENTIALS_FULL_URI",
+    "AWS_METADATA_ENDPOINT",
+];
+
+pub struct Place {
+    store: Arc<dyn ObjectStore>,
+    shown: String,
+}
+
+impl Place {
+    /// The group's own folder under `FOLDER` or `s3://BUCKET/PREFIX`.
+    pub fn open(text: &str, group: &str) -> Result<Self> {
+        let shown = format!("{}/{group}", text.trim_end_matches('/'));
+        let store: Arc<dyn ObjectStore> = match text.split_once("://") {
+            None => {
+                let folder =
+                    LocalFileSystem::new_with_prefix(text).ok().filter(|_| fs::read_dir(text).is_ok());
+                let folder = folder.with_context(|| format!("{text} is no folder that can be read"))?;
+                Arc::new(PrefixStore::new(folder.with_fsync(true).with_automatic_cleanup(true), group))
+            }
+            Some(("s3", path)) => {
+                let (bucket, prefix) = path.split_once('/').unwrap_or((path, ""));
+                ensure!(!bucket.is_empty(), "{text} names no bucket");
+                Arc::new(PrefixStore::new(s3(bucket)?.build()?, format!("{prefix}/{group}")))
+            }
+            Some(_) => bail!("{text} is neither a folder nor s3://BUCKET/PREFIX"),
+        };
+        Ok(Self { store, shown })
+    }
+
+    /// The names of the folders and of the files in a folder, in order.
+    pub async fn list(&self, folder: &str) -> Result<(Vec<String>, Vec<String>)> {
+        let found = self.store.list_with_delimiter(Some(&folder.into())).await;
+        let found = found.map_err(|error| self.failed("list", folder, &error))?;
+        let names = |paths: Vec<Path>| {
+            let mut names = Vec::from_iter(paths.iter().filter_map(Path::filename).map(str::to_owned));
+            names.sort();
+            names
+        };
+        Ok((names(found.common_prefixes), names(found.objects.into_iter().map(|it| it.location).collect())))
+    }
+
+    /// A file appears whole or not at all.
+    pub async fn put(&self, name: &str, file: &NamedTempFile) -> Result<()> {
+        let mut writer =
+            BufWriter::with_capacity(self.store.clone(), name.into(), PART_BYTES).with_max_concurrency(2);
+        let mut file = tokio::fs::File::from_std(file.reopen()?);
+        let written = async {
+            copy(&mut file, &mut writer).await?;
+            writer.shutdown().await
+        }
+        .await;
+        written.map_err(|error| self.failed("write", name, &error))
+    }
+
+    /// `None` if there is no such file.
+    pub async fn get(&self, name: &str) -> Result<Option<NamedTempFile>> {
+        let found = match self.store.head(&name.into()).await {
+            Err(object_store::Error::NotFound { .. }) => return Ok(None),
+            found => found.map_err(|error| self.failed("read", name, &error))?,
+        };
+        let (file, mut reader) =
+            (temporary_file()?, BufReader::with_capacity(self.store.clone(), &found, PART_BYTES));
+        let mut writer = tokio::fs::File::from_std(file.reopen()?);
+        let copied = async {
+            copy_buf(&mut reader, &mut writer).await?;
+            writer.flush().await
+        }
+        .await;
+        copied.map_err(|error| self.failed("read", name, &error))?;
+        Ok(Some(file))
+    }
+
+    pub async fn delete(&self, name: &str) -> Result<()> {
+        match self.store.delete(&name.into()).await {
+            Err(object_store::Error::NotFound { .. }) => Ok(()),
+            done => done.map_err(|error| self.failed("delete", name, &error)),
+        }
+    }
+
+    /// The errors of the store have their causes in their text.
+    fn failed(&self, verb: &str, name: &str, error: &dyn std::error::Error) -> anyhow::Error {
+        anyhow::anyhow!("could not {verb} {self}/{name}: {error}")
+    }
+}
+
+impl fmt::Display for Place {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.shown)
+    }
+}
+
+pub fn hash_of(file: &NamedTempFile) -> Result<Digest> {
+    Ok(Digest(blake3::Hasher::new().update_reader(file.reopen()?)?.finalize().into()))
+}
+
+pub fn file_with(content: impl AsRef<[u8]>) -> Result<NamedTempFile> {
+    let file = temporary_file()?;
+    fs::write(&file, content)?;
+    Ok(file)
+}
+
+/// The content of a small file.
+pub fn content_of(file: &NamedTempFile) -> Result<Vec<u8>> {
+    let mut content = Vec::new();
+    file.reopen()?.take(PART_BYTES as u64).read_to_end(&mut content)?;
+    Ok(content)
+}
+
+fn s3(bucket: &str) -> Result<AmazonS3Builder> {
+    ensure!(
+        CREDENTIALS.iter().any(|name| env::var_os(name).is_some()),
+        "S3 needs credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and AWS_REGION or AWS_ENDPOINT_URL"
+    );
+    // It fails only if there is a provider already.
+    #[allow(deprecated, reason = "the tree has no other library for TLS")]
+    let _ = rustls::crypto::ring::default_provider().install_default();
+    // The scheme of the endpoint decides on TLS. Our images have no certificates of their own.
+    let mut options = ClientOptions::new().with_allow_http(true).with_timeout(ONE_REQUEST);
+    for root in webpki_root_certs::TLS_SERVER_ROOT_CERTS {
+        options = options.with_root_certificate(Certificate::from_der(root)?);
+    }
+    let retry = RetryConfig { retry_timeout: TRIES_FOR, ..RetryConfig::default() };
+    Ok(AmazonS3Builder::from_env().with_client_options(options).with_retry(retry).with_bucket_name(bucket))
+}

@@ -1,0 +1,350 @@
+//! `igra move`: moves the coins and the history of a group to its successor.
+//!
+//! The new members would begin as soon as the move is final, and the chain does not tell them what was cancelled. So they
+//! are halted from before the move until they know that. Each step looks at what is there, so the command can be run again
+//! after any interruption.
+
+mod checks;
+mod propose;
+
+use std::{collections::BTreeMap, fs::File, path::PathBuf, time::Duration};
+
+use anyhow::{Context, Result, bail, ensure};
+use clap::Args;
+use futures::future::{join_all, try_join_all};
+use igra_core::Incomplete;
+use igra_group::{Group, Sompi};
+use igra_operator::validate::group_of;
+use serde_json::json;
+
+use crate::{
+    beside::Beside,
+    cluster::{GroupName, Target},
+    confirm,
+    group_answer::GroupAnswer,
+    history,
+    output::Output,
+    progress::Progress,
+    reach::Reached,
+    ready,
+    rulings::held::time,
+    signer::Signer,
+};
+
+pub const EXAMPLES: &str = "Examples:
+  igra init treasury2 --succeeds treasury --threshold 2 --members alpha,beta,delta
+  igra move treasury --to treasury2
+
+Nothing is paid from the start of the move until it is final, which takes an hour on the main network. Afterwards send open
+requests and lists to the new group, with the same ids. Run the command again after an interruption, and in each cluster that
+has members. You need the right to exec into their pods.";
+
+const REASON: &str = "igra move";
+const HALT: &str = "igra move has not given this member the history yet: run it again";
+
+#[derive(Args, Debug)]
+pub struct Move {
+    #[command(flatten)]
+    group: GroupName,
+    /// The successor, which `igra init --succeeds` has made
+    #[arg(long, value_name = "GROUP")]
+    to: String,
+    /// The folder with the backups of the successor's keys
+    #[arg(long, value_name = "FOLDER", default_value = "keys")]
+    keys: PathBuf,
+    /// What `igra-signer successor history --incomplete` has printed at an old member in another cluster, after the move began
+    #[arg(long, value_name = "FILE")]
+    history: Vec<PathBuf>,
+    #[command(flatten)]
+    target: Target,
+    /// Do not ask
+    #[arg(long)]
+    yes: bool,
+    /// How long to wait for each step
+    #[arg(long, value_name = "TIME", default_value = "2h")]
+    timeout: humantime::Duration,
+    #[arg(long, value_enum, default_value_t)]
+    output: Output,
+}
+
+/// One of the two groups.
+struct Side {
+    reached: Reached,
+    wallet: Group,
+    name: String,
+    signers: Vec<Signer>,
+}
+
+struct Moving {
+    old: Side,
+    new: Side,
+    address: String,
+    yes: bool,
+    timeout: Duration,
+    progress: Progress,
+}
+
+impl Move {
+    pub async fn run(self) -> Result<()> {
+        let from = self.group.given().context("name the old group: igra move OLD --to NEW")?;
+        let (old, new) = (Side::find(&self.target, from).await?, Side::find(&self.target, &self.to).await?);
+        let address = new.wallet.wallet().address().to_string();
+        checks::successor((&old.reached, &new.reached), &new.wallet, &self.keys)?;
+        let mut moving =
+            Moving { old, new, address, yes: self.yes, timeout: *self.timeout, progress: Progress::new() };
+        let before = GroupAnswer::of_those_who_answer(&mut moving.old.signers, &moving.progress).await?;
+        if let Some(file) = propose::draft(&moving.old.reached, &moving.address).await? {
+            self.ask_owners(&file.display().to_string());
+            return Ok(());
+        }
+        moving.confirm(&before).await?;
+        moving.give_history(&self.history).await?;
+        moving.wait().await?;
+        let (to, address) = (&self.to, &moving.address);
+        let balances = moving.old.look().await.into_iter().filter(|it| !it.is_troubled());
+        let left = balances.filter_map(|it| it.balance_sompi.parse().ok()).max().map(Sompi);
+        let shown = left.map_or("an unknown amount".to_owned(), |left| left.to_string());
+        match self.output {
+            Output::Json => println!(
+                "{}",
+                json!({"from": from, "to": to, "address": address, "leftSompi": left.map(|left| left.0.to_string())})
+            ),
+            Output::Text => println!(
+                "
+{to} pays now, from {address}. The old wallet has {shown}.
+
+Next:
+- Send open requests and lists to {to}, with the same ids. Commands need --group {to}.
+- Switch on its backups, if you have not: see igra backup --help.
+- Keep {from} running as long as somebody may pay to its address. It moves those coins too."
+            ),
+        }
+        Ok(())
+    }
+
+    fn ask_owners(&self, file: &str) {
+        match self.output {
+            Output::Json => println!("{}", json!({"to": self.to, "policyFile": file})),
+            Output::Text => println!(
+                "No coin has moved yet: the owners must name the successor in the old group's policy.
+
+Next:
+1. Each owner: igra policy sign {file} --key KEY
+2. kubectl apply -f {file}
+3. Run this command again."
+            ),
+        }
+    }
+}
+
+impl Moving {
+    /// Returns when the old members have stopped paying.
+    async fn confirm(&mut self, before: &[GroupAnswer]) -> Result<()> {
+        let Self { old, new, address, progress, .. } = self;
+        let names_it =
+            |it: &GroupAnswer| it.successor.as_ref().is_some_and(|successor| successor.address == *address);
+        let has_confirmed =
+            |it: &GroupAnswer| it.successor.as_ref().is_some_and(|successor| successor.confirmed);
+        if let Some(other) =
+            before.iter().filter(|it| has_confirmed(it) && !names_it(it)).find_map(|it| it.successor.as_ref())
+        {
+            bail!("{} moves to {} already", old.name, other.address);
+        }
+        // An absent member keeps its halt on its disk, so only the beginning needs all of them.
+        let has_begun = before.iter().any(GroupAnswer::has_moved);
+        let waiting = if has_begun { new.look().await } else { new.look_at_all().await? };
+        if !before.iter().all(has_confirmed) {
+            if !has_begun {
+                checks::can_begin((before, old.wallet.quorum().get()), &waiting)?;
+            }
+            checks::warnings((&old.reached, &new.reached), before)
+                .await?
+                .iter()
+                .for_each(|it| progress.warn(it));
+            let question =
+                format!("Move all coins of {0} to {address}? {0} then never pays again.", old.name);
+            confirm::ask(&question, self.yes)?;
+            if propose::policy_of(&old.reached).await?.spec.successor.as_ref() != Some(address) {
+                propose::patch(&old.reached, address).await?;
+            }
+            old.wait(progress, self.timeout, "to get the policy that names the successor", names_it).await?;
+            progress.done(format!("the policy of {} names the successor", old.name));
+        }
+        let views = old.look().await;
+        if let Some(until) = views
+            .iter()
+            .filter(|it| !it.has_moved())
+            .filter_map(|it| it.signed_policy.as_ref()?.delayed_until)
+            .max()
+        {
+            bail!("the owners' delay holds the move until {}: run this command again then", time(until));
+        }
+        if !has_begun {
+            for view in waiting.iter().filter(|it| it.succeeded().is_none()) {
+                new.beside(view).run(&["halt", "--reason", HALT]).await?;
+            }
+        }
+        for view in views.iter().filter(|it| !has_confirmed(it)) {
+            old.beside(view).run(&["successor", "confirm", "--reason", REASON, address]).await?;
+            progress.done(format!("the address is confirmed at {}", view.member));
+        }
+        old.reached.warn_of_remote_members(progress, "needs this command there");
+        // A member without its node does not see the move.
+        old.wait(progress, self.timeout, "to begin the move", |it| it.has_moved() || it.is_troubled())
+            .await?;
+        let moved = old.look().await.into_iter().filter(GroupAnswer::has_moved).count();
+        ensure!(
+            moved >= old.enough(),
+            "too few members of {0} take part in the move: `igra status {0}` says why",
+            old.name
+        );
+        progress.done(format!("{} moves its coins, and takes no new requests", old.name));
+        Ok(())
+    }
+
+    async fn give_history(&mut self, files: &[PathBuf]) -> Result<()> {
+        let Self { old, new, progress, .. } = self;
+        let (history, told) =
+            history::gather((old.wallet.id(), old.enough()), &mut old.signers, None, progress).await?;
+        let needed = history::members_to_ask(&old.wallet);
+        ensure!(
+            told.len() + files.len() >= needed,
+            "the new members stay halted until {needed} old ones have told what was cancelled. Start them, or give the files of \
+             those in other clusters with --history"
+        );
+        let stops = Vec::from_iter(old.look().await.into_iter().flat_map(|view| view.stops));
+        let views = new.look().await;
+        for view in &views {
+            let member = new.beside(view);
+            for file in files {
+                let text = File::open(file).with_context(|| format!("could not read {}", file.display()))?;
+                member.feed(&["predecessor", "cancelled", "--reason", REASON, "-"], text).await?;
+            }
+            history.give(&member, REASON, self.timeout, progress).await?;
+            // A guardian has signed for the old group only.
+            for (event, by) in
+                BTreeMap::from_iter(stops.iter().filter_map(|it| Some((it.ruling.says.event()?, &it.by))))
+            {
+                let reason = format!("{REASON}: the guardian {by} refused it");
+                match member.run(&["forbid", "--reason", &reason, &event.to_string()]).await {
+                    Err(error) if error.to_string().contains("(nothing_to_do)") => {}
+                    done => done?,
+                }
+            }
+            progress.done(format!(
+                "{} of {} has the history of {} payments",
+                view.member, new.name, history.summary.events
+            ));
+        }
+        if let Some(freeze) = stops.iter().find(|stop| stop.is_freeze()) {
+            bail!(
+                "{} has frozen {}, so the move stands still. Run this command again when that is lifted",
+                freeze.by,
+                old.name
+            );
+        }
+        let is_told = |it: &GroupAnswer| views.iter().any(|told| told.member == it.member);
+        for view in new.look().await.into_iter().filter(is_told) {
+            match view.halt.as_ref().map(|halt| halt.text.as_str()) {
+                Some(text) if text.strip_prefix("console: ") == Some(HALT) => {
+                    new.beside(&view).run(&["halt", "clear", "--reason", REASON]).await?;
+                }
+                Some(text) => progress.warn(format!("{} stays halted: {text}", view.member)),
+                None => {}
+            }
+        }
+        ensure!(
+            views.len() == new.signers.len(),
+            "a member of {} is away: run this command again when it is back",
+            new.name
+        );
+        Ok(())
+    }
+
+    async fn wait(&mut self) -> Result<()> {
+        let Self { new, progress, .. } = self;
+        let awaits = |view: &GroupAnswer, what: &str| {
+            view.predecessor.iter().flat_map(|it| &it.awaited).any(|awaited| awaited["awaited"] == what)
+        };
+        let is_stuck = |view: &GroupAnswer| awaits(view, "history") || awaits(view, "elsewhere");
+        new.wait(progress, self.timeout, "to see that the move is final", |it| {
+            it.succeeded().is_some() || is_stuck(it)
+        })
+        .await?;
+        let views = new.look_at_all().await?;
+        if let Some(stuck) = views.iter().find(|it| is_stuck(it)) {
+            bail!(
+                "{} cannot know all that the old group paid. See \"A move that needs help\" in docs/runbook.md",
+                stuck.member
+            );
+        }
+        progress.done("the move is final");
+        let is_unsure = |it: &&GroupAnswer| {
+            it.history().is_ok_and(|history| history.incomplete == Some(Incomplete::Assumed))
+        };
+        if views.iter().any(|it| is_unsure(&it)) {
+            let question = format!(
+                "The keys of {} are older than its Kaspa node remembers. Are these its first volumes?",
+                new.name
+            );
+            confirm::ask(&question, self.yes)?;
+        }
+        for view in views.iter().filter(is_unsure) {
+            new.beside(view)
+                .run(&["predecessor", "complete", "--reason", "igra move: the group is new"])
+                .await?;
+        }
+        ready::wait(&new.reached.cluster, &new.name, self.timeout, progress).await.map(drop)
+    }
+}
+
+impl Side {
+    async fn find(target: &Target, name: &str) -> Result<Self> {
+        let (cluster, group) = target.group(Some(name)).await?;
+        let wallet = group_of(&group.spec)
+            .with_context(|| format!("{name} is not valid: `igra status {name}` says why"))?;
+        let reached = Reached::of(cluster, group)?;
+        Ok(Self { signers: reached.readers(&[])?, reached, wallet, name: name.to_owned() })
+    }
+
+    /// If so many members of this cluster pay nothing, no quorum pays, or none of them does.
+    fn enough(&self) -> usize {
+        history::members_to_ask(&self.wallet).min(self.reached.local().len())
+    }
+
+    fn beside(&self, view: &GroupAnswer) -> Beside {
+        Beside::new(&self.reached.cluster, &self.reached.group, &view.member)
+    }
+
+    /// Leaves out the members that do not answer.
+    async fn look(&mut self) -> Vec<GroupAnswer> {
+        join_all(self.signers.iter_mut().map(GroupAnswer::of)).await.into_iter().flatten().collect()
+    }
+
+    async fn look_at_all(&mut self) -> Result<Vec<GroupAnswer>> {
+        let views = try_join_all(self.signers.iter_mut().map(GroupAnswer::of)).await;
+        views.with_context(|| {
+            format!("a member of {} does not answer: run this command again when it does", self.name)
+        })
+    }
+
+    /// Waits until it is true of all members that answer.
+    async fn wait(
+        &mut self,
+        progress: &Progress,
+        timeout: Duration,
+        what: &str,
+        is_done: impl Fn(&GroupAnswer) -> bool,
+    ) -> Result<()> {
+        let awaited = async || {
+            let views = self.look().await;
+            let late = Vec::from_iter(views.iter().filter(|it| !is_done(it)).map(|it| it.member.as_str()));
+            Ok(match (views.is_empty(), late.is_empty()) {
+                (true, _) => Some(format!("a member of {} to answer", self.name)),
+                (_, false) => Some(format!("{} of {} {what}", late.join(", "), self.name)),
+                (_, true) => None,
+            })
+        };
+        progress.wait(timeout, awaited).await
+    }
+}

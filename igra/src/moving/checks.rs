@@ -1,0 +1,91 @@
+//! Finds the reasons against a move before it begins, because a member that has approved one never pays again.
+
+use std::path::Path;
+
+use anyhow::{Context, Result, bail, ensure};
+use igra_group::Group;
+use igra_keys::Backup;
+use igra_operator::validate::rules_of;
+use kube::ResourceExt;
+
+use super::propose::policy_of;
+use crate::{group_answer::GroupAnswer, keys::secret_name, reach::Reached};
+
+/// An editor could have changed the successor's SignerGroup, so the backups of the keys must agree with its wallet.
+pub fn successor((old, new): (&Reached, &Reached), wallet: &Group, keys: &Path) -> Result<()> {
+    let (from, to) = (old.group.name_any(), new.group.name_any());
+    ensure!(
+        wallet.predecessor().is_some_and(|predecessor| predecessor.id() == old.wallet.group),
+        "{to} is not the successor of {from}: make one with igra init NAME --succeeds {from}"
+    );
+    ensure!(
+        !new.local().is_empty(),
+        "this cluster runs no member of {to}, so nothing here shows its address: see docs/guides/history.md"
+    );
+    for member in new.local() {
+        let file = keys.join(format!("{}.yaml", secret_name(&to, member)));
+        let backup =
+            Backup::read(&file).context("name the folder with the backups of the new keys with --keys")?;
+        let address = wallet.wallet().address().to_string();
+        ensure!(
+            backup.wallet.is_some_and(|known| known.address == address),
+            "the cluster says that {to} has the address {address}, but {} does not: no coin moves",
+            file.display()
+        );
+    }
+    Ok(())
+}
+
+/// Fails unless the old group can move its coins, and the new one can spend them.
+pub fn can_begin((old, quorum): (&[GroupAnswer], u8), new: &[GroupAnswer]) -> Result<()> {
+    let (first, owners) = (&old[0], old.iter().find_map(|it| Some(it.signed_policy.as_ref()?.owners)));
+    let troubles =
+        first.members.iter().filter_map(|it| Some(format!("{}: {}", it.name, it.trouble.as_ref()?)));
+    let troubles = Vec::from_iter(troubles);
+    ensure!(
+        first.members.len() - troubles.len() >= usize::from(quorum),
+        "the move needs {quorum} old members that can sign ({})",
+        troubles.join(", ").replace('_', " ")
+    );
+    if let Some(freeze) = old.iter().flat_map(|it| &it.stops).find(|stop| stop.is_freeze()) {
+        bail!("{} has frozen the old group: the policy must lift that first", freeze.by);
+    }
+    ensure!(
+        first.balance_sompi != "0",
+        "the old wallet is empty, and only a transaction ends its payments: send it a few KAS"
+    );
+    for view @ GroupAnswer { member, signed_policy, .. } in new {
+        view.history()?;
+        ensure!(view.node_synced, "the Kaspa node of the new member {member} is not synced");
+        ensure!(
+            owners.is_none() || signed_policy.is_some(),
+            "the old group has owners, and the new member {member} has none"
+        );
+        ensure!(
+            signed_policy.iter().all(|it| it.confirmed),
+            "first give the new member {member} igra policy confirm"
+        );
+        let is_cut_off = |trouble: &str| ["away", "other_configuration"].contains(&trouble);
+        if let Some(peer) = view.members.iter().find(|it| it.trouble.as_deref().is_some_and(is_cut_off)) {
+            bail!("the new member {member} does not reach {}, or they have different settings", peer.name);
+        }
+    }
+    Ok(())
+}
+
+/// What a person should know before the move.
+pub async fn warnings(groups: (&Reached, &Reached), old: &[GroupAnswer]) -> Result<Vec<String>> {
+    let (before, after) =
+        (rules_of(&policy_of(groups.0).await?.spec), rules_of(&policy_of(groups.1).await?.spec));
+    let loosens =
+        after.ok().zip(before.ok()).map(|(after, before)| after.loosens(&before)).unwrap_or_default();
+    let mut warnings =
+        Vec::from_iter(loosens.into_iter().map(|how| format!("the new group's policy is looser: {how}")));
+    if old.iter().all(|it| it.history().is_ok_and(|history| history.incomplete.is_some())) {
+        warnings.push(
+            "no old member here knows the whole history, so the new ones may need a release by hand"
+                .to_owned(),
+        );
+    }
+    Ok(warnings)
+}

@@ -1,0 +1,120 @@
+//! Finds the backups of a lost group's keys, and checks that they fit the group and its policy.
+
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, Result, ensure};
+use igra_crds::SignerGroup;
+use igra_group::{Digest, TransportId};
+use igra_keys::Backup;
+use k8s_openapi::api::core::v1::Secret;
+
+use crate::{cluster::Cluster, keys, passphrase::Passphrase};
+
+/// The backups of the keys are kept offline, so they decide which group it is.
+pub struct KeyBackups {
+    folder: PathBuf,
+    backups: Vec<Backup>,
+}
+
+/// The members whose keys are at hand, and the Secrets that the cluster lacks for them.
+#[derive(Default)]
+pub struct Restored {
+    pub members: Vec<String>,
+    pub secrets: Vec<Secret>,
+}
+
+impl KeyBackups {
+    pub fn find(folder: &Path, group: &str) -> Result<Self> {
+        let advice = "name the folder with the backups of the keys with --keys";
+        let files =
+            folder.read_dir().with_context(|| format!("could not read {}: {advice}", folder.display()))?;
+        let mut backups = Vec::new();
+        for file in files {
+            let (file, prefix) = (file?.path(), format!("{group}-"));
+            let member =
+                file.file_name().and_then(|name| name.to_str()?.strip_prefix(&prefix)?.strip_suffix(".yaml"));
+            // `igra init --owners` writes the last two, perhaps into this folder.
+            if member
+                .is_some_and(|name| keys::member_name(name).is_ok() && !["policy", "group"].contains(&name))
+            {
+                backups.push(Backup::read(&file)?);
+            }
+        }
+        ensure!(!backups.is_empty(), "{} has no file {group}-MEMBER.yaml: {advice}", folder.display());
+        Ok(Self { folder: folder.to_owned(), backups })
+    }
+
+    /// The wallet's address, if a backup has it.
+    pub fn address(&self) -> Option<&str> {
+        self.backups.iter().find_map(|backup| Some(backup.wallet.as_ref()?.address.as_str()))
+    }
+
+    /// The transport ids of all members that the backups name.
+    pub fn members(&self) -> Vec<TransportId> {
+        let others = self
+            .backups
+            .iter()
+            .flat_map(|it| &it.wallet)
+            .flat_map(|it| &it.members)
+            .map(|it| &it.transport_id);
+        others
+            .chain(self.backups.iter().map(|it| &it.transport_id))
+            .filter_map(|id| id.parse().ok())
+            .collect()
+    }
+
+    /// Opens the keys, and changes nothing. `owners` are those of the policy.
+    pub async fn open(
+        &self,
+        cluster: &Cluster,
+        group: &SignerGroup,
+        owners: Option<Digest>,
+        passphrase: &Passphrase,
+    ) -> Result<Restored> {
+        let mut restored = Restored::default();
+        for (member, local) in group.spec.members.iter().filter_map(|it| Some((it, it.local.as_ref()?))) {
+            let (name, secret) = (&member.name, &local.key_secret_ref.name);
+            let pin =
+                match (keys::find(cluster, secret).await?, self.backups.iter().find(|it| it.member == *name))
+                {
+                    (None, None) => continue,
+                    (Some(found), _) => {
+                        let fits = found.public_key.is_none_or(|key| key == member.public_key);
+                        ensure!(fits, "the Secret {secret} is there, with other keys than those of {name}");
+                        found.owners
+                    }
+                    (None, Some(backup)) => {
+                        let shown = format!("the backup of {name} in {}", self.folder.display());
+                        ensure!(
+                            (&backup.public_key, &backup.transport_id)
+                                == (&member.public_key, &member.transport_id),
+                            "{shown} has other keys than the group's member"
+                        );
+                        let opened = keys::open(backup, passphrase).context(shown)?;
+                        let password = keys::password(cluster, local).await;
+                        let password = password
+                            .with_context(|| format!("first make the Secret with a password for {name}"))?;
+                        restored.secrets.push(keys::secret(
+                            secret,
+                            backup,
+                            &opened,
+                            password.as_deref().map(String::as_str),
+                        ));
+                        opened.signing().owners()
+                    }
+                };
+            ensure!(
+                pin == owners,
+                "the keys of {name} and the policy have different owners. Take the newest backups of the keys, and give the \
+                 newest policy with --policy"
+            );
+            restored.members.push(name.clone());
+        }
+        ensure!(
+            !restored.members.is_empty(),
+            "{} has the keys of no member of this backup",
+            self.folder.display()
+        );
+        Ok(restored)
+    }
+}

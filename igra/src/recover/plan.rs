@@ -1,0 +1,187 @@
+//! Decides what a recovery makes, from a backup and the arguments. Nothing here changes the cluster.
+
+use std::path::Path;
+
+use anyhow::{Context, Result, anyhow, bail, ensure};
+use igra_config::SignedPolicy;
+use igra_crds::{GroupPolicy, SignerGroup};
+use igra_operator::validate::{group_of, local_nodes, rules_of, signed_policy};
+use serde_json::{Value, json};
+
+use super::keys::KeyBackups;
+use crate::{
+    backup::{
+        place::Place,
+        saved::{self, Damaged, Saved},
+    },
+    cluster::Cluster,
+    policy::{
+        confirm::{check_for, show},
+        file::Document,
+        words,
+    },
+    progress::lines_as_text,
+    rulings::held::time,
+    suspension::Mark,
+};
+
+pub struct Plan {
+    pub saved: Saved,
+    /// The name of the token with which the backup was made.
+    made_by: String,
+    pub group: SignerGroup,
+    pub signed: Option<SignedPolicy>,
+    policy: GroupPolicy,
+    /// The resources that the cluster lacks.
+    pub new_group: Option<Value>,
+    pub new_policy: Option<Value>,
+}
+
+/// The newest backup, or the named one. An older one is never taken unasked, because it may lack cancels.
+pub async fn choose(place: &Place, named: Option<&str>, keys: &KeyBackups) -> Result<(Saved, String)> {
+    let names = saved::names(place).await?;
+    for (at, name) in names.iter().enumerate().filter(|(_, name)| named.is_none_or(|named| named == *name)) {
+        match (Saved::read(place, name, keys.address(), &keys.members()).await, names.get(at + 1)) {
+            (Ok(Some(found)), _) => return Ok(found),
+            (Ok(None), _) => {}
+            (Err(error), Some(older)) if error.is::<Damaged>() => {
+                bail!("{error}. For the one before it, add --at {older}")
+            }
+            (Err(error), _) => return Err(error),
+        }
+    }
+    match named.zip(names.first()) {
+        Some((named, newest)) => {
+            bail!("{place} has no finished backup {named}; its newest folder is {newest}")
+        }
+        None => bail!("{place} has no backup: give --from what `igra backup` got as --to"),
+    }
+}
+
+impl Plan {
+    /// Resources that the cluster has already stay as they are.
+    pub async fn make(
+        (saved, made_by): (Saved, String),
+        cluster: &Cluster,
+        patch: Option<&Value>,
+        policy_file: Option<&Path>,
+    ) -> Result<Self> {
+        let mut group = saved.group.clone();
+        patch.into_iter().for_each(|patch| json_patch::merge(&mut group["spec"], patch));
+        let found = cluster.groups().get_opt(group["metadata"]["name"].as_str().unwrap_or_default()).await?;
+        let new_group = found.is_none().then(|| suspended(group));
+        let group = found.map_or_else(|| serde_path_to_error::deserialize(json!(new_group)), Ok);
+        let group: SignerGroup = group.map_err(|error| anyhow!("the SignerGroup is not valid: {error}"))?;
+        let wallet = group_of(&group.spec).context("the SignerGroup is not valid")?;
+        ensure!(
+            wallet.id() == saved.about.group_id,
+            "the backup is of the wallet {}, but the group in namespace {} has or would get the wallet {}",
+            saved.about.address,
+            cluster.namespace,
+            wallet.wallet().address()
+        );
+
+        let (name, mut policy) = (&group.spec.policy_ref.name, saved.policy.clone());
+        policy["metadata"]["name"] = json!(name);
+        if let Some(file) = policy_file {
+            let Document::Resource { yaml, .. } = Document::read(file)? else {
+                bail!("{} is not a GroupPolicy", file.display())
+            };
+            policy["spec"] = json!(yaml["spec"]);
+        }
+        let (found, wanted) =
+            (cluster.policies().get_opt(name).await?, serde_json::from_value::<GroupPolicy>(policy.clone())?);
+        if let Some((file, found)) = policy_file.zip(found.as_ref()) {
+            ensure!(
+                found.spec == wanted.spec,
+                "another GroupPolicy {name} is there: first run kubectl apply -f {}",
+                file.display()
+            );
+        }
+        let (new_policy, policy) = (found.is_none().then_some(policy), found.unwrap_or(wanted));
+        let signed = signed_policy(&policy.spec).transpose()?;
+        if let Some(signed) = &signed {
+            check_for(signed, &group).context("give the owners' newest policy with --policy")?;
+        }
+        Ok(Self { saved, made_by, group, signed, policy, new_group, new_policy })
+    }
+
+    /// Shows what the person agrees to. The policy may have been tightened since the backup.
+    pub fn show(&self) -> Result<()> {
+        let (Saved { about, history, .. }, by) = (&self.saved, &self.made_by);
+        let rules = rules_of(&self.policy.spec)
+            .map_err(|it| anyhow!("{}: {}. Give another policy with --policy", it.field, it.what))?;
+        let nodes = local_nodes(&self.group.spec).flat_map(|(_, nodes)| nodes.iter().map(String::as_str));
+        let nodes = Vec::from_iter(std::collections::BTreeSet::from_iter(nodes)).join(", ");
+        let mut lines = vec![
+            format!(
+                "The backup of {} is from {}, made with the token {by:?}.",
+                about.address,
+                time(about.time)
+            ),
+            format!(
+                "It knows {} payments. The members will ask {nodes} for later ones.",
+                history.summary.events
+            ),
+        ];
+        lines.extend(
+            about.stops.iter().map(|stop| format!("{} has {}. That holds again.", stop.by, stop.ruling.says)),
+        );
+        lines.extend(
+            about.halts.iter().map(|(member, why)| format!("{member} was halted, and will not be: {why}")),
+        );
+        lines.extend(
+            history
+                .summary
+                .moved
+                .then(|| "The group has moved to its successor, and pays nothing.".to_owned()),
+        );
+        lines.push("The policy:".to_owned());
+        lines.extend(words::limits(&rules).into_iter().map(|line| format!("  {}", line.trim_start())));
+        lines.iter().for_each(|line| eprintln!("{}", lines_as_text(&line.replace('\n', " "))));
+        self.signed.iter().for_each(show);
+        Ok(())
+    }
+}
+
+/// The group with all its local members stopped, so that they can start one after another. Those that a person had
+/// suspended get no mark, and stay so.
+fn suspended(mut group: Value) -> Value {
+    let mut names = Vec::new();
+    for member in group["spec"]["members"]
+        .as_array_mut()
+        .into_iter()
+        .flatten()
+        .filter(|it| it["local"].is_object() && it["local"]["suspend"] != true)
+    {
+        member["local"]["suspend"] = true.into();
+        names.extend(member["name"].as_str().map(str::to_owned));
+    }
+    let metadata = json!({"annotations": {Mark::RECOVERING.0: names.join(",")}});
+    json_patch::merge(
+        &mut group,
+        &json!({"metadata": metadata, "spec": {"suspend": false, "paused": false}}),
+    );
+    group
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn the_frozen_backup_of_the_present_format_and_of_each_earlier_one_opens() {
+        for format in 1..=saved::FORMAT {
+            let folder = format!("{}/../releases/backup-{format}", env!("CARGO_MANIFEST_DIR"));
+            let keys = KeyBackups::find(folder.as_ref(), "till").unwrap();
+
+            let (saved, by) = choose(&Place::open(&folder, "till").unwrap(), None, &keys).await.unwrap();
+
+            let group: SignerGroup = serde_json::from_value(suspended(saved.group)).unwrap();
+            assert_eq!(group_of(&group.spec).unwrap().id(), saved.about.group_id);
+            assert!(Mark::RECOVERING.has(&group, "gamma") && by == "owner");
+            let paid = "3a47de358c102faff1cd63945a44945b9574c7b463fe818ae3a863d2cb5ba0da".parse().unwrap();
+            assert_eq!(saved.history.ended_among(&[paid].into()).unwrap().len(), 1);
+        }
+    }
+}
