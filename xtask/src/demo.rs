@@ -120,6 +120,7 @@ impl Demo {
             second_kubeconfig: None,
             earlier: None,
             prometheus_operator: None,
+            s3_server: None,
         };
         say(format!("pods must reach this machine at {} (--host-ip changes that)", stage.host_address));
         scenarios::run(places, &tools, &stage, &self.arguments())
@@ -144,6 +145,7 @@ impl Demo {
             second_kubeconfig: None,
             earlier: None,
             prometheus_operator: None,
+            s3_server: None,
         };
         scenarios::run(places, &tools, &stage, &self.arguments())
     }

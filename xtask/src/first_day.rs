@@ -8,7 +8,7 @@ use anyhow::{Context, Result, ensure};
 use crate::cluster::Cluster;
 use crate::places::{self, Places};
 use crate::scenarios::{self, Stage};
-use crate::setup::Tools;
+use crate::setup::{self, Tools};
 use crate::workspace;
 
 /// Runs the scenario on a new cluster, with the packages in this folder.
@@ -19,10 +19,11 @@ pub fn run(places: &Places, tools: &Tools, packages: &Path) -> Result<()> {
     let images = Vec::from_iter(files.filter(|file| file.to_string_lossy().ends_with(".oci.tar")));
     ensure!(images.len() == 2, advice());
     let from_git = install_from_git(places)?;
+    let s3_server = Some(setup::provide_s3_server(places)?);
     let cluster = Cluster::up(places, tools, "test")?;
     // This cluster can reach no registry.
     images.iter().try_for_each(|image| cluster.import(image))?;
-    let stage = Stage::bare(&cluster)?;
+    let stage = Stage { s3_server, ..Stage::bare(&cluster)? };
     let (packages, from_git) = (packages.to_string_lossy(), from_git.to_string_lossy());
     scenarios::run_on(places, tools, &cluster, &stage, &["first-day", &packages, &from_git])
 }

@@ -26,6 +26,9 @@ const TWO_CLUSTERS: &str = "members in two clusters pay together";
 /// The name of the one that needs the Prometheus operator.
 const MONITORS: &str = "the Prometheus operator accepts the monitors";
 
+/// The names of those that need an S3 server.
+const WITH_S3: [&str; 2] = ["a lost group is recovered", "a million payments are saved and given back"];
+
 #[derive(Args, Debug, Default)]
 pub struct E2e {
     /// Run only the scenarios whose name contains this text.
@@ -57,6 +60,7 @@ pub struct Stage {
     pub second_kubeconfig: Option<PathBuf>,
     pub earlier: Option<Earlier>,
     pub prometheus_operator: Option<PathBuf>,
+    pub s3_server: Option<PathBuf>,
 }
 
 impl Stage {
@@ -80,6 +84,7 @@ impl Stage {
             second_kubeconfig: None,
             earlier: None,
             prometheus_operator: None,
+            s3_server: None,
         })
     }
 
@@ -93,9 +98,10 @@ pub fn run_on_new_cluster(places: &Places, tools: &Tools, e2e: &E2e) -> Result<(
     let runs = |long: &str| e2e.name.as_ref().map_or(e2e.all, |part| long.contains(part));
     let prometheus_operator =
         runs(MONITORS).then(|| setup::provide_prometheus_operator(places)).transpose()?;
+    let s3_server = WITH_S3.into_iter().any(runs).then(|| setup::provide_s3_server(places)).transpose()?;
     let images = images::make(places)?;
     let cluster = Cluster::up(places, tools, "test")?;
-    let mut stage = Stage { prometheus_operator, ..Stage::on(&cluster, &images)? };
+    let mut stage = Stage { prometheus_operator, s3_server, ..Stage::on(&cluster, &images)? };
     let second = runs(TWO_CLUSTERS).then(|| Cluster::up(places, tools, "second")).transpose()?;
     if let Some(second) = &second {
         cluster.connect(second)?;
@@ -156,6 +162,7 @@ fn program(places: &Places, tools: &Tools, stage: &Stage, arguments: &[&str]) ->
         .env("IGRA_RUN_DIR", &stage.folder);
     program.envs(stage.second_kubeconfig.iter().map(|file| ("IGRA_SECOND_KUBECONFIG", file)));
     program.envs(stage.prometheus_operator.iter().map(|folder| ("IGRA_PROMETHEUS_OPERATOR", folder)));
+    program.envs(stage.s3_server.iter().map(|program| ("IGRA_SEAWEEDFS", program)));
     if let Some(Earlier { chart, images }) = &stage.earlier {
         program
             .env("IGRA_EARLIER_CHART", chart)

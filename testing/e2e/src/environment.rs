@@ -61,6 +61,11 @@ impl Environment {
         path("IGRA_PROMETHEUS_OPERATOR")
     }
 
+    /// The program of SeaweedFS.
+    pub fn s3_server(&self) -> Result<PathBuf> {
+        path("IGRA_SEAWEEDFS")
+    }
+
     /// The same settings for the second cluster.
     pub fn second(&self) -> Result<Self> {
         Ok(Self {

@@ -9,7 +9,14 @@ use std::{
 use anyhow::{Context, Result, ensure};
 use tokio::process::Command;
 
-use crate::{environment::Environment, node::Node, process, progress::Progress, recipient};
+use crate::{
+    environment::Environment,
+    node::Node,
+    process,
+    progress::Progress,
+    recipient,
+    s3::{BUCKET, S3},
+};
 
 /// A home folder with the packages, and a shell in it.
 struct Stranger {
@@ -23,6 +30,7 @@ pub async fn play(environment: Environment, packages: &Path, from_git: &Path) ->
     let node = Node::start(&environment).await?;
     let folder = tempfile::tempdir()?;
     let stranger = Stranger::new(&environment, folder.path(), packages)?;
+    let _s3 = S3::start(&environment, &stranger.home).await?;
     let shop = recipient::new_address();
     fs::write(stranger.home.join("passphrase"), "correct horse battery staple\n")?;
     fs::write(stranger.home.join("payouts.csv"), format!("id,address,amount\nrent,{shop},2\n"))?;
@@ -32,6 +40,7 @@ pub async fn play(environment: Environment, packages: &Path, from_git: &Path) ->
         ("REGISTRY", registry.trim().to_owned()),
         ("testnet-10", "simnet --storage 1Gi --passphrase-file passphrase".to_owned()),
         ("grpc://kaspad.kaspa:16210", node.endpoint()),
+        ("BUCKET", BUCKET.to_owned()),
         ("ADDRESS", shop.clone()),
         ("payouts.csv", "payouts.csv --yes".to_owned()),
         ("igra resume", "igra resume --yes".to_owned()),

@@ -1,7 +1,7 @@
 //! Runs a Kaspa node for the tests: `igra-devnet node` as a child process. Pods can reach it, and its control port
 //! makes it mine and send coins.
 
-use std::net::SocketAddr;
+use std::{net::SocketAddr, path::Path};
 
 use anyhow::{Context, Result, bail};
 use igra_ports::{free_port, free_port_on};
@@ -17,15 +17,35 @@ pub struct Node {
     control: SocketAddr,
     http: reqwest::Client,
     child: Option<Child>,
+    /// How many blocks deep it remembers, if it forgets.
+    memory: Option<u64>,
 }
 
 impl Node {
     /// Starts a node and waits until it answers.
     pub async fn start(environment: &Environment) -> Result<Self> {
+        Self::start_with(environment.clone(), None).await
+    }
+
+    /// Starts a node that makes ten blocks a second and forgets the deeper ones. Its files go into this folder.
+    pub async fn forgetful(environment: &Environment, folder: &Path, memory: u64) -> Result<Self> {
+        Self::start_with(Environment { run_dir: folder.to_owned(), ..environment.clone() }, Some(memory))
+            .await
+    }
+
+    /// Mines until the node has forgotten every block that it has now. It forgets many at once.
+    pub async fn forget(&self) -> Result<()> {
+        let blocks = self.memory.context("this node forgets nothing")? * 3 / 2;
+        for _ in 0..blocks.div_ceil(100) {
+            self.mine(100).await?;
+        }
+        Ok(())
+    }
+
+    async fn start_with(environment: Environment, memory: Option<u64>) -> Result<Self> {
         let rpc = free_port_on(environment.host_ip)?;
         let control = free_port()?;
-        let mut node =
-            Self { environment: environment.clone(), rpc, control, http: http_client()?, child: None };
+        let mut node = Self { environment, rpc, control, http: http_client()?, child: None, memory };
         node.resume().await?;
         Ok(node)
     }
@@ -47,6 +67,9 @@ impl Node {
         command.arg("node").arg("--rpc-listen").arg(self.rpc.to_string());
         command.arg("--control").arg(self.control.to_string());
         command.arg("--data").arg(self.environment.run_dir.join("kaspa-node"));
+        if let Some(memory) = self.memory {
+            command.args(["--memory", &memory.to_string(), "--block-interval-ms", "100"]);
+        }
         self.child = Some(process::keep(&mut command, &self.environment.run_dir.join("kaspa-node.log"))?);
         let mut child = self.child.take().context("it was just started")?;
         let answers = until("the Kaspa node answers", 60, async || {

@@ -11,9 +11,9 @@ use crate::{
     fleet::{self, Fleet, MEMBERS, Wish, condition_of},
     hanging,
     host::{HostProcess, Signal},
-    leader, mistakes, monitors, owners, people, process,
+    leader, mistakes, monitors, moving, owners, people, process,
     progress::Progress,
-    rolling, runbook, sources,
+    recovery, rolling, runbook, sources,
     stage::{GROUP, OPERATOR_NAMESPACE, Stage},
     two_clusters,
     wait::until,
@@ -32,6 +32,14 @@ pub async fn test(environment: Environment, all: bool, only: Option<&str>) -> Re
     run.long("a list of 10 000 payments", sources::a_long_list_arrives(stage)).await;
     run.long("a group with owners follows no editor", owners::an_editor_moves_nothing(stage)).await;
     run.long("an editor tries everything against owners", editor::tries_everything(stage)).await;
+    run.long("a lost group is recovered", recovery::a_lost_group_comes_back(stage)).await;
+    run.long("a member is replaced while a list is paid", moving::a_member_is_replaced(stage)).await;
+    run.long("a group with owners moves and comes back", moving::owners_move_and_recover(stage)).await;
+    // It is a benchmark, and takes too long for a run of all.
+    if only.is_some() {
+        run.long("a million payments are saved and given back", recovery::a_million_payments_stream(stage))
+            .await;
+    }
     run.short("bad requests are refused", bad_requests_are_refused(stage)).await;
     run.short("Prometheus finds the signers", watching::signers_are_scraped(stage)).await;
     run.long("the Prometheus operator accepts the monitors", monitors::every_pod_is_scraped_once(stage))

@@ -50,6 +50,24 @@ impl<'a> Shell<'a> {
         Ok(())
     }
 
+    /// Kills a command as soon as it has printed these words.
+    pub async fn kill_at(&self, command: &str, words: &str) -> Result<()> {
+        let has_printed = format!("grep -qF '{words}' killed.log");
+        let runs = format!("kill -0 $! || {has_printed} || {{ cat killed.log >&2; exit 1; }}");
+        let script = format!(
+            ": > killed.log; {command} >> killed.log 2>&1 & until {has_printed}; do {runs}; sleep 0.02; done"
+        );
+        self.run(&format!("{script}; kill -9 $! || true")).await.map(drop)
+    }
+
+    /// Deletes the group's namespace with everything in it.
+    pub async fn lose_namespace(&self) -> Result<()> {
+        let group = self.group;
+        self.run(&format!("kubectl get signergroups -n {group} -o name | cut -d/ -f2 | xargs -I% kubectl annotate signergroup % -n {group} igra.dev/confirm-delete=%")).await?;
+        self.stage.kubectl.remove_group(group, group).await?;
+        self.run(&format!("kubectl wait namespace {group} --for=delete --timeout 3m")).await.map(drop)
+    }
+
     pub async fn run(&self, commands: &str) -> Result<String> {
         let (environment, node) = (&self.stage.environment, self.stage.node.endpoint());
         let (home, programs) =

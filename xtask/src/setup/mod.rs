@@ -11,6 +11,7 @@ mod prometheus_operator;
 mod rocksdb;
 mod ruff;
 mod rust_tools;
+mod seaweedfs;
 
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
@@ -129,6 +130,15 @@ pub fn provide_kubernetes_version(places: &Places, version: Kubernetes) -> Resul
 pub fn provide_prometheus_operator(places: &Places) -> Result<PathBuf> {
     let _lock = lock(places)?;
     prometheus_operator::provide(places)
+}
+
+/// Installs an S3 server. Returns its program.
+///
+/// # Errors
+/// This machine cannot use conda-forge.
+pub fn provide_s3_server(places: &Places) -> Result<PathBuf> {
+    let _lock = lock(places)?;
+    seaweedfs::provide(places)
 }
 
 /// Makes the base image and the pause image.
