@@ -12,6 +12,8 @@ use object_store::{
     path::Path,
     prefix::PrefixStore,
 };
+// object_store leaves the choice of TLS to the features of this crate.
+use reqwest as _;
 use tempfile::NamedTempFile;
 use tokio::io::{AsyncWriteExt, copy, copy_buf};
 
