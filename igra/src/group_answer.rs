@@ -20,6 +20,7 @@ pub struct GroupAnswer {
     pub balance_sompi: String,
     pub members: Vec<Peer>,
     pub halt: Option<Halt>,
+    pub interventions: Vec<Intervention>,
     pub stops: Vec<Stop>,
     pub signed_policy: Option<Signed>,
     pub predecessor: Option<Predecessor>,
@@ -35,6 +36,12 @@ pub struct Peer {
 #[derive(Deserialize)]
 pub struct Halt {
     pub text: String,
+}
+
+#[derive(Deserialize)]
+pub struct Intervention {
+    pub kind: String,
+    pub reason: String,
 }
 
 #[derive(Clone, Deserialize, Serialize)]

@@ -40,6 +40,8 @@ requests and lists to the new group, with the same ids. Run the command again af
 has members. You need the right to exec into their pods.";
 
 const REASON: &str = "igra move";
+/// A signer puts this before the reason of an order from its own pod.
+const AT_THE_SOCKET: &str = "console: ";
 const HALT: &str = "igra move has not given this member the history yet: run it again";
 
 #[derive(Args, Debug)]
@@ -151,7 +153,7 @@ impl Moving {
             bail!("{} moves to {} already", old.name, other.address);
         }
         // An absent member keeps its halt on its disk, so only the beginning needs all of them.
-        let has_begun = before.iter().any(GroupAnswer::has_moved);
+        let has_begun = has_begun(before, old.enough());
         let waiting = if has_begun { new.look().await } else { new.look_at_all().await? };
         if !before.iter().all(has_confirmed) {
             if !has_begun {
@@ -246,7 +248,7 @@ impl Moving {
         let is_told = |it: &GroupAnswer| views.iter().any(|told| told.member == it.member);
         for view in new.look().await.into_iter().filter(is_told) {
             match view.halt.as_ref().map(|halt| halt.text.as_str()) {
-                Some(text) if text.strip_prefix("console: ") == Some(HALT) => {
+                Some(text) if text.strip_prefix(AT_THE_SOCKET) == Some(HALT) => {
                     new.beside(&view).run(&["halt", "clear", "--reason", REASON]).await?;
                 }
                 Some(text) => progress.warn(format!("{} stays halted: {text}", view.member)),
@@ -282,14 +284,13 @@ impl Moving {
         let is_unsure = |it: &&GroupAnswer| {
             it.history().is_ok_and(|history| history.incomplete == Some(Incomplete::Assumed))
         };
-        if views.iter().any(|it| is_unsure(&it)) {
-            let question = format!(
-                "The keys of {} are older than its Kaspa node remembers. Are these its first volumes?",
+        for view in views.iter().filter(is_unsure) {
+            ensure!(
+                was_there_before_the_move(view),
+                "{} may have missed payments of {}: give it a backup with igra recover",
+                view.member,
                 new.name
             );
-            confirm::ask(&question, self.yes)?;
-        }
-        for view in views.iter().filter(is_unsure) {
             new.beside(view)
                 .run(&["predecessor", "complete", "--reason", "igra move: the group is new"])
                 .await?;
@@ -346,5 +347,44 @@ impl Side {
             })
         };
         progress.wait(timeout, awaited).await
+    }
+}
+
+/// One member alone may be left from a move that the others did not follow.
+fn has_begun(old: &[GroupAnswer], enough: usize) -> bool {
+    old.iter().filter(|it| it.has_moved()).count() >= enough.min(old.len())
+}
+
+/// This command halts new members only before the move, when their group has paid nothing. So a volume that had that
+/// halt has missed no payment before its first start, however old the keys are.
+fn was_there_before_the_move(new: &GroupAnswer) -> bool {
+    new.interventions
+        .iter()
+        .any(|it| it.kind == "halt_cleared" && it.reason.strip_prefix(AT_THE_SOCKET) == Some(REASON))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn old(moved: bool) -> GroupAnswer {
+        serde_json::from_value(json!({"history": {"decided": true, "moved": moved}})).unwrap()
+    }
+
+    #[test]
+    fn one_member_from_an_abandoned_move_does_not_make_a_new_one_count_as_begun() {
+        assert!(!has_begun(&[true, false, false].map(old), 2));
+        assert!(has_begun(&[true, true, false].map(old), 2) && has_begun(&[old(true)], 2));
+    }
+
+    #[test]
+    fn only_a_volume_that_this_command_had_halted_counts_as_older_than_the_move() {
+        let with = |kind: &str, reason: &str| {
+            let answer = json!({"interventions": [{"kind": kind, "reason": reason}]});
+            was_there_before_the_move(&serde_json::from_value(answer).unwrap())
+        };
+
+        assert!(with("halt_cleared", "console: igra move"));
+        assert!(!with("halt_cleared", "console: practice") && !with("ended_elsewhere", "console: igra move"));
     }
 }
