@@ -146,7 +146,7 @@ impl Recover {
             ),
             Output::Text if has_moved => {
                 println!(
-                    "\n{name} runs again. So that it moves later deposits to its successor, run `igra move` again."
+                    "\n{name} runs again. Run `igra move` again, so that it moves later deposits to its successor."
                 );
             }
             Output::Text => {
@@ -220,6 +220,12 @@ impl Recovery<'_> {
             match self.brief(&member).await {
                 Ok(()) => started.push(member),
                 Err(error) if beside::is_forbidden(&error) => return Err(error),
+                // It ran before this command, perhaps in a group that pays.
+                Err(error) if !local.suspend => {
+                    return Err(error.context(format!(
+                        "could not tell {name} what was cancelled: repair it, or suspend it"
+                    )));
+                }
                 Err(error) => {
                     self.progress.warn(format!("going on without {name}: {}", in_words(&error)));
                     suspension.set(true).await?;
@@ -247,14 +253,14 @@ impl Recovery<'_> {
         self.progress.wait(self.timeout.min(STARTS_WITHIN), starts).await?;
         history.give_cancelled(member, &self.reason).await?;
         let mut signer = Signer::of(self.cluster, &self.plan.group, name, &Zeroizing::default());
-        for Stop { ruling, by, .. } in &about.stops {
+        for stop @ Stop { ruling, by, .. } in &about.stops {
             match signer.post::<Value>("/v1/rulings", ruling).await {
                 Err(error) if error.downcast_ref().is_some_and(is_needless) => {
                     self.progress.warn(format!("{name} does not need a stop of {by}: {error}"));
                 }
-                taken => {
-                    self.is_frozen.set(taken.map(|_| self.is_frozen.get() || ruling.says.event().is_none())?)
-                }
+                Err(error) => return Err(error),
+                Ok(_) if stop.is_freeze() => self.is_frozen.set(true),
+                Ok(_) => {}
             }
         }
         self.progress.done(format!("{name} runs, and knows what was cancelled or stopped"));
