@@ -16,7 +16,7 @@ use crate::{
     reach::Reached,
     ready::condition,
     rulings::held::time,
-    signer::first_answer,
+    signer::{Refused, first_answer},
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -133,7 +133,11 @@ async fn look_inside(cluster: &Cluster, group: &SignerGroup) -> Result<Inside> {
     for key in keys.iter().take(MAX_SHOWN) {
         waiting.push(first_answer(signers, &format!("/v1/events/{key}")).await?);
     }
-    let backup: Value = first_answer(signers, "/v1/backups").await.unwrap_or_default();
+    let backup = match first_answer(signers, "/v1/backups").await {
+        // A signer of an earlier version takes part in no backup.
+        Err(error) if Refused::is(&error, "not_found") => Value::Null,
+        answer => answer?,
+    };
     Ok(Inside {
         seen,
         waiting,
