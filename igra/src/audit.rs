@@ -50,15 +50,16 @@ pub struct Audit {
     output: Output,
 }
 
+/// A page of `GET /v1/audit`.
 #[derive(Deserialize)]
-struct Page {
-    entries: Vec<Entry>,
-    next: Option<u64>,
+pub struct Page {
+    pub entries: Vec<Entry>,
+    pub next: Option<u64>,
 }
 
 #[derive(Deserialize)]
-struct Entry {
-    line: Box<RawValue>,
+pub struct Entry {
+    pub line: Box<RawValue>,
     text: String,
 }
 

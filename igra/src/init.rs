@@ -1,15 +1,16 @@
 //! `igra init`: makes a group, from an empty namespace to signers that are ready.
 
+mod finish;
 mod objects;
 mod owners;
 mod predecessor;
 
-use std::{path::PathBuf, time::Duration};
+use std::path::PathBuf;
 
 use anyhow::{Context, Result, ensure};
 use clap::{ArgGroup, Args};
 use igra_config::{Owners, TokenHash};
-use igra_crds::{ConditionStatus, ConditionType, GroupPolicy, SignerGroup, TOKENS_FILE};
+use igra_crds::{GroupPolicy, SignerGroup, TOKENS_FILE};
 use igra_group::{Depths, Group, Member, MemberKey, Network, SignatureScheme};
 use igra_keys::{Entry, PublicWallet};
 use k8s_openapi::api::core::v1::Secret;
@@ -27,7 +28,6 @@ use crate::{
     output::Output,
     passphrase::Passphrase,
     progress::Progress,
-    ready,
     token::Tokens,
 };
 
@@ -357,85 +357,6 @@ impl Init {
 
     fn approver_name(&self) -> String {
         person(self.approver.as_deref())
-    }
-
-    /// Waits until the group is ready, compares its address with the one that was computed here, and says what to do
-    /// next.
-    async fn finish(&self, cluster: &Cluster, progress: &Progress, wallet: Option<&Group>) -> Result<()> {
-        let timeout: Duration = self.timeout.into();
-        let mut group = cluster.groups().get(&self.name).await?;
-        let is_suspended = group.spec.suspend
-            || group.spec.members.iter().flat_map(|member| &member.local).any(|local| local.suspend);
-        // With the default depths, the members' first sweep takes longer than anybody waits for a command.
-        let sweeps_for_long = group.spec.expected_address.is_some() && group.spec.depths.is_none();
-        if sweeps_for_long {
-            progress.warn("if the wallet has coins, the members first move them to the same address. That quarantine takes an hour");
-        }
-        let is_ready = group
-            .status
-            .as_ref()
-            .is_some_and(|status| status.has(ConditionType::Ready, ConditionStatus::True));
-        let has_owners = self.owners.is_some() || self.old.as_ref().is_some_and(|old| old.owners.is_some());
-        if has_owners && (!is_ready || self.old.is_some()) {
-            self.confirm_policy(cluster, &group, progress).await?;
-        }
-        if !timeout.is_zero() && !is_suspended && !sweeps_for_long {
-            group = ready::wait(cluster, &self.name, timeout, progress).await?;
-        }
-        let status = group.status.unwrap_or_default();
-        let (address, id) = (status.address.unwrap_or_default(), status.group_id.unwrap_or_default());
-        if let Some(expected) = wallet.map(|group| group.wallet().address().to_string())
-            && !address.is_empty()
-        {
-            ensure!(
-                expected == address,
-                "the cluster says that the group's address is {address}, but by its keys it is {expected}: do not pay to it"
-            );
-        }
-        let address = wallet.map_or(address, |group| group.wallet().address().to_string());
-        let id = wallet.map_or(id, |group| group.id().to_string());
-        if self.output == Output::Json {
-            let made = json!({"namespace": cluster.namespace, "group": self.name, "groupId": id, "address": address});
-            println!("{made}");
-            return Ok(());
-        }
-        let (name, namespace) = (&self.name, &cluster.namespace);
-        if let Some(old) = &self.succeeds {
-            println!(
-                "
-The group's address: {address}
-
-Next:
-1. Copy the backups in {backup} to safe places offline.
-2. Move the coins. Until then {old} pays, and {name} does not:
-   igra move {old} --to {name}",
-                backup = self.backup.display(),
-            );
-            return Ok(());
-        }
-        let allow = match self.owners {
-            Some(_) => "The owners say who may be paid: see igra policy sign --help.".to_owned(),
-            None => format!(
-                "Say who may be paid:
-   kubectl patch grouppolicy {name} -n {namespace} --type merge --patch '{{\"spec\": {{\"destinations\": {{\"allow\": [\"ADDRESS\"]}}}}}}'
-   kubectl wait grouppolicy {name} -n {namespace} --for=condition=Programmed --timeout 3m"
-            ),
-        };
-        println!(
-            "
-The group's address: {address}
-
-Next:
-1. Move the backups in {backup} to safe places offline. If the cluster is lost, those of {quorum} members save the coins.
-2. Switch on backups of what the group pays: see igra backup --help.
-3. Send a small amount to the address, unless it has coins already.
-4. {allow}
-5. Pay:
-   igra pay ADDRESS 1.5 --group {name}",
-            backup = self.backup.display(),
-            quorum = usize::from(self.threshold).max(group.spec.members.len() / 2 + 1),
-        );
-        Ok(())
     }
 }
 

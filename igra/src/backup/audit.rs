@@ -8,24 +8,17 @@ use std::io::{BufWriter, Write};
 use anyhow::Result;
 use flate2::{Compression, write::GzEncoder};
 use serde::Deserialize;
-use serde_json::value::RawValue;
 
 use super::place::Place;
-use crate::{history::temporary_file, progress::Progress, signer::Signer};
+use crate::{
+    audit::{Entry, Page},
+    history::temporary_file,
+    progress::Progress,
+    signer::Signer,
+};
 
 /// An interrupted run loses at most one file of work.
 const ENTRIES_IN_FILE: u64 = 100_000;
-
-#[derive(Deserialize)]
-struct Page {
-    entries: Vec<Entry>,
-    next: Option<u64>,
-}
-
-#[derive(Deserialize)]
-struct Entry {
-    line: Box<RawValue>,
-}
 
 /// The place of an entry in its log.
 #[derive(Deserialize)]
@@ -47,7 +40,7 @@ pub async fn save(place: &Place, signer: &mut Signer, backup: &str, progress: &P
         while has_more && after < full {
             let Page { entries, next } = signer.get_gently(&format!("/v1/audit?after={after}")).await?;
             entries.iter().try_for_each(|entry| writeln!(lines, "{}", entry.line))?;
-            let head = entries.last().map(Entry::head).transpose()?.filter(|head| head.entry > after);
+            let head = entries.last().map(Head::of).transpose()?.filter(|head| head.entry > after);
             has_more = next.is_some() && head.is_some();
             after = head.as_ref().map_or(after, |head| head.entry);
             last = head.or(last);
@@ -72,17 +65,15 @@ async fn continued(place: &Place, signer: &mut Signer) -> Result<Option<(String,
         return Ok(None);
     };
     let page: Page = signer.get(&format!("/v1/audit?after={}", entry - 1)).await?;
-    let head = page.entries.first().map(Entry::head).transpose()?;
+    let head = page.entries.first().map(Head::of).transpose()?;
     Ok(head.is_some_and(|head| head.file_name() == file).then_some((folder, entry)))
 }
 
-impl Entry {
-    fn head(&self) -> Result<Head> {
-        Ok(serde_json::from_str(self.line.get())?)
-    }
-}
-
 impl Head {
+    fn of(entry: &Entry) -> Result<Self> {
+        Ok(serde_json::from_str(entry.line.get())?)
+    }
+
     fn file_name(&self) -> String {
         let hash = String::from_iter(self.hash.chars().filter(char::is_ascii_hexdigit).take(16));
         format!("audit.{:012}.{hash}.jsonl.gz", self.entry)
