@@ -287,7 +287,7 @@ impl Moving {
         for view in views.iter().filter(is_unsure) {
             ensure!(
                 was_there_before_the_move(view),
-                "{} may have missed payments of {}: give it a backup with igra recover",
+                "{} may have missed payments of {}: see \"Everything was restored or lost\" in docs/runbook.md",
                 view.member,
                 new.name
             );

@@ -41,6 +41,32 @@ async fn a_wallet_that_was_funded_before_its_signers_first_ran_pays() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_wallet_with_coins_and_keys_from_a_forgotten_time_pays_once_its_history_is_called_complete() {
+    let mut world = World::prepare(forgetful().await, Plan::default()).await;
+    world.fund(&[FUNDS; 2]).await;
+    world.forget().await;
+    world.fleet.start_signers().unwrap();
+    for signer in EVERYBODY {
+        world
+            .until_group(signer, |group| group["quarantine"]["missing"].to_string().contains("history"))
+            .await;
+    }
+
+    for signer in &world.fleet.signers {
+        assert!(signer.command(&["successor", "history"]).await.is_err());
+        for _ in 0..2 {
+            signer.command(&["predecessor", "complete", "--reason", "no coin ever left"]).await.unwrap();
+        }
+    }
+
+    world.ready().await;
+    let paid = world.pay("one", 0).await;
+    assert!(world.fleet.signers[0].command(&["successor", "history"]).await.unwrap().contains(&paid));
+    world.paid_once(&[paid]).await;
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_wallet_that_its_owners_used_long_before_they_had_signers_pays() {
     // The wallet pays two days ago, although its keys are made today. This is like an old wallet whose keys are given
     // to new signers.
