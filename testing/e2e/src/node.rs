@@ -72,7 +72,9 @@ impl Node {
         }
         self.child = Some(process::keep(&mut command, &self.environment.run_dir.join("kaspa-node.log"))?);
         let mut child = self.child.take().context("it was just started")?;
-        let answers = until("the Kaspa node answers", 60, async || {
+        // A node that forgets first mines more blocks than it remembers.
+        let patience = 60 + self.memory.unwrap_or(0) / 10;
+        let answers = until("the Kaspa node answers", patience, async || {
             if let Some(ended) = child.try_wait()? {
                 bail!("the Kaspa node ended ({ended}); its log is {}", self.log().display());
             }
