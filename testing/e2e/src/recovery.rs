@@ -1,6 +1,6 @@
 //! Backs a group up and recovers it, by the commands of `docs/guides/backup.md`.
 
-use std::{fs, io::Write, time::Instant};
+use std::{fs, io::Write, path::Path, time::Instant};
 
 use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
@@ -74,15 +74,8 @@ pub async fn a_million_payments_stream(stage: &Stage) -> Result<String> {
             found(&shell, &stage.node, &stage.recipient).await?;
             let measured = async |command: &str| peak_mib(&shell, &format!("set -a; . ./s3.env; {command}")).await;
             let floor = measured("igra backup till --to s3://backups/igra").await?;
-            let mut file = std::io::BufWriter::new(fs::File::create(shell.folder.join("paid.jsonl"))?);
-            writeln!(file, "{}", json!({"history_of": shell.fleet().await?.status().await?["groupId"]}))?;
-            for number in 0..PAYMENTS {
-                let hash = |tag| igra_group::Digest(igra_group::tagged_hash(tag, &number.to_le_bytes()));
-                let ended = json!({"event": hash("event"), "transaction": hash("transaction"), "kind": "pay", "daaScore": 1});
-                writeln!(file, "{ended}")?;
-            }
-            writeln!(file, "{}", json!({"through": null, "events": PAYMENTS}))?;
-            file.flush()?;
+            let (file, group) = (shell.folder.join("paid.jsonl"), shell.fleet().await?.status().await?["groupId"].take());
+            tokio::task::spawn_blocking(move || write_history(&file, &group, PAYMENTS)).await??;
             let give = "igra-signer predecessor history --incomplete --reason bench -";
             shell.run(&format!("kubectl exec -i -n till till-alpha-0 -- {give} < paid.jsonl; rm paid.jsonl")).await?;
             measured("igra backup till --to s3://backups/igra").await?;
@@ -95,6 +88,21 @@ pub async fn a_million_payments_stream(stage: &Stage) -> Result<String> {
             Ok(format!("peak MiB and seconds: backup {backup:?}, recovery {recovery:?}; floor (an empty backup) {floor:?}"))
         })
         .await
+}
+
+fn write_history(file: &Path, group: &Value, payments: u64) -> Result<()> {
+    let mut file = std::io::BufWriter::new(fs::File::create(file)?);
+    writeln!(file, "{}", json!({"history_of": group}))?;
+    for number in 0..payments {
+        let hash = |tag| igra_group::Digest(igra_group::tagged_hash(tag, &number.to_le_bytes()));
+        let (event, transaction) = (hash("event"), hash("transaction"));
+        writeln!(
+            file,
+            r#"{{"event": "{event}", "transaction": "{transaction}", "kind": "pay", "daaScore": 1}}"#
+        )?;
+    }
+    writeln!(file, "{}", json!({"through": null, "events": payments}))?;
+    Ok(file.flush()?)
 }
 
 async fn peak_mib(shell: &Shell<'_>, command: &str) -> Result<(u64, u64)> {
