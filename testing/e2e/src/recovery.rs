@@ -77,7 +77,9 @@ pub async fn a_million_payments_stream(stage: &Stage) -> Result<String> {
             let (file, group) = (shell.folder.join("paid.jsonl"), shell.fleet().await?.status().await?["groupId"].take());
             tokio::task::spawn_blocking(move || write_history(&file, &group, PAYMENTS)).await??;
             let give = "igra-signer predecessor history --incomplete --reason bench -";
-            shell.run(&format!("kubectl exec -i -n till till-alpha-0 -- {give} < paid.jsonl; rm paid.jsonl")).await?;
+            // Over a WebSocket, kubectl gives up when its pings wait behind the input for a minute.
+            let exec = "KUBECTL_REMOTE_COMMAND_WEBSOCKETS=false kubectl exec";
+            shell.run(&format!("{exec} -i -n till till-alpha-0 -- {give} < paid.jsonl; rm paid.jsonl")).await?;
             measured("igra backup till --to s3://backups/igra").await?;
             let backup = measured("igra backup till --to s3://backups/igra").await?;
             shell.lose_namespace().await?;
