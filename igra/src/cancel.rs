@@ -1,6 +1,6 @@
 //! `igra cancel`: asks the members of this cluster never to make a payment.
 
-use anyhow::{Result, ensure};
+use anyhow::{Result, bail, ensure};
 use clap::Args;
 use futures::future::join_all;
 use igra_core::SessionState;
@@ -57,6 +57,13 @@ impl Cancel {
         // A member that does not know the event must not take it later.
         let (path, order) = (format!("/v1/events/{}/forbid", payment.key), json!({"reason": self.reason}));
         let answers = join_all(signers.iter_mut().map(|signer| signer.post::<Value>(&path, &order))).await;
+        if answers.iter().any(|answer| answer.as_ref().is_err_and(|error| Refused::is(error, "group_moved")))
+        {
+            let successor = group.successor().await.unwrap_or_else(|| "SUCCESSOR".to_owned());
+            bail!(
+                "the group has moved, and only a cancel at its successor counts: run this command with --group {successor}"
+            );
+        }
         let mut missed = Vec::new();
         for (signer, answer) in signers.iter().zip(answers) {
             match answer {

@@ -50,7 +50,11 @@ impl Halt {
             }
         }
         reached.warn_of_remote_members(&progress, "is not halted");
+        let successor = reached.successor().await.map(|name| {
+            format!("the successor is not halted, and pays once the coins have moved: run this command with --group {name}")
+        });
         if !running.is_empty() {
+            successor.iter().for_each(|words| progress.warn(words));
             bail!(
                 "{} may still sign. To stop every member in any case: kubectl patch signergroup {} -n {} --type merge \
                  --patch '{{\"spec\": {{\"suspend\": true}}}}'",
@@ -59,6 +63,6 @@ impl Halt {
                 reached.cluster.namespace
             );
         }
-        Ok(())
+        successor.map_or(Ok(()), |words| bail!(words))
     }
 }

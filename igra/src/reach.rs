@@ -3,6 +3,7 @@
 use anyhow::{Result, ensure};
 use clap::Args;
 use igra_crds::SignerGroup;
+use kube::api::ListParams;
 
 use crate::{
     access::Access,
@@ -86,6 +87,16 @@ impl Reached {
             Ok(signer.with_token_of(self.access.admin_token_made(member)))
         };
         self.chosen(named)?.into_iter().map(signer).collect()
+    }
+
+    /// The group in this namespace that the policy names as the successor.
+    pub async fn successor(&self) -> Option<String> {
+        let address =
+            self.cluster.policies().get(&self.group.spec.policy_ref.name).await.ok()?.spec.successor?;
+        let groups = self.cluster.groups().list(&ListParams::default()).await.ok()?;
+        let has_it =
+            |it: &SignerGroup| it.status.as_ref().and_then(|it| it.address.as_ref()) == Some(&address);
+        groups.into_iter().find(has_it)?.metadata.name
     }
 
     /// Says of each member in another cluster that an order has not reached it.
