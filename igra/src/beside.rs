@@ -78,7 +78,7 @@ impl Beside {
         })?;
         // It stays open to the end, because some API servers close the whole connection with it.
         let mut stdin = process.stdin();
-        let mut ended = pin!(outcome(&mut process));
+        let mut ended = pin!(outcome(&mut process, &self.member));
         if let Some((input, stdin)) = input.zip(stdin.as_mut()) {
             tokio::select! {
                 ended = &mut ended => return ended,
@@ -107,7 +107,7 @@ impl Beside {
 }
 
 /// What the command has printed, or its error.
-async fn outcome(process: &mut AttachedProcess) -> Result<Vec<u8>> {
+async fn outcome(process: &mut AttachedProcess, member: &str) -> Result<Vec<u8>> {
     let streams = process.stdout().zip(process.stderr()).zip(process.take_status());
     let ((stdout, stderr), status) = streams.context("a new process has all three")?;
     let (mut stdout, mut stderr) = (stdout.take(MAX_OUTPUT_BYTES), stderr.take(MAX_OUTPUT_BYTES));
@@ -116,7 +116,8 @@ async fn outcome(process: &mut AttachedProcess) -> Result<Vec<u8>> {
     let has_succeeded = status.await.is_some_and(|status| status.status.as_deref() == Some("Success"));
     let told = String::from_utf8_lossy(&told);
     let error = told.lines().find_map(|line| line.strip_prefix("error: ")).or(told.lines().next());
-    ensure!(has_succeeded, "{}", error.unwrap_or("igra-signer failed"));
+    let silent = format!("{member} broke off, perhaps for a restart: run this command again");
+    ensure!(has_succeeded, "{}", error.unwrap_or(&silent));
     Ok(printed)
 }
 
