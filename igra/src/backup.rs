@@ -30,6 +30,7 @@ use crate::{
     cluster::{Cluster, GroupName, Target},
     group_answer::{GroupAnswer, Stop},
     history::{self, History},
+    moving::hold::{self, Hold},
     output::{Output, in_words},
     progress::Progress,
     ready::condition,
@@ -86,7 +87,7 @@ impl BackUp {
         if self.schedule.is_wanted() {
             return self.schedule.set_up(&cluster, &group, (&self.to, self.keep), self.output).await;
         }
-        if !self.to.contains("://") {
+        if place::bucket_of(&self.to)?.is_none() {
             fs::create_dir_all(&self.to).with_context(|| format!("could not make the folder {}", self.to))?;
         }
         let place = Place::open(&self.to, &group.name_any())?;
@@ -149,11 +150,12 @@ impl Source {
             } else {
                 earlier.as_ref().map_or(0, |it| it.about.cancels_until)
             },
+            before_move: hold::all_wait(&views),
             daa_score: views.iter().map(|it| it.virtual_daa).max().unwrap_or(0),
             group_id: id,
             address: self.wallet.wallet().address().to_string(),
             stops: stops(&views, earlier.as_ref(), &self.policy, &history)?,
-            halts: views.iter().filter_map(halt).collect(),
+            halts: views.iter().filter(|it| Hold::of(it).is_none()).filter_map(halt).collect(),
             members,
         };
         let saved = Saved { about, group: self.group, policy: self.policy, history };

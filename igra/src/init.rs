@@ -211,7 +211,7 @@ impl Init {
         access.make(self.network(), &[])?;
         access.keep_name(&self.approver_name())?;
         let (name, namespace) = (self.tokens_name(), &cluster.namespace);
-        if !create(&cluster.api(), &Tokens::first(&name, self.approver_name(), access)?).await? {
+        if !create(&cluster.api(), &Tokens::first(&name, self.approver_name(), access, &[])?).await? {
             let file = cluster
                 .api::<Secret>()
                 .get(&name)

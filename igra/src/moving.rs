@@ -5,9 +5,15 @@
 //! after any interruption.
 
 mod checks;
+pub mod hold;
 mod propose;
 
-use std::{collections::BTreeMap, fs::File, path::PathBuf, time::Duration};
+use std::{
+    collections::BTreeMap,
+    fs::File,
+    path::{Path, PathBuf},
+    time::Duration,
+};
 
 use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
@@ -17,6 +23,7 @@ use igra_group::{Group, Sompi};
 use igra_operator::validate::group_of;
 use serde_json::json;
 
+use self::hold::Hold;
 use crate::{
     beside::Beside,
     cluster::{GroupName, Target},
@@ -40,9 +47,6 @@ requests and lists to the new group, with the same ids. Run the command again af
 has members. You need the right to exec into their pods.";
 
 const REASON: &str = "igra move";
-/// A signer puts this before the reason of an order from its own pod.
-const AT_THE_SOCKET: &str = "console: ";
-const HALT: &str = "igra move has not given this member the history yet: run it again";
 
 #[derive(Args, Debug)]
 pub struct Move {
@@ -89,6 +93,7 @@ struct Moving {
 impl Move {
     pub async fn run(self) -> Result<()> {
         let from = self.group.given().context("name the old group: igra move OLD --to NEW")?;
+        self.history.iter().try_for_each(|file| open(file).map(drop))?;
         let (old, new) = (Side::find(&self.target, from).await?, Side::find(&self.target, &self.to).await?);
         let address = new.wallet.wallet().address().to_string();
         checks::successor((&old.reached, &new.reached), &new.wallet, &self.keys)?;
@@ -117,7 +122,7 @@ impl Move {
 
 Next:
 - Send open requests and lists to {to}, with the same ids. Commands need --group {to}.
-- Switch on its backups, if you have not: see igra backup --help.
+- Make a backup of it now, and switch on its schedule if you have not: see igra backup --help.
 - Keep {from} running as long as somebody may pay to its address. It moves those coins too."
             ),
         }
@@ -182,8 +187,8 @@ impl Moving {
             bail!("the owners' delay holds the move until {}: run this command again then", time(until));
         }
         if !has_begun {
-            for view in waiting.iter().filter(|it| it.succeeded().is_none()) {
-                new.beside(view).run(&["halt", "--reason", HALT]).await?;
+            for view in waiting.iter().filter(|it| it.succeeded().is_none() && Hold::of(it).is_none()) {
+                Hold::BeforeMove.set(&new.beside(view)).await?;
             }
         }
         for view in views.iter().filter(|it| !has_confirmed(it)) {
@@ -219,8 +224,7 @@ impl Moving {
         for view in &views {
             let member = new.beside(view);
             for file in files {
-                let text = File::open(file).with_context(|| format!("could not read {}", file.display()))?;
-                member.feed(&["predecessor", "cancelled", "--reason", REASON, "-"], text).await?;
+                member.feed(&["predecessor", "cancelled", "--reason", REASON, "-"], open(file)?).await?;
             }
             history.give(&member, REASON, self.timeout, progress).await?;
             // A guardian has signed for the old group only.
@@ -247,12 +251,10 @@ impl Moving {
         }
         let is_told = |it: &GroupAnswer| views.iter().any(|told| told.member == it.member);
         for view in new.look().await.into_iter().filter(is_told) {
-            match view.halt.as_ref().map(|halt| halt.text.as_str()) {
-                Some(text) if text.strip_prefix(AT_THE_SOCKET) == Some(HALT) => {
-                    new.beside(&view).run(&["halt", "clear", "--reason", REASON]).await?;
-                }
-                Some(text) => progress.warn(format!("{} stays halted: {text}", view.member)),
-                None => {}
+            match (Hold::of(&view), &view.halt) {
+                (Some(hold), _) => hold.lift(&new.beside(&view)).await?,
+                (None, Some(halt)) => progress.warn(format!("{} stays halted: {}", view.member, halt.text)),
+                (None, None) => {}
             }
         }
         ensure!(
@@ -285,8 +287,9 @@ impl Moving {
             it.history().is_ok_and(|history| history.incomplete == Some(Incomplete::Assumed))
         };
         for view in views.iter().filter(is_unsure) {
+            // Such a volume has missed no payment before its first start, however old the keys are.
             ensure!(
-                was_there_before_the_move(view),
+                Hold::BeforeMove.was_lifted_at(view),
                 "{} may have missed payments of {}: see \"Everything was restored or lost\" in docs/runbook.md",
                 view.member,
                 new.name
@@ -350,17 +353,13 @@ impl Side {
     }
 }
 
+fn open(file: &Path) -> Result<File> {
+    File::open(file).with_context(|| format!("could not read {}", file.display()))
+}
+
 /// One member alone may be left from a move that the others did not follow.
 fn has_begun(old: &[GroupAnswer], enough: usize) -> bool {
     old.iter().filter(|it| it.has_moved()).count() >= enough.min(old.len())
-}
-
-/// This command halts new members only before the move, when their group has paid nothing. So a volume that had that
-/// halt has missed no payment before its first start, however old the keys are.
-fn was_there_before_the_move(new: &GroupAnswer) -> bool {
-    new.interventions
-        .iter()
-        .any(|it| it.kind == "halt_cleared" && it.reason.strip_prefix(AT_THE_SOCKET) == Some(REASON))
 }
 
 #[cfg(test)]
@@ -375,16 +374,5 @@ mod tests {
     fn one_member_from_an_abandoned_move_does_not_make_a_new_one_count_as_begun() {
         assert!(!has_begun(&[true, false, false].map(old), 2));
         assert!(has_begun(&[true, true, false].map(old), 2) && has_begun(&[old(true)], 2));
-    }
-
-    #[test]
-    fn only_a_volume_that_this_command_had_halted_counts_as_older_than_the_move() {
-        let with = |kind: &str, reason: &str| {
-            let answer = json!({"interventions": [{"kind": kind, "reason": reason}]});
-            was_there_before_the_move(&serde_json::from_value(answer).unwrap())
-        };
-
-        assert!(with("halt_cleared", "console: igra move"));
-        assert!(!with("halt_cleared", "console: practice") && !with("ended_elsewhere", "console: igra move"));
     }
 }

@@ -28,6 +28,7 @@ use crate::{
     cluster::{Cluster, GroupName, Target},
     confirm,
     group_answer::{GroupAnswer, Stop},
+    moving::hold::Hold,
     output::{Output, in_words},
     passphrase::Passphrase,
     policy::confirm::{Order, QUESTION},
@@ -130,19 +131,27 @@ impl Recover {
         let has_new_tokens = recovery.make_objects(&restored).await?;
         let members = recovery.start(&restored.members).await?;
         progress.warn(format!(
-            "repeat each cancel and each stop since {} now, before the group pays",
+            "repeat each cancel and each stop since {} now, before the group pays. For a cancel you need: igra access --admin \
+             --group {name} | igra token add --admin --group {name} -",
             time(about.cancels_until)
         ));
-        recovery.give_history(&members).await?;
-        let has_moved = plan.saved.history.summary.moved;
-        if !has_moved {
+        let has_moved = recovery.give_history(&members).await?;
+        if !has_moved && !about.before_move {
             recovery.wait(members.len()).await?;
         }
         let members = Vec::from_iter(members.iter().map(|it| &it.member));
         match self.output {
             Output::Json => println!(
                 "{}",
-                json!({"namespace": cluster.namespace, "group": name, "address": about.address, "backup": about.name, "members": members})
+                json!({"namespace": cluster.namespace, "group": name, "address": about.address, "backup": about.name, "members": members, "halted": about.before_move})
+            ),
+            Output::Text if about.before_move => println!(
+                "
+{name} runs again, but is halted: the backup is older than the move, and lacks what the predecessor has cancelled.
+
+Next:
+- Recover the predecessor if it is lost too, and run: igra move PREDECESSOR --to {name}
+- If it is gone for good, repeat each of its cancels and stops here, and run: igra resume --group {name}"
             ),
             Output::Text if has_moved => {
                 println!(
@@ -187,7 +196,10 @@ impl Recovery<'_> {
         {
             let access = Access::to(group, saved.about.group_id)?;
             access.make(group_of(&group.spec).context("the group was checked")?.network(), &[])?;
-            let secret = Tokens::first(&tokens.name, access.name().unwrap_or_else(|| person(None)), &access)?;
+            let members = group.spec.members.iter().map(|member| member.name.as_str());
+            let administered = Vec::from_iter(members.filter(|member| access.admin_token(member).is_ok()));
+            let person = access.name().unwrap_or_else(|| person(None));
+            let secret = Tokens::first(&tokens.name, person, &access, &administered)?;
             crate::keys::create(cluster, &secret).await?;
             self.progress.done(format!("tokens for the API; yours are in {}", access.folder.display()));
             has_new_tokens = true;
@@ -246,11 +258,19 @@ impl Recovery<'_> {
             Err(_) => {
                 let status =
                     self.cluster.groups().get(&self.plan.group.name_any()).await?.status.unwrap_or_default();
+                if let Some(refused) =
+                    ready::condition(&status, "Valid").filter(|it| it.reason == "WalletTaken")
+                {
+                    return Ok(Some(format!("the operator to accept the group: {}", refused.message)));
+                }
                 let why = status.members.into_iter().find(|it| it.name == *name).and_then(|it| it.message);
                 Ok(Some(format!("{name} to start{}", why.map(|why| format!(": {why}")).unwrap_or_default())))
             }
         };
         self.progress.wait(self.timeout.min(STARTS_WITHIN), starts).await?;
+        if about.before_move {
+            Hold::AfterRecovery.set(member).await?;
+        }
         history.give_cancelled(member, &self.reason).await?;
         let mut signer = Signer::of(self.cluster, &self.plan.group, name, &Zeroizing::default());
         for stop @ Stop { ruling, by, .. } in &about.stops {
@@ -267,10 +287,12 @@ impl Recovery<'_> {
         Ok(())
     }
 
-    async fn give_history(&self, members: &[Beside]) -> Result<()> {
-        let (Plan { saved, signed, group, .. }, mut unknown) = (self.plan, None);
+    /// Returns whether the group has moved, which it may have done after the backup.
+    async fn give_history(&self, members: &[Beside]) -> Result<bool> {
+        let (Plan { saved, signed, group, .. }, mut unknown, mut has_moved) = (self.plan, None, false);
         for member in members {
             let view = saved.history.give(member, &self.reason, self.timeout, self.progress).await?;
+            has_moved |= view.has_moved();
             match view.history()?.lacks_through {
                 Some(lacks) => unknown = unknown.max(Some((lacks, view.virtual_daa))),
                 None => self.progress.done(format!("{} knows all that the group has paid", member.member)),
@@ -285,7 +307,7 @@ impl Recovery<'_> {
                 order.give(self.cluster, group, &member.member, self.progress).await?;
             }
         }
-        let Some((lacks, daa_score)) = unknown else { return Ok(()) };
+        let Some((lacks, daa_score)) = unknown else { return Ok(has_moved || saved.history.summary.moved) };
         let now = (daa_score, Timestamp::now().as_second().unsigned_abs());
         let when = |score| time(time_of(score, (saved.about.daa_score, saved.about.time), now));
         let (from, through) = saved

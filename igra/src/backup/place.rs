@@ -37,23 +37,33 @@ pub struct Place {
     shown: String,
 }
 
+/// The bucket and the prefix of a place, or nothing if it is a folder.
+pub fn bucket_of(text: &str) -> Result<Option<(&str, &str)>> {
+    let Some(path) = text.strip_prefix("s3://") else {
+        if text.contains("://") || text.to_lowercase().starts_with("s3:") {
+            bail!("{text} is neither a folder nor s3://BUCKET/PREFIX");
+        }
+        return Ok(None);
+    };
+    let (bucket, prefix) = path.split_once('/').unwrap_or((path, ""));
+    ensure!(!bucket.is_empty(), "{text} names no bucket");
+    Ok(Some((bucket, prefix)))
+}
+
 impl Place {
     /// The group's own folder under `FOLDER` or `s3://BUCKET/PREFIX`.
     pub fn open(text: &str, group: &str) -> Result<Self> {
         let shown = format!("{}/{group}", text.trim_end_matches('/'));
-        let store: Arc<dyn ObjectStore> = match text.split_once("://") {
+        let store: Arc<dyn ObjectStore> = match bucket_of(text)? {
             None => {
                 let folder =
                     LocalFileSystem::new_with_prefix(text).ok().filter(|_| fs::read_dir(text).is_ok());
                 let folder = folder.with_context(|| format!("{text} is no folder that can be read"))?;
                 Arc::new(PrefixStore::new(folder.with_fsync(true).with_automatic_cleanup(true), group))
             }
-            Some(("s3", path)) => {
-                let (bucket, prefix) = path.split_once('/').unwrap_or((path, ""));
-                ensure!(!bucket.is_empty(), "{text} names no bucket");
+            Some((bucket, prefix)) => {
                 Arc::new(PrefixStore::new(s3(bucket)?.build()?, format!("{prefix}/{group}")))
             }
-            Some(_) => bail!("{text} is neither a folder nor s3://BUCKET/PREFIX"),
         };
         Ok(Self { store, shown })
     }

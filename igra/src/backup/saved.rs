@@ -46,6 +46,9 @@ pub struct About {
     pub daa_score: u64,
     /// The time up to which it has all cancels and stops. It is earlier if too few members answered.
     pub cancels_until: u64,
+    /// Whether the group still waited for the history of its predecessor, and so for that one's cancels and stops.
+    #[serde(default)]
+    pub before_move: bool,
     pub group_id: GroupId,
     pub address: String,
     /// The members of the cluster in which it was made.

@@ -19,6 +19,7 @@ use kube::{
 use serde_json::{Value, json};
 use zeroize::Zeroizing;
 
+use super::place::bucket_of;
 use crate::{cluster::Cluster, output::Output, progress::Progress, token::Tokens};
 
 const TOKEN: &str = "token";
@@ -34,7 +35,7 @@ pub struct Schedule {
     /// The Secret with the variables AWS_… for the CronJob [default: GROUP-s3]
     #[arg(long, value_name = "SECRET", requires = "schedule")]
     credentials: Option<String>,
-    /// Print the CronJob and its rights instead of making them. It needs a token in the Secret GROUP-backup
+    /// Print the CronJob and its rights instead of making them. Its first lines say how to make its token
     #[arg(long, requires = "schedule")]
     print: bool,
 }
@@ -52,7 +53,7 @@ impl Schedule {
         output: Output,
     ) -> Result<()> {
         ensure!(
-            to.starts_with("s3://"),
+            bucket_of(to)?.is_some(),
             "a schedule needs --to s3://BUCKET/PREFIX: a folder would be lost with its pod"
         );
         let (name, namespace, progress) =
@@ -66,6 +67,13 @@ impl Schedule {
         let pod = pod(&name, &command, &credentials, signer_pod(cluster, group).await?);
         let [account, role, binding, cron] = self.objects(&name, namespace, group, pod);
         if self.print {
+            if group.spec.api.tokens_secret_ref.is_some() {
+                println!(
+                    "# The CronJob needs a token. Make it once:\n# igra token new {name} --role read --group {} -n {namespace} | \
+                     kubectl create secret generic {name} -n {namespace} --from-file {TOKEN}=/dev/stdin",
+                    group.name_any()
+                );
+            }
             for object in [account, role, binding, cron] {
                 print!("---\n{}", serde_yaml::to_string(&object)?);
             }
@@ -81,10 +89,16 @@ impl Schedule {
         apply::<ServiceAccount>(cluster, &account, false).await?;
         apply::<rbac::Role>(cluster, &role, false).await?;
         apply::<rbac::RoleBinding>(cluster, &binding, false).await?;
+        // A schedule that is there stays until the new settings have worked.
+        let replaces = cluster.api::<CronJob>().get_metadata_opt(&name).await?.is_some();
+        if !replaces {
+            apply::<CronJob>(cluster, &cron, false).await?;
+        }
+        let job = run_now(cluster, &name, &cron["spec"]["jobTemplate"]["spec"], &progress).await;
+        let job = if replaces { job.context("the earlier schedule stays") } else { job }?;
+        progress.done(format!("a Job has saved a backup to {to}"));
         apply::<CronJob>(cluster, &cron, false).await?;
         progress.done(format!("CronJob {name}, with a token that can only read"));
-        let job = run_now(cluster, &name, &progress).await?;
-        progress.done(format!("it has saved a backup to {to}"));
         if output == Output::Json {
             println!("{}", json!({"namespace": namespace, "cronJob": name, "job": job}));
         }
@@ -194,21 +208,22 @@ async fn give_token(cluster: &Cluster, group: &SignerGroup, name: &str) -> Resul
     tokens.write().await
 }
 
-/// Starts a Job of the CronJob, unless one runs, and waits for its end. Returns its name.
-async fn run_now(cluster: &Cluster, name: &str, progress: &Progress) -> Result<String> {
+/// Starts a Job of the CronJob with this spec when no other one runs, and waits for its end. Returns its name.
+async fn run_now(cluster: &Cluster, name: &str, spec: &Value, progress: &Progress) -> Result<String> {
     let (jobs, cron) = (cluster.api::<Job>(), cluster.api::<CronJob>().get(name).await?);
     let is_ours =
         |job: &Job| job.owner_references().iter().any(|owner| Some(&owner.uid) == cron.metadata.uid.as_ref());
     let runs = |job: &Job| job.status.as_ref().is_none_or(|it| it.succeeded.or(it.failed).is_none());
-    let job = match jobs.list(&ListParams::default()).await?.into_iter().find(|job| is_ours(job) && runs(job))
-    {
-        Some(job) => job.name_any(),
-        None => {
-            let metadata = json!({"generateName": format!("{name}-"), "ownerReferences": [cron.controller_owner_ref(&())]});
-            let job = json!({"metadata": metadata, "spec": json!(cron.spec)["jobTemplate"]["spec"]});
-            jobs.create(&PostParams::default(), &serde_json::from_value(job)?).await?.name_any()
-        }
+    let other = async || {
+        let running =
+            jobs.list(&ListParams::default()).await?.into_iter().find(|job| is_ours(job) && runs(job));
+        Ok(running.map(|job| format!("the Job {} to end or to be deleted", job.name_any())))
     };
+    progress.wait(FIRST_BACKUP, other).await?;
+    let metadata =
+        json!({"generateName": format!("{name}-"), "ownerReferences": [cron.controller_owner_ref(&())]});
+    let job = serde_json::from_value(json!({"metadata": metadata, "spec": spec}))?;
+    let job = jobs.create(&PostParams::default(), &job).await?.name_any();
     let awaited = format!(
         "the first backup, whose Job goes on by itself (kubectl describe job {job} -n {})",
         cluster.namespace

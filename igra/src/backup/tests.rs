@@ -31,6 +31,7 @@ async fn write(folder: &Path, sealer: u8, address: &str, format: u32) -> String 
         name: name.clone(),
         time: 5,
         cancels_until: 5,
+        before_move: false,
         daa_score: 900,
         group_id: GROUP,
         address: address.to_owned(),
@@ -126,4 +127,13 @@ fn a_backup_counts_only_if_a_later_run_could_not_save_more() {
 
     assert!(counts(&[Some(Gap), None]) && counts(&[Some(Released), Some(Gap)]));
     assert!(!counts(&[None]) && !counts(&[Some(Gap), Some(Assumed)]));
+}
+
+#[test]
+fn a_mistyped_bucket_is_not_taken_for_a_folder() {
+    for text in ["s3:/backups/igra", "S3:backups", "s3://", "s3:///igra", "https://backups"] {
+        assert!(super::place::bucket_of(text).is_err(), "{text}");
+    }
+    assert_eq!(super::place::bucket_of("s3://backups/a/b").unwrap(), Some(("backups", "a/b")));
+    assert_eq!(super::place::bucket_of("s3-copy/igra").unwrap(), None);
 }

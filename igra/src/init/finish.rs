@@ -64,7 +64,9 @@ The group's address: {address}
 
 Next:
 1. Copy the backups in {backup} to safe places offline.
-2. Move the coins. Until then {old} pays, and {name} does not:
+2. If you are an administrator, stay one for new members:
+   igra access --admin --group {name} | igra token add --admin --group {name} -
+3. Move the coins. Until then {old} pays, and {name} does not:
    igra move {old} --to {name}",
                 backup = self.backup.display(),
             );

@@ -96,7 +96,7 @@ pub fn read_yaml(file: &Path) -> Result<(Vec<u8>, Value)> {
 }
 
 /// The first field with a value that the written form has and the read one lacks. Defaults are not written back.
-fn unknown_field(written: &Value, read: &Value) -> Option<String> {
+pub fn unknown_field(written: &Value, read: &Value) -> Option<String> {
     match written {
         Value::Mapping(fields) => fields.iter().find_map(|(name, value)| {
             Some(format!(".{}{}", name.as_str().unwrap_or("?"), unknown_field(value, &read[name])?))

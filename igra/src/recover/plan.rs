@@ -4,8 +4,9 @@ use std::path::Path;
 
 use anyhow::{Context, Result, anyhow, bail, ensure};
 use igra_config::SignedPolicy;
-use igra_crds::{GroupPolicy, SignerGroup};
+use igra_crds::{GroupPolicy, SignerGroup, SignerGroupSpec};
 use igra_operator::validate::{group_of, local_nodes, rules_of, signed_policy};
+use kube::{Api, ResourceExt, api::ListParams};
 use serde_json::{Value, json};
 
 use super::keys::KeyBackups;
@@ -17,7 +18,7 @@ use crate::{
     cluster::Cluster,
     policy::{
         confirm::{check_for, show},
-        file::Document,
+        file::{Document, unknown_field},
         words,
     },
     progress::lines_as_text,
@@ -72,6 +73,7 @@ impl Plan {
         let new_group = found.is_none().then(|| suspended(group));
         let group = found.map_or_else(|| serde_path_to_error::deserialize(json!(new_group)), Ok);
         let group: SignerGroup = group.map_err(|error| anyhow!("the SignerGroup is not valid: {error}"))?;
+        patch.into_iter().try_for_each(|patch| check_patch(&group, patch, &cluster.namespace))?;
         let wallet = group_of(&group.spec).context("the SignerGroup is not valid")?;
         ensure!(
             wallet.id() == saved.about.group_id,
@@ -80,6 +82,8 @@ impl Plan {
             cluster.namespace,
             wallet.wallet().address()
         );
+
+        check_alone(cluster, &saved.about.address).await?;
 
         let (name, mut policy) = (&group.spec.policy_ref.name, saved.policy.clone());
         policy["metadata"]["name"] = json!(name);
@@ -136,11 +140,48 @@ impl Plan {
                 .moved
                 .then(|| "The group has moved to its successor, and pays nothing.".to_owned()),
         );
+        lines.extend(
+            about.before_move.then(|| "It is older than the move, so the members will be halted.".to_owned()),
+        );
         lines.push("The policy:".to_owned());
         lines.extend(words::limits(&rules).into_iter().map(|line| format!("  {}", line.trim_start())));
         lines.iter().for_each(|line| eprintln!("{}", lines_as_text(&line.replace('\n', " "))));
         self.signed.iter().for_each(show);
         Ok(())
+    }
+}
+
+/// Fails if the group does not have all that the patch says.
+fn check_patch(group: &SignerGroup, patch: &Value, namespace: &str) -> Result<()> {
+    let mut spec = json!(group.spec);
+    json_patch::merge(&mut spec, patch);
+    let wanted: SignerGroupSpec = serde_json::from_value(spec).context("--patch")?;
+    if let Some(field) = unknown_field(&serde_yaml::to_value(patch)?, &serde_yaml::to_value(&wanted)?) {
+        bail!("--patch: a SignerGroup has no field spec{field}");
+    }
+    // Only a group that is there has a uid. A new one differs by the members that it suspends.
+    ensure!(
+        group.metadata.uid.is_none() || json!(wanted) == json!(group.spec),
+        "the group is there already, with other settings. First run: kubectl patch signergroup {} -n {namespace} --type merge \
+         --patch '{}'",
+        group.name_any(),
+        json!({"spec": patch})
+    );
+    Ok(())
+}
+
+/// The operator would refuse a second group with these keys, but only after they were copied. It also has the last word
+/// if this person may not list all groups.
+async fn check_alone(cluster: &Cluster, address: &str) -> Result<()> {
+    let all = Api::<SignerGroup>::all(cluster.groups().into_client()).list(&ListParams::default()).await;
+    let has_wallet =
+        |it: &SignerGroup| it.status.as_ref().and_then(|it| it.address.as_deref()) == Some(address);
+    let namespaces = all.into_iter().flatten().filter(has_wallet).filter_map(|it| it.namespace());
+    match Vec::from_iter(namespaces).as_slice() {
+        all @ [other, ..] if !all.contains(&cluster.namespace) => {
+            bail!("the group is in namespace {other} already: add --namespace {other}, or delete it there")
+        }
+        _ => Ok(()),
     }
 }
 
@@ -168,6 +209,24 @@ fn suspended(mut group: Value) -> Value {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_patch_is_refused_if_it_would_have_no_effect() {
+        let sample = include_str!("../../../manifests/samples/group.yaml");
+        let mut group: SignerGroup = serde_yaml::from_str(sample).unwrap();
+        group.metadata.uid = Some("there".to_owned());
+        let refusal =
+            |patch| check_patch(&group, &patch, "till").err().map(|it| it.to_string()).unwrap_or_default();
+
+        assert!(
+            refusal(json!({"kaspanode": {"endpoints": ["grpc://a:1"]}})).contains("no field spec.kaspanode")
+        );
+        assert!(
+            refusal(json!({"kaspaNode": {"endpoints": ["grpc://a:1"]}}))
+                .contains("kubectl patch signergroup")
+        );
+        assert_eq!(refusal(json!({"threshold": group.spec.threshold})), "");
+    }
 
     #[tokio::test]
     async fn the_frozen_backup_of_the_present_format_and_of_each_earlier_one_opens() {

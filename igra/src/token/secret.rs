@@ -46,9 +46,9 @@ impl Tokens {
     }
 
     /// A new Secret with the hashes of one person's tokens.
-    pub fn first(name: &str, person: String, access: &Access) -> Result<Secret> {
+    pub fn first(name: &str, person: String, access: &Access, administered: &[&str]) -> Result<Secret> {
         let file = serde_yaml::to_string(
-            &json!({"tokens": Card::of(person, String::new(), access, &[])?.entries()}),
+            &json!({"tokens": Card::of(person, String::new(), access, administered)?.entries()}),
         )?;
         Ok(serde_json::from_value(json!({"metadata": {"name": name}, "stringData": {TOKENS_FILE: file}}))?)
     }

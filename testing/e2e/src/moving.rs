@@ -39,6 +39,7 @@ async fn replace_while_paying(stage: &Stage) -> Result<String> {
     let (init, move_) = commands(&shell)?;
     shell.run(&init).await?;
     shell.run(&patch("shop2", json!({"batch": null}))).await?;
+    shell.run("igra backup shop2 --to early").await?;
     shell.run("igra cancel cancelled --source desk --group shop --member alpha --member beta --reason mistake --yes").await?;
 
     let lines = (0..LINES).map(|line| format!("line-{line},{payee},1.{line:04}\n"));
@@ -79,11 +80,32 @@ async fn replace_while_paying(stage: &Stage) -> Result<String> {
         "the payee has {paid:?}"
     );
     shell.has_coins(&old, 0).await?;
+    shell.run("igra backup shop --to late").await?;
+    let saved = shell.run("igra backup shop2 --to late --output json").await?;
+    ensure!(serde_json::from_str::<serde_json::Value>(&saved)?["history"]["closed"] != 0, "{saved}");
+    let cancel = "igra cancel other --source desk --group shop --member alpha --reason mistake --yes";
+    shell.refused(cancel, "run this command with --group shop2").await?;
+    a_backup_from_before_the_move_loses_no_cancel(&shell, &move_, &payee).await?;
     shell.lose_namespace().await?;
     Ok(format!(
         "killed {} times; the old group paid {by_old} of {LINES} lines, the new one the rest",
         PHASES.len()
     ))
+}
+
+async fn a_backup_from_before_the_move_loses_no_cancel(
+    shell: &Shell<'_>,
+    move_: &str,
+    payee: &str,
+) -> Result<()> {
+    shell.lose_namespace().await?;
+    let told = shell.run("igra recover shop2 -n shop --from early --yes").await?;
+    ensure!(told.contains("shop2 runs again, but is halted"), "{told}");
+    shell.refused("igra recover shop2 --from early --yes", "the group is in namespace shop already").await?;
+    shell.run(&format!("igra recover shop --from late --yes; {move_}")).await?;
+    shell.refused(&format!("igra pay {payee} 9 --group shop2 --id cancelled"), "it was cancelled").await?;
+    shell.run(&format!("igra pay {payee} 2 --group shop2 --id recovered")).await?;
+    shell.refused("igra halt --group shop --reason drill", "run this command with --group shop2").await
 }
 
 async fn with_owners(stage: &Stage) -> Result<String> {

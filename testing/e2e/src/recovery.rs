@@ -31,6 +31,11 @@ pub async fn a_lost_group_comes_back(stage: &Stage) -> Result<String> {
     node.forget().await?;
     shell.run("igra cancel cancelled --source desk --group till --member alpha --member beta --reason mistake --yes").await?;
     follow(&shell, "Switch backups on").await?;
+    shell
+        .refused("igra backup till --to s3://mistyped/igra --schedule @daily", "the earlier schedule stays")
+        .await?;
+    let schedule = shell.run("kubectl get cronjob till-backup -n till -o json").await?;
+    ensure!(schedule.contains("@hourly") && !schedule.contains("mistyped"), "{schedule}");
     let status = shell.run("igra status till").await?;
     ensure!(status.contains("backup   20"), "{status}");
     shell.run("igra backup till --to copy").await?;
@@ -48,6 +53,7 @@ pub async fn a_lost_group_comes_back(stage: &Stage) -> Result<String> {
     let budget = shell.run("igra budget --group till").await?;
     ensure!(budget.contains("997 KAS of 1000 KAS left"), "{budget}");
     shell.refused(&pay("cancelled", 3), "it was cancelled").await?;
+    shell.run("igra cancel since --source desk --group till --reason mistake --yes").await?;
     shell.run(&pay("new", 4)).await?;
     let took = began.elapsed().as_secs();
     let mut paid = Vec::from_iter(node.coins(&shop).await?.into_iter().map(|(_, sompi)| sompi / 100_000_000));

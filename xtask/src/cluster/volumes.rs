@@ -9,7 +9,7 @@ use crate::programs::feed;
 use crate::setup::Tools;
 
 /// This is enough for several groups. A volume is not used a second time.
-const COUNT: u32 = 32;
+const COUNT: u32 = 48;
 
 /// Creates the default storage class and its volumes.
 pub fn create(plan: &Plan, tools: &Tools) -> Result<()> {

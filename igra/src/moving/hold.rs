@@ -1,0 +1,94 @@
+//! The halts that keep the members of a successor from paying until they know what its predecessor has cancelled.
+
+use anyhow::Result;
+
+use crate::{beside::Beside, group_answer::GroupAnswer};
+
+/// A signer puts this before the reason of an order from its own pod.
+const AT_THE_SOCKET: &str = "console: ";
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Hold {
+    /// The move has not begun, so the group has paid nothing.
+    BeforeMove,
+    /// The group came back from a backup that is older than the move.
+    AfterRecovery,
+}
+
+impl Hold {
+    /// The hold that is a member's only halt.
+    pub fn of(view: &GroupAnswer) -> Option<Self> {
+        let text = view.halt.as_ref()?.text.strip_prefix(AT_THE_SOCKET)?;
+        [Self::BeforeMove, Self::AfterRecovery].into_iter().find(|hold| hold.reasons().0 == text)
+    }
+
+    pub async fn set(self, member: &Beside) -> Result<()> {
+        member.run(&["halt", "--reason", self.reasons().0]).await
+    }
+
+    pub async fn lift(self, member: &Beside) -> Result<()> {
+        member.run(&["halt", "clear", "--reason", self.reasons().1]).await
+    }
+
+    /// Whether this hold was lifted on the member's present volume.
+    pub fn was_lifted_at(self, view: &GroupAnswer) -> bool {
+        let is_ours = |reason: &str| reason.strip_prefix(AT_THE_SOCKET) == Some(self.reasons().1);
+        view.interventions.iter().any(|it| it.kind == "halt_cleared" && is_ours(&it.reason))
+    }
+
+    /// The reasons that a member records for the halt, and for its end.
+    fn reasons(self) -> (&'static str, &'static str) {
+        match self {
+            Self::BeforeMove => {
+                ("igra move has not given this member the history yet: run it again", "igra move")
+            }
+            Self::AfterRecovery => (
+                "the backup lacks what the predecessor has cancelled: run igra move",
+                "igra move, after a recovery",
+            ),
+        }
+    }
+}
+
+/// Whether the group has a predecessor, and none of these members has got that one's history.
+pub fn all_wait(views: &[GroupAnswer]) -> bool {
+    views.iter().all(|it| it.predecessor.is_some() && (it.succeeded().is_none() || Hold::of(it).is_some()))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    fn view(answer: Value) -> GroupAnswer {
+        serde_json::from_value(answer).unwrap()
+    }
+
+    #[test]
+    fn only_a_volume_that_the_move_had_halted_counts_as_older_than_the_move() {
+        let with = |kind: &str, reason: &str| {
+            Hold::BeforeMove
+                .was_lifted_at(&view(json!({"interventions": [{"kind": kind, "reason": reason}]})))
+        };
+
+        assert!(with("halt_cleared", "console: igra move"));
+        assert!(!with("halt_cleared", "console: igra move, after a recovery"));
+        assert!(!with("halt_cleared", "console: practice") && !with("ended_elsewhere", "console: igra move"));
+    }
+
+    #[test]
+    fn a_successor_waits_until_one_member_has_the_coins_and_no_hold() {
+        let member = |begun: Option<u64>, hold: Option<Hold>| {
+            let halt = hold.map(|hold| json!({"text": format!("console: {}", hold.reasons().0)}));
+            view(
+                json!({"predecessor": {"group": "11".repeat(32), "begun": begun, "awaited": []}, "halt": halt}),
+            )
+        };
+
+        assert!(all_wait(&[member(None, None), member(Some(5), Some(Hold::BeforeMove))]));
+        assert!(all_wait(&[member(Some(5), Some(Hold::AfterRecovery))]));
+        assert!(!all_wait(&[member(None, None), member(Some(5), None)]));
+        assert!(!all_wait(&[view(json!({}))]));
+    }
+}
