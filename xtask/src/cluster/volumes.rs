@@ -8,8 +8,8 @@ use crate::places;
 use crate::programs::feed;
 use crate::setup::Tools;
 
-/// This is enough for several groups. A volume is not used a second time.
-const COUNT: u32 = 48;
+/// This is enough for all scenarios in one run. A volume is not used a second time.
+const COUNT: u32 = 96;
 
 /// Creates the default storage class and its volumes.
 pub fn create(plan: &Plan, tools: &Tools) -> Result<()> {
