@@ -117,7 +117,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: 'The rules for a group''s payments: what it may pay, and who may ask. This version has 92 fields'
+        description: 'The rules for a group''s payments: what it may pay, and who may ask. This version has 93 fields'
         properties:
           metadata:
             properties:
@@ -464,6 +464,12 @@ spec:
                             idPrefix:
                               description: 'The first four hex digits of each transaction id: "97b1" on mainnet, "97b4" on testnet.'
                               pattern: ^(0x)?[0-9a-fA-F]{4}$
+                              type: string
+                            lane:
+                              description: |-
+                                The first eight hex digits of the subnetwork that the L2 reads: "97b10000" on mainnet. Transactions then have
+                                version 1. Without it they have version 0, on the native subnetwork.
+                              pattern: ^(0x)?[0-9a-fA-F]{8}$
                               type: string
                             waitMs:
                               description: Replaces `batch.waitMs` for these exits. Other payments do not wait with them.
@@ -1084,7 +1090,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: An m-of-n Kaspa multisig wallet and its signers. This version has 433 fields
+        description: An m-of-n Kaspa multisig wallet and its signers. This version has 435 fields
         properties:
           metadata:
             properties:
@@ -1132,6 +1138,20 @@ spec:
                     required:
                     - burst
                     - perSecond
+                    type: object
+                  tlsSecretRef:
+                    description: A Secret of the type `kubernetes.io/tls`. With it, clients must use TLS. A renewed certificate needs no restart.
+                    properties:
+                      name:
+                        description: The name of the object.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                        x-kubernetes-validations:
+                        - message: a name has lower-case letters, digits, dashes and dots, and begins and ends with a letter or digit
+                          rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                    required:
+                    - name
                     type: object
                   tokensSecretRef:
                     description: The Secret with the key `tokens.yaml`, which says who may call the API and for what.
@@ -3422,13 +3442,14 @@ spec:
       !has(variables.signer.envFrom) && variables.signer.?env.orValue([]).all(e,
       e.name in ['IGRA_LOG_SETTINGS_FILE', 'IGRA_VOLUME_ID'] &&
       (!has(e.valueFrom) || has(e.valueFrom.configMapKeyRef)))
-  - message: the pod may have no other volumes than its settings, its keys, its tokens and its own claim
+  - message: the pod may have no other volumes than its settings, its keys, its tokens, its certificate and its own claim
     expression: >-
       !has(object.spec.volumeClaimTemplates) && variables.pod.?volumes.orValue([]).all(v,
       v.name == 'config' ? has(v.projected) && v.projected.sources.all(s, has(s.configMap)) :
       v.name == 'data' ? v.?persistentVolumeClaim.?claimName.orValue('') == object.metadata.name :
       v.name == 'keys' ? v.?secret.?items.orValue([]).map(i, i.key) == ['signing.key', 'transport.key'] :
       v.name == 'password' ? v.?secret.?items.orValue([]).map(i, i.key) == ['key.password'] :
+      v.name == 'tls' ? v.?secret.?items.orValue([]).map(i, i.key) == ['tls.crt', 'tls.key'] :
       v.name == 'tokens' && v.?secret.?items.orValue([]).map(i, i.key) == ['tokens.yaml'])
   - message: volumes and the termination message must be at their usual paths
     expression: >-

@@ -36,7 +36,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: 'The rules for a group''s payments: what it may pay, and who may ask. This version has 92 fields'
+        description: 'The rules for a group''s payments: what it may pay, and who may ask. This version has 93 fields'
         properties:
           metadata:
             properties:
@@ -383,6 +383,12 @@ spec:
                             idPrefix:
                               description: 'The first four hex digits of each transaction id: "97b1" on mainnet, "97b4" on testnet.'
                               pattern: ^(0x)?[0-9a-fA-F]{4}$
+                              type: string
+                            lane:
+                              description: |-
+                                The first eight hex digits of the subnetwork that the L2 reads: "97b10000" on mainnet. Transactions then have
+                                version 1. Without it they have version 0, on the native subnetwork.
+                              pattern: ^(0x)?[0-9a-fA-F]{8}$
                               type: string
                             waitMs:
                               description: Replaces `batch.waitMs` for these exits. Other payments do not wait with them.

@@ -53,7 +53,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: An m-of-n Kaspa multisig wallet and its signers. This version has 433 fields
+        description: An m-of-n Kaspa multisig wallet and its signers. This version has 435 fields
         properties:
           metadata:
             properties:
@@ -101,6 +101,20 @@ spec:
                     required:
                     - burst
                     - perSecond
+                    type: object
+                  tlsSecretRef:
+                    description: A Secret of the type `kubernetes.io/tls`. With it, clients must use TLS. A renewed certificate needs no restart.
+                    properties:
+                      name:
+                        description: The name of the object.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                        x-kubernetes-validations:
+                        - message: a name has lower-case letters, digits, dashes and dots, and begins and ends with a letter or digit
+                          rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                    required:
+                    - name
                     type: object
                   tokensSecretRef:
                     description: The Secret with the key `tokens.yaml`, which says who may call the API and for what.

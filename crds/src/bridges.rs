@@ -81,6 +81,11 @@ pub struct ExitSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 0, max = 600_000))]
     pub wait_ms: Option<u32>,
+    /// The first eight hex digits of the subnetwork that the L2 reads: "97b10000" on mainnet. Transactions then have
+    /// version 1. Without it they have version 0, on the native subnetwork.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(pattern("^(0x)?[0-9a-fA-F]{8}$"))]
+    pub lane: Option<String>,
 }
 
 /// LayerZero v2 packets from one token contract. LayerZero has no endpoint for Kaspa yet. Write all hex in quotes.

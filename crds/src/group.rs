@@ -329,6 +329,9 @@ pub struct ApiSpec {
     #[schemars(length(max = 16), inner(length(max = 43)))]
     #[x_kube(merge_strategy = ListMerge::Set, validation = rules::networks())]
     pub trusted_proxies: Vec<String>,
+    /// A Secret of the type `kubernetes.io/tls`. With it, clients must use TLS. A renewed certificate needs no restart.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tls_secret_ref: Option<LocalRef>,
 }
 
 /// Limits for the requests from one client address.

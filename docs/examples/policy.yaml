@@ -44,7 +44,7 @@ sources:
     - "0x183Bd8BA84B65d80Cdc2d07116FA8ddC427d7F3F"
     threshold: 2
     decoder: igra-exit
-    exit: {idPrefix: "97b4", waitMs: 2000}
+    exit: {idPrefix: "97b4", lane: "97b40000", waitMs: 2000}
 - name: arbitrum
   layerzero:
     origin: 30110

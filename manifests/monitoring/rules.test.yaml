@@ -661,3 +661,62 @@ tests:
           No backup of treasury/desk was saved for 15 hours. If the cluster is lost, a person may have to find out what the
           group paid.
         runbook: docs/runbook.md#backups-are-old
+
+# A validator publishes its flag.
+- interval: 1m
+  input_series:
+  - {series: 'igra_relay_trouble{namespace="bridge", group="exits", kind="flag"}', values: 0+0x10 1+0x10}
+  - {series: 'igra_relay_trouble{namespace="bridge", group="exits", kind="validator"}', values: 1+0x20}
+  alert_rule_test:
+  - {alertname: IgraRelayStopped, eval_time: 10m, exp_alerts: []}
+  - alertname: IgraRelayStopped
+    eval_time: 12m
+    exp_alerts:
+    - exp_labels: {namespace: bridge, group: exits, severity: critical}
+      exp_annotations:
+        summary: A relay of group exits has stopped at a reorganisation
+        description: >-
+          The origin of the messages for bridge/exits has undone blocks that the relay or a validator had relied on.
+        runbook: docs/runbook.md#a-relay-has-stopped
+
+# Each of four relays has another reason, and a fifth has nothing to do.
+- interval: 1m
+  input_series:
+  - {series: 'igra_relay_trouble{namespace="bridge", group="cut", kind="origin"}', values: 0+0x30 1+0x30}
+  - {series: 'igra_relay_messages{namespace="bridge", group="refused", state="unpayable"}', values: 0+0x30 1+0x30}
+  - {series: 'igra_relay_oldest_timestamp_seconds{namespace="bridge", group="slow"}', values: 60+0x60}
+  - {series: 'up{namespace="bridge", group="down", job="igra-relay"}', values: 1+0x30 0+0x30}
+  - {series: 'igra_relay_oldest_timestamp_seconds{namespace="bridge", group="idle"}', values: 0+0x60}
+  alert_rule_test:
+  - {alertname: IgraRelayStuck, eval_time: 39m, exp_alerts: []}
+  - alertname: IgraRelayStuck
+    eval_time: 45m
+    exp_alerts:
+    - exp_labels: {namespace: bridge, group: cut, severity: warning}
+      exp_annotations:
+        summary: Messages for group cut are not paid
+        description: >-
+          A relay of bridge/cut is down, cannot reach the origin or the group, or has a message that cannot be paid or
+          has waited for half an hour.
+        runbook: docs/runbook.md#a-message-is-not-paid
+    - exp_labels: {namespace: bridge, group: refused, severity: warning}
+      exp_annotations:
+        summary: Messages for group refused are not paid
+        description: >-
+          A relay of bridge/refused is down, cannot reach the origin or the group, or has a message that cannot be paid or
+          has waited for half an hour.
+        runbook: docs/runbook.md#a-message-is-not-paid
+    - exp_labels: {namespace: bridge, group: slow, severity: warning}
+      exp_annotations:
+        summary: Messages for group slow are not paid
+        description: >-
+          A relay of bridge/slow is down, cannot reach the origin or the group, or has a message that cannot be paid or
+          has waited for half an hour.
+        runbook: docs/runbook.md#a-message-is-not-paid
+    - exp_labels: {namespace: bridge, group: down, severity: warning}
+      exp_annotations:
+        summary: Messages for group down are not paid
+        description: >-
+          A relay of bridge/down is down, cannot reach the origin or the group, or has a message that cannot be paid or
+          has waited for half an hour.
+        runbook: docs/runbook.md#a-message-is-not-paid

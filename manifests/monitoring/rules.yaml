@@ -426,3 +426,32 @@ groups:
         No backup of {{ $labels.namespace }}/{{ $labels.group }} was saved for 15 hours. If the cluster is lost, a person
         may have to find out what the group paid.
       runbook: docs/runbook.md#backups-are-old
+
+- name: igra-relay
+  rules:
+  - alert: IgraRelayStopped
+    expr: max by (namespace, group) (igra_relay_trouble{kind=~"reorganisation|flag"}) == 1
+    labels: {severity: critical}
+    annotations:
+      summary: A relay of group {{ $labels.group }} has stopped at a reorganisation
+      description: >-
+        The origin of the messages for {{ $labels.namespace }}/{{ $labels.group }} has undone blocks that the relay or a
+        validator had relied on.
+      runbook: docs/runbook.md#a-relay-has-stopped
+
+  - alert: IgraRelayStuck
+    expr: |
+      max by (namespace, group) (
+        igra_relay_trouble{kind=~"origin|members"} == 1
+        or igra_relay_messages{state="unpayable"} > 0
+        or time() - (igra_relay_oldest_timestamp_seconds > 0) > 1800
+        or up{job="igra-relay"} == 0
+      )
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: Messages for group {{ $labels.group }} are not paid
+      description: >-
+        A relay of {{ $labels.namespace }}/{{ $labels.group }} is down, cannot reach the origin or the group, or has a
+        message that cannot be paid or has waited for half an hour.
+      runbook: docs/runbook.md#a-message-is-not-paid

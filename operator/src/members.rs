@@ -99,7 +99,11 @@ pub fn line(
         }
         Some(pod) => {
             let password = local.key_password_secret_ref.as_ref().map(|secret| secret.name.as_str());
-            let secrets = [Some(local.key_secret_ref.name.as_str()), password, tokens_secret];
+            let volumes = pod.spec.iter().flat_map(|spec| spec.volumes.iter().flatten());
+            let tls = volumes
+                .filter(|it| it.name == "tls")
+                .find_map(|it| it.secret.as_ref()?.secret_name.as_deref());
+            let secrets = [Some(local.key_secret_ref.name.as_str()), password, tokens_secret, tls];
             pending = !ready && (is_creating(pod) || signer(pod).is_none() && !is_slow_to_start(pod, now));
             let why = trouble.clone().or_else(|| (!ready).then(|| why_not_ready(pod, &secrets, now)));
             let volume = claim_event.as_deref().zip(set).map(|(event, set)| no_volume(set, event));

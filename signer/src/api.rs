@@ -10,7 +10,9 @@ mod auth;
 mod backups;
 mod budgets;
 mod connection;
+mod cursor;
 mod error;
+mod feed;
 mod folder;
 mod frame;
 mod handlers;
@@ -29,6 +31,7 @@ pub mod socket;
 mod store;
 #[cfg(test)]
 pub(crate) mod tests;
+pub(crate) mod tls;
 mod unpaid;
 mod without_token;
 
@@ -48,9 +51,9 @@ use crate::{
 pub use answers::{EventAnswer, Identity};
 pub use auth::{Access, Tokens};
 pub(crate) use auth::{MayLook, Refused};
-pub(crate) use folder::Folder;
 pub use openapi::document;
 use {connection::Limits, serve::Bounds};
+pub(crate) use {feed::in_books, folder::Folder};
 
 /// Largest body, in bytes: as much as peers take for the evidence of an event.
 pub const MAX_BODY_BYTES: usize = igra_core::MAX_EVIDENCE_BYTES;
@@ -106,11 +109,23 @@ impl Api {
         rate: RateLimit,
         shutdown: impl Future<Output = ()> + Send + 'static,
     ) {
+        self.serve_with(listener, rate, None, shutdown).await;
+    }
+
+    /// The same, with TLS if there is a watch over a certificate.
+    pub(crate) async fn serve_with(
+        self,
+        listener: TcpListener,
+        rate: RateLimit,
+        tls: Option<tls::Newest>,
+        shutdown: impl Future<Output = ()> + Send + 'static,
+    ) {
         let bounds = Bounds {
             connections: API_CONNECTIONS,
             waiting_from_one: WAITING_FROM_ONE.max(rate.burst.get() as usize),
             proxies: rate.proxies.clone(),
             limits: LIMITS,
+            tls,
         };
         let (limiter, layer) = limit::layer(rate, self.metrics.clone());
         let routes = self.routes().layer(layer).layer(middleware::from_fn(frame::frame));
@@ -157,6 +172,7 @@ pub async fn serve_admin(
         proxies: Arc::new([]),
         // A probe sends one request per connection. Others must not keep probes waiting by sending more.
         limits: Limits { keep_alive: false, ..LIMITS },
+        tls: None,
     };
     serve::serve(listener, routes, bounds, shutdown).await;
 }

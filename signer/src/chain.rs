@@ -26,6 +26,7 @@ mod trial;
 mod wallet;
 mod watch;
 mod watched;
+mod witness;
 
 use igra_core::{BlockId, Input, UnixSeconds};
 use igra_group::Group;
@@ -43,6 +44,10 @@ pub use rpc::Node;
 pub use submit::{Submission, Submitter};
 pub use trial::{Trial, try_node};
 pub use watched::WatchedCoins;
+pub(crate) use {
+    accepted::Place,
+    witness::{Witness, Witnessed},
+};
 
 use metrics::HealthWriter;
 use watch::Watch;
@@ -95,7 +100,7 @@ impl Chain {
         metrics: ChainMetrics,
     ) -> Self {
         let node = Node::new(endpoints, BreakerSettings::default(), metrics.clone());
-        Self::start(node, group, beginning, cursor_daa, inputs, metrics)
+        Self::start(node, group, beginning, cursor_daa, inputs, metrics, Box::new(drop))
     }
 
     /// As [`Chain::spawn`], with other breakers.
@@ -108,7 +113,7 @@ impl Chain {
         metrics: ChainMetrics,
     ) -> Self {
         let node = Node::new(endpoints, breaker, metrics.clone());
-        Self::start(node, group, beginning, None, inputs, metrics)
+        Self::start(node, group, beginning, None, inputs, metrics, Box::new(drop))
     }
 
     /// As [`Chain::resume`], with nodes of which some may be forbidden already.
@@ -119,10 +124,11 @@ impl Chain {
         cursor_daa: Option<u64>,
         inputs: mpsc::Sender<Input>,
         metrics: ChainMetrics,
+        witness: Witness,
     ) -> Self {
         let (writer, health) = HealthWriter::new(metrics);
         let mut watch = JoinSet::new();
-        watch.spawn(Watch::new(node.clone(), group, beginning, cursor_daa, inputs, writer).run());
+        watch.spawn(Watch::new(node.clone(), group, beginning, cursor_daa, inputs, writer, witness).run());
         Self { node, health, watch }
     }
 

@@ -6,6 +6,7 @@
 
 pub mod api;
 pub mod audit;
+mod books;
 pub mod chain;
 pub mod cli;
 mod date;

@@ -6,6 +6,8 @@
 mod arrivals;
 mod auditing;
 mod baseline;
+mod bookkeeping;
+mod certificate;
 mod checks;
 mod clock;
 mod error;
@@ -168,6 +170,7 @@ struct Signer {
     disk: Disk,
     /// Tells the writer of the audit log's copies the newest entry.
     audited: tokio::sync::watch::Sender<u64>,
+    bookkeeping: bookkeeping::Bookkeeping,
     last_backup: last_backup::LastBackup,
     /// Answers to effects, for the next turn.
     own: VecDeque<Input>,
@@ -359,6 +362,7 @@ impl Signer {
         }
         self.show_watched();
         self.show_audited();
+        self.bookkeeping.show(&self.coordinator);
         self.pace.show(self.coordinator.backlog());
         self.performer.spans.learn(&turn.effects, |proposal| self.coordinator.proposal(proposal));
         self.performer.perform(turn.effects, &mut self.own);

@@ -5,6 +5,7 @@
 //! to load nothing else.
 
 mod budgets;
+mod deposits;
 mod members;
 mod payments;
 mod standing;
@@ -30,7 +31,8 @@ use maud::{DOCTYPE, Markup, PreEscaped, html};
 use sha2::{Digest, Sha256};
 
 use crate::{
-    api::{Api, Identity, MayLook, Refused},
+    api::{Api, Identity, MayLook, Refused, in_books},
+    books::{Books, Deposit},
     node::{NoAnswer, utc_now},
 };
 use budgets::Budgets;
@@ -59,9 +61,10 @@ pub async fn show(allowed: Result<MayLook, Refused>, State(api): State<Api>) -> 
         return refusal(&refused);
     }
     match look(&api).await {
-        Ok((overview, budgets)) => {
-            answer(StatusCode::OK, &page(&overview, &budgets, &api.identity, utc_now()))
-        }
+        Ok((overview, budgets)) => answer(
+            StatusCode::OK,
+            &page(&overview, &budgets, &deposits(&api).await, &api.identity, utc_now()),
+        ),
         Err(error) => unavailable(error),
     }
 }
@@ -70,6 +73,12 @@ async fn look(api: &Api) -> Result<(Overview, Budgets), NoAnswer> {
     let overview = api.handle.overview().await?;
     let (views, names) = api.handle.budgets().await?;
     Ok((overview, Budgets { views, names }))
+}
+
+/// The page is of use without them, too.
+async fn deposits(api: &Api) -> Vec<Deposit> {
+    let Some(books) = api.handle.books() else { return Vec::new() };
+    in_books(&books, Books::recent_deposits).await.unwrap_or_default()
 }
 
 fn unavailable(error: NoAnswer) -> Response {
@@ -96,7 +105,13 @@ struct Content {
     body: Markup,
 }
 
-fn page(overview: &Overview, budgets: &Budgets, identity: &Identity, now: UnixSeconds) -> Content {
+fn page(
+    overview: &Overview,
+    budgets: &Budgets,
+    deposits: &[Deposit],
+    identity: &Identity,
+    now: UnixSeconds,
+) -> Content {
     let Overview { group, waiting: _, accepted: _, ended, denied, refused } = overview;
     let payments = payments::Payments::of(overview, now);
     let standing = Standing::of(group, &payments, budgets);
@@ -110,6 +125,7 @@ fn page(overview: &Overview, budgets: &Budgets, identity: &Identity, now: UnixSe
                 (payments.stuck())
                 (payments.under_way())
                 (payments::ended(ended, now))
+                (deposits::section(deposits, now))
             }
             div #group data-part {
                 (budgets.section(now))

@@ -1,5 +1,6 @@
 //! Keeps the signer's records in RocksDB. Promises are on the disk before anybody hears of them.
 
+mod books;
 mod error;
 mod identity;
 mod journal;
@@ -20,6 +21,7 @@ use rocksdb::{
 };
 use tokio::task;
 
+pub(crate) use books::BookChange;
 pub use error::StoreError;
 pub use identity::{Identity, SCHEMA, Terms};
 pub use reader::{StoreReader, StoredRow};
@@ -59,10 +61,8 @@ impl Store {
         let mut db =
             Db::open_cf_descriptors(&options, dir, families).map_err(|source| open_error(dir, source))?;
         let other_volume = identity::admit(&db, dir, expected, existing.len() == 1)?;
-        for family in
-            Family::ALL.into_iter().filter(|family| !existing.iter().any(|name| name == family.name()))
-        {
-            db.create_cf(family.name(), &options::family(&cache)).map_err(StoreError::Write)?;
+        for family in family_names().filter(|family| !existing.iter().any(|name| name == family)) {
+            db.create_cf(family, &options::family(&cache)).map_err(StoreError::Write)?;
         }
         let backup = dir.join(BACKUP_MARKER).exists();
         let syncs = Arc::new(Syncs::open(&db, dir, noted, backup)?);
@@ -127,11 +127,8 @@ impl Store {
 
     /// Bytes in files, and in memory that has not been written to them yet.
     pub fn size_bytes(&self) -> u64 {
-        let of = |family: Family, name| {
-            self.db.property_int_value_cf(self.family(family), name).ok().flatten().unwrap_or(0)
-        };
-        let sizes = Family::ALL.into_iter();
-        sizes
+        let of = |family, name| self.db.property_int_value_cf(family, name).ok().flatten().unwrap_or(0);
+        self.families()
             .map(|f| of(f, properties::TOTAL_SST_FILES_SIZE) + of(f, properties::CUR_SIZE_ALL_MEM_TABLES))
             .sum()
     }
@@ -158,6 +155,14 @@ impl Store {
     fn family(&self, family: Family) -> &rocksdb::ColumnFamily {
         self.db.cf_handle(family.name()).expect("opening made every family")
     }
+
+    fn families(&self) -> impl Iterator<Item = &rocksdb::ColumnFamily> {
+        family_names().filter_map(|name| self.db.cf_handle(name))
+    }
+}
+
+fn family_names() -> impl Iterator<Item = &'static str> {
+    Family::ALL.into_iter().map(Family::name).chain([books::FAMILY])
 }
 
 impl fmt::Debug for Store {

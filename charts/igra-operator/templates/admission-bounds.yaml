@@ -36,13 +36,14 @@ spec:
       !has(variables.signer.envFrom) && variables.signer.?env.orValue([]).all(e,
       e.name in ['IGRA_LOG_SETTINGS_FILE', 'IGRA_VOLUME_ID'] &&
       (!has(e.valueFrom) || has(e.valueFrom.configMapKeyRef)))
-  - message: the pod may have no other volumes than its settings, its keys, its tokens and its own claim
+  - message: the pod may have no other volumes than its settings, its keys, its tokens, its certificate and its own claim
     expression: >-
       !has(object.spec.volumeClaimTemplates) && variables.pod.?volumes.orValue([]).all(v,
       v.name == 'config' ? has(v.projected) && v.projected.sources.all(s, has(s.configMap)) :
       v.name == 'data' ? v.?persistentVolumeClaim.?claimName.orValue('') == object.metadata.name :
       v.name == 'keys' ? v.?secret.?items.orValue([]).map(i, i.key) == ['signing.key', 'transport.key'] :
       v.name == 'password' ? v.?secret.?items.orValue([]).map(i, i.key) == ['key.password'] :
+      v.name == 'tls' ? v.?secret.?items.orValue([]).map(i, i.key) == ['tls.crt', 'tls.key'] :
       v.name == 'tokens' && v.?secret.?items.orValue([]).map(i, i.key) == ['tokens.yaml'])
   - message: volumes and the termination message must be at their usual paths
     expression: >-

@@ -29,7 +29,7 @@ spec:
       - "0x183Bd8BA84B65d80Cdc2d07116FA8ddC427d7F3F"
       threshold: 2
       decoder: igra-exit
-      # Mainnet has "97b1".
-      exit: {idPrefix: "97b4", waitMs: 2000}
+      # Mainnet has "97b1" and "97b10000". Ask the L2's operators for the lane of their testnet.
+      exit: {idPrefix: "97b4", lane: "97b40000", waitMs: 2000}
   # Each deposit is a coin, and one transaction spends at most 64.
   consolidate: {coins: 200, maxSompiPerGram: 100}

@@ -4,6 +4,7 @@ use std::net::{IpAddr, SocketAddr};
 
 use igra_config::{
     Auth, Config, GroupConfig, MemberConfig, PredecessorConfig, SIGNED_POLICY_FILE, SOURCE_NAMES_FILE,
+    TlsConfig,
 };
 pub(super) use igra_crds::{PASSWORD_FILE, TOKENS_FILE};
 use k8s_openapi::api::core::v1::ConfigMap;
@@ -22,6 +23,9 @@ pub(super) const CONFIG_FILE: &str = "config.yaml";
 pub(super) const KEYS_DIR: &str = "/etc/igra/keys";
 pub(super) const PASSWORD_DIR: &str = "/etc/igra/password";
 pub(super) const TOKENS_DIR: &str = "/etc/igra/tokens";
+pub(super) const TLS_DIR: &str = "/etc/igra/tls";
+/// The keys of a Secret of the type `kubernetes.io/tls`.
+pub(super) const TLS_FILES: [&str; 2] = ["tls.crt", "tls.key"];
 pub(super) const DATA_DIR: &str = "/var/lib/igra";
 /// The key of the policy in a member's live ConfigMap, and the name of the file that the signer reads.
 pub const POLICY_FILE: &str = "policy.yaml";
@@ -102,6 +106,10 @@ fn config(group: &ValidGroup, member: &ValidMember, local: &Local, observed: &Ob
         config.api.rate_limit_burst = burst;
     }
     config.api.trusted_proxies = group.trusted_proxies.clone();
+    config.api.tls = group.tls_secret.as_ref().map(|_| {
+        let [certificate_file, key_file] = TLS_FILES.map(|file| format!("{TLS_DIR}/{file}").into());
+        TlsConfig { certificate_file, key_file }
+    });
     config.audit = group.audit.clone();
     config
 }

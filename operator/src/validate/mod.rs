@@ -62,6 +62,8 @@ pub struct ValidGroup {
     pub trusted_proxies: Vec<Cidr>,
     /// `None` if the API is open to everyone.
     pub tokens_secret: Option<String>,
+    /// `None` if the API has no TLS.
+    pub tls_secret: Option<String>,
     /// The UDP port on which each local member receives messages from its peers.
     pub gossip_port: u16,
     /// `None` if local members get no Services for other clusters.
@@ -157,6 +159,7 @@ pub fn validate(
             rate_limit,
             trusted_proxies,
             tokens_secret,
+            tls_secret: spec.api.tls_secret_ref.as_ref().map(|secret| secret.name.clone()),
             gossip_port: spec.gossip.port,
             expose: spec.gossip.expose.clone(),
             network_policy: Some(spec.network_policy.clone().unwrap_or_default())
@@ -348,6 +351,10 @@ fn keys_of_one_pod_each(spec: &SignerGroupSpec, problems: &mut Problems) {
         if tokens == Some(secret) {
             let what = "every pod mounts the tokens: they need a Secret that holds no member's keys";
             problems.spec("spec.api.tokensSecretRef.name", what);
+        }
+        if spec.api.tls_secret_ref.as_ref().is_some_and(|tls| tls.name == secret) {
+            let what = "every pod mounts the certificate: it needs a Secret that holds no member's keys";
+            problems.spec("spec.api.tlsSecretRef.name", what);
         }
     }
 }

@@ -30,6 +30,8 @@ const EVENTS: [(&str, &str, Option<u64>, Option<&str>); 10] = [
     ("voided", "void", Some(901), None),
 ];
 
+const OF_THE_REQUEST: [&str; 3] = ["source", "id", "memo"];
+
 #[test]
 fn every_event_is_as_its_program_left_it() {
     for release in frozen::having("member") {
@@ -47,7 +49,12 @@ fn every_event_is_as_its_program_left_it() {
             let amount = kas.map(|kas| (kas * 100_000_000).to_string());
             let found = json!([new["state"], new["amountSompi"], new["denial"]["code"]]);
             assert_eq!(found, json!([state, amount, denial]), "{place}");
-            frozen::assert_kept(&facts(old), &new, &place);
+            let mut old = facts(old);
+            // Only a running signer has the request of an event that has ended.
+            if ["paid", "void"].contains(&state) {
+                old.as_object_mut().unwrap().retain(|field, _| !OF_THE_REQUEST.contains(&field.as_str()));
+            }
+            frozen::assert_kept(&old, &new, &place);
         }
     }
 }
@@ -74,6 +81,9 @@ fn a_signer_starts_on_every_store_and_does_not_pay_again() {
         assert_eq!((status, &receipt["state"]), (200, &json!("paid")), "{release:?}: {receipt}");
         let (_, event) = member.ask(&format!("GET /v1/events/{}", receipt["event"].as_str().unwrap()), "");
         assert_eq!(event["transaction"], paid["answer"]["transaction"], "{release:?}");
+        for field in OF_THE_REQUEST.into_iter().filter(|field| !paid["answer"][field].is_null()) {
+            assert_eq!(event[field], paid["answer"][field], "{release:?}: {field}");
+        }
         let (_, group) = member.ask("GET /v1/group", "");
         assert_eq!((&group["halt"], &group["quarantine"]), (&Value::Null, &Value::Null), "{release:?}");
         // Members count each other's approvals only if their digests of the configuration are the same.

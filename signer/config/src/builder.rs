@@ -143,6 +143,7 @@ impl GroupConfig {
                 rate_limit_per_second: defaults::RATE_LIMIT_PER_SECOND,
                 rate_limit_burst: defaults::RATE_LIMIT_BURST,
                 trusted_proxies: Vec::new(),
+                tls: None,
             },
             admin: AdminConfig::default(),
             policy_file: defaults::policy_file(),

@@ -177,6 +177,19 @@ pub struct ApiConfig {
     /// in `X-Forwarded-For`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub trusted_proxies: Vec<Cidr>,
+    /// With this, calls that need a token must come over TLS, unless they come from this machine.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tls: Option<TlsConfig>,
+}
+
+/// The API's certificate. The signer reads both files again when one of them changes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct TlsConfig {
+    /// The certificate in PEM, followed by those of its authorities.
+    pub certificate_file: PathBuf,
+    /// Its private key in PEM, without a password.
+    pub key_file: PathBuf,
 }
 
 /// Who may call the API.

@@ -54,7 +54,7 @@ pub use builder::{GroupConfig, GroupConfigBuilder};
 pub use cidr::{Cidr, CidrError};
 pub use config::{
     AdminConfig, ApiConfig, AuditConfig, Auth, Config, EventsConfig, GossipConfig, KaspaNodeConfig,
-    KeysConfig, LogConfig, LogFormat, MemberConfig, PredecessorConfig, TimingConfig,
+    KeysConfig, LogConfig, LogFormat, MemberConfig, PredecessorConfig, TimingConfig, TlsConfig,
 };
 pub use error::{ConfigError, Problem};
 pub use hex_bytes::{HexBytes, HexError};

@@ -139,7 +139,8 @@ fn resolve_paths(config: &mut Config, file: &Path) {
         config.keys.password_file.as_mut(),
         config.events.as_mut().map(|events| &mut events.folder),
     ];
-    for path in paths.into_iter().chain(optional.into_iter().flatten()) {
+    let tls = config.api.tls.iter_mut().flat_map(|tls| [&mut tls.certificate_file, &mut tls.key_file]);
+    for path in paths.into_iter().chain(optional.into_iter().flatten()).chain(tls) {
         *path = folder.join(&*path);
     }
 }

@@ -128,6 +128,7 @@ pub use parts::promises::parents::Parents;
 pub use records::*;
 pub use reports::{
     audit_check::{AuditCheck, AuditFlaw},
+    books::{FinalCoins, StoredEnd, StoredTransaction},
     budgets::{BudgetOf, BudgetView, HeldBy},
     explain::case::{Explanation, Reason},
     forecast::Forecast,

@@ -53,7 +53,7 @@ pub(crate) fn count_signers(
     Ok(signers.iter().filter(|signer| known.contains(signer)).count())
 }
 
-fn recover(digest: &Message, signature: &Signature) -> Option<HexBytes<20>> {
+pub(crate) fn recover(digest: &Message, signature: &Signature) -> Option<HexBytes<20>> {
     let [r_and_s @ .., v @ (27 | 28)] = signature else { return None };
     let signature =
         RecoverableSignature::from_compact(r_and_s, RecoveryId::from_i32(i32::from(v - 27)).ok()?).ok()?;

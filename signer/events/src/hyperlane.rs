@@ -1,6 +1,7 @@
 //! Verifies Hyperlane messages of version 3 by the signatures of their validators.
 
 mod checkpoint;
+mod signed;
 #[cfg(test)]
 mod tests;
 
@@ -12,6 +13,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use self::checkpoint::Metadata;
+pub use self::signed::{Leaf, SignedCheckpoint};
 use crate::{
     Bytes, VerifyCode, VerifyError,
     bytes::Reader,

@@ -11,6 +11,7 @@ use crate::{Approval, Request, SignedRequest, VerifyCode, VerifyError, limits};
 /// A request as clients write it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(title = "PaymentRequest")]
 pub struct RequestJson {
     /// Needed to sign the request, because approvers sign for one network and group. If it is there, it is checked.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -343,5 +344,26 @@ mod tests {
         assert_eq!(signed.approvals[0].approver, "anna");
         let twice = refused(&with("approvals", json!([approval("bo"), approval("bo")])));
         assert_eq!(twice, (VerifyCode::DuplicateApprover, Some("approvals".to_owned())));
+    }
+
+    #[test]
+    fn the_vectors_for_clients_have_our_hashes_and_valid_signatures() {
+        let all: Value = include_str!("../../../docs/examples/clients/vectors.json").parse().unwrap();
+        let (scheme, public_key) =
+            (igra_config::ApproverScheme::Ed25519, all["publicKey"].as_str().unwrap().into());
+        let key =
+            igra_config::PublicKey::of(&igra_config::Approver { name: "shop".into(), scheme, public_key })
+                .unwrap();
+        for vector in all["vectors"].as_array().unwrap() {
+            let json = RequestJson::parse(vector["request"].to_string().as_bytes()).unwrap();
+            let group = json.group.as_ref().unwrap().parse().unwrap();
+            let hash = json.request().unwrap().hash(Network::Testnet10, group);
+            let signature = hex::FromHex::from_hex(vector["signature"].as_str().unwrap()).unwrap();
+            assert!(
+                vector["hash"] == hex::encode(hash) && key.verifies(&hash, &signature),
+                "{}",
+                vector["about"]
+            );
+        }
     }
 }

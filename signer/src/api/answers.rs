@@ -65,6 +65,10 @@ impl Identity {
 #[derive(Debug, Serialize, JsonSchema)]
 pub struct Receipt {
     pub event: EventKey,
+    pub source: SourceName,
+    /// The id that the client gave a request.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub id: Option<String>,
     pub state: SessionState,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub transaction: Option<TransactionId>,
@@ -86,7 +90,7 @@ pub struct EventAnswer {
     event: EventKey,
     state: SessionState,
     source: Option<SourceName>,
-    /// The id that the client gave a request. Null for a bridge's message, and for most events that have ended.
+    /// The id that the client gave a request. Null for a bridge's message, and if this member never had the request.
     id: Option<String>,
     amount_sompi: Option<String>,
     recipient: Option<String>,
@@ -296,6 +300,11 @@ impl EventAnswer {
             depth,
             explanation: None,
         }
+    }
+
+    /// Adds the source and the id from which the event's key was made.
+    pub(super) fn of_request(self, source: String, id: String) -> Self {
+        Self { source: Some(SourceName(source)), id: Some(id), ..self }
     }
 
     /// Adds the explanation.

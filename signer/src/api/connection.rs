@@ -25,11 +25,12 @@ use hyper::{
 use hyper_util::rt::TokioIo;
 use tokio::{
     io::{self, AsyncReadExt, AsyncWriteExt},
-    net::TcpStream,
     sync::watch,
     time::{Instant, sleep_until},
 };
 use tower::ServiceExt;
+
+use super::tls::{Exposed, Stream};
 
 /// Largest head of a request. The library answers 431 to a larger one.
 const MAX_HEAD_BYTES: usize = 16 * 1024;
@@ -66,18 +67,33 @@ enum Doing {
 
 /// Answers the requests of one connection until it ends, or until the server stops.
 pub(super) async fn serve(
-    mut stream: TcpStream,
+    opening: impl Future<Output = io::Result<(Box<dyn Stream>, Option<Exposed>)>>,
     peer: SocketAddr,
     routes: Router,
     limits: Limits,
     activity: Arc<Activity>,
     mut stopped: watch::Receiver<()>,
 ) {
-    let answering = activity.clone();
-    let service = service_fn(move |request| answer(request, peer, routes.clone(), limits, answering.clone()));
     let mut http = http1::Builder::new();
     http.header_read_timeout(None).max_buf_size(MAX_HEAD_BYTES).keep_alive(limits.keep_alive);
     let serving = async {
+        let (mut stream, exposed) = tokio::select! {
+            biased;
+            opened = opening => match opened {
+                Ok(opened) => opened,
+                Err(error) => {
+                    tracing::debug!(%error, %peer, "a TLS handshake failed");
+                    return Ok(());
+                }
+            },
+            _ = stopped.changed() => return Ok(()),
+        };
+        let service = service_fn(|mut request: Request<Incoming>| {
+            if let Some(exposed) = exposed {
+                request.extensions_mut().insert(exposed);
+            }
+            answer(request, peer, routes.clone(), limits, activity.clone())
+        });
         let mut served = http.serve_connection(TokioIo::new(&mut stream), service);
         let ended = tokio::select! {
             ended = &mut served => ended,
@@ -109,7 +125,7 @@ pub(super) async fn serve(
 
 /// A request may be refused before its body has arrived. Closing the socket then would reset the connection, and the client
 /// would see a broken pipe instead of the refusal.
-async fn discard_rest(mut stream: TcpStream) -> io::Result<u64> {
+async fn discard_rest(mut stream: Box<dyn Stream>) -> io::Result<u64> {
     stream.shutdown().await?;
     io::copy(&mut stream.take(MAX_DISCARDED_BYTES), &mut io::sink()).await
 }

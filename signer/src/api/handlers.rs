@@ -7,6 +7,7 @@ use axum::{
     http::StatusCode,
     response::{IntoResponse, Response},
 };
+use igra_core::{SessionView, VerifiedEvent};
 use igra_events::Submission;
 use igra_tx::EventKey;
 use serde::Deserialize;
@@ -16,6 +17,7 @@ use crate::api::{
     answers::{EventAnswer, GroupAnswer, Identity, Page},
     auth::{MayRead, MaySubmit},
     error::ApiError,
+    feed::in_books,
 };
 
 const DEFAULT_PAGE: usize = 50;
@@ -38,7 +40,55 @@ pub async fn event(
 /// An event, with the reason why it is where it is.
 pub(super) async fn explained(api: &Api, event: EventKey) -> Result<Json<EventAnswer>, ApiError> {
     let (session, explanation) = api.handle.explain(event).await?.ok_or_else(unknown_event)?;
-    Ok(Json(EventAnswer::new(session, &api.identity).explained(explanation)))
+    let answer = answers(api, vec![session]).await.remove(0);
+    Ok(Json(answer.explained(explanation)))
+}
+
+/// The query of `GET /v1/request`.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct RequestQuery {
+    source: String,
+    id: String,
+}
+
+pub async fn request(
+    _: MayRead,
+    State(api): State<Api>,
+    query: Result<Query<RequestQuery>, QueryRejection>,
+) -> Result<Json<EventAnswer>, ApiError> {
+    let Query(RequestQuery { source, id }) = query.map_err(|_| {
+        ApiError::new(StatusCode::BAD_REQUEST, "malformed_request", "the query needs source=NAME and id=ID")
+    })?;
+    let event = EventKey::of_request(api.identity.network, &source, &id);
+    // This comes first. In the other order, the member could learn of the event between the two questions.
+    let may_have_missed = api.handle.may_have_missed(event).await?;
+    match explained(&api, event).await {
+        Ok(Json(answer)) => Ok(Json(answer.of_request(source, id))),
+        Err(error) if error == unknown_event() => {
+            let message = "this member has no request with this source and id. Another one may have it, so send it \
+                           again only with the same id";
+            let error = ApiError { message: message.to_owned(), ..error };
+            Err(error.with("event", event.to_string()).with("mayHaveMissed", may_have_missed))
+        }
+        Err(error) => Err(error),
+    }
+}
+
+/// The core forgets the request of an event that has ended, but the audit log has it.
+pub(super) async fn answers(api: &Api, mut sessions: Vec<SessionView>) -> Vec<EventAnswer> {
+    let ended: Vec<EventKey> = sessions.iter().filter(|it| it.source.is_none()).map(|it| it.event).collect();
+    if let Some(books) = api.handle.books().filter(|_| !ended.is_empty()) {
+        let asked = in_books(&books, move |books| ended.iter().map(|event| books.asked(event)).collect());
+        // The state of a payment must not depend on an old entry of the log.
+        let asked: Vec<Option<VerifiedEvent>> = asked.await.unwrap_or_default();
+        for (session, asked) in sessions.iter_mut().filter(|it| it.source.is_none()).zip(asked) {
+            let Some(asked) = asked else { continue };
+            (session.source, session.id) = (Some(asked.source), asked.evidence.request_id());
+            session.memo = Some(asked.memo).filter(|_| session.payload == Some(asked.payment.payload));
+        }
+    }
+    sessions.into_iter().map(|session| EventAnswer::new(session, &api.identity)).collect()
 }
 
 /// The query of `GET /v1/events`.
@@ -81,8 +131,7 @@ pub async fn list(
     let more = sessions.len() > limit;
     sessions.truncate(limit);
     let next = sessions.last().filter(|_| more).map(|session| session.event);
-    let events = sessions.into_iter().map(|session| EventAnswer::new(session, &api.identity)).collect();
-    Ok(Json(Page { events, next }))
+    Ok(Json(Page { events: answers(&api, sessions).await, next }))
 }
 
 pub async fn group(_: MayRead, State(api): State<Api>) -> Result<Json<GroupAnswer>, ApiError> {

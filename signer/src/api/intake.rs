@@ -25,7 +25,7 @@ impl Api {
         let event = parsed
             .and_then(|submission| self.verify(submission))
             .inspect_err(|_| self.metrics.event(EventOutcome::Invalid))?;
-        let (key, source) = (event.payment.event, event.source.clone());
+        let (key, source, id) = (event.payment.event, event.source.clone(), event.evidence.request_id());
         let recipient = event.payment.recipient.to_address(self.identity.network);
         let submitted = self.handle.submit(event).await;
         if matches!(submitted, Err(NoAnswer::Moved)) {
@@ -41,8 +41,9 @@ impl Api {
         // The session is newer than the intake: a new event may be held, or approved already.
         let receipt = |state, transaction| Receipt {
             event: key,
+            source: source.clone(),
+            id: id.clone(),
             state: session.as_ref().map_or(state, |session| session.state),
-
             transaction,
         };
         match intake {

@@ -1,6 +1,8 @@
 //! Makes `openapi.json`, the description of the API for programs, from the table of routes and the types of their
 //! answers.
 
+mod plain;
+
 use std::sync::LazyLock;
 
 use axum::Json;
@@ -12,7 +14,7 @@ use super::routes::{self, Callers, Route};
 use crate::events::VerifyCode;
 
 /// Codes of refusals that are in no other list.
-const OWN_CODES: [&str; 24] = [
+const OWN_CODES: [&str; 26] = [
     "audit_unreadable",
     "backup_failed",
     "body_too_large",
@@ -24,6 +26,7 @@ const OWN_CODES: [&str; 24] = [
     "group_moved",
     "internal",
     "late",
+    "malformed_cursor",
     "method_not_allowed",
     "not_found",
     "nothing_to_do",
@@ -32,6 +35,7 @@ const OWN_CODES: [&str; 24] = [
     "stopped",
     "stopping",
     "timeout",
+    "tls_required",
     "tokens_unreadable",
     "too_many_waiting",
     "unauthorized",
@@ -40,7 +44,7 @@ const OWN_CODES: [&str; 24] = [
 ];
 
 /// The details that refusals may have: name, types and meaning.
-pub const DETAILS: [(&str, &[&str], &str); 17] = [
+pub const DETAILS: [(&str, &[&str], &str); 21] = [
     ("actual", &["string"], "What the payment asks for"),
     ("allowed", &["string", "integer"], "What the rule allows, or how many events may be open"),
     ("allowedBytes", &["integer"], "The largest body"),
@@ -49,6 +53,8 @@ pub const DETAILS: [(&str, &[&str], &str); 17] = [
     ("field", &["string"], "The part of the request that is wrong"),
     ("firstPayload", &["string"], "The hash of the payload that came first with this id"),
     ("firstSeen", &["integer"], "When that one came"),
+    ("from", &["integer"], "The beginning of the time for which the member cannot account"),
+    ("mayHaveMissed", &["boolean"], "The member does not know all that the group has paid"),
     (
         "retryAfterSeconds",
         &["integer"],
@@ -59,6 +65,8 @@ pub const DETAILS: [(&str, &[&str], &str); 17] = [
     ("since", &["integer"], "Since when the signer is halted"),
     ("source", &["string"], "The source that has too many open events"),
     ("successor", &["string"], "The address of the group to which this one has moved"),
+    ("to", &["integer"], "The end of the time for which the member cannot account"),
+    ("transaction", &["string"], "The transaction that paid the id"),
     ("waiting", &["integer"], "How many requests wait"),
     ("why", &["string"], "Why an order would change nothing"),
     ("withinMs", &["integer"], "The time limit that was exceeded"),
@@ -76,7 +84,7 @@ pub fn document() -> Value {
         settings.definitions_path = "/components/schemas".into();
         settings.meta_schema = None;
     });
-    let mut answers = settings.into_generator();
+    let mut answers = settings.with_transform(plain::PlainEnums).into_generator();
     // Some fields may be left out in a body, but are always there in an answer. So the two have separate schemas.
     let settings = SchemaSettings::draft2020_12().for_deserialize().with(|settings| {
         settings.inline_subschemas = true;
@@ -89,7 +97,12 @@ pub fn document() -> Value {
         path[route.method] = operation(&route, &mut answers, &mut bodies);
     }
     let mut schemas = answers.take_definitions(true);
+    paths.values_mut().for_each(|path| plain::name_titled(path, &mut schemas));
+    plain::name_tagged(&mut schemas);
     schemas.insert("Refusal".to_owned(), refusal());
+    // Generators would call it `RefusalCode`, which is the name of the members' refusals of a proposal.
+    let code = json!({ "type": "string", "enum": codes(), "description": "Stable: programs decide by it" });
+    schemas.insert("ErrorCode".to_owned(), code);
     json!({
         "openapi": "3.1.0",
         "info": {
@@ -128,7 +141,7 @@ fn operation(route: &Route, answers: &mut SchemaGenerator, bodies: &mut SchemaGe
     let mut responses = Map::from_iter([("default".to_owned(), refusal)]);
     for status in route.statuses {
         let content = match route.answer {
-            Some(schema) => json!({ "application/json": { "schema": schema(answers) } }),
+            Some(schema) => json!({ "application/json": { "schema": plain::of_content(schema(answers)) } }),
             None => json!({ "text/html": {} }),
         };
         let response = json!({ "description": route.about, "content": content });
@@ -155,7 +168,7 @@ fn operation(route: &Route, answers: &mut SchemaGenerator, bodies: &mut SchemaGe
         }
     }
     if let Some(schema) = route.body {
-        let content = json!({ "application/json": { "schema": schema(bodies) } });
+        let content = json!({ "application/json": { "schema": plain::of_content(schema(bodies)) } });
         operation["requestBody"] = json!({ "required": true, "content": content });
     }
     operation
@@ -200,7 +213,7 @@ fn refusal() -> Value {
         "required": ["code", "message", "timestamp", "requestId", "details"],
         "additionalProperties": false,
         "properties": {
-            "code": { "type": "string", "enum": codes(), "description": "Stable: programs decide by it" },
+            "code": { "$ref": "#/components/schemas/ErrorCode" },
             "message": { "type": "string", "description": "For people" },
             "timestamp": { "type": "string", "format": "date-time" },
             "requestId": { "type": "string", "description": "Also in the header `x-request-id` and in the signer's log" },

@@ -4,6 +4,7 @@
 use axum::{
     Router,
     handler::Handler,
+    middleware::from_fn,
     routing::{self, MethodRouter},
 };
 use igra_config::Role;
@@ -13,8 +14,8 @@ use serde_json::Value;
 use super::{
     Api,
     answers::{EventAnswer, GroupAnswer, HaltAnswer, Identity, Page, Receipt},
-    audit, backups, budgets, handlers, moving, openapi, orders, owners, request_state, rpc, rulings, store,
-    unpaid, without_token,
+    audit, backups, budgets, feed, handlers, moving, openapi, orders, owners, request_state, rpc, rulings,
+    store, tls, unpaid, without_token,
 };
 use crate::{
     events::{RequestJson, Submission},
@@ -53,6 +54,24 @@ pub fn all() -> Vec<Route> {
             ])
             .gives::<Page>(),
         Route::get("/v1/events/{key}", handlers::event, Read, "One event").gives::<EventAnswer>(),
+        Route::get("/v1/request", handlers::request, Read, "The event of a request, by its source and id")
+            .query(&[("source", "The name of the source"), ("id", "The id that the client gave the request")])
+            .gives::<EventAnswer>(),
+        Route::get(
+            "/v1/feed",
+            feed::list,
+            Read,
+            "Final payments, fees and deposits, in the order of the chain",
+        )
+        .query(&[
+            ("after", "The `next` of the page before, from any member"),
+            ("since", "Without `after`: begin at this time, in seconds since 1970"),
+            ("until", "End before this time"),
+            ("limit", "0 to 2 000, and 100 without it. A page has all items of its last transaction"),
+            ("wait", "Wait up to so many seconds for news, at most 8"),
+            ("gaps", "`true`: go on through times for which this member cannot account"),
+        ])
+        .gives::<feed::FeedPage>(),
         Route::post("/v1/events/{key}/cancel", orders::cancel, Admin, "Asks the group never to pay an event")
             .takes::<orders::Order>()
             .gives::<EventAnswer>(),
@@ -161,7 +180,12 @@ pub fn all() -> Vec<Route> {
 
 /// The table as a router.
 pub fn router() -> Router<Api> {
-    all().into_iter().fold(Router::new(), |router, route| router.route(route.path, route.handler))
+    all().into_iter().fold(Router::new(), |router, Route { path, callers, handler, .. }| match callers {
+        Callers::Everybody => router.route(path, handler),
+        Callers::With(_) | Callers::AtTheSocket => {
+            router.route(path, handler.route_layer(from_fn(tls::required)))
+        }
+    })
 }
 
 /// One route, with its handler and its description.

@@ -22,10 +22,9 @@ use serde_json::{Value, json, value::RawValue};
 
 use super::{
     Api,
-    answers::EventAnswer,
     auth::{MayRead, MaySubmit, Refused},
     error::ApiError,
-    handlers::unknown_event,
+    handlers::{answers, unknown_event},
 };
 
 /// Room for a full batch of requests with long memos, or of messages with merkle proofs.
@@ -144,7 +143,7 @@ async fn status(api: &Api, caller: &Caller, ByEvent { event }: ByEvent) -> Resul
         return Err(ApiError::lacks_role(igra_config::Role::Read));
     }
     let session = api.handle.session(event).await?.ok_or_else(unknown_event)?;
-    Ok(json!(EventAnswer::new(session, &api.identity)))
+    Ok(json!(answers(api, vec![session]).await[0]))
 }
 
 fn validators(api: &Api, ByMessage { message }: ByMessage) -> Result<Value, ApiError> {

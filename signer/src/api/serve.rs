@@ -22,7 +22,10 @@ use tokio::{
     time::sleep,
 };
 
-use super::connection::{self, Activity, Limits};
+use super::{
+    connection::{self, Activity, Limits},
+    tls,
+};
 
 /// How long to wait after an error of the listener, for example too many open files.
 const ACCEPT_AGAIN: Duration = Duration::from_millis(500);
@@ -40,6 +43,7 @@ pub(super) struct Bounds {
     /// Trusted proxies. Each of their connections carries many clients, so the limit for one address is not for them.
     pub(super) proxies: Arc<[Cidr]>,
     pub(super) limits: Limits,
+    pub(super) tls: Option<tls::Newest>,
 }
 
 /// Serves until `shutdown` is done. Open requests are answered first. Dropping it closes all connections.
@@ -108,9 +112,9 @@ impl Connections {
 
     fn take(&mut self, stream: TcpStream, peer: SocketAddr, routes: &Router, stopped: &watch::Receiver<()>) {
         let (from, activity) = (peer.ip().to_canonical(), Arc::new(Activity::new()));
-        let limits = self.bounds.limits;
+        let (limits, opening) = (self.bounds.limits, tls::open(stream, peer, self.bounds.tls.clone()));
         let serving =
-            connection::serve(stream, peer, routes.clone(), limits, activity.clone(), stopped.clone());
+            connection::serve(opening, peer, routes.clone(), limits, activity.clone(), stopped.clone());
         let task = self.running.spawn(serving);
         self.open.insert(task.id(), Connection { from, activity, task });
         self.make_room_among(from);
@@ -166,7 +170,7 @@ mod tests {
 
     fn bounds(connections: usize) -> Bounds {
         let limits = Limits { waiting: LONG, life: 2 * LONG, keep_alive: true };
-        Bounds { connections, waiting_from_one: connections, proxies: Arc::new([]), limits }
+        Bounds { connections, waiting_from_one: connections, proxies: Arc::new([]), limits, tls: None }
     }
 
     /// A port with answers that are larger than the buffers of its sockets.

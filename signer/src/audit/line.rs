@@ -178,6 +178,7 @@ fn rules_in_json(network: Network, rules: &Policy) -> Value {
         deny,
         // The settings of their sources show them.
         exits: _,
+        lanes: _,
         settings,
         restrictions,
         people,

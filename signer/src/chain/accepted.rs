@@ -16,7 +16,7 @@ use kaspa_rpc_core::{
     RpcOptionalTransactionInput, RpcTransaction, api::rpc::RpcApi,
 };
 
-use super::{NodeError, concern::Concern, rpc::Line};
+use super::{NodeError, concern::Concern, rpc::Line, witness::Seen};
 
 const METHOD: &str = "get_virtual_chain_from_block_v2";
 
@@ -35,6 +35,8 @@ pub(super) struct Advance {
     pub removed: Vec<BlockId>,
     /// Only blocks that accepted something of the group or of its predecessor.
     pub added: Vec<AcceptedBlock>,
+    /// What else the node shows of their transactions.
+    pub seen: Vec<Seen>,
     /// The last block that joined the chain; none if the cursor is the node's last block, or the node is behind it.
     pub last: Option<Place>,
     /// How many blocks joined the chain.
@@ -43,7 +45,7 @@ pub(super) struct Advance {
 
 /// A block of the virtual chain.
 #[derive(Clone, Copy)]
-pub(super) struct Place {
+pub(crate) struct Place {
     pub block: BlockId,
     pub daa_score: u64,
     pub blue_score: u64,
@@ -68,15 +70,16 @@ pub(super) async fn in_one_call(
 
 fn read(answer: &GetVirtualChainFromBlockV2Response, concern: &Concern) -> Result<Advance, NodeError> {
     let blocks = answer.added_chain_block_hashes.iter().zip(answer.chain_block_accepted_transactions.iter());
-    let (mut added, mut last) = (Vec::new(), None);
+    let (mut added, mut seen, mut last) = (Vec::new(), Vec::new(), None);
     for (hash, accepted) in blocks {
-        added.extend(read_block(*hash, accepted, concern)?);
+        added.extend(read_block(*hash, accepted, concern, &mut seen)?);
         last = Some((hash, accepted));
     }
     let last = last.map(|(hash, accepted)| place(hash, accepted)).transpose()?;
     Ok(Advance {
         removed: answer.removed_chain_block_hashes.iter().map(block_id).collect(),
         added,
+        seen,
         last,
         blocks: answer.added_chain_block_hashes.len(),
     })
@@ -97,29 +100,22 @@ fn read_block(
     hash: Hash,
     accepted: &RpcChainBlockAcceptedTransactions,
     concern: &Concern,
+    seen: &mut Vec<Seen>,
 ) -> Result<Option<AcceptedBlock>, NodeError> {
     let mut transactions = Vec::new();
-    for transaction in &accepted.accepted_transactions {
-        transactions.extend(read_transaction(transaction, concern)?);
+    // Nearly all transactions are from others, and need no copy.
+    for shown in accepted.accepted_transactions.iter().filter(|shown| concerns(shown, concern)) {
+        let spent: Vec<Option<UtxoEntry>> = shown.inputs.iter().map(spent_by).collect();
+        let transaction = Transaction::try_from(shown.clone()).map_err(|_| lacks("whole transaction"))?;
+        let Some(told) = concern.tell(&transaction, &spent) else { continue };
+        seen.extend(Seen::of(&told, place(&hash, accepted)?, concern.shares(&told.spends, &spent)));
+        transactions.push(told);
     }
     if transactions.is_empty() {
         return Ok(None);
     }
     let Place { block, daa_score, .. } = place(&hash, accepted)?;
     Ok(Some(AcceptedBlock { block, daa_score, transactions }))
-}
-
-fn read_transaction(
-    shown: &RpcOptionalTransaction,
-    concern: &Concern,
-) -> Result<Option<AcceptedTransaction>, NodeError> {
-    // Nearly all transactions are from others, and need no copy.
-    if !concerns(shown, concern) {
-        return Ok(None);
-    }
-    let spent: Vec<Option<UtxoEntry>> = shown.inputs.iter().map(spent_by).collect();
-    let transaction = Transaction::try_from(shown.clone()).map_err(|_| lacks("whole transaction"))?;
-    Ok(concern.tell(&transaction, &spent))
 }
 
 fn concerns(shown: &RpcOptionalTransaction, concern: &Concern) -> bool {
@@ -163,6 +159,7 @@ pub(super) async fn walk(
     let mut advance = Advance {
         removed: answer.removed_chain_block_hashes.iter().map(block_id).collect(),
         added: vec![],
+        seen: vec![],
         last: None,
         blocks: answer.accepted_transaction_ids.len(),
     };
@@ -171,6 +168,7 @@ pub(super) async fn walk(
     let mut blocks = stream::iter(blocks).buffered(AT_ONCE);
     while let Some((last, transactions)) = blocks.try_next().await? {
         let Place { block, daa_score, .. } = last;
+        advance.seen.extend(transactions.iter().filter_map(|told| Seen::of(told, last, Vec::new())));
         if !transactions.is_empty() {
             advance.added.push(AcceptedBlock { block, daa_score, transactions });
         }

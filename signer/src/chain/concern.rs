@@ -2,7 +2,7 @@
 
 use igra_core::AcceptedTransaction;
 use igra_group::{Group, Predecessor, Sompi, Wallet};
-use igra_tx::{Script, kaspa, signers_of};
+use igra_tx::{Outpoint, Script, kaspa, signers_of};
 use kaspa_consensus_core::tx::{ScriptPublicKey, Transaction, UtxoEntry};
 
 use super::watched::Watched;
@@ -103,6 +103,17 @@ impl Concern {
             signers: self.signers(transaction, spent),
             body,
         })
+    }
+
+    /// How much of each spent coin was the group's, as far as the node shows these coins.
+    pub(super) fn shares(&self, coins: &[Outpoint], spent: &[Option<UtxoEntry>]) -> Vec<(Outpoint, Sompi)> {
+        let share =
+            |entry: &UtxoEntry| if self.ours.owns(&entry.script_public_key) { entry.amount } else { 0 };
+        coins
+            .iter()
+            .zip(spent)
+            .filter_map(|(coin, entry)| Some((*coin, Sompi(share(entry.as_ref()?)))))
+            .collect()
     }
 
     fn pays(&self, transaction: &Transaction) -> Vec<(u32, Sompi)> {

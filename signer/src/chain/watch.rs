@@ -29,6 +29,7 @@ use super::{
     pages::{Page, Pages},
     rpc::{Line, Purpose},
     watched::Watched,
+    witness::{Witness, Witnessed},
 };
 
 /// The time between two rounds.
@@ -57,6 +58,7 @@ pub(super) struct Watch {
     has_predecessor: bool,
     inputs: mpsc::Sender<Input>,
     health: HealthWriter,
+    witness: Witness,
     unknown_since: Option<Instant>,
     coins: Coins,
     pages: Pages,
@@ -96,6 +98,7 @@ impl Watch {
         cursor_daa: Option<u64>,
         inputs: mpsc::Sender<Input>,
         health: HealthWriter,
+        witness: Witness,
     ) -> Self {
         let Beginning { cursor, born, watched } = beginning;
         let watched = Watched::new(watched, group.depths().final_);
@@ -109,6 +112,7 @@ impl Watch {
             has_predecessor: group.predecessor().is_some(),
             inputs,
             health,
+            witness,
             unknown_since: None,
             coins: Coins::of(group),
             pages: Pages::default(),
@@ -217,7 +221,7 @@ impl Watch {
             Err(error) => return Err(error.into()),
         };
         self.unknown_since = None;
-        let Advance { removed, added, last, blocks } = advance;
+        let Advance { removed, added, seen, last, blocks } = advance;
         let Some(last) = last else {
             // Only removed blocks mean that the node's last block is before our cursor.
             if !removed.is_empty() {
@@ -235,6 +239,7 @@ impl Watch {
         let virtual_daa =
             if is_last || !self.coins.are_known() { health.virtual_daa } else { last.daa_score };
         let from = self.place.map_or(last.daa_score, |place| place.daa_score);
+        (self.witness)(Witnessed::Blocks { transactions: seen, last });
         self.tell_chain(last, ChainUpdate { removed, added, ..update_at(last, virtual_daa) }).await?;
         if is_last {
             return Ok(self.caught_up(blocks));
@@ -339,6 +344,9 @@ impl Watch {
         tracing::info!(block = %place.block, daa_score, gapless, since_birthday, virtual_daa, "beginning to read the chain");
         (self.unknown_since, self.began_at, self.pages) = (None, Some(place.block), Pages::default());
         self.coins.forget();
+        if !since_birthday {
+            (self.witness)(Witnessed::Unread { to: place });
+        }
         let update = ChainUpdate { restarted, gapless, since_birthday, ..update_at(place, virtual_daa) };
         self.tell_chain(place, update).await?;
         Ok(Next::Now)

@@ -30,6 +30,8 @@ pub enum WatchedFile {
     Tokens,
     /// The configuration file. Only its log settings apply without a restart.
     Config,
+    /// The API's certificate, with its key.
+    Certificate,
 }
 
 impl ProcessGauges {

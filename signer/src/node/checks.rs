@@ -51,6 +51,8 @@ pub(super) struct Checks {
     pub(super) audit: Concern,
     /// Set only if the signer has a folder of events.
     pub(super) folder: Concern,
+    /// Set only if the API has TLS.
+    pub(super) certificate: Concern,
 }
 
 impl Checks {
@@ -64,8 +66,19 @@ impl Checks {
     ) -> Self {
         let (store, metrics) = (store.clone(), metrics.clone());
         let storage = Arc::new(Mutex::new(Storage { store, metrics, disk, last: None, running: None }));
-        let (standing, policy, tokens, audit, folder) = Default::default();
-        Self { group: group.clone(), storage, chain, gossip, standing, policy, tokens, audit, folder }
+        let (standing, policy, tokens, audit, folder, certificate) = Default::default();
+        Self {
+            group: group.clone(),
+            storage,
+            chain,
+            gossip,
+            standing,
+            policy,
+            tokens,
+            audit,
+            folder,
+            certificate,
+        }
     }
 
     pub(super) async fn run(self) -> Vec<Check> {
@@ -99,8 +112,10 @@ impl Checks {
         if let Some(freeze) = self.standing.freeze() {
             checks.push(Check::timed(FROZEN, async { (CheckStatus::Warn, freeze) }).await);
         }
-        if let Some(verdict) = self.folder.get() {
-            checks.push(Check::timed("folder", async { verdict }).await);
+        for (name, concern) in [("folder", &self.folder), ("certificate", &self.certificate)] {
+            if let Some(verdict) = concern.get() {
+                checks.push(Check::timed(name, async { verdict }).await);
+            }
         }
         checks
     }

@@ -1,6 +1,11 @@
 //! The requests that callers (the API, or programs that embed a signer) may send to the loop.
 
-use std::{collections::BTreeSet, path::PathBuf, sync::Arc, time::Duration};
+use std::{
+    collections::BTreeSet,
+    path::PathBuf,
+    sync::{Arc, Weak},
+    time::Duration,
+};
 
 use igra_core::{
     BudgetView, ClosedEvent, EndedEvent, Explanation, Forecast, GroupView, Halt, Ignored, Incomplete, Input,
@@ -16,7 +21,10 @@ use tokio::{
 };
 
 use super::pace::Pace;
-use crate::audit::{Found, Search};
+use crate::{
+    audit::{Found, Search},
+    books::Books,
+};
 
 /// The most requests in the queue. With more, callers hear that the signer is busy.
 pub const QUEUE: usize = 256;
@@ -212,13 +220,24 @@ pub enum NoAnswer {
 pub struct ApiHandle {
     requests: mpsc::Sender<Request>,
     pace: Pace,
+    /// A handle must not keep the store open after the signer has stopped.
+    books: Weak<Books>,
 }
 
 impl ApiHandle {
     /// A handle, and the loop's end of its queue.
     pub fn new() -> (Self, mpsc::Receiver<Request>) {
         let (requests, queue) = mpsc::channel(QUEUE);
-        (Self { requests, pace: Pace::default() }, queue)
+        (Self { requests, pace: Pace::default(), books: Weak::new() }, queue)
+    }
+
+    pub(crate) fn with_books(self, books: &Arc<Books>) -> Self {
+        Self { books: Arc::downgrade(books), ..self }
+    }
+
+    /// They are read beside the loop.
+    pub(crate) fn books(&self) -> Option<Arc<Books>> {
+        self.books.upgrade()
     }
 
     pub(super) fn pace(&self) -> Pace {

@@ -13,7 +13,7 @@ use tokio::{
 
 use super::{ApiHandle, Health, RunError, error::in_one_line, policy::Rules, tasks::Tasks};
 use crate::{
-    api::{Access, Api, Identity, RateLimit, serve_admin, socket},
+    api::{Access, Api, Identity, RateLimit, serve_admin, socket, tls},
     metrics::Metrics,
 };
 
@@ -56,7 +56,12 @@ impl Serving {
     }
 
     /// Opens the API: its port, and the socket for the commands beside the signer.
-    pub(super) fn open_api(&mut self, config: &Config, api: Api) -> Result<(), RunError> {
+    pub(super) fn open_api(
+        &mut self,
+        config: &Config,
+        api: Api,
+        tls: Option<tls::Newest>,
+    ) -> Result<(), RunError> {
         let rate = RateLimit {
             per_second: config.api.rate_limit_per_second,
             burst: config.api.rate_limit_burst,
@@ -82,7 +87,7 @@ impl Serving {
                 tracing::warn!(error = in_one_line(&error), socket = %socket.display(), "could not open the socket for commands");
             }
         }
-        self.servers.spawn("the API server", api.serve(listener, rate, self.told_to_stop()));
+        self.servers.spawn("the API server", api.serve_with(listener, rate, tls, self.told_to_stop()));
         Ok(())
     }
 

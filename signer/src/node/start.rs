@@ -12,6 +12,8 @@ use super::{
     arrivals::Arrivals,
     auditing::keep_copies,
     baseline::BothPolicies,
+    bookkeeping::{Bookkeeping, witness},
+    certificate::CertificateWatch,
     checks::Checks,
     clock::{Clock, utc_now},
     folder,
@@ -33,6 +35,7 @@ use super::{
 use crate::{
     api::{Access, Folder},
     audit::Copies,
+    books::Books,
     chain::{Beginning, BreakerSettings, CLOCKS_DIFFER, Chain, ChainMetrics, Node, WatchedCoins},
     disk::Disk,
     gossip::{Gossip, GossipHandle, GossipMetrics, Settings},
@@ -140,7 +143,9 @@ async fn start_edges(
         }
     };
     let mut tasks = Tasks::default();
+    let books = Arc::new(Books::open(store.clone(), &group)?);
     let (handle, requests) = ApiHandle::new();
+    let handle = handle.with_books(&books);
     let (senders, arrivals) = Arrivals::new(requests);
 
     check_nodes(&config.kaspa_node.endpoints, &rules)?;
@@ -152,7 +157,15 @@ async fn start_edges(
     let born = signing_key.born().and_then(|born| birthday(born, utc_now(), records.cursor().is_some()));
     let beginning = Beginning { cursor: records.cursor(), born, watched: watched_coins };
     let cursor_daa = records.cursor_daa();
-    let chain = Chain::start(node, &group, beginning, cursor_daa, senders.chain, chain_metrics);
+    let chain = Chain::start(
+        node,
+        &group,
+        beginning,
+        cursor_daa,
+        senders.chain,
+        chain_metrics,
+        witness(books.clone()),
+    );
     let (submitting, work_off) = submitting(chain.submitter(), senders.outcomes);
     tasks.spawn("the queue of transactions to submit", work_off);
 
@@ -176,6 +189,8 @@ async fn start_edges(
         let writing = keep_copies(copies, newest_entry, checks.audit.clone(), metrics.clone());
         tasks.spawn("the writer of the audit log's copies", writing);
     }
+    let (bookkeeping, keeping) = Bookkeeping::new(books, disk.clone(), metrics.clone());
+    tasks.spawn("the keeper of the books", keeping);
     let access = access(&config, &mut tasks, checks.tokens.clone(), &metrics);
     let access = if rules.signed.is_some() { Access::WithoutOrders(Box::new(access)) } else { access };
     let (newest, newest_rules) = watch::channel(rules.clone());
@@ -184,7 +199,13 @@ async fn start_edges(
         let folder = Folder::new(events.folder.clone(), api.clone());
         tasks.spawn("the watch over the folder of events", folder::watch(folder, checks.folder.clone()));
     }
-    serving.open_api(&config, api)?;
+    let tls = config.api.tls.as_ref().map(|files| {
+        let watch = CertificateWatch::open(files, checks.certificate.clone(), metrics.clone());
+        let newest = watch.newest();
+        tasks.spawn("the watch over the certificate", watch.run());
+        newest
+    });
+    serving.open_api(&config, api, tls)?;
 
     let heartbeat = Heartbeat::new();
     let own = Own { config, group, me, signing_key, transport_key, rules, both, source_names };
@@ -193,6 +214,7 @@ async fn start_edges(
         submitting,
         watching,
         audited,
+        bookkeeping,
         disk,
         rules: newest,
         heartbeat: heartbeat.clone(),
@@ -233,6 +255,7 @@ struct Edges {
     submitting: Submitting,
     watching: watch::Sender<WatchedCoins>,
     audited: watch::Sender<u64>,
+    bookkeeping: Bookkeeping,
     disk: Disk,
     rules: watch::Sender<Rules>,
     heartbeat: Heartbeat,
@@ -246,8 +269,19 @@ async fn begin(own: Own, store: Store, records: Records, edges: Edges) -> Result
     let Own { config, group, me, signing_key, transport_key, rules, both, source_names } = own;
     let signed = rules.signed.is_some().then(|| rules.input(&signing_key));
     let Rules { policy, verifier, .. } = rules;
-    let Edges { gossip, submitting, watching, audited, disk, rules, heartbeat, standing, pace, metrics } =
-        edges;
+    let Edges {
+        gossip,
+        submitting,
+        watching,
+        audited,
+        bookkeeping,
+        disk,
+        rules,
+        heartbeat,
+        standing,
+        pace,
+        metrics,
+    } = edges;
     let clock = Clock::new();
     let (timing, warnings) = (timing(&config), store.warnings());
     let (coordinator, step) =
@@ -285,6 +319,7 @@ async fn begin(own: Own, store: Store, records: Records, edges: Edges) -> Result
         room_for_events: memory::room_for_events(),
         disk,
         audited,
+        bookkeeping,
         own,
     };
     let mut turn = Turn::default();

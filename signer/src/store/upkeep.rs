@@ -6,7 +6,6 @@ use std::{
     path::Path,
 };
 
-use igra_core::Family;
 use rocksdb::checkpoint::Checkpoint;
 
 use super::{BACKUP_MARKER, Store, StoreError, off_the_loop};
@@ -49,8 +48,8 @@ impl Store {
     pub async fn compact(&self) -> Result<(), StoreError> {
         let store = self.clone();
         off_the_loop(move || {
-            for family in Family::ALL {
-                store.db.compact_range_cf(store.family(family), None::<&[u8]>, None::<&[u8]>);
+            for family in store.families() {
+                store.db.compact_range_cf(family, None::<&[u8]>, None::<&[u8]>);
             }
             Ok(())
         })

@@ -30,7 +30,7 @@ pub struct Terms<'a> {
 }
 
 /// Checks everything that can be checked on the proposal itself: group, form, inputs, outputs, fee and mass. The caller
-/// checks the proposer, the policy, the reasons of a void, the tags of a sweep, and the anchor rule.
+/// checks the proposer, the policy, the reasons of a void, the tags of a sweep, the lane of an exit, and the anchor rule.
 pub fn check(
     group: &Group,
     view: &ChainView,

@@ -7,7 +7,12 @@ use std::{
 
 use borsh::{BorshDeserialize, BorshSerialize};
 use igra_group::{Group, MemberIndex, MemberKey, Network};
-use kaspa_consensus_core::tx::Transaction;
+use kaspa_consensus_core::{
+    hashing::sighash::SigHashReusedValuesUnsync,
+    mass::Gram,
+    tx::{PopulatedTransaction, Transaction, VerifiableTransaction},
+};
+use kaspa_txscript::{EngineCtx, EngineFlags, TxScriptEngine, caches::Cache};
 use kaspa_wallet_pskt::{
     prelude::{PSKT, Signer},
     pskt::{ExtractError, FinalizeError, Inner, Input},
@@ -177,15 +182,44 @@ fn extract(
     scripts: impl FnOnce(&Inner) -> Vec<Vec<u8>>,
 ) -> Result<SignedTransaction, CombineError> {
     let refused = |error: &dyn std::error::Error| CombineError::Script(error.to_string());
+    let with_scripts = |signature_scripts| SignedTransaction {
+        proposal: proposal.clone(),
+        signature_scripts,
+        sig_ops: group.threshold().members(),
+    };
+    // A PSKT is always on the native subnetwork. For a lane it has only collected the signatures.
+    if proposal.lane().is_some() {
+        let signed = with_scripts(scripts(&signed));
+        return run_scripts(group.network(), &signed).map(|()| signed);
+    }
     let finalized = signed.finalizer().finalize_sync(|inner| Ok::<_, Infallible>(scripts(inner)));
     let finalized = finalized.map_err(|e: FinalizeError<Infallible>| refused(&e))?;
     let extractor = finalized.extractor().map_err(|e| refused(&e))?;
     let transaction =
         extractor.extract_tx(&kaspa::params(group.network())).map_err(|e: ExtractError| refused(&e))?.tx;
-    let signature_scripts = transaction.inputs.into_iter().map(|input| input.signature_script).collect();
-    Ok(SignedTransaction {
-        proposal: proposal.clone(),
-        signature_scripts,
-        sig_ops: group.threshold().members(),
-    })
+    Ok(with_scripts(transaction.inputs.into_iter().map(|input| input.signature_script).collect()))
+}
+
+/// Runs the script engine over every input, within the input's budget, as a node does.
+fn run_scripts(network: Network, signed: &SignedTransaction) -> Result<(), CombineError> {
+    let (transaction, coins) = (signed.to_kaspa(), signed.proposal.inputs.iter().map(kaspa::utxo_entry));
+    let transaction = PopulatedTransaction::new(&transaction, coins.collect());
+    let (verified, reused) = (Cache::new(0), SigHashReusedValuesUnsync::new());
+    let context = EngineCtx::new(&verified).with_reused(&reused);
+    let flags = EngineFlags { sigop_script_units: Gram(kaspa::params(network).mass_per_sig_op).into() };
+    for (at, (input, coin)) in transaction.populated_inputs().enumerate() {
+        let limit = input.compute_commit.allowed_script_units();
+        TxScriptEngine::from_transaction_input_with_script_units_limit(
+            &transaction,
+            input,
+            at,
+            coin,
+            context,
+            flags,
+            limit,
+        )
+        .execute()
+        .map_err(|error| CombineError::Script(error.to_string()))?;
+    }
+    Ok(())
 }

@@ -30,7 +30,7 @@ pub fn divide_change(
 
 fn parts(group: &Group, view: &ChainView, proposal: &Proposal, limits: &FeeLimits, coins: usize) -> usize {
     match proposal.kind {
-        ProposalKind::Pay if exit::read(&proposal.payload).is_some() => return 1,
+        ProposalKind::Pay if exit::read(proposal.chain_payload()).is_some() => return 1,
         ProposalKind::Pay | ProposalKind::Consolidate | ProposalKind::Sweep => {}
         ProposalKind::Void | ProposalKind::Migrate => return 1,
     }

@@ -42,6 +42,8 @@ pub enum Purpose<'a> {
     /// Combine coins so that the next transaction can pay as much more as possible. It is a consolidation of the coins
     /// that come after those which that transaction spends anyway.
     Merge,
+    /// The same as [`Purpose::Exit`], on a lane.
+    ExitOn(exit::Lane, &'a [Payment]),
 }
 
 /// An order for a draft, with its limits.
@@ -223,7 +225,7 @@ impl<'a> Order<'a> {
         let home = Script::of_wallet(group.wallet());
         let none = Vec::new;
         let (kind, payments, events, rest) = match draft.purpose {
-            Purpose::Pay(payments) | Purpose::Exit(payments) => {
+            Purpose::Pay(payments) | Purpose::Exit(payments) | Purpose::ExitOn(_, payments) => {
                 let payments = in_order(payments)?;
                 let events: Vec<EventKey> = payments.iter().map(|payment| payment.event).collect();
                 (ProposalKind::Pay, payments, events, home)
@@ -234,15 +236,23 @@ impl<'a> Order<'a> {
             Purpose::Migrate(successor) => (ProposalKind::Migrate, none(), Vec::new(), successor.clone()),
         };
         let Draft { limits, tags, .. } = *draft;
-        let is_exit = matches!(draft.purpose, Purpose::Exit(_));
-        let payload = if is_exit { exit::encode(&events, 0) } else { payload::encode(kind, &events, tags) };
+        let payload = match draft.purpose {
+            Purpose::Exit(_) => exit::encode(&events, 0),
+            Purpose::ExitOn(lane, _) => exit::on_lane(Some(lane), exit::encode(&events, 0)),
+            Purpose::Pay(_)
+            | Purpose::Void(_)
+            | Purpose::Consolidate
+            | Purpose::Merge
+            | Purpose::Sweep(_)
+            | Purpose::Migrate(_) => payload::encode(kind, &events, tags),
+        };
         Ok(Self { group, view, rate: view.fee_rate, limits, kind, payments, events, rest, payload })
     }
 
     fn draft(&self, draft: &Draft<'_>) -> Result<Proposal, DraftError> {
         let free = || free_coins(self.group, self.view, draft.avoid);
         match draft.purpose {
-            Purpose::Pay(_) | Purpose::Exit(_) | Purpose::Void(_) => self.cover(draft),
+            Purpose::Pay(_) | Purpose::Exit(_) | Purpose::ExitOn(..) | Purpose::Void(_) => self.cover(draft),
             Purpose::Consolidate => {
                 let smallest = |coin: &Coin| (coin.amount, coin.outpoint);
                 self.gather(&first_by(free().collect(), smallest), LEAST_CONSOLIDATED)

@@ -3,21 +3,45 @@
 //! The payload is the byte `0x93`, the message id of each payment in the order of the outputs, and a nonce of four bytes,
 //! big-endian. The nonce is counted up until the transaction id begins with a given prefix. A message id is also the key of
 //! its event, so this payload names events just as the default one does. It has no room for tags.
+//!
+//! The L2 may read only a [`Lane`]. A proposal has no field for that, so its payload begins with the lane, and the
+//! transaction has the rest.
 
 use std::collections::BTreeSet;
 
 use borsh::{BorshDeserialize, BorshSerialize};
-use kaspa_consensus_core::hashing::tx::transaction_v0_id_preimage;
-use kaspa_hashes::{HasherBase, TransactionID};
+use kaspa_consensus_core::{
+    hashing::tx::{transaction_v0_id_preimage, v1_rest_digest},
+    tx::Transaction,
+};
+use kaspa_hashes::{Hash, Hasher, HasherBase, PayloadDigest, TransactionID, TransactionV1Id};
 
 use crate::{CheckError, EventKey, Proposal, kaspa};
 
 const MARKER: u8 = 0x93;
+const LANE_MARKER: u8 = b'L';
 const NONCE_BYTES: usize = 4;
 
 /// The first bytes of an exit's transaction id. Two bytes take 65 536 tries on average.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, BorshDeserialize)]
 pub struct IdPrefix(pub [u8; 2]);
+
+/// A subnetwork of Kaspa, by the first four bytes of its id. Transactions on it have version 1.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, BorshDeserialize)]
+pub struct Lane(pub [u8; 4]);
+
+/// The payload of a proposal whose transaction has this lane and the payload of an exit.
+pub fn on_lane(lane: Option<Lane>, payload: Vec<u8>) -> Vec<u8> {
+    lane.map(|Lane(lane)| [&[LANE_MARKER], &lane[..], &payload].concat()).unwrap_or(payload)
+}
+
+/// The reverse of [`on_lane`].
+pub(crate) fn split_lane(payload: &[u8]) -> (Option<Lane>, &[u8]) {
+    match payload.strip_prefix(&[LANE_MARKER]).and_then(<[u8]>::split_first_chunk) {
+        Some((lane, rest @ [MARKER, ..])) => (Some(Lane(*lane)), rest),
+        Some(_) | None => (None, payload),
+    }
+}
 
 /// The payload that names these events.
 pub fn encode(events: &[EventKey], nonce: u32) -> Vec<u8> {
@@ -38,25 +62,42 @@ pub fn read(payload: &[u8]) -> Option<(Vec<EventKey>, u32)> {
 /// Returns the exit with the lowest nonce that gives its id the prefix. This must be the last change of a draft. A proposal
 /// that is no exit, or has the prefix already, stays as it is.
 pub fn mine(proposal: Proposal, IdPrefix(prefix): IdPrefix) -> Proposal {
-    if read(&proposal.payload).is_none() || proposal.transaction_id().as_bytes().starts_with(&prefix) {
+    if read(proposal.chain_payload()).is_none() || proposal.transaction_id().as_bytes().starts_with(&prefix) {
         return proposal;
     }
-    // The nonce is the end of the hashed bytes, so everything before it is hashed only once.
-    let hashed = transaction_v0_id_preimage(&kaspa::transaction(&proposal, &[], 0));
-    let mut before_nonce = TransactionID::new();
+    let transaction = kaspa::transaction(&proposal, &[], 0);
+    let nonce = match proposal.lane() {
+        None => first_nonce(&transaction_v0_id_preimage(&transaction), prefix, TransactionID::finalize),
+        Some(_) => first_nonce_on_lane(&transaction, prefix),
+    };
+    Proposal { payload: on_lane(proposal.lane(), encode(&proposal.events, nonce)), ..proposal }
+}
+
+/// The id of version 1 is the hash of two hashes: of the payload, and of the rest.
+fn first_nonce_on_lane(transaction: &Transaction, prefix: [u8; 2]) -> u32 {
+    let rest = v1_rest_digest(transaction);
+    first_nonce(&transaction.payload, prefix, |payload: PayloadDigest| {
+        let mut id = TransactionV1Id::new();
+        id.update(payload.finalize()).update(rest);
+        id.finalize()
+    })
+}
+
+/// The nonce is the end of the hashed bytes, so everything before it is hashed only once.
+fn first_nonce<H: Hasher>(hashed: &[u8], prefix: [u8; 2], id_of: impl Fn(H) -> Hash) -> u32 {
+    let mut before_nonce = H::default();
     before_nonce.update(&hashed[..hashed.len() - NONCE_BYTES]);
     let fits = |nonce: &u32| {
-        let mut id = before_nonce.clone();
-        id.update(nonce.to_be_bytes());
-        id.finalize().as_bytes().starts_with(&prefix)
+        let mut hasher = before_nonce.clone();
+        hasher.update(nonce.to_be_bytes());
+        id_of(hasher).as_bytes().starts_with(&prefix)
     };
-    let nonce = (0..=u32::MAX).find(fits).expect("one of 2^32 hashes begins with any two bytes");
-    Proposal { payload: encode(&proposal.events, nonce), ..proposal }
+    (0..=u32::MAX).find(fits).expect("one of 2^32 hashes begins with any two bytes")
 }
 
 /// Checks the payload and the id of an exit, and that it has at most one output for change.
 pub(crate) fn check(proposal: &Proposal, IdPrefix(prefix): IdPrefix) -> Result<(), CheckError> {
-    if read(&proposal.payload).is_none_or(|(events, _)| events != proposal.events) {
+    if read(proposal.chain_payload()).is_none_or(|(events, _)| events != proposal.events) {
         return Err(CheckError::Payload);
     }
     let (payments, found) = (proposal.events.len(), proposal.outputs.len());

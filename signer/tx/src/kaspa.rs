@@ -4,9 +4,9 @@ use igra_group::{Network, Sompi};
 use kaspa_consensus_core::{
     Hash,
     config::params::{DEVNET_PARAMS, MAINNET_PARAMS, Params, SIMNET_PARAMS, TESTNET_PARAMS},
-    constants::{MAX_TX_IN_SEQUENCE_NUM, TX_VERSION},
+    constants::{MAX_TX_IN_SEQUENCE_NUM, TX_VERSION, TX_VERSION_TOCCATA},
     hashing::sighash::SigHashReusedValuesUnsync,
-    subnets::SUBNETWORK_ID_NATIVE,
+    subnets::{SUBNETWORK_ID_NATIVE, SubnetworkId},
     tx::{
         PopulatedTransaction, ScriptPublicKey, Transaction, TransactionInput, TransactionOutpoint,
         TransactionOutput, UtxoEntry,
@@ -15,12 +15,15 @@ use kaspa_consensus_core::{
 
 use kaspa_txscript::parse_script;
 
-use crate::{Coin, Outpoint, Output, Proposal, Script, TransactionId};
+use crate::{Coin, Outpoint, Output, Proposal, Script, TransactionId, exit::Lane};
 
-/// Version of every transaction of a group: the one that PSKT can sign.
+/// Version of every transaction of a group on the native subnetwork: the one that PSKT can sign.
 pub const VERSION: u16 = TX_VERSION;
 /// Sequence of every input: no relative lock.
 pub const SEQUENCE: u64 = MAX_TX_IN_SEQUENCE_NUM;
+
+/// Version 1 counts no signature operations, but has a budget. This much of it pays for one.
+const BUDGET_PER_SIG_OP: u16 = 10;
 
 /// The version of the form that [`encode`] writes.
 const BODY_VERSION: u8 = 1;
@@ -122,18 +125,22 @@ pub fn coin(outpoint: TransactionOutpoint, entry: &UtxoEntry) -> Option<Coin> {
 /// operations for each input.
 pub(crate) fn transaction(proposal: &Proposal, signature_scripts: &[Vec<u8>], sig_ops: u8) -> Transaction {
     let script = |i: usize| signature_scripts.get(i).cloned().unwrap_or_default();
-    let input = |(i, coin): (usize, &Coin)| {
-        TransactionInput::new(outpoint(coin.outpoint), script(i), SEQUENCE, sig_ops)
+    let (lane, budget) = (proposal.lane(), BUDGET_PER_SIG_OP * u16::from(sig_ops));
+    let input = |(i, coin): (usize, &Coin)| match lane {
+        None => TransactionInput::new(outpoint(coin.outpoint), script(i), SEQUENCE, sig_ops),
+        Some(_) => {
+            TransactionInput::new_with_compute_budget(outpoint(coin.outpoint), script(i), SEQUENCE, budget)
+        }
     };
     let output = |output: &Output| TransactionOutput::new(output.amount.0, script_public_key(&output.script));
     Transaction::new(
-        VERSION,
+        if lane.is_some() { TX_VERSION_TOCCATA } else { VERSION },
         proposal.inputs.iter().enumerate().map(input).collect(),
         proposal.outputs.iter().map(output).collect(),
         0,
-        SUBNETWORK_ID_NATIVE,
+        lane.map_or(SUBNETWORK_ID_NATIVE, |Lane(lane)| SubnetworkId::from_namespace(lane)),
         0,
-        proposal.payload.clone(),
+        proposal.chain_payload().to_vec(),
     )
 }
 

@@ -2,7 +2,7 @@
 //!
 //! Some values are the same in every transaction of a group, so a proposal does not contain them: version 0, lock time
 //! 0, the native subnetwork, gas 0, the sequence, and n counted signature operations per input. No member can propose
-//! other values there.
+//! other values there. Only an [`exit`] on a lane has another version and subnetwork.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +11,11 @@ use igra_group::{Group, GroupId, Sompi};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{Coin, EventKey, Outpoint, PayloadHash, ProposalId, Script, Tag, TransactionId, kaspa, payload};
+use crate::{
+    Coin, EventKey, Outpoint, PayloadHash, ProposalId, Script, Tag, TransactionId,
+    exit::{self, Lane},
+    kaspa, payload,
+};
 
 /// The most events that one proposal pays.
 pub const MAX_PAYMENTS: usize = 64;
@@ -101,7 +105,7 @@ pub struct Proposal {
     /// One output for each event, in the same order, then the group's change if there is any, in up to [`MAX_CHANGE`]
     /// equal parts. A void and a migration have a single output.
     pub outputs: Vec<Output>,
-    /// The payload, which names the events on the chain: see [`crate::payload`].
+    /// The payload, which names the events on the chain: see [`crate::payload`] and [`Proposal::chain_payload`].
     pub payload: Vec<u8>,
 }
 
@@ -142,6 +146,16 @@ impl Proposal {
     pub fn transaction_id(&self) -> TransactionId {
         // The id covers neither signature scripts nor the number of signature operations.
         kaspa::transaction_id(&kaspa::transaction(self, &[], 0))
+    }
+
+    /// The lane of an exit. None for the native subnetwork.
+    pub fn lane(&self) -> Option<Lane> {
+        exit::split_lane(&self.payload).0
+    }
+
+    /// The payload of its transaction: its own, without the lane.
+    pub fn chain_payload(&self) -> &[u8] {
+        exit::split_lane(&self.payload).1
     }
 
     /// The outpoints that it spends.

@@ -94,14 +94,20 @@ pub fn sign(
         return Err(SignError::NotAMember(member));
     };
     let scheme = group.wallet().scheme();
-    let signatures = pskt::sign(group, proposal, key, |transaction| {
-        let hashes = sighashes_of(scheme, &transaction.as_verifiable());
+    let sign_all = |hashes: Vec<SigHash>| {
         let signatures: Vec<Signature> = hashes.iter().map(signer).collect();
         match first_wrong(scheme, key, &hashes, &signatures) {
             Some(input) => Err(SignError::WrongKey(input)),
             None => Ok(signatures),
         }
-    })?;
+    };
+    let signatures = match proposal.lane() {
+        None => pskt::sign(group, proposal, key, |transaction| {
+            sign_all(sighashes_of(scheme, &transaction.as_verifiable()))
+        })?,
+        // A PSKT is always on the native subnetwork.
+        Some(_) => sign_all(sighashes(group, proposal))?,
+    };
     Ok(Partial { proposal: proposal.id(), member, signatures })
 }
 

@@ -6,7 +6,7 @@ use rand::{Rng, seq::SliceRandom};
 
 use crate::{
     fault::Fault,
-    feed::Fact,
+    feed::{Fact, Origin},
     keys::name,
     model::{Fate, Reason},
     scenario::NO_DEADLINE,
@@ -15,16 +15,19 @@ use crate::{
 };
 
 impl<R: Rules> World<R> {
-    /// Draws a fact. One in ten pays a stranger, one in ten asks for too much, and one in ten has a deadline.
-    pub(crate) fn fact(&mut self, id: u64) -> Fact {
+    /// Draws a fact. One in ten pays a stranger, one in ten asks for too much, and one in ten of a client has a
+    /// deadline.
+    pub(crate) fn fact(&mut self, number: u64) -> Fact {
+        let origin =
+            if self.scenario.has_bridges { Origin::ALL[self.rng.gen_range(0..3)] } else { Origin::Client };
         let odd = self.rng.gen_range(0..10);
         let deadline = START_UTC + self.rng.gen_range(0..60);
         let amount = self.rng.gen_range(1..=15) * 100_000_000;
         Fact {
-            id,
+            id: origin.id(number),
             recipient: if odd == 0 { 9 } else { self.rng.gen_range(0..4) },
             amount: if odd == 1 { 50_000_000_000 } else { amount },
-            deadline: if odd == 2 { deadline } else { 0 },
+            deadline: if odd == 2 && origin == Origin::Client { deadline } else { 0 },
         }
     }
 
@@ -42,7 +45,7 @@ impl<R: Rules> World<R> {
         self.successors.iter_mut().for_each(|successors| successors.is_told(fact));
         self.total_loss.is_told(fact);
         self.people_hear_of(fact);
-        if self.scenario.deadline_seconds < NO_DEADLINE {
+        if self.scenario.deadline_seconds < NO_DEADLINE && fact.origin() == Origin::Client {
             self.model.may_stop(key, Reason::Deadline);
         }
         if self.somebody_denies() {
@@ -54,8 +57,11 @@ impl<R: Rules> World<R> {
         let Some(member) = up.choose(&mut self.rng).copied() else {
             return self.soon(2_000, ScheduledEvent::Event(fact));
         };
-        // The members of a successor group would be told yet another payment.
-        if self.successors.is_none() && self.strikes_all(Fault::PaymentForEach) {
+        // The members of a successor group would be told yet another payment. A message's id is the hash of its content.
+        if self.successors.is_none()
+            && fact.origin() == Origin::Client
+            && self.strikes_all(Fault::PaymentForEach)
+        {
             return self.tell_each_differently(&up, fact);
         }
         if self.strikes(Fault::SourceGap, member) {
@@ -85,7 +91,7 @@ impl<R: Rules> World<R> {
         if self.strikes(Fault::SourceDuplicate, member) {
             self.soon(15_000, ScheduledEvent::Event(fact));
         }
-        if self.strikes(Fault::OtherPayload, member) {
+        if fact.origin() == Origin::Client && self.strikes(Fault::OtherPayload, member) {
             self.soon(10_000, ScheduledEvent::Repriced(member, Fact { amount: fact.amount + 1, ..fact }));
         }
         if self.chaos && self.scenario.chance(Fault::SourceRemoved) > 0 {

@@ -3,7 +3,7 @@
 //! An event is what the outside world told first under a key. It must be paid if every policy allows it and there is no
 //! reason against it. It may be paid or voided if its deadline passes, its source takes it back, or somebody with the
 //! right to do so cancels it. It must not be paid if the policy forbids it. Nothing else is ever paid, and nothing is
-//! paid twice.
+//! paid twice. A bridge's message is voided only if it was cancelled, and an exit is paid only in the form of exits.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,7 +13,7 @@ use igra_tx::{
     EventKey, MAX_CHANGE, Payment, ProposalKind, Script, SignedTransaction, TransactionId, payload,
 };
 
-use crate::feed::{Fact, policy};
+use crate::feed::{Fact, LANE, Origin, PREFIX, policy};
 
 /// Whether an event has to be paid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,6 +49,7 @@ pub struct Told {
     pub or_else: Vec<Payment>,
     pub deadline: Option<UnixSeconds>,
     pub forbidden: bool,
+    pub origin: Origin,
     pub reasons: BTreeSet<Reason>,
 }
 
@@ -78,6 +79,7 @@ impl Model {
             or_else: Vec::new(),
             deadline: event.deadline,
             forbidden: fact.is_forbidden(),
+            origin: fact.origin(),
             reasons: event.deadline.map(|_| Reason::Deadline).into_iter().collect(),
         };
         let known = self.events.entry(event.payment.event).or_insert(told);
@@ -158,7 +160,10 @@ impl Model {
             Reason::ToldDifferently => !members_unknown,
             Reason::Cancelled | Reason::Withdrawn => false,
         };
-        let open_end = move |told: &Told| told.reasons.iter().all(ends);
+        // Members do not void a message by themselves.
+        let open_end = move |told: &Told| {
+            told.reasons.iter().all(|reason| told.origin == Origin::Client && ends(reason))
+        };
         self.events.iter().filter(move |(_, told)| !told.forbidden && open_end(told)).map(|(event, _)| event)
     }
 
@@ -194,7 +199,7 @@ impl Model {
 
     /// Checks a transaction of the group that the chain accepted.
     pub fn accepts(&self, group: &Group, signed: &SignedTransaction) -> Result<(), String> {
-        let link = payload::read(&signed.proposal.payload);
+        let link = payload::read(signed.proposal.chain_payload());
         let link = link.ok_or("a transaction of the group has a foreign payload")?;
         let paid = match link.kind {
             ProposalKind::Pay => self.pays(&link.events, signed)?,
@@ -219,6 +224,11 @@ impl Model {
             if told.forbidden {
                 return Err(format!("{event:?} is paid against the policy"));
             }
+            let is_exit =
+                signed.proposal.lane() == Some(LANE) && signed.id().as_bytes().starts_with(&PREFIX.0);
+            if is_exit != (told.origin == Origin::Exit) {
+                return Err(format!("{event:?} is not paid in the form of its source"));
+            }
             let Some(output) = signed.proposal.outputs.get(place) else {
                 return Err(format!("{event:?} is named and not paid"));
             };
@@ -232,7 +242,12 @@ impl Model {
     }
 
     fn voids(&self, events: &[EventKey]) -> Result<usize, String> {
-        match events.iter().find(|event| self.fate(event) == Fate::Must) {
+        let is_kept =
+            |told: &Told| told.origin != Origin::Client && !told.reasons.contains(&Reason::Cancelled);
+        match events
+            .iter()
+            .find(|event| self.fate(event) == Fate::Must || self.told(event).is_some_and(is_kept))
+        {
             Some(event) => Err(format!("{event:?} is voided, and nothing speaks against it")),
             None => Ok(0),
         }

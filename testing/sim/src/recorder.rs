@@ -66,7 +66,7 @@ impl Recorder {
         for address in scripts.filter_map(|script| script.to_address(Network::Simnet)) {
             self.keep("address", 0, address.into_bytes());
         }
-        self.keep("payload", proposal.kind as u8, proposal.payload);
+        self.keep("payload", proposal.kind as u8, proposal.chain_payload().to_vec());
         self.keep("proposal", proposal.kind as u8, bytes);
     }
 

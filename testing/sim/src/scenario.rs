@@ -66,6 +66,8 @@ pub struct Scenario {
     /// When the faults end, all disks are replaced by unmarked copies, and all nodes forget what came since.
     pub total_loss: bool,
     pub oversight: Oversight,
+    /// Some events are the messages of bridges, and some of those are exits.
+    pub has_bridges: bool,
 }
 
 impl Scenario {
@@ -110,10 +112,12 @@ impl Scenario {
             restored,
             total_loss: false,
             oversight: Oversight::default(),
+            has_bridges: false,
         };
         scenario.draw_ways_of_life(rng);
         // It takes no number from the run, so a seed without oversight runs as if there were no such thing.
         scenario.oversight = Oversight::draw(rng.clone(), &scenario);
+        scenario.has_bridges = scenario.previous.is_empty() && rng.clone().gen_range(0..61) % 6 == 5;
         scenario
     }
 
@@ -145,6 +149,7 @@ impl Scenario {
             restored: BTreeMap::new(),
             total_loss: false,
             oversight: Oversight::default(),
+            has_bridges: false,
         }
     }
 
@@ -195,6 +200,9 @@ impl fmt::Display for Scenario {
         write!(f, ", volume {}, {} stay, batches of {}", self.volume, self.survivors, self.batch)?;
         if self.deadline_seconds < NO_DEADLINE {
             write!(f, ", deadlines after {} s", self.deadline_seconds)?;
+        }
+        if self.has_bridges {
+            write!(f, ", with bridges")?;
         }
         if self.consolidates {
             write!(f, ", coins are made one")?;

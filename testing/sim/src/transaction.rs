@@ -92,7 +92,7 @@ impl Transaction {
                     spends: proposal.outpoints().into_iter().collect(),
                     pays,
                     outputs: if by_group { proposal.outputs.clone() } else { Vec::new() },
-                    payload: proposal.payload.clone(),
+                    payload: proposal.chain_payload().to_vec(),
                     by_group,
                     by_predecessor,
                     signers: if by_group { signers.clone() } else { Vec::new() },

@@ -60,6 +60,10 @@ pub struct ExitRule {
     /// How long an exit waits for others to share a transaction with. By default the policy's `batch.waitMs`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub wait_ms: Option<u64>,
+    /// The first four bytes of the subnetwork that the L2 reads. Transactions then have version 1. Without it they have
+    /// version 0, on the native subnetwork.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lane: Option<HexBytes<4>>,
 }
 
 impl HyperlaneSource {
@@ -85,6 +89,9 @@ impl HyperlaneSource {
         let longest = BatchRule::LONGEST_WAIT_MS.min(deadline_seconds * 1_000 / 2);
         if self.exit.as_ref().and_then(|exit| exit.wait_ms).is_some_and(|wait| wait > longest) {
             return fail("exit.waitMs", "at most ten minutes, and at most half of the source's deadline");
+        }
+        if self.exit.as_ref().and_then(|exit| exit.lane).is_some_and(|lane| lane.0[1..] == [0; 3]) {
+            return fail("exit.lane", "Kaspa reserves the lanes that end with 000000");
         }
         self.decimals.map_or(Ok(()), check_decimals)
     }

@@ -272,7 +272,7 @@ pub fn chain_with(transaction: &SignedTransaction, daa_score: u64) -> ChainUpdat
         spends: proposal.outpoints().into_iter().collect(),
         pays: Vec::new(),
         outputs: proposal.outputs.clone(),
-        payload: proposal.payload.clone(),
+        payload: proposal.chain_payload().to_vec(),
         by_group: true,
         by_predecessor: false,
         signers: Vec::new(),

@@ -4,7 +4,7 @@
 //! stay known, because the chain may still accept any of them. If the node has asked for a higher fee for a while, a
 //! new transaction with the same inputs and payments pays more.
 
-use igra_tx::raise_fee;
+use igra_tx::{exit, raise_fee};
 
 use super::{Facts, tracked::Tracked};
 use crate::{
@@ -90,6 +90,12 @@ impl<R: Rules> Facts<'_, R> {
     }
 
     pub(crate) fn raised(&self, proposal: &Proposal) -> Result<Proposal, DraftError> {
-        raise_fee(&self.setup.group, proposal, self.chain.view.fee_rate, &self.policy.fee)
+        let mut proposal = proposal.clone();
+        // The lane may have changed since, and nobody would approve the old one.
+        if exit::read(proposal.chain_payload()).is_some() {
+            proposal.payload =
+                exit::on_lane(self.lane_of(&proposal.events), proposal.chain_payload().to_vec());
+        }
+        raise_fee(&self.setup.group, &proposal, self.chain.view.fee_rate, &self.policy.fee)
     }
 }

@@ -6,7 +6,7 @@ impl<R: Rules> Facts<'_, R> {
     /// Checks the purpose of a proposal: all its events together, or what the group does with its own coins.
     pub(crate) fn judge_purpose(&self, proposal: &Proposal) -> Result<(), Refusal> {
         match proposal.kind {
-            ProposalKind::Pay => return self.judge_payments(&proposal.events),
+            ProposalKind::Pay => return self.judge_payments(proposal),
             ProposalKind::Void => return self.judge_voids(&proposal.events),
             ProposalKind::Sweep => self.judge_sweep(proposal)?,
             ProposalKind::Consolidate if self.needs_merge() => {}
@@ -20,21 +20,27 @@ impl<R: Rules> Facts<'_, R> {
     /// Checks the events of an approved proposal: none has ended or is stopped, and this signer objects to none.
     pub(crate) fn judge_purpose_again(&self, proposal: &Proposal) -> Result<(), Refusal> {
         match proposal.kind {
-            ProposalKind::Pay => proposal.events.iter().try_for_each(|event| {
-                self.refuse_ended(event)?;
-                if let Some(stop) = self.stop_of(event) {
-                    return Err(Refusal::new(RefusalCode::Held, stop.code.as_str()));
-                }
-                let denial = self.proven(event)?.objection.denial();
-                denial.map_or(Ok(()), |denial| Err(Refusal::new(RefusalCode::Policy, denial.code.as_str())))
-            }),
+            ProposalKind::Pay => proposal
+                .events
+                .iter()
+                .try_for_each(|event| {
+                    self.refuse_ended(event)?;
+                    if let Some(stop) = self.stop_of(event) {
+                        return Err(Refusal::new(RefusalCode::Held, stop.code.as_str()));
+                    }
+                    let denial = self.proven(event)?.objection.denial();
+                    denial
+                        .map_or(Ok(()), |denial| Err(Refusal::new(RefusalCode::Policy, denial.code.as_str())))
+                })
+                .and_then(|()| self.judge_lane(proposal)),
             ProposalKind::Void => self.judge_voids(&proposal.events),
             ProposalKind::Consolidate | ProposalKind::Sweep | ProposalKind::Migrate => Ok(()),
         }
     }
 
     /// Checks that each event is allowed together with those before it. The refusal names all events that are not.
-    fn judge_payments(&self, events: &[EventKey]) -> Result<(), Refusal> {
+    fn judge_payments(&self, proposal: &Proposal) -> Result<(), Refusal> {
+        let events = &proposal.events;
         if events.len() > usize::from(self.policy.rules.batch.most) {
             return Err(Refusal::new(RefusalCode::Policy, "batch"));
         }
@@ -50,8 +56,18 @@ impl<R: Rules> Facts<'_, R> {
             }
         }
         refused.map_or(Ok(()), Err)?;
-        if events.iter().any(|event| self.exit_prefix(event) != self.exit_prefix_of_all(events)) {
+        if events.iter().any(|event| self.exit_form(event) != self.exit_form_of_all(events)) {
             return Err(Refusal::new(RefusalCode::Policy, "exits share no transaction with other events"));
+        }
+        self.judge_lane(proposal)
+    }
+
+    fn judge_lane(&self, proposal: &Proposal) -> Result<(), Refusal> {
+        if proposal.lane() != self.lane_of(&proposal.events) {
+            return Err(Refusal::new(
+                RefusalCode::Policy,
+                "the transaction is not on the lane of its source",
+            ));
         }
         Ok(())
     }

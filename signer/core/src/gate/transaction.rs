@@ -39,7 +39,7 @@ impl<R: Rules> Facts<'_, R> {
     fn terms<'a>(&'a self, proposal: &Proposal, payments: &'a [Payment]) -> Terms<'a> {
         Terms {
             payments,
-            exit: self.exit_prefix_of_all(&proposal.events),
+            exit: self.exit_form_of_all(&proposal.events).map(|form| form.prefix),
             successor: self.successor(),
             limits: &self.policy.fee,
         }

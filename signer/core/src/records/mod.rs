@@ -33,6 +33,7 @@ pub use open::*;
 pub(crate) use policy::*;
 pub use promise::*;
 pub(crate) use readiness::*;
+pub(crate) use reading::decode;
 pub use row::*;
 pub(crate) use single::*;
 

@@ -6,7 +6,7 @@ use borsh::BorshSerialize;
 use strum::{IntoStaticStr, VariantArray};
 
 /// The version in which records are written. Records of earlier versions can be read.
-pub(crate) const VERSION: u8 = 11;
+pub(crate) const VERSION: u8 = 12;
 
 /// The kind of a row. Each kind has its own column family. Keys in the store contain a kind's position in this
 /// list, so a new kind goes at its end.

@@ -18,8 +18,8 @@ use super::{
     readiness::{FirstStart, HaltOrders, Owned, Past, Quarantine, Succession, Word},
 };
 use crate::values::{
-    BlockId, Denial, DenialCode, EMPTY_SINCE_8, EMPTY_SINCE_9, EMPTY_SINCE_11, Halt, Intervention, Ruling,
-    UnixSeconds,
+    BlockId, Denial, DenialCode, EMPTY_SINCE_8, EMPTY_SINCE_9, EMPTY_SINCE_11, EMPTY_SINCE_12, Halt,
+    Intervention, Ruling, UnixSeconds,
 };
 
 /// A value that some version of this program recorded.
@@ -38,7 +38,15 @@ unchanged! {
     u64, Halt, HaltOrders, Quarantine, FirstStart, Vec<Intervention>, Vec<Equivocation>, TransactionId,
     ProposalId, Partial, Proposal, Outpoint, Comparison, LostHistory, SourceNames, KeyDate, ApprovalRecord,
     CertificateRecord, OutboxRecord, Statement, ParentRecord, VolumeEntry, Objection, Script, RefusedEvent,
-    AuditLog, Refusals, PeerLog, Owned, Baseline, Ruling
+    AuditLog, Refusals, PeerLog, Owned, Ruling
+}
+
+/// Up to version 11, its policy had no lanes. The record ends with its policy.
+impl Recorded for Baseline {
+    fn read_version(version: u8, bytes: &[u8]) -> Option<Self> {
+        let lacking: &[u8] = if version < 12 { &EMPTY_SINCE_12 } else { &[] };
+        borsh::from_slice(&[bytes, lacking].concat()).ok()
+    }
 }
 
 /// Up to version 9, the record had no deadline. It gets that of the policy at the next start.
@@ -151,10 +159,11 @@ impl Recorded for Succession {
 impl Recorded for AuditEntry<'static> {
     fn read_version(version: u8, bytes: &[u8]) -> Option<Self> {
         let entry = borsh::from_slice(bytes).ok();
-        if version > 10 || entry.is_some() {
+        if version > 11 || entry.is_some() {
             return entry;
         }
-        let added: [(u8, &[u8]); 3] = [(8, &EMPTY_SINCE_8), (9, &EMPTY_SINCE_9), (11, &EMPTY_SINCE_11)];
+        let added: [(u8, &[u8]); 4] =
+            [(8, &EMPTY_SINCE_8), (9, &EMPTY_SINCE_9), (11, &EMPTY_SINCE_11), (12, &EMPTY_SINCE_12)];
         let lacking = added.into_iter().filter(|(since, _)| version < *since).flat_map(|(_, empty)| empty);
         let completed = borsh::from_slice(&Vec::from_iter(bytes.iter().chain(lacking).copied())).ok();
         completed.filter(|entry: &Self| matches!(entry.fact, AuditFact::Policy { .. }))

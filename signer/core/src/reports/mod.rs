@@ -1,6 +1,7 @@
 //! Shows the state of a coordinator to people and programs. No step of the core depends on anything here.
 
 pub(crate) mod audit_check;
+pub(crate) mod books;
 pub(crate) mod budgets;
 pub(crate) mod explain;
 pub(crate) mod forecast;

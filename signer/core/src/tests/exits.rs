@@ -2,7 +2,7 @@
 
 use igra_tx::{
     ProposalKind,
-    exit::{self, IdPrefix},
+    exit::{self, IdPrefix, Lane},
     payload,
 };
 
@@ -13,6 +13,7 @@ use super::{
 use crate::{ExitRules, Millis, SourceName, messages::Hello};
 
 const PREFIX: IdPrefix = IdPrefix([0x97, 0xb1]);
+const LANE: Lane = Lane([0x97, 0xb1, 0, 0]);
 
 #[test]
 fn an_exit_names_its_message_and_has_a_mined_id_and_one_change() {
@@ -46,6 +47,21 @@ fn a_member_approves_an_exit_only_in_its_exact_form() {
         ("two outputs for change", exit::mine(divided, PREFIX)),
     ] {
         assert!(!approves(&[exit(1)], &wrong), "{name}");
+    }
+}
+
+#[test]
+fn an_exit_is_approved_only_on_the_lane_of_its_source() {
+    let lanes = [None, Some(LANE), Some(Lane([1, 2, 3, 4]))];
+    for proposers in lanes {
+        let proposal = bridge_on(proposers, 0, 0).take_and_sign(Input::Event(exit(1))).proposals().remove(0);
+        assert!(proposal.lane() == proposers && proposal.transaction_id().to_string().starts_with("97b1"));
+        for own in lanes {
+            let mut signer = bridge_on(own, 1, 0);
+            signer.take(Input::Event(exit(1)));
+            let sent = signer.hear(0, &propose(0, &proposal)).sent_kinds();
+            assert_eq!(sent.contains(&MessageKind::Approve), own == proposers);
+        }
     }
 }
 
@@ -110,7 +126,12 @@ fn an_exit_leaves_the_only_coin_to_a_recovery_sweep() {
 
 /// A member whose policy also has a source of exits.
 fn bridge(me: u8, wait_ms: u64) -> Signer {
+    bridge_on(None, me, wait_ms)
+}
+
+fn bridge_on(lane: Option<Lane>, me: u8, wait_ms: u64) -> Signer {
     let (mut policy, name) = (policy(), exit(0).source);
+    policy.lanes.extend(lane.map(|lane| (name.clone(), lane)));
     policy.sources.insert(name.clone(), policy.sources[&event(0).source].clone());
     policy.exits.insert(name, ExitRules { prefix: PREFIX, wait: Millis(wait_ms) });
     Signer::with_policy(me, Q2, policy)

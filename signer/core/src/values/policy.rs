@@ -7,7 +7,10 @@ use std::{
 
 use borsh::{BorshDeserialize, BorshSerialize};
 use igra_group::{Approver, Restrictions, Sompi, digest_type, tagged_hash};
-use igra_tx::{FeeLimits, Script, exit::IdPrefix};
+use igra_tx::{
+    FeeLimits, Script,
+    exit::{IdPrefix, Lane},
+};
 
 use super::{
     event::{SourceName, VerifiedEvent},
@@ -22,6 +25,8 @@ pub(crate) const EMPTY_SINCE_8: [u8; 4] = [0; 4];
 pub(crate) const EMPTY_SINCE_9: [u8; 13] = [0; 13];
 /// The same for the fields from `restrictions` on, and policies up to version 10.
 pub(crate) const EMPTY_SINCE_11: [u8; 12] = [0; 12];
+/// The same for `lanes`, and policies up to version 11.
+pub(crate) const EMPTY_SINCE_12: [u8; 4] = [0; 4];
 
 digest_type!(
     /// The hash of a policy. Members with equal digests enforce the same rules.
@@ -68,6 +73,8 @@ pub struct Policy {
     pub people: Vec<Approver>,
     /// The names of recipients, for people.
     pub names: BTreeMap<Script, String>,
+    /// The sources of `exits` whose transactions are on a lane.
+    pub lanes: BTreeMap<SourceName, Lane>,
 }
 
 impl Default for Policy {
@@ -91,6 +98,7 @@ impl Default for Policy {
             restrictions: Restrictions::default(),
             people: Vec::new(),
             names: BTreeMap::new(),
+            lanes: BTreeMap::new(),
         }
     }
 }
@@ -205,6 +213,7 @@ impl Policy {
         let mut bytes = borsh::to_vec(self).expect("a vector takes all bytes");
         // A policy that uses no newer field keeps its digest, for old audit entries and for members of an older version.
         let unused = [
+            (self.lanes.is_empty(), EMPTY_SINCE_12.len()),
             (
                 self.restrictions.is_empty() && self.people.is_empty() && self.names.is_empty(),
                 EMPTY_SINCE_11.len(),

@@ -198,7 +198,7 @@ impl Rehearsal {
                 spends: proposal.outpoints().into_iter().collect(),
                 pays: outputs.map(|(output, index)| (index, output.amount)).collect(),
                 outputs: proposal.outputs.clone(),
-                payload: proposal.payload.clone(),
+                payload: proposal.chain_payload().to_vec(),
                 by_group: true,
                 by_predecessor: false,
                 signers: vec![ALONE],

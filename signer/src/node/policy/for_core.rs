@@ -11,7 +11,10 @@ use igra_core::{
     SourceName, SourceRules, SourceSettings, Volume, VolumeScope, VolumeWindow,
 };
 use igra_group::Group;
-use igra_tx::{FeeLimits, Script, exit::IdPrefix};
+use igra_tx::{
+    FeeLimits, Script,
+    exit::{IdPrefix, Lane},
+};
 use serde_json::json;
 
 use crate::node::RuleNames;
@@ -34,6 +37,7 @@ pub(in crate::node) fn policy(file: &PolicyFile, group: &Group) -> Result<Policy
         anyone: file.destinations.anyone,
         deny: scripts(&file.destinations.deny, group)?,
         exits: file.sources.iter().filter_map(|source| exits(source, &file.batch)).collect(),
+        lanes: file.sources.iter().filter_map(lane).collect(),
         settings: file.sources.iter().filter_map(settings).collect(),
         restrictions: file.restrictions.clone(),
         people: file
@@ -92,10 +96,15 @@ fn requests(rule: &SourceRule, known: &[Approver]) -> Option<(SourceName, Reques
 
 fn exits(rule: &SourceRule, batch_rule: &BatchRule) -> Option<(SourceName, ExitRules)> {
     let SourceKind::Hyperlane(bridge) = &rule.kind else { return None };
-    let ExitRule { id_prefix, wait_ms } = bridge.exit.as_ref()?;
+    let ExitRule { id_prefix, wait_ms, lane: _ } = bridge.exit.as_ref()?;
     let rules =
         ExitRules { prefix: IdPrefix(id_prefix.0), wait: wait_ms.map_or(batch(batch_rule).wait, Millis) };
     Some((SourceName(rule.name.clone()), rules))
+}
+
+fn lane(rule: &SourceRule) -> Option<(SourceName, Lane)> {
+    let SourceKind::Hyperlane(bridge) = &rule.kind else { return None };
+    Some((SourceName(rule.name.clone()), Lane(bridge.exit.as_ref()?.lane?.0)))
 }
 
 fn settings(rule: &SourceRule) -> Option<(SourceName, SourceSettings)> {

@@ -91,7 +91,7 @@ impl<R: Rules> Facts<'_, R> {
             daa_score,
             spends: body.outpoints().into_iter().collect(),
             pays: pays.map(|(output, index)| (index, output.amount)).collect(),
-            link: payload::read(&body.payload),
+            link: payload::read(body.chain_payload()),
             by_group: true,
             is_final: false,
             body: Vec::new(),

@@ -51,8 +51,8 @@ impl<R: Rules> Facts<'_, R> {
         let (alone, mut together): (Vec<EventKey>, Vec<EventKey>) =
             fresh.into_iter().partition(|event| self.was_refused(event) || self.is_contested(event));
         // `batch_candidates` has chosen the oldest ones by the same time.
-        together.sort_by_cached_key(|event| (self.exit_prefix(event), self.batch_ready_at(event), *event));
-        let kinds = together.chunk_by(|a, b| self.exit_prefix(a) == self.exit_prefix(b));
+        together.sort_by_cached_key(|event| (self.exit_form(event), self.batch_ready_at(event), *event));
+        let kinds = together.chunk_by(|a, b| self.exit_form(a) == self.exit_form(b));
         let mut batches: Vec<Vec<EventKey>> =
             kinds.flat_map(|kind| kind.chunks(most)).map(<[EventKey]>::to_vec).collect();
         batches.sort_by_key(|batch| self.batch_ready_at(&batch[0]));
@@ -142,7 +142,7 @@ impl<R: Rules> Facts<'_, R> {
                 }
                 bound.push(body);
                 for other in self.engaged_on_coins_of(body) {
-                    let fits = self.exit_prefix(&other) == self.exit_prefix(&event);
+                    let fits = self.exit_form(&other) == self.exit_form(&event);
                     if events.len() < most && fits && self.may_join(&other) && events.insert(other) {
                         next.push(other);
                     }

@@ -16,8 +16,12 @@ impl<R: Rules> Facts<'_, R> {
         must_share: &[&Proposal],
     ) -> Result<Proposal, DraftError> {
         let payments = self.events.payments(events);
-        let purpose = if self.exit_prefix_of_all(events).is_some() { Purpose::Exit } else { Purpose::Pay };
-        self.draft(purpose(&payments), avoid, must_share)
+        let purpose = match self.exit_form_of_all(events).map(|form| form.lane) {
+            None => Purpose::Pay(&payments),
+            Some(None) => Purpose::Exit(&payments),
+            Some(Some(lane)) => Purpose::ExitOn(lane, &payments),
+        };
+        self.draft(purpose, avoid, must_share)
     }
 
     /// A void with a higher fee rate than the signed transactions for the event, because a node keeps the one that pays

@@ -28,7 +28,7 @@ impl<R: Rules> Coordinator<R> {
             open.into_iter().partition(|event| self.facts().is_fresh(event));
         for event in bound {
             // The exit that was mined for an earlier event may pay this one too.
-            if self.facts().exit_prefix(&event).is_some() && self.facts().proposed_now(&event).is_some() {
+            if self.facts().exit_form(&event).is_some() && self.facts().proposed_now(&event).is_some() {
                 continue;
             }
             let chosen = self.facts().choose(&event).map(|draft| self.facts().mined(draft));
@@ -50,7 +50,7 @@ impl<R: Rules> Coordinator<R> {
         // The coins only get fewer here. So if they do not cover one payment, no draft is needed for one as large.
         let mut lack: Option<DraftError> = None;
         for mut batch in batches {
-            let yields = !to_sweep.is_empty() && self.facts().exit_prefix_of_all(&batch).is_some();
+            let yields = !to_sweep.is_empty() && self.facts().exit_form_of_all(&batch).is_some();
             loop {
                 batch.retain(|event| {
                     let error = lack.as_ref().and_then(|lack| lack.also_for(self.events.amount_of(event)));

@@ -1,0 +1,102 @@
+//! Speaks TLS on the API's port. The same port goes on taking plain HTTP where no token crosses a network: from this
+//! machine, and for the routes without a token.
+
+use std::{
+    io,
+    net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr},
+    sync::Arc,
+};
+
+use axum::{
+    extract::Request,
+    http::StatusCode,
+    middleware::Next,
+    response::{IntoResponse, Response},
+};
+use rustls::{
+    ServerConfig,
+    crypto::ring,
+    pki_types::{CertificateDer, PrivateKeyDer, pem::PemObject},
+};
+use tokio::{
+    io::{AsyncRead, AsyncWrite},
+    net::TcpStream,
+    sync::watch,
+};
+use tokio_rustls::TlsAcceptor;
+
+use super::error::ApiError;
+
+/// The first byte of a TLS handshake. No HTTP request begins with it.
+const HANDSHAKE: u8 = 0x16;
+/// `kubectl port-forward` comes from one of these. The rest of 127.0.0.0/8 may stand for other machines: a service mesh
+/// passes their connections on from there.
+const THIS_MACHINE: [IpAddr; 2] = [IpAddr::V4(Ipv4Addr::LOCALHOST), IpAddr::V6(Ipv6Addr::LOCALHOST)];
+
+/// The newest certificate that is valid. None until there is one.
+pub(crate) type Newest = watch::Receiver<Option<Certificate>>;
+
+/// A certificate and its key.
+#[derive(Clone)]
+pub(crate) struct Certificate(TlsAcceptor);
+
+/// The texts never quote a file, which may hold any secret.
+#[derive(Debug, PartialEq, Eq, thiserror::Error)]
+pub(crate) enum CertificateError {
+    #[error("api.tls.certificateFile has no certificate in PEM")]
+    Certificate,
+    #[error("api.tls.keyFile has no private key in PEM without a password")]
+    Key,
+    #[error(
+        "the certificate and the key of api.tls do not belong together, or are of a kind that is not supported"
+    )]
+    Pair,
+}
+
+/// Marks a request that crossed a network in plain text although the port has TLS.
+#[derive(Clone, Copy)]
+pub(super) struct Exposed;
+
+pub(super) trait Stream: AsyncRead + AsyncWrite + Send + Unpin {}
+impl<T: AsyncRead + AsyncWrite + Send + Unpin> Stream for T {}
+
+impl Certificate {
+    pub(crate) fn from_pem(chain: &[u8], key: &[u8]) -> Result<Self, CertificateError> {
+        let chain: Option<Vec<_>> = CertificateDer::pem_slice_iter(chain).map(Result::ok).collect();
+        let chain = chain.filter(|chain| !chain.is_empty()).ok_or(CertificateError::Certificate)?;
+        let key = PrivateKeyDer::from_pem_slice(key).map_err(|_| CertificateError::Key)?;
+        #[expect(deprecated, reason = "iroh uses this provider, and the tree has no other")]
+        let provider = Arc::new(ring::default_provider());
+        let config = ServerConfig::builder_with_provider(provider)
+            .with_safe_default_protocol_versions()
+            .and_then(|builder| builder.with_no_client_auth().with_single_cert(chain, key))
+            .map_err(|_| CertificateError::Pair)?;
+        Ok(Self(TlsAcceptor::from(Arc::new(config))))
+    }
+}
+
+/// Makes the handshake if the client begins one.
+pub(super) async fn open(
+    stream: TcpStream,
+    peer: SocketAddr,
+    tls: Option<Newest>,
+) -> io::Result<(Box<dyn Stream>, Option<Exposed>)> {
+    let Some(newest) = tls else { return Ok((Box::new(stream), None)) };
+    let mut first = [0];
+    stream.peek(&mut first).await?;
+    if first != [HANDSHAKE] {
+        let is_local = THIS_MACHINE.contains(&peer.ip().to_canonical());
+        return Ok((Box::new(stream), (!is_local).then_some(Exposed)));
+    }
+    let Certificate(acceptor) = newest.borrow().clone().ok_or_else(|| io::Error::other("no certificate"))?;
+    Ok((Box::new(acceptor.accept(stream).await?), None))
+}
+
+/// The layer of all routes that need a token.
+pub(super) async fn required(request: Request, next: Next) -> Response {
+    if request.extensions().get::<Exposed>().is_none() {
+        return next.run(request).await;
+    }
+    let message = "this API has TLS: use https://, and replace a token that was sent without it";
+    ApiError::new(StatusCode::FORBIDDEN, "tls_required", message).into_response()
+}

@@ -1,0 +1,135 @@
+//! Keeps the wallet's books: every final transaction that changed the group's coins, in the order of the chain.
+//!
+//! The [`Keeper`] follows the audit log, and enters each transaction when it is final. All members come to the same
+//! order, so a place in the books means the same at each of them. The keeper also compares the sum of the books with the
+//! node's coins. Time in which the two may differ is a gap, and is never passed over in silence.
+//!
+//! No payment depends on the books.
+
+mod feed;
+mod items;
+mod keeper;
+mod rows;
+mod state;
+#[cfg(test)]
+mod tests;
+
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use igra_core::{AuditEntry, AuditFact, Family, StoredEnd, StoredTransaction, VerifiedEvent};
+use igra_group::{Group, Network, Sompi};
+use igra_tx::{EventKey, Outpoint, Script, TransactionId};
+use tokio::sync::{Semaphore, watch};
+
+pub(crate) use feed::{Excerpt, Start, Wanted};
+pub(crate) use items::{Deposit, Item};
+pub(crate) use keeper::{Keeper, Progress};
+pub(crate) use rows::{Moment, Place, Sighting};
+use state::State;
+
+use crate::store::{Store, StoreError};
+
+/// The most callers that wait for news at once. Each holds a connection that others may need.
+const MAX_WAITING: usize = 64;
+
+/// The books of one member.
+pub(crate) struct Books {
+    store: Store,
+    network: Network,
+    wallet: Script,
+    /// Changes after the rows that it describes.
+    state: watch::Sender<State>,
+    /// The time of the last block that was noted.
+    noted: AtomicU64,
+    waiting: Semaphore,
+}
+
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum BooksError {
+    #[error(transparent)]
+    Store(#[from] StoreError),
+    #[error("a row of the books is damaged, or from a newer version")]
+    Unreadable,
+}
+
+impl Books {
+    /// The books of a store that has none begin with the first entry of its audit log. So do those that cannot be read,
+    /// because they must not keep a member from paying.
+    pub(crate) fn open(store: Store, group: &Group) -> Result<Self, StoreError> {
+        let state = store.book_value(rows::STATE)?.and_then(|value| rows::decode(&value).ok());
+        Ok(Self {
+            store,
+            network: group.network(),
+            wallet: Script::of_wallet(group.wallet()),
+            state: watch::channel(state.unwrap_or_default()).0,
+            noted: AtomicU64::new(0),
+            waiting: Semaphore::new(MAX_WAITING),
+        })
+    }
+
+    /// Keeps what only the node knows, before the core hears of these transactions. `last` is the last block that was
+    /// read.
+    pub(crate) fn note_blocks(&self, sightings: Vec<Sighting>, last: Moment) -> Result<(), StoreError> {
+        let through = self.state.borrow().through.daa_score;
+        let sightings = sightings.into_iter().filter(|sighting| sighting.block.daa_score > through);
+        let mut changes: Vec<_> = sightings.flat_map(Sighting::into_rows).collect();
+        let is_later = self.noted.fetch_max(last.time, Ordering::Relaxed) < last.time;
+        changes.extend((is_later && last.daa_score > through).then(|| rows::queued(last.place(), last.time)));
+        if changes.is_empty() { Ok(()) } else { self.store.write_books(changes) }
+    }
+
+    /// Notes that the node shows nothing up to this block, before the core hears of that.
+    pub(crate) fn note_unread(&self, to: Moment) -> Result<(), StoreError> {
+        self.store.write_books(vec![(rows::UNREAD.to_vec(), Some(rows::encode(&to)))])
+    }
+
+    /// The request or message of an event, as this member took it last.
+    pub(crate) fn asked(&self, event: &EventKey) -> Result<Option<VerifiedEvent>, BooksError> {
+        let Some(number) = self.value::<u64>(&rows::taken_key(event))? else { return Ok(None) };
+        let value = self.store.reader().value(Family::Audit, &AuditEntry::key(number))?;
+        Ok(match value.as_deref().and_then(AuditEntry::read).map(|entry| entry.fact) {
+            Some(AuditFact::Taken { event, .. }) => Some(event.into_owned()),
+            _ => None,
+        })
+    }
+
+    /// Waits until the books go beyond a place. Returns false at once if too many wait already.
+    pub(crate) async fn until_beyond(&self, place: Place) -> bool {
+        let Ok(_permit) = self.waiting.try_acquire() else { return false };
+        self.state.subscribe().wait_for(|state| state.checked.place() > place).await.is_ok()
+    }
+
+    fn value<T: borsh::BorshDeserialize>(&self, key: &[u8]) -> Result<Option<T>, BooksError> {
+        self.store.book_value(key)?.map(|value| rows::decode(&value)).transpose()
+    }
+
+    fn transaction(&self, id: &TransactionId) -> Result<Option<StoredTransaction>, BooksError> {
+        let value = self.store.reader().value(Family::Chain, &StoredTransaction::key(id))?;
+        Ok(value.as_deref().and_then(StoredTransaction::read))
+    }
+
+    fn end(&self, event: &EventKey) -> Result<Option<StoredEnd>, BooksError> {
+        let value = self.store.reader().value(Family::Tombstone, event.as_bytes())?;
+        Ok(value.as_deref().and_then(StoredEnd::read))
+    }
+
+    /// The sum of some coins, as far as they are the group's. None if the amount of one is not known.
+    fn sum_of(&self, coins: &[Outpoint]) -> Result<Option<Sompi>, BooksError> {
+        let mut sum = Sompi::ZERO;
+        for coin in coins {
+            let Some(amount) = self.amount_of(coin)? else { return Ok(None) };
+            sum = sum.saturating_add(amount);
+        }
+        Ok(Some(sum))
+    }
+
+    fn amount_of(&self, coin: &Outpoint) -> Result<Option<Sompi>, BooksError> {
+        if let Some(amount) = self.value(&rows::coin_key(coin))? {
+            return Ok(Some(amount));
+        }
+        Ok(self.transaction(&coin.transaction)?.map(|maker| {
+            let output = maker.pays.iter().find(|(index, _)| *index == coin.index);
+            output.map_or(Sompi::ZERO, |(_, amount)| *amount)
+        }))
+    }
+}

@@ -1,0 +1,129 @@
+//! Reads a part of the books, in their order.
+
+use igra_group::Sompi;
+
+use super::{
+    Books, BooksError, Item, Place, State,
+    rows::{self, BOOKED, Booked},
+    state::Gap,
+};
+
+/// Which part is wanted.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Wanted {
+    pub start: Start,
+    /// Only items before this time.
+    pub until: Option<u64>,
+    /// No further transaction is read once there are so many items.
+    pub limit: usize,
+    /// Otherwise the part ends before the first gap.
+    pub passes_gaps: bool,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Start {
+    After(Place),
+    /// At this time, or at the end of the books if they do not go that far yet.
+    Since(u64),
+}
+
+#[derive(Debug)]
+pub(crate) struct Excerpt {
+    pub items: Vec<Item>,
+    /// The place after the items.
+    pub next: Place,
+    /// The balance there.
+    pub balance: Option<Sompi>,
+    /// Whether more of the wanted part follows.
+    pub has_more: bool,
+    /// The gaps of the whole wanted part.
+    pub gaps: Vec<Gap>,
+    /// Whether it ends because one of them is next.
+    pub is_at_gap: bool,
+    /// The time up to which the books were compared with the node's coins.
+    pub through: u64,
+}
+
+impl Books {
+    /// Blocks on the disk.
+    pub(crate) fn read(
+        &self,
+        Wanted { start, until, limit, passes_gaps }: Wanted,
+    ) -> Result<Excerpt, BooksError> {
+        // A gap may yet be found in what was not compared, and a caller that had gone past it would never know.
+        let mut state = self.state.borrow().clone();
+        state.through = state.checked;
+        let after = match start {
+            Start::After(place) => place,
+            Start::Since(time) => self.place_at(time, &state)?,
+        };
+        let wanted_end = until.map_or(Ok(state.through.place()), |time| self.place_at(time, &state))?;
+        let gaps: Vec<Gap> = state.gaps_between(after, wanted_end).collect();
+        let before_gap = gaps.first().filter(|_| !passes_gaps).map(|gap| gap.from.place());
+        // Another member may have brought the caller further than these books go.
+        let end = before_gap.unwrap_or(wanted_end).max(after);
+        let (items, next) = self.items_between(after, end, limit)?;
+        let sum = self.booked_up_to(next)?.map_or(0, |(_, booked)| booked.sum);
+        Ok(Excerpt {
+            items,
+            next,
+            balance: state.balance(next, sum).filter(|_| next <= state.through.place()),
+            has_more: next < wanted_end,
+            is_at_gap: before_gap.is_some() && next == end,
+            gaps,
+            through: state.through.time,
+        })
+    }
+
+    fn items_between(
+        &self,
+        after: Place,
+        end: Place,
+        limit: usize,
+    ) -> Result<(Vec<Item>, Place), BooksError> {
+        let (mut items, mut last) = (Vec::new(), after);
+        for row in self.store.book_rows(&after.key(BOOKED)) {
+            let (key, value) = row?;
+            let Some(place) = Place::of_key(BOOKED, &key).filter(|place| *place <= end) else { break };
+            if place == after {
+                continue;
+            }
+            if items.len() >= limit {
+                return Ok((items, last));
+            }
+            items.extend(self.items(place, &rows::decode(&value)?)?);
+            last = place;
+        }
+        Ok((items, end))
+    }
+
+    /// The place after everything that is earlier than a time. It is within a gap if that time is.
+    fn place_at(&self, time: u64, state: &State) -> Result<Place, BooksError> {
+        if time > state.through.time {
+            return Ok(state.through.place());
+        }
+        // All transactions of a block have the same time. This finds the last block without a later one before it.
+        let (mut low, mut high) = (0, state.through.daa_score);
+        while low < high {
+            let middle = high - (high - low) / 2;
+            match self.booked_up_to(Place::after(middle))? {
+                Some((_, booked)) if booked.time >= time => high = middle - 1,
+                Some(_) | None => low = middle,
+            }
+        }
+        let last = self.booked_up_to(Place::after(low))?;
+        let earlier = last.map_or(Place::after(0), |(place, _)| Place::after(place.daa_score));
+        let reached =
+            state.gaps.iter().filter(|gap| gap.from.time < time).map(|gap| match gap.to.time < time {
+                true => gap.to.place(),
+                false => Place::before(gap.from.daa_score + 1),
+            });
+        Ok(reached.fold(earlier, Place::max))
+    }
+
+    /// The transaction at a place, or the last one before it.
+    pub(super) fn booked_up_to(&self, place: Place) -> Result<Option<(Place, Booked)>, BooksError> {
+        let Some((key, value)) = self.store.book_row_up_to(&place.key(BOOKED))? else { return Ok(None) };
+        Place::of_key(BOOKED, &key).map(|place| Ok((place, rows::decode(&value)?))).transpose()
+    }
+}

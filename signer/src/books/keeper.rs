@@ -1,0 +1,229 @@
+//! Writes the books. It follows the audit log, enters what has become final, and compares the sum with the node's coins.
+
+use std::sync::Arc;
+
+use igra_core::{AuditEntry, AuditFact, FinalCoins, StoredTransaction};
+use igra_group::Sompi;
+
+use super::{
+    Books, BooksError, Moment, Place, State,
+    rows::{self, BOOKED, Booked, QUEUED},
+};
+use crate::{audit::stored, store::BookChange};
+
+/// The most entries, or transactions, in one write.
+const AT_ONCE: usize = 2_000;
+/// The deposits that the page shows.
+const RECENT_DEPOSITS: usize = 10;
+/// A node's coins may be a moment ahead of its chain. So a new difference counts once it was found this often in a row.
+const SAME_DIFFERENCES: u8 = 3;
+
+/// How far the core is. All of it is in the store.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Progress {
+    /// The newest entry of the audit log.
+    pub entry: u64,
+    /// The DAA score up to which transactions are final.
+    pub through: u64,
+    /// The coins at the last moment at which the core could tell.
+    pub coins: Option<Arc<FinalCoins>>,
+}
+
+/// The only writer of the state and of booked transactions.
+pub(crate) struct Keeper {
+    books: Arc<Books>,
+    /// No queued row is before this place. RocksDB would step over each deleted one.
+    queued_from: Place,
+    /// The `through` of the last coins that were compared.
+    compared: u64,
+    /// The offset that the last comparisons gave, and how many did.
+    doubt: Option<(i128, u8)>,
+}
+
+/// The changes of one write.
+struct Draft {
+    state: State,
+    changes: Vec<BookChange>,
+}
+
+impl Keeper {
+    pub(crate) fn new(books: Arc<Books>) -> Self {
+        Self { books, queued_from: Place::before(0), compared: 0, doubt: None }
+    }
+
+    /// Does a part of the work, and returns whether more is left. Blocks on the disk.
+    pub(crate) fn work(&mut self, progress: &Progress) -> Result<bool, BooksError> {
+        if self.read_log(progress.entry)? {
+            return Ok(true);
+        }
+        let mut draft = self.draft();
+        // The node's edge has written this before the core went beyond it.
+        let unread = self.books.value::<Moment>(rows::UNREAD)?;
+        if let Some(to) = unread.filter(|to| to.daa_score > draft.state.through.daa_score) {
+            draft.state.through = Moment { time: to.time.max(draft.state.through.time), ..to };
+            draft.state.note_gap();
+        }
+        let is_due = |coins: &&FinalCoins| {
+            coins.through > self.compared && coins.through >= draft.state.through.daa_score
+        };
+        let coins = progress.coins.as_deref().filter(is_due);
+        let through = coins.map_or(progress.through, |coins| coins.through);
+        let left = self.book_up_to(through, &mut draft)?;
+        if let Some(coins) = coins.filter(|_| left.is_none()) {
+            self.compare(coins, &mut draft.state)?;
+        }
+        self.write(draft)?;
+        self.queued_from = self.queued_from.max(left.unwrap_or(Place::after(through)));
+        Ok(left.is_some() || through < progress.through)
+    }
+
+    /// Returns whether the log has more entries.
+    fn read_log(&mut self, newest: u64) -> Result<bool, BooksError> {
+        let (mut draft, reader) = (self.draft(), self.books.store.reader());
+        let (first, last) = (draft.state.entry + 1, newest.min(draft.state.entry + AT_ONCE as u64));
+        if last < first {
+            return Ok(false);
+        }
+        for row in stored(&reader, first) {
+            let (number, value) = row?;
+            if number > last {
+                break;
+            }
+            // If an unreadable entry was about money, the comparison with the node shows it.
+            if let Some(entry) = AuditEntry::read(&value) {
+                self.read_entry(number, &entry, &mut draft)?;
+            }
+        }
+        draft.state.entry = last;
+        self.write(draft)?;
+        Ok(last < newest)
+    }
+
+    fn read_entry(&mut self, number: u64, entry: &AuditEntry, draft: &mut Draft) -> Result<(), BooksError> {
+        let transaction = match entry.fact {
+            AuditFact::Taken { ref event, .. } => {
+                draft.changes.push((rows::taken_key(&event.payment.event), Some(rows::encode(&number))));
+                return Ok(());
+            }
+            AuditFact::Deposited { transaction, .. } => {
+                draft.state.deposits.retain(|(known, _)| *known != transaction);
+                draft.state.deposits.push_front((transaction, entry.utc.0));
+                draft.state.deposits.truncate(RECENT_DEPOSITS);
+                transaction
+            }
+            AuditFact::Accepted { transaction, .. } | AuditFact::Final { transaction, .. } => transaction,
+            _ => return Ok(()),
+        };
+        let Some(stored) = self.books.transaction(&transaction)? else { return Ok(()) };
+        let place = Place { daa_score: stored.daa_score, transaction };
+        // The first entry about a transaction is the nearest to the time of its block.
+        let (key, value) = rows::queued(place, entry.utc.0);
+        let is_queued = draft.changes.iter().any(|(changed, _)| *changed == key);
+        if !is_queued && self.books.store.book_value(&key)?.is_none() {
+            draft.changes.push((key, value));
+            self.queued_from = self.queued_from.min(place);
+        }
+        Ok(())
+    }
+
+    /// Returns the place of the next row if there were too many for one write.
+    fn book_up_to(&self, through: u64, draft: &mut Draft) -> Result<Option<Place>, BooksError> {
+        let (booked_before, mut last) = (draft.state.through.daa_score, None);
+        for (count, row) in self.books.store.book_rows(&self.queued_from.key(QUEUED)).enumerate() {
+            let (key, value) = row?;
+            let place = Place::of_key(QUEUED, &key).filter(|place| place.daa_score <= through);
+            let Some(place) = place else { break };
+            if count >= AT_ONCE && last != Some(place.daa_score) {
+                return Ok(Some(place));
+            }
+            last = Some(place.daa_score);
+            draft.changes.push((key.into_vec(), None));
+            let (time, is_late) = (rows::decode(&value)?, place.daa_score <= booked_before);
+            match self.books.transaction(&place.transaction)? {
+                Some(stored) if stored.is_final && stored.daa_score == place.daa_score => {
+                    self.book(place, &stored, time, is_late, draft)?;
+                }
+                None if place == Place::after(place.daa_score) => draft.advance(place.daa_score, time),
+                // A reorganisation has undone it, or put it into another block.
+                Some(_) | None => {}
+            }
+        }
+        draft.advance(through, 0);
+        Ok(None)
+    }
+
+    /// A late transaction belongs into a part of the books that is closed, usually a gap. It changes no sum.
+    fn book(
+        &self,
+        place: Place,
+        stored: &StoredTransaction,
+        logged: u64,
+        is_late: bool,
+        draft: &mut Draft,
+    ) -> Result<(), BooksError> {
+        let (key, sighted_key) = (place.key(BOOKED), rows::sighted_key(&place.transaction));
+        let is_foreign = stored.spends.is_empty() && stored.pays.is_empty();
+        if is_foreign || is_late && self.books.store.book_value(&key)?.is_some() {
+            return Ok(());
+        }
+        let sighted = self.books.value::<(u64, Sompi)>(&sighted_key)?;
+        let (time, outputs) = (sighted.map_or(logged, |(time, _)| time), sighted.map(|(_, sum)| sum));
+        let spent = self.books.sum_of(&stored.spends)?;
+        let booked = if is_late {
+            let before = self.books.booked_up_to(place)?.map(|(_, booked)| booked);
+            let time = time.min(draft.state.through.time).max(before.map_or(0, |before| before.time));
+            Booked { time, sum: before.map_or(0, |before| before.sum), spent, outputs }
+        } else {
+            draft.advance(place.daa_score, time);
+            match spent {
+                Some(spent) => draft.state.sum += i128::from(stored.received().0) - i128::from(spent.0),
+                None => draft.state.note_gap(),
+            }
+            Booked { time: draft.state.through.time, sum: draft.state.sum, spent, outputs }
+        };
+        draft.changes.extend([(key, Some(rows::encode(&booked))), (sighted_key, None)]);
+        draft.changes.extend(stored.spends.iter().map(|coin| (rows::coin_key(coin), None)));
+        Ok(())
+    }
+
+    fn compare(&mut self, coins: &FinalCoins, state: &mut State) -> Result<(), BooksError> {
+        self.compared = coins.through;
+        let Some(spent) = self.books.sum_of(&coins.spent)? else { return Ok(()) };
+        let offset = i128::from(coins.unspent.0) + i128::from(spent.0) - state.sum;
+        let times = self.doubt.take().filter(|(last, _)| *last == offset).map_or(1, |(_, times)| times + 1);
+        if state.offset != Some(offset) && times < SAME_DIFFERENCES {
+            self.doubt = Some((offset, times));
+            return Ok(());
+        }
+        if let Some(expected) = state.offset.filter(|expected| *expected != offset) {
+            let difference_sompi = offset - expected;
+            tracing::warn!(difference_sompi, "the node's coins differ from the books, which get a gap");
+            state.note_gap();
+        }
+        (state.offset, state.checked) = (Some(offset), state.through);
+        Ok(())
+    }
+
+    fn draft(&self) -> Draft {
+        Draft { state: self.books.state.borrow().clone(), changes: Vec::new() }
+    }
+
+    fn write(&self, Draft { state, mut changes }: Draft) -> Result<(), BooksError> {
+        if !changes.is_empty() || state != *self.books.state.borrow() {
+            changes.push((rows::STATE.to_vec(), Some(rows::encode(&state))));
+            self.books.store.write_books(changes)?;
+            self.books.state.send_replace(state);
+        }
+        Ok(())
+    }
+}
+
+impl Draft {
+    /// Miners' clocks differ, but the time of the books never goes back.
+    fn advance(&mut self, daa_score: u64, time: u64) {
+        let through = &mut self.state.through;
+        if daa_score >= through.daa_score {
+            *through = Moment { daa_score, time: time.max(through.time) };
+        }
+    }
+}

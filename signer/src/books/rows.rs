@@ -1,0 +1,133 @@
+//! The rows of the books. The first byte of a key says what the row is, and the first byte of a value is its format.
+
+use borsh::{BorshDeserialize, BorshSerialize};
+use igra_group::Sompi;
+use igra_tx::{EventKey, Outpoint, TransactionId};
+
+use super::BooksError;
+use crate::store::BookChange;
+
+const FORMAT: u8 = 1;
+
+/// The [`super::State`].
+pub(super) const STATE: &[u8] = b"=state";
+/// The [`Moment`] up to which the node showed nothing, when it last began anew.
+pub(super) const UNREAD: &[u8] = b"=unread";
+/// By place: a [`Booked`] transaction.
+pub(super) const BOOKED: u8 = b'b';
+/// By coin: its amount, until the transaction that spends it is booked. It is 0 for a coin of others.
+const COIN: u8 = b'c';
+/// By place: the time of a block, or of the log's entry about a transaction, until that place is final.
+pub(super) const QUEUED: u8 = b'q';
+/// By transaction: the time of its block and the sum of its outputs, until it is booked.
+const SIGHTED: u8 = b's';
+/// By event: the number of the log's entry with its request.
+const TAKEN: u8 = b't';
+
+/// A transaction's place in the books. It is the same at every member.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Place {
+    /// Of the block that accepted it.
+    pub daa_score: u64,
+    pub transaction: TransactionId,
+}
+
+/// A block of the chain, and its time in seconds since 1970.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) struct Moment {
+    pub daa_score: u64,
+    pub time: u64,
+}
+
+/// What the node shows of an accepted transaction, and the core does not keep.
+pub(crate) struct Sighting {
+    pub transaction: TransactionId,
+    pub block: Moment,
+    /// The sum of its outputs, if it spends a coin of the group.
+    pub outputs: Sompi,
+    /// The group's share of each input, as far as the node shows it.
+    pub inputs: Vec<(Outpoint, Sompi)>,
+}
+
+/// A final transaction. The core's records have the rest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(super) struct Booked {
+    /// That of its block, but not earlier than anything before it.
+    pub time: u64,
+    /// The sum of all changes up to and with this one.
+    pub sum: i128,
+    /// The sum of the group's coins that it spends.
+    pub spent: Option<Sompi>,
+    /// The sum of its outputs.
+    pub outputs: Option<Sompi>,
+}
+
+impl Place {
+    /// The place after all transactions of a block.
+    pub(crate) const fn after(daa_score: u64) -> Self {
+        Self { daa_score, transaction: TransactionId::from_bytes([0xff; 32]) }
+    }
+
+    /// The place before them.
+    pub(super) const fn before(daa_score: u64) -> Self {
+        Self { daa_score, transaction: TransactionId::from_bytes([0; 32]) }
+    }
+
+    /// Bytes that have the order of the places.
+    pub(crate) fn to_bytes(self) -> Vec<u8> {
+        [self.daa_score.to_be_bytes().as_slice(), self.transaction.as_bytes()].concat()
+    }
+
+    pub(crate) fn from_bytes(bytes: &[u8]) -> Option<Self> {
+        let (daa_score, transaction) = bytes.split_first_chunk()?;
+        let transaction = TransactionId::from_bytes(transaction.try_into().ok()?);
+        Some(Self { daa_score: u64::from_be_bytes(*daa_score), transaction })
+    }
+
+    pub(super) fn key(self, kind: u8) -> Vec<u8> {
+        [vec![kind], self.to_bytes()].concat()
+    }
+
+    /// None if the row is of another kind.
+    pub(super) fn of_key(kind: u8, key: &[u8]) -> Option<Self> {
+        Self::from_bytes(key.strip_prefix(&[kind])?)
+    }
+}
+
+impl Moment {
+    pub(super) fn place(self) -> Place {
+        Place::after(self.daa_score)
+    }
+}
+
+impl Sighting {
+    pub(super) fn into_rows(self) -> impl Iterator<Item = BookChange> {
+        let coins = self.inputs.into_iter().map(|(coin, amount)| (coin_key(&coin), Some(encode(&amount))));
+        coins.chain([(sighted_key(&self.transaction), Some(encode(&(self.block.time, self.outputs))))])
+    }
+}
+
+pub(super) fn queued(place: Place, time: u64) -> BookChange {
+    (place.key(QUEUED), Some(encode(&time)))
+}
+
+pub(super) fn coin_key(coin: &Outpoint) -> Vec<u8> {
+    [&[COIN], coin.transaction.as_bytes().as_slice(), &coin.index.to_be_bytes()].concat()
+}
+
+pub(super) fn sighted_key(transaction: &TransactionId) -> Vec<u8> {
+    [&[SIGHTED], transaction.as_bytes().as_slice()].concat()
+}
+
+pub(super) fn taken_key(event: &EventKey) -> Vec<u8> {
+    [&[TAKEN], event.as_bytes().as_slice()].concat()
+}
+
+pub(super) fn encode(value: &impl BorshSerialize) -> Vec<u8> {
+    borsh::to_vec(&(FORMAT, value)).expect("a vector takes all bytes")
+}
+
+pub(super) fn decode<T: BorshDeserialize>(value: &[u8]) -> Result<T, BooksError> {
+    let bytes = value.strip_prefix(&[FORMAT]).ok_or(BooksError::Unreadable)?;
+    borsh::from_slice(bytes).map_err(|_| BooksError::Unreadable)
+}

@@ -1,0 +1,203 @@
+//! Tests the books of a real core and a real store, which hear of a made-up chain.
+
+mod member;
+
+use igra_group::Sompi;
+
+use self::member::{Chain, Member, TIME};
+use super::{items::ItemKind::*, *};
+
+const ALL: Wanted = Wanted { start: Start::Since(0), until: None, limit: 1_000, passes_gaps: false };
+const THROUGH_GAPS: Wanted = Wanted { passes_gaps: true, ..ALL };
+
+/// A deposit of 1 000, a payment of 100 and 200 with a fee of 7, and a deposit of 50.
+fn busy_chain() -> Chain {
+    let mut chain = Chain::default();
+    let coin = chain.deposit(1_000);
+    chain.pay(coin, &[100, 200], 7);
+    chain.deposit(50);
+    chain
+}
+
+fn amounts(excerpt: &Excerpt) -> Vec<(items::ItemKind, u64)> {
+    excerpt
+        .items
+        .iter()
+        .map(|item| (item.kind, item.amount_sompi.as_ref().unwrap().parse().unwrap()))
+        .collect()
+}
+
+#[tokio::test]
+async fn items_come_only_when_they_are_final_and_add_up_to_the_coins() {
+    let (mut chain, mut member) = (busy_chain(), Member::new());
+    member.follow(&chain).await;
+    assert_eq!(amounts(&member.read(ALL)), []);
+
+    member.await_final(&mut chain).await;
+
+    let all = member.read(ALL);
+    assert_eq!(amounts(&all), [(Deposit, 1_000), (Paid, 100), (Paid, 200), (Fee, 7), (Deposit, 50)]);
+    assert_eq!((all.balance, all.gaps.len(), all.has_more), (Some(Sompi(743)), 0, false));
+    assert!(all.through > all.items[4].time.0);
+}
+
+#[tokio::test]
+async fn a_client_that_changes_members_with_each_page_gets_every_item_once() {
+    let (mut chain, mut early, mut late) = (busy_chain(), Member::new(), Member::new());
+    early.await_final(&mut chain).await;
+    let beyond = Wanted { start: Start::After(early.read(ALL).next), ..ALL };
+    let behind = late.read(beyond);
+    assert_eq!((behind.items.len(), behind.next, behind.balance), (0, early.read(ALL).next, None));
+    late.follow(&chain).await;
+
+    let (mut items, mut start) = (Vec::new(), Start::Since(0));
+    for member in [&early, &late, &early, &late] {
+        let page = member.read(Wanted { start, limit: 1, ..ALL });
+        items.extend(page.items);
+        start = Start::After(page.next);
+    }
+
+    assert_eq!((items.len(), items), (5, early.read(ALL).items));
+}
+
+#[tokio::test]
+async fn a_deposit_that_is_undone_never_comes_and_one_that_is_accepted_again_comes_once() {
+    let (mut chain, mut member) = (Chain::default(), Member::new());
+    let back = chain.deposit(10);
+    chain.deposit(20);
+    member.follow(&chain).await;
+    assert_eq!(member.books.recent_deposits().unwrap().len(), 2);
+
+    let undone = chain.undo(2);
+    let daa_score = chain.accept(undone[0].clone());
+    member.await_final(&mut chain).await;
+
+    let all = member.read(ALL);
+    assert_eq!((amounts(&all), all.balance), (vec![(Deposit, 10)], Some(Sompi(10))));
+    assert_eq!((all.items[0].transaction, all.items[0].time.0), (back.transaction, TIME + daa_score));
+    assert_eq!(member.books.recent_deposits().unwrap().len(), 1);
+}
+
+#[tokio::test]
+async fn periods_fit_together_wherever_they_are_cut() {
+    let (mut chain, mut member) = (busy_chain(), Member::new());
+    member.await_final(&mut chain).await;
+    let all = member.read(ALL);
+
+    for cut in TIME..all.items[4].time.0 + 3 {
+        let before = member.read(Wanted { until: Some(cut), ..ALL });
+        let opening = member.read(Wanted { start: Start::Since(cut), limit: 0, ..ALL }).balance;
+        let after = member.read(Wanted { start: Start::Since(cut), ..ALL });
+
+        assert!(
+            before.items.iter().all(|item| item.time.0 < cut)
+                && after.items.iter().all(|item| item.time.0 >= cut)
+        );
+        assert_eq!([before.items, after.items].concat(), all.items);
+        assert!(opening.is_some() && opening == before.balance, "{cut}");
+    }
+}
+
+#[tokio::test]
+async fn the_feed_stops_before_what_the_node_has_forgotten_and_knows_the_balance_after_it() {
+    let (mut chain, mut member) = (busy_chain(), Member::new());
+    member.await_final(&mut chain).await;
+    let missed = chain.deposit(5_000);
+    chain.grow(100);
+    member.skip(&chain).await;
+    chain.pay(missed, &[400], 9);
+    member.await_final(&mut chain).await;
+
+    let stopped = member.read(ALL);
+    assert_eq!((stopped.items.len(), stopped.is_at_gap, stopped.balance), (5, true, Some(Sompi(743))));
+    let again = member.read(Wanted { start: Start::After(stopped.next), ..ALL });
+    assert_eq!((again.items.len(), again.is_at_gap, again.next), (0, true, stopped.next));
+    let rest = member.read(Wanted { start: Start::After(stopped.next), ..THROUGH_GAPS });
+    assert_eq!((amounts(&rest), rest.balance), (vec![(Paid, 400), (Fee, 9)], Some(Sompi(5_334))));
+
+    let [gap] = rest.gaps[..] else { panic!("{:?}", rest.gaps) };
+    let at = |time| member.read(Wanted { start: Start::Since(time), limit: 0, ..ALL });
+    assert_eq!((at(gap.to.time - 1).balance, at(gap.to.time - 1).gaps.len()), (None, 1));
+    assert_eq!((at(gap.to.time + 1).balance, at(gap.to.time + 1).gaps.len()), (Some(Sompi(5_743)), 0));
+    assert_eq!(member.read(Wanted { until: Some(gap.to.time - 1), ..THROUGH_GAPS }).gaps.len(), 1);
+}
+
+#[tokio::test]
+async fn coins_from_before_the_first_start_make_a_gap_and_count_afterwards() {
+    let (mut chain, mut member) = (Chain::default(), Member::new());
+    let old = chain.unseen_coin(900);
+    chain.pay(old, &[100], 1);
+    member.await_final(&mut chain).await;
+
+    let all = member.read(THROUGH_GAPS);
+    assert_eq!((all.balance, all.gaps.len(), all.gaps[0].from.time), (Some(Sompi(799)), 1, 0));
+    assert!(member.read(ALL).is_at_gap);
+}
+
+#[tokio::test]
+async fn coins_that_are_ahead_of_the_chain_for_a_moment_make_no_gap() {
+    let (mut chain, mut member) = (busy_chain(), Member::new());
+    member.await_final(&mut chain).await;
+    let (outpoint, coin) = chain.coins.pop_first().unwrap();
+    for _ in 0..2 {
+        chain.grow(1);
+        member.follow(&chain).await;
+    }
+    chain.coins.insert(outpoint, coin);
+    member.await_final(&mut chain).await;
+
+    assert_eq!(member.read(THROUGH_GAPS).gaps, []);
+}
+
+#[tokio::test]
+async fn coins_that_leave_without_an_event_are_a_transfer_and_a_payment_to_the_group_comes_back() {
+    let (mut chain, mut member) = (Chain::default(), Member::new());
+    let coins = [chain.deposit(1_000), chain.deposit(500)];
+    chain.spend_by_hand(coins[0], 300, 4);
+    chain.pay_home(coins[1], 60, 2);
+    member.await_final(&mut chain).await;
+
+    let all = member.read(ALL);
+    assert_eq!(amounts(&all)[2..], [(Fee, 4), (Transfer, 300), (Paid, 60), (Fee, 2), (Deposit, 60)]);
+    assert_eq!(all.balance, Some(Sompi(1_500 - 300 - 4 - 2)));
+}
+
+#[tokio::test]
+async fn a_store_of_a_version_without_books_gets_them_from_its_log() {
+    let (mut chain, mut member, mut other) = (busy_chain(), Member::new(), Member::new());
+    member.keeps_books = false;
+    member.await_final(&mut chain).await;
+    member.keeps_books = true;
+
+    member.await_final(&mut chain).await;
+    other.follow(&chain).await;
+
+    let (all, theirs) = (member.read(ALL), other.read(ALL));
+    assert_eq!((amounts(&all), all.balance, all.gaps.len()), (amounts(&theirs), Some(Sompi(743)), 0));
+}
+
+#[tokio::test]
+async fn books_of_format_1_are_read_and_continued() {
+    let (mut chain, mut member, mut other) = (busy_chain(), Member::new(), Member::new());
+    member.keeps_books = false;
+    member.half_final(&mut chain).await;
+    member.open_books(include_str!("../../../releases/books-1.txt"));
+
+    member.await_final(&mut chain).await;
+    other.follow(&chain).await;
+
+    assert_eq!((member.read(ALL).items, member.read(ALL).balance), (other.read(ALL).items, Some(Sompi(743))));
+}
+
+#[tokio::test]
+async fn nothing_is_handed_out_before_it_was_compared_with_the_coins() {
+    let (mut chain, mut member) = (Chain::default(), Member::new());
+    chain.unseen_coin(7);
+    chain.deposit(1_000);
+    chain.grow(100_000);
+
+    member.follow(&chain).await;
+
+    let early = member.read(ALL);
+    assert_eq!((early.items.len(), early.next), (0, Place::after(0)));
+}

@@ -1,0 +1,263 @@
+//! A made-up chain, and a member that follows it as the loop and the edge to the node do.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use igra_core::{
+    AcceptedBlock, AcceptedTransaction, BlockId, ChainUpdate, Coordinator, Input, Millis, Now, Policy,
+    Records, StoreWarnings, Timing, UnixSeconds, WalletUpdate,
+};
+use igra_group::{MemberIndex, Network, Sompi};
+use igra_tx::{Coin, EventKey, FeeRate, Outpoint, Output, ProposalKind, Script, TransactionId, payload};
+use tempfile::TempDir;
+
+use crate::{
+    books::{Books, Excerpt, Keeper, Moment, Progress, Sighting, Wanted},
+    keys::test_keys::{address, group},
+    store::{Identity, Store},
+};
+
+/// Each block is one second later than the one before.
+pub const TIME: u64 = 1_800_000_000;
+/// The members' clock is not that of the blocks.
+const NOW: Now = Now { monotonic: Millis(0), utc: UnixSeconds(TIME - 1_000) };
+
+#[derive(Default)]
+pub struct Chain {
+    pub coins: BTreeMap<Outpoint, Coin>,
+    tip: u64,
+    /// Each transaction has a block of its own, and the amount of the coin that it spends.
+    blocks: Vec<(AcceptedBlock, Sompi)>,
+    undone: Vec<BlockId>,
+    made: u8,
+}
+
+pub struct Member {
+    pub books: Arc<Books>,
+    pub keeps_books: bool,
+    keeper: Keeper,
+    coordinator: Coordinator,
+    store: Store,
+    followed: u64,
+    _folder: TempDir,
+}
+
+impl Chain {
+    pub fn grow(&mut self, blocks: u64) {
+        self.tip += blocks;
+    }
+
+    pub fn deposit(&mut self, sompi: u64) -> Outpoint {
+        let transaction = self.transaction(None, vec![output(home(), sompi)], Vec::new());
+        let coin = Outpoint { transaction: transaction.id, index: 0 };
+        self.accept(transaction);
+        coin
+    }
+
+    /// A coin whose deposit the node does not show.
+    pub fn unseen_coin(&mut self, sompi: u64) -> Outpoint {
+        let coin = self.deposit(sompi);
+        self.blocks.pop();
+        self.grow(group().depths().final_);
+        coin
+    }
+
+    pub fn pay(&mut self, coin: Outpoint, amounts: &[u64], fee: u64) {
+        self.spend(coin, amounts.iter().map(|sompi| output(shop(), *sompi)).collect(), fee, true);
+    }
+
+    pub fn pay_home(&mut self, coin: Outpoint, sompi: u64, fee: u64) {
+        self.spend(coin, vec![output(home(), sompi)], fee, true);
+    }
+
+    pub fn spend_by_hand(&mut self, coin: Outpoint, sompi: u64, fee: u64) {
+        self.spend(coin, vec![output(shop(), sompi)], fee, false);
+    }
+
+    /// Takes the last deposits back.
+    pub fn undo(&mut self, count: usize) -> Vec<AcceptedTransaction> {
+        let blocks = self.blocks.split_off(self.blocks.len() - count);
+        self.undone.extend(blocks.iter().map(|(block, _)| block.block));
+        let undone = Vec::from_iter(blocks.into_iter().flat_map(|(block, _)| block.transactions));
+        self.coins.retain(|coin, _| undone.iter().all(|deposit| deposit.id != coin.transaction));
+        undone
+    }
+
+    /// Returns the DAA score of the new block.
+    pub fn accept(&mut self, transaction: AcceptedTransaction) -> u64 {
+        self.grow(5);
+        let spent = transaction.spends.first().and_then(|coin| self.coins.remove(coin));
+        for (index, amount) in transaction.pays.iter().copied() {
+            let outpoint = Outpoint { transaction: transaction.id, index };
+            self.coins.insert(
+                outpoint,
+                Coin { outpoint, amount, script: home(), daa_score: self.tip, coinbase: false },
+            );
+        }
+        let block =
+            AcceptedBlock { block: block_at(self.tip), daa_score: self.tip, transactions: vec![transaction] };
+        self.blocks.push((block, spent.map_or(Sompi::ZERO, |coin| coin.amount)));
+        self.tip
+    }
+
+    fn spend(&mut self, coin: Outpoint, mut outputs: Vec<Output>, fee: u64, has_events: bool) {
+        let events = (0..outputs.len() as u8).map(|at| EventKey::from_bytes([self.made * 10 + at; 32]));
+        let payload = payload::encode(ProposalKind::Pay, &Vec::from_iter(events), &Default::default());
+        let paid: u64 = outputs.iter().map(|output| output.amount.0).sum();
+        outputs.push(output(home(), self.coins[&coin].amount.0 - paid - fee));
+        let transaction =
+            self.transaction(Some(coin), outputs, if has_events { payload } else { Vec::new() });
+        self.accept(transaction);
+    }
+
+    fn transaction(
+        &mut self,
+        coin: Option<Outpoint>,
+        outputs: Vec<Output>,
+        payload: Vec<u8>,
+    ) -> AcceptedTransaction {
+        self.made += 1;
+        let own = (0..).zip(&outputs).filter(|(_, output)| output.script == home());
+        AcceptedTransaction {
+            id: TransactionId::from_bytes([self.made; 32]),
+            spends: Vec::from_iter(coin),
+            pays: own.map(|(index, output)| (index, output.amount)).collect(),
+            outputs: if coin.is_some() { outputs } else { Vec::new() },
+            payload,
+            by_group: coin.is_some(),
+            by_predecessor: false,
+            signers: Vec::new(),
+            body: Vec::new(),
+        }
+    }
+}
+
+impl Member {
+    pub fn new() -> Self {
+        let (folder, me) = (TempDir::new().unwrap(), MemberIndex(0));
+        let store = Store::open(folder.path(), &Identity::of(&group(), me, None).unwrap()).unwrap();
+        let records = Records::load(Arc::new(store.clone())).unwrap();
+        let second = Millis(1_000);
+        let timing =
+            Timing { view_timeout: second, view_timeout_cap: second, rank_delay: second, catch_up: second };
+        let (coordinator, _) = Coordinator::restore(
+            group(),
+            me,
+            Policy::default(),
+            timing,
+            records,
+            StoreWarnings::default(),
+            NOW,
+        );
+        let books = Arc::new(Books::open(store.clone(), &group()).unwrap());
+        let keeper = Keeper::new(books.clone());
+        Self { books, keeps_books: true, keeper, coordinator, store, followed: 0, _folder: folder }
+    }
+
+    pub fn read(&self, wanted: Wanted) -> Excerpt {
+        self.books.read(wanted).unwrap()
+    }
+
+    /// Goes on with books that have these rows: a key and a value in hex on each line.
+    pub fn open_books(&mut self, rows: &str) {
+        let row = |(key, value)| (hex::decode(key).unwrap(), Some(hex::decode(value).unwrap()));
+        self.store
+            .write_books(rows.lines().filter_map(|line| line.split_once(' ')).map(row).collect())
+            .unwrap();
+        self.books = Arc::new(Books::open(self.store.clone(), &group()).unwrap());
+        (self.keeper, self.keeps_books) = (Keeper::new(self.books.clone()), true);
+    }
+
+    /// Lets the first block of the chain become final, and no other.
+    pub async fn half_final(&mut self, chain: &mut Chain) {
+        self.follow(chain).await;
+        chain.tip = chain.blocks[0].0.daa_score + group().depths().final_;
+        self.follow(chain).await;
+    }
+
+    /// Lets all transactions become final, and the books be compared a few times.
+    pub async fn await_final(&mut self, chain: &mut Chain) {
+        for blocks in [1, group().depths().final_, 1, 1, 1, 1, group().depths().final_] {
+            chain.grow(blocks);
+            self.follow(chain).await;
+        }
+    }
+
+    /// Reads the coins, and then the chain up to a later block.
+    pub async fn follow(&mut self, chain: &Chain) {
+        let coins = chain.coins.values().cloned().collect();
+        let wallet = WalletUpdate {
+            virtual_daa: chain.tip,
+            coins,
+            predecessor: Vec::new(),
+            fee_rate: FeeRate::new(100),
+            synced: true,
+        };
+        let new = Vec::from_iter(chain.blocks.iter().filter(|(block, _)| block.daa_score > self.followed));
+        let sighting = |(block, spent): &&(AcceptedBlock, Sompi)| Sighting {
+            transaction: block.transactions[0].id,
+            block: moment(block.daa_score),
+            outputs: Sompi(block.transactions[0].outputs.iter().map(|output| output.amount.0).sum()),
+            inputs: block.transactions[0].spends.iter().map(|coin| (*coin, *spent)).collect(),
+        };
+        if self.keeps_books {
+            self.books.note_blocks(new.iter().map(sighting).collect(), moment(chain.tip)).unwrap();
+        }
+        let added = new.into_iter().map(|(block, _)| block.clone()).collect();
+        self.tell(Input::Chain(ChainUpdate { removed: chain.undone.clone(), added, ..update(chain.tip) }))
+            .await;
+        self.tell(Input::Wallet(wallet)).await;
+        self.tell(Input::Chain(ChainUpdate { virtual_daa: chain.tip + 1, ..update(chain.tip) })).await;
+        self.followed = chain.tip;
+    }
+
+    /// The node has forgotten all blocks that the member has not read.
+    pub async fn skip(&mut self, chain: &Chain) {
+        self.books.note_unread(moment(chain.tip)).unwrap();
+        let update =
+            ChainUpdate { restarted: true, gapless: false, since_birthday: false, ..update(chain.tip) };
+        self.tell(Input::Chain(update)).await;
+        self.followed = chain.tip;
+    }
+
+    async fn tell(&mut self, input: Input) {
+        let step = self.coordinator.handle(NOW, input);
+        self.store.commit(step.writes).await.unwrap();
+        self.coordinator.committed();
+        let (entry, through) = (self.coordinator.audit_head().number, self.coordinator.final_through());
+        let progress = Progress { entry, through, coins: self.coordinator.final_coins().map(Arc::new) };
+        while self.keeps_books && self.keeper.work(&progress).unwrap() {}
+    }
+}
+
+fn update(tip: u64) -> ChainUpdate {
+    ChainUpdate {
+        removed: Vec::new(),
+        added: Vec::new(),
+        cursor: block_at(tip),
+        cursor_daa: tip,
+        virtual_daa: tip,
+        restarted: false,
+        gapless: true,
+        since_birthday: true,
+    }
+}
+
+fn moment(daa_score: u64) -> Moment {
+    Moment { daa_score, time: TIME + daa_score }
+}
+
+fn block_at(daa_score: u64) -> BlockId {
+    BlockId::from_bytes(igra_group::tagged_hash("block", &daa_score.to_le_bytes()))
+}
+
+fn output(script: Script, sompi: u64) -> Output {
+    Output { script, amount: Sompi(sompi) }
+}
+
+fn home() -> Script {
+    Script::of_wallet(group().wallet())
+}
+
+fn shop() -> Script {
+    Script::of_address(Network::Simnet, &address(Network::Simnet, 9)).unwrap()
+}

@@ -1,0 +1,35 @@
+//! The page's section with the last deposits.
+
+use igra_core::UnixSeconds;
+use maud::{Markup, html};
+
+use super::words;
+use crate::books::Deposit;
+
+/// Empty if there are none.
+pub(super) fn section(deposits: &[Deposit], now: UnixSeconds) -> Markup {
+    html! {
+        @if !deposits.is_empty() {
+            section aria-labelledby="deposits" {
+                h2 #deposits { "Recently received" }
+                table.payments {
+                    thead { tr { th scope="col" { "Deposit" } th scope="col" { "Transaction" } } }
+                    tbody {
+                        @for deposit in deposits {
+                            tr {
+                                th scope="row" { span.amount { (words::kas(deposit.amount)) } }
+                                td {
+                                    (words::id(&deposit.transaction.to_string()))
+                                    small {
+                                        "seen " (words::relative(deposit.seen, now))
+                                        @if deposit.is_final { ", final" } @else { ", not final yet" }
+                                    }
+                                }
+                            }
+                        }
+                    }
+                }
+            }
+        }
+    }
+}

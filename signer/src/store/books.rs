@@ -1,0 +1,48 @@
+//! Keeps the rows of the books, in a column family that the core does not know. They are never synced by themselves,
+//! but share the log of all rows. So a crash sets books and records back to the same moment.
+
+use rocksdb::{ColumnFamily, Direction, IteratorMode, WriteBatch};
+
+use super::{Store, StoreError, StoredRow};
+
+pub(super) const FAMILY: &str = "books";
+
+/// A key, and its new value. None deletes the row.
+pub(crate) type BookChange = (Vec<u8>, Option<Vec<u8>>);
+
+impl Store {
+    pub(crate) fn book_value(&self, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
+        self.db.get_cf(self.books(), key).map_err(StoreError::Read)
+    }
+
+    /// The rows from this key on, in ascending order.
+    pub(crate) fn book_rows(
+        &self,
+        from: &[u8],
+    ) -> impl Iterator<Item = Result<StoredRow, StoreError>> + use<'_> {
+        let rows = self.db.iterator_cf(self.books(), IteratorMode::From(from, Direction::Forward));
+        rows.map(|row| row.map_err(StoreError::Read))
+    }
+
+    /// The row with this key, or the last one before it.
+    pub(crate) fn book_row_up_to(&self, key: &[u8]) -> Result<Option<StoredRow>, StoreError> {
+        let mut rows = self.db.iterator_cf(self.books(), IteratorMode::From(key, Direction::Reverse));
+        rows.next().transpose().map_err(StoreError::Read)
+    }
+
+    /// Makes all changes or none.
+    pub(crate) fn write_books(&self, changes: Vec<BookChange>) -> Result<(), StoreError> {
+        let mut batch = WriteBatch::default();
+        for (key, value) in changes {
+            match value {
+                Some(value) => batch.put_cf(self.books(), key, value),
+                None => batch.delete_cf(self.books(), key),
+            }
+        }
+        self.db.write(batch).map_err(StoreError::Write)
+    }
+
+    fn books(&self) -> &ColumnFamily {
+        self.db.cf_handle(FAMILY).expect("opening made every family")
+    }
+}
