@@ -104,7 +104,7 @@ impl Approve {
     /// Signs with nothing but the key.
     fn sign_alone(&self, asked: &mut RequestFile, key: &Path) -> Result<()> {
         ensure!(
-            self.from.members.url.is_empty(),
+            self.from.members.direct.url.is_empty(),
             "with --key only the file is signed: leave --url out, or use --access"
         );
         let known = self.group_file.config.as_deref().map(group_file::read).transpose()?;

@@ -14,6 +14,7 @@ use crate::{
     cluster::Target,
     group_answer::GroupAnswer,
     progress::Progress,
+    reach::Reached,
     request::{Source, Wallet},
     rules::Rules,
     signer::Signer,
@@ -28,6 +29,13 @@ pub struct Members {
     pub group: Option<String>,
     #[command(flatten)]
     pub target: Target,
+    #[command(flatten)]
+    pub direct: Direct,
+}
+
+/// Members that are reached without Kubernetes.
+#[derive(Args, Debug)]
+pub struct Direct {
     /// Without Kubernetes: the API of a member, as http://HOST:PORT or https://HOST. Repeat it for each member
     #[arg(long, value_name = "URL", conflicts_with_all = ["namespace", "context"])]
     pub url: Vec<Url>,
@@ -62,10 +70,44 @@ pub struct Desk {
 
 /// What a member says of itself.
 #[derive(Deserialize)]
-struct Identity {
-    member: String,
-    network: Network,
-    group: GroupId,
+pub struct Identity {
+    pub member: String,
+    pub network: Network,
+    pub group: GroupId,
+}
+
+impl Members {
+    /// The signers, with the token that reads.
+    pub async fn readers(&self) -> Result<Vec<Signer>> {
+        if !self.direct.url.is_empty() {
+            return Ok(self.direct.reach().await?.0);
+        }
+        let (cluster, group) = self.target.group(self.group.as_deref()).await?;
+        Reached::of(cluster, group)?.readers(&[])
+    }
+}
+
+impl Direct {
+    pub fn access(&self) -> Option<Access> {
+        self.access.clone().map(|folder| Access { folder })
+    }
+
+    /// The members that answer, and their wallet. Fails if none does, or if they belong to different groups.
+    pub async fn reach(&self) -> Result<(Vec<Signer>, Wallet)> {
+        let token = self.access().as_ref().map(Access::token_if_there).transpose()?.flatten();
+        let mut signers = self.url.iter().map(|url| Signer::at(url, token.clone())).collect();
+        let identities = identities(&mut signers).await.context(match token {
+            Some(_) => "no --url answers",
+            None => "no --url answers without a token (--access names a folder with one)",
+        })?;
+        let Identity { network, group, .. } = identities[0];
+        let first = signers[0].member.clone();
+        for (signer, identity) in signers.iter_mut().zip(identities) {
+            ensure!(identity.group == group, "{first} and {} are members of different groups", signer.member);
+            signer.member = identity.member;
+        }
+        Ok((signers, Wallet { network, group }))
+    }
 }
 
 impl From {
@@ -77,7 +119,7 @@ impl From {
 
     pub async fn open(&self) -> Result<Desk> {
         let mut desk = match &self.policy {
-            None if self.members.url.is_empty() => self.on_kubernetes().await?,
+            None if self.members.direct.url.is_empty() => self.on_kubernetes().await?,
             None => anyhow::bail!("--url needs --policy with the signers' policy.yaml"),
             Some(file) => self.at_urls(Rules::of_file(file, PolicyFile::load(file)?)).await?,
         };
@@ -103,25 +145,11 @@ impl From {
     }
 
     async fn at_urls(&self, rules: Rules) -> Result<Desk> {
-        let access = self.members.access.clone().map(|folder| Access { folder });
-        let (token, key) = match access {
-            Some(access) => (access.token_if_there()?, access.approver()?),
-            None => (None, None),
-        };
+        let key = self.members.direct.access().as_ref().map(Access::approver).transpose()?.flatten();
         let source = Source::choose(&rules, self.source.as_deref(), key)?;
-        let mut signers = self.members.url.iter().map(|url| Signer::at(url, token.clone())).collect();
-        let identities = identities(&mut signers).await.context(match token {
-            Some(_) => "no --url answers",
-            None => "no --url answers without a token (--access names a folder with one)",
-        })?;
-        let Identity { network, group, .. } = identities[0];
-        let first = signers[0].member.clone();
-        for (signer, identity) in signers.iter_mut().zip(identities) {
-            ensure!(identity.group == group, "{first} and {} are members of different groups", signer.member);
-            signer.member = identity.member;
-        }
-        let name = self.members.group.clone().unwrap_or_else(|| group.to_string()[..8].to_owned());
-        Ok(Desk { wallet: Wallet { network, group }, rules, source, signers, group: name, namespace: None })
+        let (signers, wallet) = self.members.direct.reach().await?;
+        let name = self.members.group.clone().unwrap_or_else(|| wallet.group.to_string()[..8].to_owned());
+        Ok(Desk { wallet, rules, source, signers, group: name, namespace: None })
     }
 }
 

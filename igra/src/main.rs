@@ -1,7 +1,7 @@
 //! `igra`: the command with which people make a group of signers on Kubernetes, look at it, and pay from it.
 //!
 //! It uses the kubeconfig, and reaches the signers through the API server. Installed as `kubectl-igra`, it is also
-//! `kubectl igra`. It can also pay from signers that run without Kubernetes.
+//! `kubectl igra`. With `--url` it also works with signers that run without Kubernetes.
 
 // These two do not panic if the reader has closed the pipe, as `head` does. Keys and manifests are written with the
 // standard `print!`, because a command that has lost them must fail.
@@ -43,16 +43,19 @@ mod progress;
 mod reach;
 mod ready;
 mod recover;
+mod relay;
 mod request;
 mod restore;
 mod resume;
 mod rules;
 mod rulings;
 mod signer;
+mod statement;
 mod status;
 mod suspension;
 mod token;
 mod url;
+mod web;
 mod why;
 
 use clap::{CommandFactory, Parser, Subcommand};
@@ -128,9 +131,15 @@ enum Command {
     /// Show how much the group may still pay.
     #[command(after_help = budget::EXAMPLES)]
     Budget(budget::Budget),
+    /// List the deposits, payments and fees of a period, between its opening and its closing balance.
+    #[command(after_help = statement::EXAMPLES)]
+    Statement(statement::Statement),
     /// Show a member's audit log.
     #[command(after_help = audit::EXAMPLES)]
     Audit(audit::Audit),
+    /// Deliver the Hyperlane messages of another chain to the group. It needs no key.
+    #[command(after_help = relay::EXAMPLES)]
+    Relay(relay::Relay),
     /// Make your tokens and your approver key for a group that exists.
     #[command(after_help = card::EXAMPLES)]
     Access(card::NewCard),
@@ -163,7 +172,9 @@ fn main() -> ExitCode {
         Command::Why(why) => block_on(why.run()),
         Command::Cancel(cancel) => block_on(cancel.run()),
         Command::Budget(budget) => block_on(budget.run()),
+        Command::Statement(statement) => block_on(statement.run()),
         Command::Audit(audit) => block_on(audit.run()),
+        Command::Relay(relay) => block_on(relay.run()),
         Command::Access(card) => block_on(card.run()),
         Command::Token(token) => block_on(token.run()),
         Command::Completions { shell } => {
@@ -197,7 +208,7 @@ mod tests {
 
     #[test]
     fn every_command_takes_the_group_as_an_option() {
-        let (cli, needs_no_group) = (Cli::command(), ["completions", "policy", "sign", "owners"]);
+        let (cli, needs_no_group) = (Cli::command(), ["completions", "policy", "sign", "owners", "relay"]);
         let inner = ["policy", "owners"]
             .into_iter()
             .flat_map(|name| cli.find_subcommand(name).unwrap().get_subcommands());

@@ -1,6 +1,7 @@
 //! The form in which results and errors are printed.
 
 use clap::ValueEnum;
+use igra_config::text::visible;
 
 /// The end of an error about a missing right in Kubernetes.
 pub(crate) const RIGHTS: &str = "docs/guides/people.md lists the rights of each role";
@@ -31,4 +32,13 @@ pub(crate) fn in_words(error: &anyhow::Error) -> String {
         words.push(cause.to_string());
     }
     words.join(": ")
+}
+
+/// An apostrophe keeps a spreadsheet from running a cell as a formula. In some countries a semicolon begins a cell. A
+/// second pass changes nothing.
+pub(crate) fn as_text(cell: &str) -> String {
+    let is_formula = |part: &str| part.trim_start_matches([' ', '"']).starts_with(['=', '+', '-', '@']);
+    let shown = visible(cell);
+    let parts = shown.split_inclusive(';').flat_map(|part| [if is_formula(part) { "'" } else { "" }, part]);
+    parts.collect()
 }

@@ -61,12 +61,12 @@ pub struct Contact {
 impl Contact {
     pub async fn open(members: &Members, file: &GroupFile) -> Result<Self> {
         let known = file.config.as_deref().map(group_file::read).transpose()?.map(|(group, _)| group);
-        if !members.url.is_empty() {
+        if !members.direct.url.is_empty() {
             let group = known
                 .context("--url needs --config with the group's SignerGroup, or a member's config.yaml")?;
-            let access = members.access.clone().map(|folder| Access { folder });
+            let access = members.direct.access();
             let token = access.as_ref().map(Access::token_if_there).transpose()?.flatten();
-            let signers = members.url.iter().map(|url| Signer::at(url, token.clone())).collect();
+            let signers = members.direct.url.iter().map(|url| Signer::at(url, token.clone())).collect();
             return Ok(Self { group, signers, access });
         }
         let (cluster, resource) = members.target.group(members.group.as_deref()).await?;

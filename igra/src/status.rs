@@ -1,5 +1,7 @@
 //! `igra status`: shows a group as a person wants to see it.
 
+mod direct;
+
 use anyhow::Result;
 use clap::Args;
 use igra_config::text::visible;
@@ -11,18 +13,20 @@ use serde_json::{Value, json};
 
 use crate::{
     cluster::{Cluster, GroupName, Target},
+    desk::Direct,
     follow::{Event, open_events},
     output::Output,
     reach::Reached,
     ready::condition,
     rulings::held::time,
-    signer::{Refused, first_answer},
+    signer::{Refused, Signer, first_answer},
 };
 
 pub const EXAMPLES: &str = "Examples:
   igra status
   igra status treasury --namespace pay
   igra status --output json | jq .funds
+  igra status --url http://alpha:8080 --url http://beta:8080 --access anna
 
 Money and payments are shown if you have a token for the group: `igra init` makes one.";
 
@@ -37,6 +41,8 @@ pub struct Status {
     group: GroupName,
     #[command(flatten)]
     target: Target,
+    #[command(flatten)]
+    direct: Direct,
     #[arg(long, value_enum, default_value_t)]
     output: Output,
 }
@@ -45,6 +51,11 @@ pub struct Status {
 #[derive(Debug, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 struct Seen {
+    network: String,
+    address: String,
+    member: String,
+    threshold: u8,
+    quorum: u8,
     balance_sompi: String,
     spendable_sompi: String,
     members: Vec<Peer>,
@@ -64,6 +75,9 @@ struct Peer {
     name: String,
     up: bool,
     version: Option<String>,
+    /// Why it would not sign now.
+    #[serde(default)]
+    trouble: Option<String>,
 }
 
 /// Money and waiting payments.
@@ -79,8 +93,13 @@ struct Inside {
 
 impl Status {
     pub async fn run(self) -> Result<()> {
+        if !self.direct.url.is_empty() {
+            return direct::show(&self.direct, self.output).await;
+        }
         let (cluster, group) = self.target.group(self.group.given()).await?;
-        let inside = look_inside(&cluster, &group).await;
+        let inside =
+            async { look_inside(&mut Reached::of(cluster.clone(), group.clone())?.readers(&[])?).await }
+                .await;
         let status = group.status.clone().unwrap_or_default();
         if has_unseen_change(&cluster, &group).await {
             eprintln!(
@@ -113,6 +132,20 @@ impl Status {
     }
 }
 
+impl Inside {
+    fn add_to(&self, all: &mut Value) {
+        let Self { seen, waiting, more, last_backup } = self;
+        all["lastBackup"] = json!(last_backup);
+        all["moved"] = json!(seen.history["moved"] == true);
+        all["more"] = json!(more);
+        all["funds"] = json!({"balanceSompi": seen.balance_sompi, "spendableSompi": seen.spendable_sompi});
+        all["peers"] = json!(seen.members);
+        all["signedPolicy"] = json!(seen.signed_policy);
+        all["stops"] = json!(seen.stops);
+        all["waiting"] = json!(waiting);
+    }
+}
+
 async fn has_unseen_change(cluster: &Cluster, group: &SignerGroup) -> bool {
     let policy = cluster.policies().get(&group.spec.policy_ref.name).await;
     group.status.as_ref().and_then(|status| status.observed_generation) != group.metadata.generation
@@ -121,8 +154,7 @@ async fn has_unseen_change(cluster: &Cluster, group: &SignerGroup) -> bool {
         })
 }
 
-async fn look_inside(cluster: &Cluster, group: &SignerGroup) -> Result<Inside> {
-    let signers = &mut Reached::of(cluster.clone(), group.clone())?.readers(&[])?;
+async fn look_inside(signers: &mut [Signer]) -> Result<Inside> {
     let seen = first_answer(signers, "/v1/group").await?;
     let mut keys = Vec::new();
     let saw_all = open_events(signers, MAX_PAGES, |event| {
@@ -257,17 +289,7 @@ fn as_json(cluster: &Cluster, group: &SignerGroup, inside: &Result<Inside>) -> V
         "status": group.status,
     });
     match inside {
-        Ok(Inside { seen, waiting, more, last_backup }) => {
-            all["lastBackup"] = json!(last_backup);
-            all["moved"] = json!(seen.history["moved"] == true);
-            all["more"] = json!(more);
-            all["funds"] =
-                json!({"balanceSompi": seen.balance_sompi, "spendableSompi": seen.spendable_sompi});
-            all["peers"] = json!(seen.members);
-            all["signedPolicy"] = json!(seen.signed_policy);
-            all["stops"] = json!(seen.stops);
-            all["waiting"] = json!(waiting);
-        }
+        Ok(inside) => inside.add_to(&mut all),
         Err(error) => all["unknown"] = crate::output::in_words(error).into(),
     }
     all

@@ -1,4 +1,4 @@
-//! The URL of a signer's API, and the connection to it. Signers have no TLS, so `https` is for a proxy in front of one.
+//! The URL of a signer's API, and the connection to it.
 
 use std::{fmt, str::FromStr, sync::Arc};
 
@@ -59,10 +59,7 @@ impl FromStr for Url {
             let url = Self { host: uri.host()?.to_owned(), port: uri.port_u16().unwrap_or(port), has_tls };
             (uri.path() == "/" && !text.contains(['@', '?'])).then_some(url)
         };
-        text.parse()
-            .ok()
-            .and_then(read)
-            .ok_or("it is http://HOST:PORT, or https://HOST:PORT for a proxy with TLS")
+        text.parse().ok().and_then(read).ok_or("it is http://HOST:PORT, or https://HOST:PORT")
     }
 }
 

@@ -1,36 +1,26 @@
 //! The place of a group's backups: a folder of this machine, or of an S3 bucket.
 
-use std::{env, fmt, fs, io::Read, sync::Arc, time::Duration};
+use std::{fmt, fs, io::Read, sync::Arc, time::Duration};
 
 use anyhow::{Context, Result, bail, ensure};
 use igra_group::Digest;
 use object_store::{
-    Certificate, ClientOptions, ObjectStore, ObjectStoreExt, RetryConfig,
+    ObjectStore, ObjectStoreExt,
     aws::AmazonS3Builder,
     buffered::{BufReader, BufWriter},
     local::LocalFileSystem,
     path::Path,
     prefix::PrefixStore,
 };
-// object_store leaves the choice of TLS to the features of this crate.
-use reqwest as _;
 use tempfile::NamedTempFile;
 use tokio::io::{AsyncWriteExt, copy, copy_buf};
 
-use crate::history::temporary_file;
+use crate::{history::temporary_file, web};
 
 /// Large files go in parts of this size. S3 takes none below 5 MiB.
 const PART_BYTES: usize = 8 * 1024 * 1024;
 const TRIES_FOR: Duration = Duration::from_secs(20);
 const ONE_REQUEST: Duration = Duration::from_secs(300);
-/// Without one of these the client would ask the machine's metadata service, and fail only after a long time.
-const CREDENTIALS: [&str; 5] = [
-    "AWS_ACCESS_KEY_ID",
-    "AWS_WEB_IDENTITY_TOKEN_FILE",
-    "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI",
-    "AWS_CONTAINER_CREDENTIALS_FULL_URI",
-    "AWS_METADATA_ENDPOINT",
-];
 
 pub struct Place {
     store: Arc<dyn ObjectStore>,
@@ -149,17 +139,8 @@ pub fn content_of(file: &NamedTempFile) -> Result<Vec<u8>> {
 
 fn s3(bucket: &str) -> Result<AmazonS3Builder> {
     ensure!(
-        CREDENTIALS.iter().any(|name| env::var_os(name).is_some()),
+        web::has_s3_credentials(),
         "S3 needs credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and AWS_REGION or AWS_ENDPOINT_URL"
     );
-    // It fails only if there is a provider already.
-    #[allow(deprecated, reason = "the tree has no other library for TLS")]
-    let _ = rustls::crypto::ring::default_provider().install_default();
-    // The scheme of the endpoint decides on TLS. Our images have no certificates of their own.
-    let mut options = ClientOptions::new().with_allow_http(true).with_timeout(ONE_REQUEST);
-    for root in webpki_root_certs::TLS_SERVER_ROOT_CERTS {
-        options = options.with_root_certificate(Certificate::from_der(root)?);
-    }
-    let retry = RetryConfig { retry_timeout: TRIES_FOR, ..RetryConfig::default() };
-    Ok(AmazonS3Builder::from_env().with_client_options(options).with_retry(retry).with_bucket_name(bucket))
+    web::s3(bucket, ONE_REQUEST, TRIES_FOR)
 }

@@ -8,7 +8,7 @@ use std::{
 };
 
 use anyhow::{Context, Result, ensure};
-use igra_config::text::{decode, visible};
+use igra_config::text::decode;
 use igra_core::SessionState;
 use igra_events::{
     Request,
@@ -21,6 +21,7 @@ use serde::{
 };
 
 use super::list::{Payment, Recorded};
+use crate::output::as_text;
 use crate::{
     follow::{Likeness, is_done},
     request::Wallet,
@@ -221,15 +222,6 @@ impl Fate {
 
 fn sompi(cell: &str) -> Option<Sompi> {
     Amount::read(cell, None).ok().map(|amount| amount.sompi)
-}
-
-/// An apostrophe keeps a spreadsheet from running a cell as a formula. In some countries a semicolon begins a cell. A
-/// second pass changes nothing.
-fn as_text(cell: &str) -> String {
-    let is_formula = |part: &str| part.trim_start_matches([' ', '"']).starts_with(['=', '+', '-', '@']);
-    let shown = visible(cell);
-    let parts = shown.split_inclusive(';').flat_map(|part| [if is_formula(part) { "'" } else { "" }, part]);
-    parts.collect()
 }
 
 #[cfg(test)]

@@ -1,0 +1,208 @@
+//! `igra relay`: reads Hyperlane messages from an EVM chain, proves each by its validators' checkpoints, and delivers it
+//! to the group until it is paid.
+//!
+//! It holds no key, and members verify all that it sends. But they do not ask the origin, and validators sign before a
+//! message is final. So the relay delivers only what is deep enough, and stops if a reorganisation may have gone deeper.
+
+mod admin;
+mod checkpoints;
+mod deliver;
+mod origin;
+mod scan;
+mod state;
+
+use std::{mem, net::SocketAddr, num::NonZeroU32, path::PathBuf, time::Duration};
+
+use anyhow::{Context, Result, ensure};
+use clap::Args;
+use futures::future::join_all;
+use igra_config::HexBytes;
+use tokio::{
+    signal::unix::{SignalKind, signal},
+    time::sleep,
+};
+
+use self::{
+    admin::{Admin, Trouble},
+    checkpoints::Location,
+    deliver::Courier,
+    origin::Origin,
+    scan::{Route, Scanner},
+    state::{State, StateFile},
+};
+use crate::{
+    access::Access,
+    output::{Output, in_words},
+    progress::Progress,
+    signer::Signer,
+    url::Url,
+};
+
+pub const EXAMPLES: &str = "Examples:
+  ORIGIN_RPC=https://… igra relay --state relay.json --from-block 1200000 --depth 64 \\
+    --mailbox 0x3a86… --tree-hook 0x7571… --sender 0x4bb8… --destination 7 \\
+    --checkpoints s3://first/eu-central-1/igra --checkpoints https://second.example/igra \\
+    --url http://alpha:8080 --url http://beta:8080 --access relay
+  igra relay --state relay.json --list
+
+It runs until it is stopped, and goes on from its state. Any number of relays may run, each with a state of its own.";
+
+#[derive(Args, Debug)]
+pub struct Relay {
+    /// The file with the last block that was read, and the messages that are not paid yet
+    #[arg(long, value_name = "FILE")]
+    state: PathBuf,
+    /// Only print the messages of that file, and why each one waits
+    #[arg(long)]
+    list: bool,
+    #[arg(long, value_enum, default_value_t, requires = "list")]
+    output: Output,
+    #[command(flatten)]
+    reading: Option<Reading>,
+    /// Where a validator publishes: a folder, an HTTP URL, or s3://BUCKET/REGION/FOLDER. Repeat it for each validator
+    #[arg(long, value_name = "PLACE", required_unless_present = "list")]
+    checkpoints: Vec<String>,
+    /// The API of a member, as http://HOST:PORT or https://HOST. Repeat it for each member
+    #[arg(long, value_name = "URL")]
+    url: Vec<Url>,
+    /// The folder with an api.token of the role submit, if the group needs one
+    #[arg(long, value_name = "FOLDER")]
+    access: Option<PathBuf>,
+    /// The most calls a second to the EVM node
+    #[arg(long, value_name = "N", default_value = "5")]
+    calls_per_second: NonZeroU32,
+    /// The most blocks in one call. The relay asks for fewer while the node refuses that
+    #[arg(long, value_name = "N", default_value = "2000")]
+    max_blocks: NonZeroU32,
+    /// How long to wait when there is nothing to do
+    #[arg(long, value_name = "TIME", default_value = "2s")]
+    poll: humantime::Duration,
+    /// Give up the message with this id, for example because it was paid by hand
+    #[arg(long, value_name = "ID")]
+    dismiss: Vec<HexBytes<32>>,
+    /// Serve /metrics at this address
+    #[arg(long, value_name = "IP:PORT")]
+    metrics: Option<SocketAddr>,
+}
+
+/// Which messages are read. The URL of the EVM node is in `ORIGIN_RPC`, because it often holds a secret.
+#[derive(Args, Debug)]
+struct Reading {
+    /// The address of the Mailbox
+    #[arg(long, value_name = "ADDRESS", required = false, required_unless_present = "list")]
+    mailbox: HexBytes<20>,
+    /// The `treeHook` of the group's source
+    #[arg(long, value_name = "ADDRESS", required = false, required_unless_present = "list")]
+    tree_hook: HexBytes<20>,
+    /// The `sender` of the group's source
+    #[arg(long, value_name = "ADDRESS", required = false, required_unless_present = "list")]
+    sender: HexBytes<32>,
+    /// The `destination` of the group's source
+    #[arg(long, value_name = "DOMAIN", required = false, required_unless_present = "list")]
+    destination: u32,
+    /// The first block to read, if there is no state yet
+    #[arg(long, value_name = "NUMBER", required = false, required_unless_present = "list")]
+    from_block: u64,
+    /// How many blocks must follow a message. No reorganisation of the origin may ever go so deep
+    #[arg(long, value_name = "BLOCKS", required = false, required_unless_present = "list")]
+    depth: u64,
+}
+
+/// A relay that runs.
+struct Running {
+    file: StateFile,
+    state: State,
+    scanner: Scanner,
+    locations: Vec<Location>,
+    courier: Courier,
+    admin: Admin,
+}
+
+impl Relay {
+    pub async fn run(self) -> Result<()> {
+        let Some(reading) = self.reading.as_ref().filter(|_| !self.list) else {
+            return state::print(&self.state, self.output);
+        };
+        let mut running = self.start(reading).await?;
+        let mut terminated = signal(SignalKind::terminate())?;
+        // The state is written whole or not at all, so any moment is good for the end.
+        tokio::select! {
+            failed = running.go_on(self.poll.into()) => failed,
+            _ = terminated.recv() => Ok(()),
+        }
+    }
+
+    async fn start(&self, reading: &Reading) -> Result<Running> {
+        let Reading { mailbox, tree_hook, sender, destination, from_block, depth } = *reading;
+        ensure!(!self.url.is_empty(), "name the API of at least one member with --url");
+        let url = std::env::var("ORIGIN_RPC").context("set ORIGIN_RPC to the URL of a node of the origin")?;
+        let origin = Origin::new(&url, self.calls_per_second)?;
+        let locations = self.checkpoints.iter().map(|place| Location::open(place)).collect::<Result<_>>()?;
+        let token = self.access.clone().map(|folder| Access { folder }.token()).transpose()?;
+        let signers = self.url.iter().map(|url| Signer::at(url, token.clone())).collect();
+        let route = Route { mailbox, tree_hook, sender, destination };
+        let (file, state) = StateFile::open(&self.state, route, from_block)?;
+        Ok(Running {
+            file,
+            state,
+            scanner: Scanner::new(origin, depth, self.max_blocks.get().into()),
+            locations,
+            courier: Courier::new(signers, self.dismiss.clone()),
+            admin: Admin::start(self.metrics).await?,
+        })
+    }
+}
+
+impl Running {
+    /// Ends only if the state cannot be written.
+    async fn go_on(&mut self, poll: Duration) -> Result<()> {
+        Progress::new().done(format!("reading the origin from block {}", self.state.next_block));
+        loop {
+            let has_more = self.round().await;
+            self.file.save(&self.state)?;
+            self.admin.show(&self.state, self.scanner.behind(&self.state));
+            if !has_more {
+                sleep(poll).await;
+            }
+        }
+    }
+
+    /// Returns whether more work is due at once. Nothing is delivered unless this round has shown that the origin still
+    /// has the blocks that were read.
+    async fn round(&mut self) -> bool {
+        let scanned = self.scanner.next(&mut self.state).await;
+        let is_undone = scanned.as_ref().is_err_and(|error| error.is::<scan::Undone>());
+        let error = scanned.as_ref().err().map(in_words);
+        self.admin.note(Trouble::Reorganisation, error.clone().filter(|_| is_undone));
+        self.admin.note(Trouble::Origin, error.filter(|_| !is_undone));
+        let Ok(has_more_blocks) = scanned else { return false };
+
+        let flags = join_all(self.locations.iter().map(Location::has_flag)).await;
+        let (mut usable, mut failed, before) = (Vec::new(), None, mem::take(&mut self.state.flagged));
+        for (location, flag) in self.locations.iter().zip(flags) {
+            let place = location.to_string();
+            // A place that does not answer has not taken its flag back.
+            let has_flag = flag.as_ref().map_or(before.contains(&place), |flag| *flag);
+            self.state.flagged.extend(has_flag.then_some(place));
+            match flag {
+                Ok(_) => usable.push(location),
+                Err(error) => failed = Some(in_words(&error)),
+            }
+        }
+        let flagged = self.state.flagged.first();
+        let flagged =
+            flagged.map(|place| format!("{place} has reorg_flag.json: its validator saw a reorganisation"));
+        let is_stopped = flagged.is_some();
+        self.admin.note(Trouble::Flag, flagged);
+        self.admin.note(Trouble::Validator, failed);
+        if is_stopped {
+            return has_more_blocks;
+        }
+        let delivered = self.courier.deliver_due(&mut self.state, &usable, &self.admin).await;
+        // A round without a try shows nothing about the members.
+        if !matches!(delivered, Ok(0)) {
+            self.admin.note(Trouble::Members, delivered.as_ref().err().map(in_words));
+        }
+        has_more_blocks || delivered.is_ok_and(|tried| tried == deliver::AT_ONCE)
+    }
+}

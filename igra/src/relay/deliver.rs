@@ -1,0 +1,205 @@
+//! Proves each message and hands it to a member, again and again until it is final. A repeated message is paid once, and
+//! its answer says how far it is. So a group that has lost a message gets it again.
+
+use std::{
+    collections::BTreeMap,
+    time::{Duration, Instant},
+};
+
+use anyhow::{Context, Result};
+use futures::future::join_all;
+use igra_config::{HexBytes, text::visible};
+use igra_core::SessionState;
+use igra_events::{
+    Bytes,
+    hyperlane::{Leaf, Message},
+};
+use serde::{Deserialize, de::DeserializeOwned};
+use serde_json::{Value, json};
+
+use super::{
+    admin::Admin,
+    checkpoints::Location,
+    state::{Pending, State, Waits},
+};
+use crate::{
+    output::in_words,
+    progress::Progress,
+    signer::{Refused, Signer},
+};
+
+/// The most messages between two looks at the origin and at the validators' flags.
+pub const AT_ONCE: usize = 20;
+/// A message is tried again after a quarter of the time since its first try, within these bounds.
+const AGAIN: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(300));
+
+pub struct Courier {
+    signers: Vec<Signer>,
+    dismissed: Vec<HexBytes<32>>,
+    tries: BTreeMap<HexBytes<32>, Tries>,
+}
+
+/// What this process has found out about a message.
+struct Tries {
+    first: Instant,
+    next: Instant,
+    /// The last proof that a member took.
+    proof: Option<Bytes>,
+}
+
+enum Outcome {
+    Waits(Waits, String),
+    /// The relay has nothing more to do for it. The word is a label of a metric.
+    Over(&'static str),
+}
+
+#[derive(Deserialize)]
+struct Validators {
+    validators: Vec<HexBytes<20>>,
+    threshold: u8,
+}
+
+#[derive(Deserialize)]
+struct Receipt {
+    state: SessionState,
+}
+
+impl Courier {
+    pub fn new(signers: Vec<Signer>, dismissed: Vec<HexBytes<32>>) -> Self {
+        Self { signers, dismissed, tries: BTreeMap::new() }
+    }
+
+    /// Tries the messages that are due, and returns their number. Fails if no member answers.
+    pub async fn deliver_due(
+        &mut self,
+        state: &mut State,
+        locations: &[&Location],
+        admin: &Admin,
+    ) -> Result<usize> {
+        let now = Instant::now();
+        let next_try = |id| self.tries.get(id).map(|tries: &Tries| tries.next);
+        let mut due = Vec::from_iter(state.messages.iter().map(|(id, it)| (next_try(id), it.leaf, *id)));
+        due.retain(|(next, _, _)| *next <= Some(now));
+        due.sort_unstable();
+        due.truncate(AT_ONCE);
+        let mut hook = [0; 32];
+        hook[12..].copy_from_slice(&state.route.tree_hook.0);
+        for (_, _, id) in &due {
+            let pending = state.messages.get_mut(id).expect("it was just found");
+            match self.try_once(*id, pending, HexBytes(hook), locations).await? {
+                Outcome::Over(result) => {
+                    Progress::new().done(format!("message {id}: {result}"));
+                    admin.count(result);
+                    state.messages.remove(id);
+                    self.tries.remove(id);
+                }
+                Outcome::Waits(waits, why) => {
+                    if waits == Waits::Unpayable && pending.waits != Some(waits) {
+                        Progress::new().warn(format!("message {id} cannot be paid: {why}"));
+                    }
+                    (pending.waits, pending.why) = (Some(waits), why);
+                }
+            }
+        }
+        Ok(due.len())
+    }
+
+    async fn try_once(
+        &mut self,
+        id: HexBytes<32>,
+        pending: &Pending,
+        tree_hook: HexBytes<32>,
+        locations: &[&Location],
+    ) -> Result<Outcome> {
+        let now = Instant::now();
+        let tries = self.tries.entry(id).or_insert(Tries { first: now, next: now, proof: None });
+        tries.next = now + ((now - tries.first) / 4).clamp(AGAIN.0, AGAIN.1);
+        let known = tries.proof.take();
+        if self.dismissed.contains(&id) {
+            return Ok(Outcome::Over("dismissed"));
+        }
+        let Some(index) = pending.leaf else {
+            return Ok(Outcome::Waits(Waits::Unpayable, "it is not in the tree of --tree-hook".to_owned()));
+        };
+        let leaf = Leaf { origin: Message::parse(&pending.message.0)?.origin, tree_hook, index, id };
+        let proof = match known {
+            Some(proof) => proof,
+            None => match self.prove(&pending.message, leaf, locations).await? {
+                Ok(proof) => proof,
+                Err(outcome) => return Ok(outcome),
+            },
+        };
+        let delivery = json!({"message": pending.message, "metadata": proof});
+        let state = match self.call::<Receipt>("hyperlane.mailbox_process", delivery).await? {
+            Ok(receipt) => receipt.state,
+            Err(refused) => return Ok(refusal(&refused)),
+        };
+        // A member may take messages although it does not reach the others.
+        if pending.waits == Some(Waits::Payment) {
+            self.signers.rotate_left(1);
+        }
+        self.tries.entry(id).and_modify(|tries| tries.proof = Some(proof));
+        let why = format!("the group has it as {}", json!(state).as_str().unwrap_or_default());
+        Ok(match state {
+            SessionState::Paid => Outcome::Over("paid"),
+            SessionState::Void => Outcome::Over("cancelled"),
+            SessionState::Denied | SessionState::Expired => Outcome::Waits(Waits::Unpayable, why),
+            SessionState::Settled => Outcome::Waits(Waits::Finality, why),
+            _ => Outcome::Waits(Waits::Payment, why),
+        })
+    }
+
+    /// The group says whose signatures count, so that a change of its validators needs no change here.
+    async fn prove(
+        &mut self,
+        message: &Bytes,
+        leaf: Leaf,
+        locations: &[&Location],
+    ) -> Result<Result<Bytes, Outcome>> {
+        let asked = self.call("hyperlane.validators_and_threshold", json!({"message": message})).await?;
+        let Validators { validators, threshold } = match asked {
+            Ok(known) => known,
+            Err(refused) => return Ok(Err(refusal(&refused))),
+        };
+        let files = join_all(locations.iter().map(|location| location.checkpoint(leaf.index))).await;
+        let failed = files.iter().find_map(|file| Some(format!("; {}", in_words(file.as_ref().err()?))));
+        let signed = Vec::from_iter(files.into_iter().flatten().flatten());
+        Ok(leaf.prove(&signed, &validators, threshold).map_err(|count| {
+            let why = format!(
+                "{count} of the {threshold} validators that it needs have signed number {}",
+                leaf.index
+            );
+            Outcome::Waits(Waits::Validators, why + &failed.unwrap_or_default())
+        }))
+    }
+
+    /// Asks one member after the other until one takes it. A refusal counts only then, because members may differ in their
+    /// policies.
+    async fn call<T: DeserializeOwned>(&mut self, method: &str, params: Value) -> Result<Result<T, Refused>> {
+        let (mut refusal, mut failure) = (None, None);
+        for _ in 0..self.signers.len() {
+            match self.signers[0].batch(method, &[&params]).await.map(|mut answers| answers.remove(0)) {
+                Ok(Ok(answer)) => return Ok(Ok(answer)),
+                Ok(Err(refused)) if refused.is_about_request() => refusal = Some(refused),
+                Ok(Err(refused)) => failure = Some(refused.into()),
+                Err(error) => failure = Some(error),
+            }
+            self.signers.rotate_left(1);
+        }
+        match (refusal, failure) {
+            (Some(refused), _) => Ok(Err(refused)),
+            (None, failure) => {
+                Err(failure.context("there is no member")?.context("no member takes messages"))
+            }
+        }
+    }
+}
+
+fn refusal(refused: &Refused) -> Outcome {
+    let why = visible(&refused.to_string()).to_string();
+    match refused.code.as_str() {
+        "payment_unknown" => Outcome::Over("paid"),
+        "too_few_signatures" => Outcome::Waits(Waits::Validators, why),
+        _ => Outcome::Waits(Waits::Unpayable, why),
+    }
+}

@@ -1,0 +1,154 @@
+//! Calls a node of an EVM chain, no faster than its provider allows. No error shows the URL, which often holds a secret.
+
+use std::{num::NonZeroU32, time::Duration};
+
+use anyhow::{Context, Result, anyhow, bail};
+use backoff::{ExponentialBackoff, ExponentialBackoffBuilder, backoff::Backoff};
+use governor::{DefaultDirectRateLimiter, Quota, RateLimiter};
+use igra_config::{HexBytes, text::visible};
+use igra_events::Bytes;
+use reqwest::{StatusCode, Url, header::RETRY_AFTER};
+use serde::{Deserialize, Deserializer, de::DeserializeOwned};
+use serde_json::{Value, json};
+use tokio::time::{Instant, sleep_until};
+
+use crate::web;
+
+const PATIENCE: Duration = Duration::from_secs(30);
+const LONGEST_PAUSE: Duration = Duration::from_secs(60);
+const MAX_ANSWER_BYTES: usize = 16 * 1024 * 1024;
+
+pub struct Origin {
+    client: reqwest::Client,
+    url: Url,
+    limit: DefaultDirectRateLimiter,
+    pauses: ExponentialBackoff,
+    /// No call is made before this time, because the last one failed.
+    paused_until: Instant,
+}
+
+/// The provider wants fewer calls. A smaller call would not help.
+#[derive(Debug, thiserror::Error)]
+#[error("the node of the origin asks for fewer calls (429): lower --calls-per-second")]
+pub struct TooOften;
+
+#[derive(Debug, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Log {
+    pub address: HexBytes<20>,
+    pub topics: Vec<HexBytes<32>>,
+    pub data: Bytes,
+    #[serde(deserialize_with = "quantity")]
+    pub block_number: u64,
+    pub transaction_hash: HexBytes<32>,
+}
+
+#[derive(Debug, Deserialize)]
+pub struct Block {
+    #[serde(deserialize_with = "quantity")]
+    pub number: u64,
+    pub hash: HexBytes<32>,
+}
+
+#[derive(Deserialize)]
+struct Answer {
+    #[serde(default)]
+    result: Value,
+    error: Option<Fault>,
+}
+
+#[derive(Deserialize)]
+struct Fault {
+    message: String,
+}
+
+impl Origin {
+    pub fn new(url: &str, calls_per_second: NonZeroU32) -> Result<Self> {
+        let url = Url::parse(url.trim()).ok().filter(|url| ["http", "https"].contains(&url.scheme()));
+        let pauses = ExponentialBackoffBuilder::new()
+            .with_initial_interval(Duration::from_millis(250))
+            .with_max_interval(LONGEST_PAUSE)
+            .with_max_elapsed_time(None)
+            .build();
+        Ok(Self {
+            client: web::http(PATIENCE)?,
+            url: url.context("ORIGIN_RPC must be a URL that begins with https:// or http://")?,
+            limit: RateLimiter::direct(Quota::per_second(calls_per_second).allow_burst(NonZeroU32::MIN)),
+            pauses,
+            paused_until: Instant::now(),
+        })
+    }
+
+    pub async fn head(&mut self) -> Result<u64> {
+        Ok(self.call::<Block>("eth_getBlockByNumber", json!(["latest", false])).await?.number)
+    }
+
+    pub async fn block(&mut self, number: u64) -> Result<Block> {
+        let block: Option<Block> =
+            self.call("eth_getBlockByNumber", json!([format!("{number:#x}"), false])).await?;
+        block.with_context(|| {
+            format!("the node of the origin has no block {number}: it is behind, or of another chain")
+        })
+    }
+
+    pub async fn has_contract(&mut self, address: HexBytes<20>) -> Result<bool> {
+        Ok(!self.call::<Bytes>("eth_getCode", json!([address, "latest"])).await?.0.is_empty())
+    }
+
+    /// The logs of these contracts with one of these kinds. Both ends of the range are included.
+    pub async fn logs(
+        &mut self,
+        (from, to): (u64, u64),
+        of: &[HexBytes<20>],
+        kinds: &[&str],
+    ) -> Result<Vec<Log>> {
+        let filter = json!({"fromBlock": format!("{from:#x}"), "toBlock": format!("{to:#x}"), "address": of, "topics": [kinds]});
+        self.call("eth_getLogs", json!([filter])).await
+    }
+
+    async fn call<T: DeserializeOwned>(&mut self, method: &str, params: Value) -> Result<T> {
+        sleep_until(self.paused_until).await;
+        self.limit.until_ready().await;
+        let result = self.send(json!({"jsonrpc": "2.0", "id": 1, "method": method, "params": params})).await;
+        match result {
+            Ok(_) => self.pauses.reset(),
+            Err(_) => self.pause(Duration::ZERO),
+        }
+        let result = result.with_context(|| format!("could not call {method}"))?;
+        serde_json::from_value(result).with_context(|| format!("could not read the answer to {method}"))
+    }
+
+    async fn send(&mut self, call: Value) -> Result<Value> {
+        let answer = self
+            .client
+            .post(self.url.clone())
+            .json(&call)
+            .send()
+            .await
+            .map_err(reqwest::Error::without_url)?;
+        let status = answer.status();
+        if status == StatusCode::TOO_MANY_REQUESTS {
+            let seconds =
+                answer.headers().get(RETRY_AFTER).and_then(|value| value.to_str().ok()?.parse().ok());
+            self.pause(Duration::from_secs(seconds.unwrap_or(1)).min(10 * LONGEST_PAUSE));
+            bail!(TooOften);
+        }
+        match serde_json::from_slice(&web::body(answer, MAX_ANSWER_BYTES).await?) {
+            Ok(Answer { error: Some(Fault { message }), .. }) => {
+                bail!("the node refuses: {:.200}", visible(&message))
+            }
+            Ok(Answer { result, .. }) if status.is_success() => Ok(result),
+            Ok(_) | Err(_) => Err(anyhow!("the node answers {status}, without JSON-RPC")),
+        }
+    }
+
+    fn pause(&mut self, least: Duration) {
+        let growing = self.pauses.next_backoff().unwrap_or(LONGEST_PAUSE);
+        self.paused_until = self.paused_until.max(Instant::now() + least.max(growing));
+    }
+}
+
+fn quantity<'de, D: Deserializer<'de>>(deserializer: D) -> Result<u64, D::Error> {
+    let text = String::deserialize(deserializer)?;
+    u64::from_str_radix(text.trim_start_matches("0x"), 16).map_err(serde::de::Error::custom)
+}

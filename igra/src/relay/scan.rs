@@ -1,0 +1,153 @@
+//! Finds the messages of one route in the blocks of the origin that are deep enough.
+
+use std::collections::BTreeMap;
+
+use anyhow::{Context, Result, bail, ensure};
+use igra_config::HexBytes;
+use igra_events::{Bytes, hyperlane::Message};
+use serde::{Deserialize, Serialize};
+
+use super::{
+    origin::{Log, Origin, TooOften},
+    state::{Pending, State},
+};
+
+/// The hash of `Dispatch(address,uint32,bytes32,bytes)`.
+const DISPATCH: &str = "0x769f711d20c679153d382254f59892613b58a97cc876b249134ac25c80f9c814";
+/// The hash of `InsertedIntoTree(bytes32,uint32)`.
+const INSERTED: &str = "0x253a3a04cab70d47c1504809242d9350cd81627b4f1d50753e159cf8cd76ed33";
+/// Reading rests while so many messages were never looked at, so that the state stays small on a long chain.
+const MAX_UNTRIED: usize = 1_000;
+
+/// The messages that a relay carries.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Route {
+    pub mailbox: HexBytes<20>,
+    pub tree_hook: HexBytes<20>,
+    pub sender: HexBytes<32>,
+    pub destination: u32,
+}
+
+/// A block that was deep enough has left the chain.
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "block {0} is no longer the one that was read: the origin had a reorganisation deeper than --depth, or this node is of \
+     another chain. Undone messages may have been delivered: see \"A relay has stopped\" in docs/runbook.md"
+)]
+pub struct Undone(u64);
+
+pub struct Scanner {
+    origin: Origin,
+    depth: u64,
+    max_blocks: u64,
+    /// The blocks of the next call. Providers refuse too many, each with its own words.
+    blocks: u64,
+    /// The last block that was deep enough.
+    deep: Option<u64>,
+    has_contracts: bool,
+}
+
+impl Scanner {
+    pub fn new(origin: Origin, depth: u64, max_blocks: u64) -> Self {
+        Self { origin, depth, max_blocks, blocks: max_blocks, deep: None, has_contracts: false }
+    }
+
+    /// The blocks that are deep enough and not read yet.
+    pub fn behind(&self, state: &State) -> u64 {
+        self.deep.map_or(0, |deep| (deep + 1).saturating_sub(state.next_block))
+    }
+
+    /// Reads the next blocks, and checks that the earlier ones are still there. Returns whether more can be read at once.
+    pub async fn next(&mut self, state: &mut State) -> Result<bool> {
+        self.check_contracts(state.route).await?;
+        self.deep = self.origin.head().await?.checked_sub(self.depth);
+        let has_room =
+            state.messages.values().filter(|message| message.waits.is_none()).count() < MAX_UNTRIED;
+        let from = state.next_block;
+        let Some(to) =
+            self.deep.filter(|deep| *deep >= from && has_room).map(|deep| deep.min(from + self.blocks - 1))
+        else {
+            return self.check_last(state).await.map(|()| false);
+        };
+        // With the hash first, a reorganisation during the next call shows in a later check.
+        let hash = self.origin.block(to).await?.hash;
+        let logs = self
+            .origin
+            .logs((from, to), &[state.route.mailbox, state.route.tree_hook], &[DISPATCH, INSERTED])
+            .await;
+        if logs.as_ref().is_err_and(|error| !error.is::<TooOften>()) && to > from {
+            self.blocks = (to - from).div_ceil(2);
+            return self.check_last(state).await.map(|()| true);
+        }
+        let logs = logs?;
+        self.blocks = self.max_blocks.min(self.blocks + self.blocks / 16 + 1);
+        self.check_last(state).await?;
+        take(&logs, state)?;
+        (state.next_block, state.last_block) = (to + 1, Some((to, hash)));
+        Ok(self.behind(state) > 0)
+    }
+
+    async fn check_last(&mut self, state: &State) -> Result<()> {
+        let Some((number, hash)) = state.last_block else { return Ok(()) };
+        ensure!(self.origin.block(number).await?.hash == hash, Undone(number));
+        Ok(())
+    }
+
+    /// With a wrong address there would be no message, and no error.
+    async fn check_contracts(&mut self, route: Route) -> Result<()> {
+        for (flag, address) in [("--mailbox", route.mailbox), ("--tree-hook", route.tree_hook)] {
+            ensure!(
+                self.has_contracts || self.origin.has_contract(address).await?,
+                "the origin has no contract at {flag} {address}"
+            );
+        }
+        self.has_contracts = true;
+        Ok(())
+    }
+}
+
+/// The tree numbers all messages. A node that leaves logs out, as one behind a load balancer may, breaks that sequence.
+fn take(logs: &[Log], state: &mut State) -> Result<()> {
+    let is = |log: &Log, address, kind| {
+        log.address == address && log.topics.first().is_some_and(|it| it.to_string() == kind)
+    };
+    let (route, mut last, mut leaves) = (state.route, state.last_leaf, BTreeMap::new());
+    for log in logs.iter().filter(|log| is(log, route.tree_hook, INSERTED)) {
+        let (id, index) = inserted(&log.data.0).context("could not read a log of the tree hook")?;
+        if let Some((before, _)) = last.filter(|(before, _)| u64::from(index) > u64::from(*before) + 1) {
+            // Nothing of these logs is kept, so reading never goes on at a later block than before.
+            state.next_block =
+                state.last_leaf.map_or(state.next_block, |(_, block)| state.next_block.min(block + 1));
+            bail!(
+                "the node has left out the message after number {before} of the tree: reading again from block {}",
+                state.next_block
+            );
+        }
+        last = Some((index, log.block_number));
+        leaves.insert(id, index);
+    }
+    for log in logs.iter().filter(|log| is(log, route.mailbox, DISPATCH)) {
+        let bytes = dispatched(&log.data.0).context("could not read a log of the Mailbox")?;
+        let message = Message::parse(bytes)?;
+        if (message.sender, message.destination) == (route.sender, route.destination) {
+            let pending =
+                Pending::new(Bytes(bytes.to_vec()), leaves.get(&message.id).copied(), log.transaction_hash);
+            state.messages.entry(message.id).or_insert(pending);
+        }
+    }
+    state.last_leaf = last;
+    Ok(())
+}
+
+/// Two words: the message's id, and its index.
+fn inserted(data: &[u8]) -> Option<(HexBytes<32>, u32)> {
+    let ([id, index], []) = data.as_chunks::<32>() else { return None };
+    Some((HexBytes(*id), u32::from_be_bytes(*index.last_chunk()?)))
+}
+
+/// A word with the offset, a word with the length, and the message.
+fn dispatched(data: &[u8]) -> Option<&[u8]> {
+    let (head, rest) = data.split_first_chunk::<64>()?;
+    rest.get(..u32::from_be_bytes(*head.last_chunk()?) as usize)
+}

@@ -1,0 +1,202 @@
+//! `igra statement`: lists all that happened to the group's money in a period, between two balances.
+
+mod period;
+mod writer;
+
+use std::io::{BufWriter, ErrorKind, stdout};
+
+use anyhow::{Context, Result, bail, ensure};
+use clap::{Args, ValueEnum};
+use igra_group::Sompi;
+use serde::{Deserialize, Serialize};
+
+use self::{
+    period::Bound,
+    writer::{Head, Totals, Writer},
+};
+use crate::{
+    desk::{Identity, Members},
+    output::in_words,
+    progress::Progress,
+    rulings::held::time,
+    signer::{Refused, Signer},
+};
+
+pub const EXAMPLES: &str = "Examples:
+  igra statement --from 2026-11-01 --to 2026-11-30 > november.csv
+  igra statement --from 2026-11-30T18:00:00+01:00 --output json
+  igra statement --url http://alpha:8080 --access anna
+
+It has only what is final, so it ends about an hour ago on the main network. If the member cannot account for a part of the
+period, the statement names that part, and the command fails after it has printed everything else.";
+
+const PAGE: usize = 2_000;
+
+#[derive(Args, Debug)]
+pub struct Statement {
+    /// The first day, in UTC, or the time at which the period begins [default: the group's beginning]
+    #[arg(long, value_name = "DATE")]
+    from: Option<Bound>,
+    /// The last day, or the time before which the period ends [default: as late as is final]
+    #[arg(long, value_name = "DATE")]
+    to: Option<Bound>,
+    /// Ask only this member [default: one that knows the whole period]
+    #[arg(long, value_name = "NAME")]
+    member: Option<String>,
+    #[command(flatten)]
+    members: Members,
+    #[arg(long, value_enum, default_value_t = Format::Csv)]
+    output: Format,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum Format {
+    /// For spreadsheets. Amounts are KAS.
+    Csv,
+    /// For programs. Amounts are sompi.
+    Json,
+}
+
+/// A page of `GET /v1/feed`.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Page {
+    items: Vec<writer::Item>,
+    next: String,
+    more: bool,
+    balance_sompi: Option<String>,
+    gaps: Vec<Span>,
+    through: u64,
+}
+
+/// A time for which a member cannot account, in seconds since 1970.
+#[derive(Clone, Copy, Debug, Deserialize, Serialize)]
+struct Span {
+    from: u64,
+    to: u64,
+}
+
+/// What one member knows of the period.
+struct Offer {
+    signer: Signer,
+    head: Head,
+    /// The cursor at the beginning of the period.
+    start: String,
+    /// The items end here.
+    until: u64,
+}
+
+impl Statement {
+    pub async fn run(self) -> Result<()> {
+        let (from, to) = (self.from.map_or(0, |from| from.begins), self.to.map(|to| to.ends));
+        ensure!(to.is_none_or(|to| from < to), "--to must be later than --from");
+        let progress = Progress::new();
+        let offer = self.best_offer(from, to, &progress).await?;
+        let (member, unaccounted) = (offer.head.member.clone(), offer.head.unaccounted.clone());
+        match self.print(offer, &progress).await {
+            Err(error) if is_closed_pipe(&error) => return Ok(()),
+            printed => printed.context("the statement is cut off: run the command again")?,
+        }
+        let spans = Vec::from_iter(
+            unaccounted.iter().map(|span| format!("from {} to {}", time(span.from), time(span.to))),
+        );
+        ensure!(
+            spans.is_empty(),
+            "the statement is not complete: {member} cannot account for the time {}. That time is not final yet, or no \
+             member that was asked has seen it",
+            spans.join(", and ")
+        );
+        Ok(())
+    }
+
+    async fn best_offer(&self, from: u64, to: Option<u64>, progress: &Progress) -> Result<Offer> {
+        let mut offers = Vec::new();
+        for signer in self.members.readers().await? {
+            let name = signer.member.clone();
+            match Offer::ask(signer, from, to).await {
+                Ok(offer) if self.member.as_ref().is_some_and(|wanted| *wanted != offer.head.member) => {}
+                Ok(offer) => offers.push(offer),
+                Err(error) => progress.warn(format!("going on without {name}: {}", in_words(&error))),
+            }
+        }
+        // Without --to, a member that has stood still for a week knows the whole of a period that is a week shorter.
+        let latest = offers.iter().map(|offer| offer.head.to).max().unwrap_or(0);
+        let unknown = |Offer { head, .. }: &Offer| {
+            let seconds: u64 = head.unaccounted.iter().map(|span| span.to - span.from + 1).sum();
+            seconds + (latest - head.to)
+        };
+        offers.into_iter().min_by_key(unknown).with_context(|| match &self.member {
+            Some(member) => format!("no member with the name {member} answers"),
+            None => "no member answers".to_owned(),
+        })
+    }
+
+    async fn print(
+        &self,
+        Offer { mut signer, head, mut start, until }: Offer,
+        progress: &Progress,
+    ) -> Result<()> {
+        let mut writer = Writer::begin(BufWriter::new(stdout()), self.output, &head)?;
+        let mut totals = Totals::of(&head);
+        let closing = loop {
+            let page: Page =
+                signer.get(&format!("/v1/feed?after={start}&until={until}&limit={PAGE}&gaps=true")).await?;
+            for item in &page.items {
+                totals.add(item)?;
+                writer.item(item, totals.balance)?;
+            }
+            let balance = amount(page.balance_sompi.as_deref())?;
+            if let Some(counted) = totals.balance.filter(|counted| Some(*counted) != balance) {
+                bail!(
+                    "the items of {} add up to {counted}, but its books have changed meanwhile",
+                    signer.member
+                );
+            }
+            if !page.more {
+                break balance.filter(|_| until == head.to);
+            }
+            let reached = page.items.last().map_or(head.from, |item| item.time);
+            progress.doing(format!("{} items, up to {}", totals.items, time(reached)));
+            start = page.next;
+        };
+        writer.end(&head, &totals, closing)?;
+        progress.done(format!(
+            "{} items from {} to {}, by {}",
+            totals.items,
+            time(head.from),
+            time(head.to),
+            head.member
+        ));
+        Ok(())
+    }
+}
+
+impl Offer {
+    async fn ask(mut signer: Signer, from: u64, to: Option<u64>) -> Result<Self> {
+        let Identity { member, group, .. } = signer.get("/v1/identity").await?;
+        let checked = match signer.get::<Page>("/v1/feed?limit=0&gaps=true").await {
+            Err(error) if Refused::is(&error, "not_found") => bail!("its signer is too old for statements"),
+            page => page?.through,
+        };
+        let to = to.unwrap_or(checked.max(from + 1));
+        let until = to.min(checked).max(from);
+        let first: Page =
+            signer.get(&format!("/v1/feed?since={from}&until={until}&limit=0&gaps=true")).await?;
+        let within = |gap: &Span| Span { from: gap.from.clamp(from, to), to: gap.to.clamp(from, to) };
+        let mut unaccounted = Vec::from_iter(first.gaps.iter().map(within));
+        unaccounted.extend((until < to).then_some(Span { from: until, to }));
+        let opening = amount(first.balance_sompi.as_deref())?.filter(|_| from <= checked);
+        let head = Head { group, member: member.clone(), from, to, opening, unaccounted };
+        signer.member = member;
+        Ok(Self { signer, head, start: first.next, until })
+    }
+}
+
+fn amount(text: Option<&str>) -> Result<Option<Sompi>> {
+    text.map(|text| text.parse().map(Sompi)).transpose().context("an amount in the answer is no number")
+}
+
+fn is_closed_pipe(error: &anyhow::Error) -> bool {
+    error.downcast_ref::<std::io::Error>().is_some_and(|error| error.kind() == ErrorKind::BrokenPipe)
+        && error.chain().count() == 1
+}

@@ -1,0 +1,56 @@
+//! Makes the clients for servers on the web. Our images have no certificates of their own, so these bring the usual ones.
+
+use std::{env, time::Duration};
+
+use anyhow::Result;
+use object_store::{ClientOptions, RetryConfig, aws::AmazonS3Builder};
+use webpki_root_certs::TLS_SERVER_ROOT_CERTS;
+
+/// Without one of these an S3 client would ask the machine's metadata service, and fail only after a long time.
+const CREDENTIALS: [&str; 5] = [
+    "AWS_ACCESS_KEY_ID",
+    "AWS_WEB_IDENTITY_TOKEN_FILE",
+    "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI",
+    "AWS_CONTAINER_CREDENTIALS_FULL_URI",
+    "AWS_METADATA_ENDPOINT",
+];
+
+pub fn has_s3_credentials() -> bool {
+    CREDENTIALS.iter().any(|name| env::var_os(name).is_some())
+}
+
+/// A client with the settings of the variables `AWS_…`. The scheme of the endpoint decides on TLS.
+pub fn s3(bucket: &str, one_request: Duration, tries_for: Duration) -> Result<AmazonS3Builder> {
+    choose_tls();
+    let mut options = ClientOptions::new().with_allow_http(true).with_timeout(one_request);
+    for root in TLS_SERVER_ROOT_CERTS {
+        options = options.with_root_certificate(object_store::Certificate::from_der(root)?);
+    }
+    let retry = RetryConfig { retry_timeout: tries_for, ..RetryConfig::default() };
+    Ok(AmazonS3Builder::from_env().with_client_options(options).with_retry(retry).with_bucket_name(bucket))
+}
+
+pub fn http(one_request: Duration) -> Result<reqwest::Client> {
+    choose_tls();
+    let roots = TLS_SERVER_ROOT_CERTS.iter().map(|root| reqwest::Certificate::from_der(root));
+    Ok(reqwest::Client::builder()
+        .timeout(one_request)
+        .tls_certs_merge(roots.collect::<Result<Vec<_>, _>>()?)
+        .build()?)
+}
+
+/// Reads an answer, unless it is longer than this.
+pub async fn body(mut answer: reqwest::Response, most_bytes: usize) -> Result<Vec<u8>> {
+    let mut body = Vec::new();
+    while let Some(chunk) = answer.chunk().await.map_err(reqwest::Error::without_url)? {
+        body.extend_from_slice(&chunk);
+        anyhow::ensure!(body.len() <= most_bytes, "the answer has more than {most_bytes} bytes");
+    }
+    Ok(body)
+}
+
+fn choose_tls() {
+    // It fails only if there is a provider already.
+    #[allow(deprecated, reason = "the tree has no other library for TLS")]
+    let _ = rustls::crypto::ring::default_provider().install_default();
+}
