@@ -103,6 +103,9 @@ struct Bench {
     /// Measure only single steps, and pass the arguments to igra-bench: a part, --save-baseline NAME or --baseline NAME.
     #[arg(long, conflicts_with_all = ["group_only", "operator"])]
     steps: bool,
+    /// Measure only the feed and the statement, and pass the arguments to igra-devnet books.
+    #[arg(long, conflicts_with_all = ["group_only", "operator", "steps"])]
+    books: bool,
     /// Passed to igra-devnet bench.
     #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
     arguments: Vec<String>,
@@ -232,10 +235,13 @@ fn measure(places: &Places, bench: &Bench) -> Result<()> {
     let mut build = workspace::cargo(places, &["build", "--release", "--workspace", "--locked"]);
     build.args(["--bin", "igra-devnet", "--bin", "igra-signer"]);
     if !bench.group_only {
-        build.args(["--bin", "igra-bench"]);
+        build.args(["--bin", if bench.books { "igra" } else { "igra-bench" }]);
     }
     streamed(&mut build)?;
     let released = |name: &str| places.target.join("release").join(name);
+    if bench.books {
+        return streamed(command(released("igra-devnet"), &["books"]).args(&bench.arguments));
+    }
     if bench.steps {
         return streamed(command(released("igra-bench"), &[]).args(&bench.arguments));
     }

@@ -76,7 +76,8 @@ impl Demo {
 
     fn without_cluster(&self, places: &Places) -> Result<()> {
         setup::provide_packages(places, Scope::Build)?;
-        workspace::build(places, &PAYMENT, workspace::first_build(places))?;
+        let programs = [&PAYMENT[..], if self.keep { &["igra"] } else { &[] }].concat();
+        workspace::build(places, &programs, workspace::first_build(places))?;
         pay_without_cluster(places, self.keep)
     }
 

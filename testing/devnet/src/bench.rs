@@ -55,7 +55,7 @@ const LOAD_COINS: usize = 600;
 const LOAD_COIN: Sompi = Sompi(1_000 * igra_group::SOMPI_PER_KAS);
 
 /// The block interval of the real networks, so that the chain can take all payments under load.
-const BLOCK_INTERVAL: Duration = Duration::from_millis(100);
+pub(crate) const BLOCK_INTERVAL: Duration = Duration::from_millis(100);
 
 /// If the client's delay has a higher p95 than this, the client does not keep up with its own rate.
 const CLIENT_KEEPS_UP_MS: f64 = 100.0;
@@ -163,7 +163,7 @@ async fn measure(
 }
 
 /// Gives the group twice what all runs under load pay, so that fees are covered too.
-async fn fund_load(options: &BenchOptions, fleet: &Fleet, node: &Node) -> anyhow::Result<()> {
+pub(crate) async fn fund_load(options: &BenchOptions, fleet: &Fleet, node: &Node) -> anyhow::Result<()> {
     let events: u64 =
         options.load.iter().map(|rate| u64::from(*rate) * u64::from(options.load_seconds)).sum();
     let coin = Sompi(2 * events * load::AMOUNT.0 / LOAD_COINS as u64).max(LOAD_COIN);
@@ -177,7 +177,7 @@ fn coins_seen_within(coins: usize) -> Duration {
     READY_WITHIN + Duration::from_millis(5) * coins as u32
 }
 
-fn fleet_options(
+pub(crate) fn fleet_options(
     (threshold, members): (u8, u8),
     options: &BenchOptions,
     signer_bin: PathBuf,

@@ -27,6 +27,8 @@ pub struct Accepted {
     pub outputs: Vec<AcceptedOutput>,
     #[serde(skip)]
     pub payload: Vec<u8>,
+    /// In hex.
+    pub subnetwork: String,
 }
 
 /// One output of an accepted transaction.
@@ -97,6 +99,7 @@ impl Ledger {
                 daa_score,
                 outputs: outputs(transaction),
                 payload: transaction.payload.clone().unwrap_or_default(),
+                subnetwork: transaction.subnetwork_id.map(|id| id.to_string()).unwrap_or_default(),
             };
             self.by_block.entry(block).or_default().push(id);
             self.accepted.insert(id, accepted);

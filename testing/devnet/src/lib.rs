@@ -8,6 +8,7 @@ mod approver;
 mod arrivals;
 pub mod attack;
 pub mod bench;
+pub mod books;
 pub mod client;
 pub mod control;
 mod daemon;

@@ -71,8 +71,13 @@ pub async fn run(
 ) -> anyhow::Result<LoadReport> {
     let total = rate * seconds;
     // Signing takes processor time, so it is done before the clock starts.
-    let request =
-        |number| fleet.request(&format!("load-{rate}-{number}"), recipient, amount_of(number, rate));
+    let request = |number| {
+        fleet.request(
+            &format!("load-{}-{number}", &recipient[recipient.len() - 8..]),
+            recipient,
+            amount_of(number, rate),
+        )
+    };
     let bodies = (0..total).map(request).collect();
     let (clients, arrivals) = (clients(fleet)?, Arrivals::at(recipient, node).await?);
     let load = Load { clients, arrivals, bodies, rate, start: Instant::now() };

@@ -8,6 +8,7 @@ use igra_devnet::{
     Node, NodeOptions, SHORTEST_MEMORY,
     attack::{self, Attack, AttackOptions},
     bench::{self, BenchOptions},
+    books,
     client::{self, ClientOptions},
     control::Control,
     prepare::{self, PrepareOptions},
@@ -35,6 +36,15 @@ enum Command {
     Up(UpCommand),
     /// Measures the time from an event to its submitted transaction.
     Bench(BenchCommand),
+    /// Measures how much following the feed slows payments, and the memory of a statement of all of them.
+    Books {
+        /// Requests a second.
+        #[arg(long, default_value_t = 1_000)]
+        load: u32,
+        /// Seconds that each of the four runs lasts.
+        #[arg(long, default_value_t = 10)]
+        load_seconds: u32,
+    },
     /// Attacks a group as any client could, and shows the effect on honest payments.
     Attack(AttackCommand),
     /// Makes keys and configurations for a group whose signers are started by another program, for example Docker.
@@ -184,6 +194,7 @@ async fn main() -> ExitCode {
             let options = BenchOptions { events, load, load_seconds, batch_wait, coins, signer_bin };
             bench::run_group((threshold, members), options, stop_signal()).await
         }
+        Command::Books { load, load_seconds } => books::run(load, load_seconds, stop_signal()).await,
         Command::Attack(command) => {
             let AttackCommand { only, seconds, signer_bin } = command;
             attack::run(AttackOptions { only, seconds, signer_bin }, stop_signal()).await

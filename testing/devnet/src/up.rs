@@ -90,7 +90,7 @@ async fn show(
         progress.say(format!("transaction {transaction} was accepted by block {}", accepted.block));
     }
     if options.keep {
-        progress.say(how_to_send(&first, &recipient));
+        progress.say(how_to_send(fleet, &recipient));
     }
     Ok(())
 }
@@ -142,13 +142,19 @@ async fn pay(signer: &ApiClient, recipient: &str, progress: Progress) -> anyhow:
     }
 }
 
-fn how_to_send(signer: &ApiClient, recipient: &str) -> String {
-    let body = ApiClient::request(Fleet::SOURCE, "second-payment", recipient, AMOUNT);
-    let url = signer.url();
+fn how_to_send(fleet: &Fleet, recipient: &str) -> String {
+    let beside =
+        std::env::current_exe().map(|own| own.with_file_name("igra")).ok().filter(|igra| igra.is_file());
+    let igra = beside.map_or("igra".to_owned(), |igra| igra.display().to_string());
+    let (url, policy) =
+        (fleet.signers[0].api.url(), fleet.signers[0].config_file.with_file_name("policy.yaml"));
     format!(
-        "staying up until Ctrl-C. Send another event, and see how it goes, with\n\n  \
-         curl -sS -X POST {url}/v1/events -H 'content-type: application/json' -d '{body}'\n  \
-         curl -sS {url}/v1/events\n"
+        "staying up until Ctrl-C. Try these in another terminal:\n\n  \
+         {igra} pay {recipient} 12.5 --url {url} --policy {}\n  \
+         {igra} status --url {url}\n  \
+         {igra} statement --url {url}\n  \
+         curl -sS {url}/v1/feed\n",
+        policy.display()
     )
 }
 

@@ -3,6 +3,7 @@
 mod dockerfile;
 mod duplicates;
 mod lanes;
+mod scripts;
 mod steps;
 mod unused;
 

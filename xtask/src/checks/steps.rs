@@ -6,7 +6,7 @@ use std::process::Command;
 use anyhow::{Result, bail};
 
 use super::lanes::Lane;
-use super::{Bench, dockerfile, duplicates, unused};
+use super::{Bench, dockerfile, duplicates, scripts, unused};
 use crate::chart_readme;
 use crate::first_day;
 use crate::generate;
@@ -65,6 +65,7 @@ pub const STEPS: &[Step] = &[
     step("format", "cargo fmt --check", Needs::Nothing, format),
     step("crates", "no second copy of a large crate, no unused crate", Needs::Nothing, crates),
     step("ruff", "no warnings in Python scripts", Needs::Nothing, ruff),
+    step("scripts", "mypy, tsc and eslint", Needs::Nothing, scripts::check),
     step("workflow", "actionlint", Needs::Nothing, workflow),
     step("build", "the whole workspace", Needs::Nothing, build),
     step("clippy", "no warnings", Needs::Build, clippy),

@@ -11,6 +11,7 @@ mod prometheus_operator;
 mod rocksdb;
 mod ruff;
 mod rust_tools;
+mod scripts;
 mod seaweedfs;
 
 use std::fs::{self, File};
@@ -32,6 +33,7 @@ pub use prometheus::folder as prometheus_folder;
 pub use rocksdb::folder as rocksdb_folder;
 pub use ruff::provide as provide_ruff;
 pub use rust_tools::{NIGHTLY, provide_deny, provide_fuzz, provide_llvm_cov};
+pub use scripts::folder as scripts_folder;
 
 /// The tasks that the machine should be able to do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -150,11 +152,12 @@ pub fn provide_base_image(places: &Places) -> Result<()> {
     container_images::provide(places)
 }
 
-/// Installs rustfmt, clippy, a browser and Prometheus. Only the checks need them.
+/// Installs rustfmt, clippy, a browser, Prometheus, and the packages of the scripts. Only the checks need them.
 fn provide_checkers(places: &Places) -> Result<()> {
     let _lock = lock(places)?;
     rust_tools::provide(places)?;
     packages::provide_browser(places)?;
+    scripts::provide(places)?;
     prometheus::provide(places)
 }
 

@@ -2,7 +2,9 @@
 
 mod batch;
 mod books;
+mod bridge;
 mod far;
+mod feed;
 mod fees;
 mod forgotten;
 mod held;
@@ -14,6 +16,7 @@ mod owners;
 mod payment;
 mod pinned;
 mod pool;
+mod programs;
 mod repeated;
 mod request_state;
 mod restored;
@@ -21,5 +24,6 @@ mod small_coins;
 mod sources;
 mod split;
 mod takeover;
+mod tls;
 mod void;
 mod world;

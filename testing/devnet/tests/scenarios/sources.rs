@@ -135,6 +135,8 @@ async fn exits_of(world: &World, transaction: &str) -> BTreeMap<String, String> 
     };
     let (ids, nonce) = accepted.payload[1..].as_chunks::<32>();
     assert_eq!((accepted.payload[0], nonce.len(), accepted.outputs.len()), (0x93, 4, ids.len() + 1));
+    // A node takes only version 1 on a lane.
+    assert_eq!(accepted.subnetwork, format!("{:0<40}", "97b4"));
     let amounts = accepted.outputs.iter().map(|output| Sompi(output.amount_sompi).to_kas());
     ids.iter().map(|id| EventKey::from_bytes(*id).to_string()).zip(amounts).collect()
 }

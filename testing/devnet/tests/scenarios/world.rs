@@ -2,7 +2,9 @@
 
 use std::{
     collections::BTreeMap,
-    path::Path,
+    env,
+    os::unix::fs::symlink,
+    path::{Path, PathBuf},
     time::{Duration, Instant},
 };
 
@@ -13,7 +15,7 @@ use igra_devnet::{
 use igra_group::{Network, Sompi};
 use igra_tx::EventKey;
 use serde_json::Value;
-use tokio::time::sleep;
+use tokio::{process::Command, time::sleep};
 
 pub const FUNDS: Sompi = Sompi(1_000 * igra_group::SOMPI_PER_KAS);
 pub const AMOUNT: Sompi = Sompi(25 * igra_group::SOMPI_PER_KAS);
@@ -264,27 +266,31 @@ impl World {
         coins.into_iter().map(|coin| (coin.transaction, coin.amount_sompi)).collect()
     }
 
-    /// Runs commands in the fleet's folder, where `igra-signer` and `docs` can be found. Returns what they print.
+    /// Runs commands in the fleet's folder, where our programs and `docs` can be found. Returns what they print.
     pub async fn shell(&self, commands: &str) -> String {
-        let (folder, signer) = (self.fleet.folder(), signer_binary(None).unwrap());
-        if !folder.join("docs").exists() {
-            std::os::unix::fs::symlink(
-                concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs"),
-                folder.join("docs"),
-            )
-            .unwrap();
-        }
-        let path = format!("{}:{}", signer.parent().unwrap().display(), std::env::var("PATH").unwrap());
-        let mut shell = tokio::process::Command::new("sh");
-        shell
-            .args(["-ec", commands])
-            .current_dir(folder)
-            .env("PATH", path)
-            .env("no_proxy", "*")
-            .kill_on_drop(true);
-        let done = tokio::time::timeout(PATIENCE, shell.output()).await.expect(commands).unwrap();
+        let done =
+            tokio::time::timeout(PATIENCE, self.command(commands).output()).await.expect(commands).unwrap();
         assert!(done.status.success(), "{commands}: {done:?}");
         String::from_utf8(done.stdout).unwrap()
+    }
+
+    /// The shell that would run them. It also finds the packages of `testing/scripts`.
+    pub fn command(&self, commands: &str) -> Command {
+        let (folder, signer) = (self.fleet.folder(), signer_binary(None).unwrap());
+        if !folder.join("docs").exists() {
+            symlink(concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs"), folder.join("docs")).unwrap();
+            symlink(scripts().join("node_modules"), folder.join("node_modules")).unwrap();
+        }
+        let path = format!("{}:{}", signer.parent().unwrap().display(), env::var("PATH").unwrap());
+        let mut shell = Command::new("sh");
+        shell.args(["-ec", commands]).current_dir(folder).kill_on_drop(true);
+        shell.env("PATH", path).env("no_proxy", "*").env("PYTHONPATH", scripts().join("python"));
+        shell
+    }
+
+    /// `--url` for each signer.
+    pub fn urls(&self) -> String {
+        String::from_iter(self.fleet.signers.iter().map(|signer| format!(" --url {}", signer.api.url())))
     }
 
     /// The last lines of every signer's log, for error messages.
@@ -316,4 +322,10 @@ pub fn commands(guide: &str, section: &str) -> String {
         .find(|text| text.lines().next().unwrap().trim_start_matches(['#', ' ']) == section)
         .expect(section);
     text.split("```").filter_map(|block| block.strip_prefix("sh")).collect()
+}
+
+/// The folder into which `cargo xtask setup` installs the packages of `testing/scripts`.
+pub fn scripts() -> PathBuf {
+    let usual = || Path::new(&env::var_os("HOME").unwrap()).join(".cache/igra");
+    env::var_os("IGRA_CACHE").map_or_else(usual, PathBuf::from).join("scripts")
 }

@@ -1,0 +1,100 @@
+"""Signs and sends payments, and follows the feed. docs/guides/programs.md says how to run it."""
+
+import json
+import os
+import struct
+import sys
+import time
+from http.client import HTTPException
+from itertools import cycle
+from pathlib import Path
+from typing import Any
+from urllib.error import HTTPError
+from urllib.request import Request, urlopen
+
+from blake3 import blake3
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+from cryptography.hazmat.primitives.serialization import load_pem_private_key
+
+Json = dict[str, Any]
+# Calls take turns, so that a member that stands still holds nothing up.
+MEMBERS = cycle(os.environ.get("API", "").split())
+
+
+def text(value: str) -> bytes:
+    return struct.pack("<I", len(value.encode())) + value.encode()
+
+
+def sign(request: Json) -> Json:
+    """Adds this program's approval. docs/reference/request.md describes the bytes."""
+    deadline = request.get("deadline")
+    parts = [
+        text(request["network"]),
+        bytes.fromhex(request["group"]),
+        text(request["source"]),
+        text(request["id"]),
+        text(request["recipient"]),
+        struct.pack("<Q", int(request["amountSompi"])),
+        b"\0" if deadline is None else struct.pack("<BQ", 1, deadline),
+        text(request.get("memo") or ""),
+    ]
+    digest = blake3(b"".join(parts), derive_key_context="igra.dev 2026 request v1").digest()
+    key = load_pem_private_key(Path(os.environ["KEY"]).read_bytes(), password=None)
+    if not isinstance(key, Ed25519PrivateKey):
+        sys.exit("KEY must name an Ed25519 key")
+    approval = {"approver": os.environ["APPROVER"], "signature": key.sign(digest).hex()}
+    return {**request, "approvals": [approval]}
+
+
+def call(path: str, body: Json | None = None) -> Json:
+    """Asks one member after the other until one answers. Every call is safe to repeat."""
+    headers = {"Authorization": f"Bearer {os.environ['TOKEN']}"}
+    data = None if body is None else json.dumps(body).encode()
+    while True:
+        member = next(MEMBERS)
+        try:
+            with urlopen(Request(member + path, data, headers), timeout=15) as answer:
+                result: Json = json.load(answer)
+                return result
+        except HTTPError as error:
+            refusal = error.read().decode()
+            # Another member may know the time that this one has missed.
+            if error.code < 500 and error.code not in (408, 429) and "history_missing" not in refusal:
+                sys.exit(refusal)
+            print(f"{member}: {refusal}", file=sys.stderr)
+        except (OSError, HTTPException) as error:
+            print(f"{member}: {error}", file=sys.stderr)
+        time.sleep(1)
+
+
+def pay(payment: str, recipient: str, sompi: str, memo: str = "") -> Json:
+    """The same arguments are paid once, however often they are sent."""
+    identity = call("/v1/identity")
+    wallet = {"network": identity["network"], "group": identity["group"], "source": os.environ["SOURCE"]}
+    request = {**wallet, "id": payment, "recipient": recipient, "amountSompi": sompi, "memo": memo}
+    return call("/v1/events", sign(request))
+
+
+def follow(file: Path) -> None:
+    """Prints each item. After a crash the last page may come again, with the same keys."""
+    while True:
+        after = f"&after={file.read_text()}" if file.exists() else ""
+        page = call(f"/v1/feed?wait=8{after}")
+        for item in page["items"]:
+            print(json.dumps(item), flush=True)
+        new = Path(f"{file}.new")
+        new.write_text(page["next"])
+        new.replace(file)
+        time.sleep(0 if page["more"] else 0.2)
+
+
+if __name__ == "__main__":
+    match sys.argv[1:]:
+        case ["sign"]:
+            print(json.dumps(sign(json.load(sys.stdin.buffer))))
+        case ["pay", payment, recipient, sompi, *memo]:
+            print(json.dumps(pay(payment, recipient, sompi, " ".join(memo))))
+        case ["follow", file]:
+            follow(Path(file))
+        case _:
+            sys.exit("usage: client.py sign | pay ID ADDRESS SOMPI [MEMO] | follow CURSOR_FILE")

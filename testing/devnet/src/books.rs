@@ -1,0 +1,147 @@
+//! `igra-devnet books` measures what the books cost: how much clients that follow the feed slow payments, and how much
+//! memory `igra statement` needs. The floors are the same load without such clients, and the statement of an empty group.
+
+use std::{
+    future::Future,
+    path::Path,
+    pin::pin,
+    process::Stdio,
+    time::{Duration, Instant},
+};
+
+use anyhow::{Context, ensure};
+use futures::future::try_join_all;
+use serde_json::{Value, json};
+use tokio::{
+    io::{AsyncBufReadExt, BufReader},
+    process::Command,
+    time::sleep,
+};
+
+use crate::{
+    ApiClient, Fleet, Node, NodeOptions,
+    bench::{self, BenchOptions},
+    http_client,
+    load::{self, LoadReport},
+    progress::Progress,
+    signer_binary,
+    up::fresh_address,
+};
+
+/// Whether each run has followers. In this order, a store that grows slows both kinds alike.
+const RUNS: [bool; 4] = [false, true, true, false];
+
+/// Sends `rate` requests a second in four runs, of `seconds` each. Prints JSON.
+pub async fn run(rate: u32, seconds: u32, stop: impl Future<Output = ()>) -> anyhow::Result<()> {
+    ensure!(rate > 0 && seconds > 0, "no payments, nothing to measure");
+    let node =
+        Node::start(NodeOptions { block_interval: Some(bench::BLOCK_INTERVAL), ..NodeOptions::default() })
+            .await?;
+    let (load, recipients) = (vec![rate; RUNS.len()], RUNS.map(|_| fresh_address()));
+    let options =
+        BenchOptions { events: 0, load, load_seconds: seconds, batch_wait: 0, coins: 0, signer_bin: None };
+    let options_of_fleet =
+        bench::fleet_options((2, 3), &options, signer_binary(None)?, &node, recipients.to_vec());
+    let mut fleet = Fleet::prepare(options_of_fleet).await?;
+    fleet.require_approval()?;
+    fleet.start_signers()?;
+    let measured = tokio::select! {
+        measured = measure(&options, &fleet, &node, &recipients) => measured.map(|figures| println!("{figures:#}")),
+        () = pin!(stop) => Ok(()),
+    };
+    fleet.stop().await?;
+    node.stop().await?;
+    measured
+}
+
+async fn measure(
+    options: &BenchOptions,
+    fleet: &Fleet,
+    node: &Node,
+    recipients: &[String],
+) -> anyhow::Result<Value> {
+    let (progress, igra) = (Progress::start(), signer_binary(None)?.with_file_name("igra"));
+    fleet.await_ready(Duration::from_secs(60)).await?;
+    bench::fund_load(options, fleet, node).await?;
+    let floor = final_statement(&igra, fleet, node).await?;
+    let (mut alone, mut followed) = (Vec::new(), Vec::new());
+    for (has_followers, recipient) in RUNS.into_iter().zip(recipients) {
+        let paying = load::run(fleet, node, recipient, options.load[0], options.load_seconds, &progress);
+        let following = try_join_all(fleet.signers.iter().map(|signer| follow(&signer.api)));
+        tokio::select! {
+            report = paying => if has_followers { &mut followed } else { &mut alone }.push(report?),
+            failed = following, if has_followers => drop(failed?),
+        }
+    }
+    let statement = final_statement(&igra, fleet, node).await?;
+    let ratio =
+        |of: fn(&LoadReport) -> f64| followed.iter().map(of).sum::<f64>() / alone.iter().map(of).sum::<f64>();
+    Ok(json!({
+        "followedToAlone": {
+            "submittedPerSecond": ratio(|report| report.submitted_per_second),
+            "p50": ratio(|report| report.event_to_submitted_ms.p50),
+            "signersCores": ratio(|report| report.signers_cores),
+        },
+        "statement": statement, "floorStatement": floor, "alone": alone, "followed": followed,
+    }))
+}
+
+/// Follows the feed from its present end. It returns only with an error.
+async fn follow(signer: &ApiClient) -> anyhow::Result<()> {
+    let (client, mut start) = (http_client(), format!("since={}", u32::MAX));
+    loop {
+        let answer = client.get(format!("{}/v1/feed?wait=8&limit=2000&{start}", signer.url())).send().await?;
+        let page: Value = answer.error_for_status()?.json().await?;
+        start = format!("after={}", page["next"].as_str().context("the page has no cursor")?);
+    }
+}
+
+/// Waits until the books end with the coins at the node, and measures one statement of all of them.
+async fn final_statement(igra: &Path, fleet: &Fleet, node: &Node) -> anyhow::Result<Value> {
+    let (url, began) = (fleet.signers[0].api.url(), Instant::now());
+    let coins = loop {
+        let coins: u64 = node.utxos(&fleet.address()).await?.iter().map(|coin| coin.amount_sompi).sum();
+        let end: Value =
+            http_client().get(format!("{url}/v1/feed?since={}", u32::MAX)).send().await?.json().await?;
+        let is_idle = fleet.signers[0].api.group().await?.body["liveSessions"] == 0;
+        if is_idle && end["balanceSompi"].as_str() == Some(&coins.to_string()) {
+            let compared = end["through"].as_u64().map(|through| through + 1);
+            while http_client().get(format!("{url}/v1/feed?limit=0")).send().await?.json::<Value>().await?["through"].as_u64() < compared {
+                sleep(Duration::from_millis(500)).await;
+            }
+            break coins;
+        }
+        ensure!(
+            began.elapsed() < Duration::from_secs(600),
+            "the books end with {end}, and the node shows {coins} sompi"
+        );
+        sleep(Duration::from_millis(500)).await;
+    };
+    let mut command = Command::new(igra);
+    command.args(["statement", "--output", "json", "--url", &url]).stdout(Stdio::piped()).kill_on_drop(true);
+    let (began, mut child) =
+        (Instant::now(), command.spawn().with_context(|| format!("could not run {}", igra.display()))?);
+    let status = format!("/proc/{}/status", child.id().context("it has just started")?);
+    let mut lines = BufReader::new(child.stdout.take().context("its output is a pipe")?).lines();
+    let (mut count, mut payments, mut peak_kib, mut last) = (0_u64, 0, None, String::new());
+    while let Some(line) = lines.next_line().await? {
+        if count.is_multiple_of(100) {
+            peak_kib = peak_kib.max(peak_memory_kib(&status));
+        }
+        (count, payments) = (count + 1, payments + u64::from(line.contains(r#""kind":"paid""#)));
+        last = line;
+    }
+    ensure!(
+        child.wait().await?.success() && last.contains(&format!(r#""closingSompi":"{coins}""#)),
+        "the statement ends with {last}"
+    );
+    let signer_mib = fleet.signers[0].memory_kib().map(|kib| kib / 1024);
+    Ok(
+        json!({"payments": payments, "seconds": began.elapsed().as_secs_f64(), "peakMib": peak_kib.map(|kib| kib / 1024), "signerMib": signer_mib}),
+    )
+}
+
+fn peak_memory_kib(status: &str) -> Option<u64> {
+    let status = std::fs::read_to_string(status).ok()?;
+    status.lines().find_map(|line| line.strip_prefix("VmHWM:"))?.split_whitespace().next()?.parse().ok()
+}

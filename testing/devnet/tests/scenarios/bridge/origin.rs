@@ -1,0 +1,148 @@
+//! The origin of a bridge: Hyperlane's contracts on anvil, three validators, and a provider with limits in front of it.
+
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    process::Stdio,
+    sync::{
+        Arc,
+        atomic::{AtomicBool, AtomicU64, Ordering::Relaxed},
+    },
+};
+
+use axum::{
+    Json, Router,
+    extract::{self, State},
+    http::StatusCode,
+    response::{IntoResponse, Response},
+    routing::{get, post},
+};
+use igra_devnet::http_client;
+use igra_ports::free_port;
+use serde_json::{Value, json};
+use tokio::{
+    io::{AsyncBufReadExt, AsyncWriteExt, BufReader, Lines},
+    net::TcpListener,
+    process::{Child, ChildStdout, Command},
+    task::JoinSet,
+};
+
+use crate::world::{World, scripts};
+
+pub const DOMAIN: u32 = 38_833;
+pub const RECIPIENT: &str = "0x0000000000000000000000003333333333333333333333333333333333333333";
+/// The provider refuses more blocks in one call.
+const MAX_BLOCKS: u64 = 12;
+
+pub struct Origin {
+    /// The addresses of the Mailbox, the hook, the sender and the validators.
+    pub addresses: Value,
+    /// The provider's URL. Under it are also the files of the validators: by HTTP, and as the S3 bucket `files`.
+    pub url: String,
+    pub provider: Arc<Provider>,
+    script: Child,
+    answers: Lines<BufReader<ChildStdout>>,
+    _anvil: Child,
+    _server: JoinSet<()>,
+}
+
+pub struct Provider {
+    anvil: String,
+    folder: PathBuf,
+    calls: AtomicU64,
+    /// The next answer that would have logs has none, as from a node that is behind.
+    pub loses_logs: AtomicBool,
+}
+
+impl Origin {
+    pub async fn start(world: &World) -> Self {
+        let (folder, port) = (world.fleet.folder(), free_port().unwrap().port());
+        let packages =
+            fs::read_dir(scripts().join("node_modules/@foundry-rs")).expect("run cargo xtask setup");
+        let anvil =
+            packages.map(|package| package.unwrap().path().join("bin/anvil")).find(|file| file.is_file());
+        let mut anvil = Command::new(anvil.unwrap());
+        anvil.args(["--silent", "--port", &port.to_string()]).env("HOME", folder).kill_on_drop(true);
+        let (anvil, direct) = (anvil.spawn().unwrap(), format!("http://127.0.0.1:{port}"));
+        world
+            .eventually(async || http_client().get(&direct).send().await.map_err(|error| error.to_string()))
+            .await;
+
+        fs::write(folder.join("origin.mjs"), include_str!("../../../../scripts/origin.mjs")).unwrap();
+        let settings = json!({"url": direct, "domain": DOMAIN, "destination": 7, "recipient": RECIPIENT, "folders": ["v1", "v2", "v3"]});
+        world.shell("mkdir v1 v2 v3").await;
+        let mut script = world.command(&format!("exec node origin.mjs '{settings}'"));
+        let mut script = script.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+        let mut answers = BufReader::new(script.stdout.take().unwrap()).lines();
+        let addresses =
+            answers.next_line().await.unwrap().expect("the contracts are deployed").parse().unwrap();
+
+        let provider = Arc::new(Provider {
+            anvil: direct,
+            folder: folder.to_owned(),
+            calls: 0.into(),
+            loses_logs: false.into(),
+        });
+        let routes =
+            Router::new().route("/secret-key", post(call)).route("/files/{validator}/{name}", get(file));
+        let (listener, mut server) = (TcpListener::bind("127.0.0.1:0").await.unwrap(), JoinSet::new());
+        let (url, routes) =
+            (format!("http://{}", listener.local_addr().unwrap()), routes.with_state(provider.clone()));
+        server.spawn(async { axum::serve(listener, routes).await.unwrap() });
+        Self { addresses, url, provider, script, answers, _anvil: anvil, _server: server }
+    }
+
+    /// Sends an exit, which the validators sign at once. Returns its id.
+    pub async fn exit(&mut self, address: &str, sompi: u64, is_foreign: bool) -> String {
+        let text: String = address.bytes().map(|byte| format!("{byte:02x}")).collect();
+        let body = format!("0x11{:08x}{sompi:016x}{:040x}{:02x}{text}", 0, 0, address.len());
+        self.ask(json!({"body": body, "isForeign": is_foreign})).await.as_str().unwrap().to_owned()
+    }
+
+    pub async fn call(&mut self, method: &str, params: Value) -> Value {
+        self.ask(json!({"method": method, "params": params})).await
+    }
+
+    pub async fn mine(&mut self, blocks: u64) {
+        self.call("anvil_mine", json!([format!("{blocks:#x}")])).await;
+    }
+
+    async fn ask(&mut self, command: Value) -> Value {
+        self.script.stdin.as_mut().unwrap().write_all(format!("{command}\n").as_bytes()).await.unwrap();
+        self.answers.next_line().await.unwrap().expect("the script runs").parse().unwrap()
+    }
+}
+
+async fn call(State(provider): State<Arc<Provider>>, Json(call): Json<Value>) -> Response {
+    if provider.calls.fetch_add(1, Relaxed) % 40 == 9 {
+        return (StatusCode::TOO_MANY_REQUESTS, [("retry-after", "1")]).into_response();
+    }
+    let block = |end: &str| u64::from_str_radix(&call["params"][0][end].as_str()?[2..], 16).ok();
+    let blocks = block("toBlock").zip(block("fromBlock")).map(|(to, from)| to + 1 - from);
+    if blocks > Some(MAX_BLOCKS) {
+        return Json(
+            json!({"jsonrpc": "2.0", "id": 1, "error": {"code": -32005, "message": "range too large"}}),
+        )
+        .into_response();
+    }
+    let mut answer: Value =
+        http_client().post(&provider.anvil).json(&call).send().await.unwrap().json().await.unwrap();
+    if answer["result"][0].is_object() && provider.loses_logs.swap(false, Relaxed) {
+        answer["result"] = json!([]);
+    }
+    Json(answer).into_response()
+}
+
+/// Like a public bucket: the names have a prefix, and a missing file is forbidden.
+async fn file(
+    State(provider): State<Arc<Provider>>,
+    extract::Path((validator, name)): extract::Path<(String, String)>,
+) -> Response {
+    let known = name.strip_prefix("checkpoint_").or((name == "reorg_flag.json").then_some(&name));
+    match known.and_then(|name| fs::read(Path::new(&provider.folder).join(validator).join(name)).ok()) {
+        Some(content) => {
+            ([("etag", "\"1\""), ("last-modified", "Tue, 01 Dec 2026 00:00:00 GMT")], content).into_response()
+        }
+        None => StatusCode::FORBIDDEN.into_response(),
+    }
+}

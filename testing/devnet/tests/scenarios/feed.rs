@@ -1,0 +1,173 @@
+//! Tests that the feed and the statement say what the node shows, at every member.
+
+use std::fs;
+
+use igra_devnet::{Node, http_client};
+use igra_group::Sompi;
+use serde_json::{Value, json};
+
+use crate::world::{AMOUNT, FUNDS, Plan, World};
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn every_member_has_the_same_feed_and_a_statement_ends_with_the_coins_at_the_node() {
+    let mut world = World::start(Plan::default()).await;
+    let mut rent = world.request("rent/May&June", AMOUNT);
+    rent["memo"] = json!("=1+1");
+    let receipt = world.fleet.signers[0].api.post_event(&rent).await.unwrap().body;
+    assert_eq!((&receipt["source"], &receipt["id"]), (&json!("devnet"), &rent["id"]));
+    world.paid_at("rent/May&June", 2).await;
+    world.fleet.signers[2].kill().await.unwrap();
+    world.pay("while-away", 0).await;
+    world.fund(&[Sompi(700_000_000)]).await;
+    world.fleet.signers[2].start().unwrap();
+
+    let mut feeds = Vec::new();
+    for signer in 0..3 {
+        feeds.push(items(&world, signer, 6).await);
+    }
+    let facts = |items: &[Value]| {
+        Vec::from_iter(items.iter().map(|it| json!([it["key"], it["amountSompi"], it["daaScore"]])))
+    };
+    assert!(feeds.iter().all(|feed| facts(feed) == facts(&feeds[0])), "{feeds:#?}");
+    let kinds = Vec::from_iter(feeds[0].iter().map(|item| item["kind"].as_str().unwrap()));
+    assert_eq!(kinds, ["deposit", "paid", "fee", "paid", "fee", "deposit"]);
+
+    let (_, by_id) = get(&world, 2, "/v1/request?source=devnet&id=rent%2FMay%26June").await;
+    let by_key = world.until("rent/May&June", 2, |_| true).await;
+    for found in [&by_id, &by_key, &feeds[2][1]] {
+        assert_eq!(
+            [&found["source"], &found["id"], &found["memo"]],
+            [&rent["source"], &rent["id"], &rent["memo"]]
+        );
+    }
+    let (status, unknown) = get(&world, 0, "/v1/request?source=devnet&id=never").await;
+    assert_eq!((status, &unknown["details"]["mayHaveMissed"]), (404, &json!(false)));
+
+    let coins: u64 = world.coins_of_group().await.iter().map(|(_, sompi)| sompi).sum();
+    let statement = statement_with(&world, "", 6).await;
+    let fees = FUNDS.0 + 700_000_000 - 2 * AMOUNT.0 - coins;
+    for (field, sompi) in [("opening", 0), ("payments", 2 * AMOUNT.0), ("fees", fees), ("closing", coins)] {
+        assert_eq!(statement[format!("{field}Sompi")], sompi.to_string(), "{field}");
+    }
+    let table = world.shell(&format!("igra statement {}", world.urls())).await;
+    assert!(table.contains(",paid,,25,975,devnet,rent/May&June,") && table.contains(",'=1+1,"), "{table}");
+    assert!(table.ends_with(&format!(",closing,,,{},,,,,,\n", Sompi(coins).to_kas())), "{table}");
+    let page = world.fleet.signers[0].api.page().await.unwrap().body.to_string();
+    assert!(page.contains("Recently received") && page.contains("7\u{a0}KAS"), "{page}");
+    let status = world.shell(&format!("igra status {}", world.urls())).await;
+    assert!(status.contains("2 of 3 on simnet") && status.contains(&Sompi(coins).to_string()), "{status}");
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_member_that_slept_longer_than_its_node_remembers_names_that_time() {
+    let mut world = World::start_on(Node::start(World::forgetful()).await.unwrap(), Plan::default()).await;
+    let cursor = world
+        .eventually(async || {
+            let (_, page) = get(&world, 2, "/v1/feed?gaps=true").await;
+            let is_compared =
+                page["items"][0]["time"].as_u64().is_some_and(|time| page["through"].as_u64() > Some(time));
+            if is_compared { Ok(page) } else { Err(page.to_string()) }
+        })
+        .await;
+    let (from, cursor) = (cursor["through"].as_u64().unwrap(), cursor["next"].as_str().unwrap());
+    world.fleet.signers[2].kill().await.unwrap();
+    world.pay("missed", 0).await;
+    world.forget().await;
+    world.fleet.signers[2].start().unwrap();
+    world.paid_at("missed", 2).await;
+
+    let mut after = cursor.to_owned();
+    let refusal = world
+        .eventually(async || match get(&world, 2, &format!("/v1/feed?after={after}")).await {
+            (409, refusal) => Ok(refusal),
+            (_, page) => {
+                after = page["next"].as_str().unwrap().to_owned();
+                Err(page.to_string())
+            }
+        })
+        .await;
+    assert_eq!(refusal["code"], "history_missing");
+    assert_eq!(get(&world, 0, &format!("/v1/feed?after={after}")).await.1["items"][0]["id"], "missed");
+
+    let since = format!("--from $(date -u -d @{from} +%FT%TZ)");
+    let coins = world.coins_of_group().await.iter().map(|(_, sompi)| sompi).sum::<u64>().to_string();
+    assert_eq!(statement_with(&world, &since, 2).await["closingSompi"], coins);
+    let alone = format!("igra statement {since} --member gamma --output json {}", world.urls());
+    let statement = world
+        .eventually(async || {
+            let done = world.command(&alone).output().await.unwrap();
+            let statement: Value = serde_json::from_slice(&done.stdout).unwrap();
+            assert!(
+                !done.status.success()
+                    && String::from_utf8_lossy(&done.stderr).contains("gamma cannot account")
+            );
+            if statement["closingSompi"] == coins { Ok(statement) } else { Err(statement.to_string()) }
+        })
+        .await;
+    assert_eq!(statement["unaccounted"][0]["to"], refusal["details"]["to"]);
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_new_volume_gives_the_same_feed_to_an_old_cursor() {
+    let mut world = World::start(Plan::default()).await;
+    items(&world, 2, 1).await;
+    let cursor = get(&world, 2, "/v1/feed").await.1["next"].as_str().unwrap().to_owned();
+    world.pay("one", 0).await;
+    world.fleet.signers[2].kill().await.unwrap();
+    fs::remove_dir_all(&world.fleet.signers[2].data_dir).unwrap();
+    world.fleet.signers[2].start().unwrap();
+
+    items(&world, 2, 3).await;
+
+    let page = get(&world, 2, &format!("/v1/feed?after={cursor}")).await.1;
+    assert_eq!(
+        (&page["items"][0]["event"], &page["items"][0]["amountSompi"]),
+        (&json!(World::key("one")), &json!(AMOUNT.0.to_string()))
+    );
+    for (query, code) in [
+        ("after=c1abc", "malformed_cursor"),
+        ("wait=9", "malformed_request"),
+        ("cursor=1", "malformed_request"),
+    ] {
+        assert_eq!(get(&world, 0, &format!("/v1/feed?{query}")).await.1["code"], code);
+    }
+    world.stop().await;
+}
+
+/// Follows the feed of one member until it has so many items.
+async fn items(world: &World, signer: usize, count: usize) -> Vec<Value> {
+    let (mut items, mut after) = (Vec::new(), String::new());
+    let follow = async || {
+        let (_, page) = get(world, signer, &format!("/v1/feed?limit=1&wait=2{after}")).await;
+        items.extend(page["items"].as_array().into_iter().flatten().cloned());
+        if let Some(next) = page["next"].as_str() {
+            after = format!("&after={next}");
+        }
+        if items.len() >= count { Ok(items.clone()) } else { Err(format!("{items:?}, then {page}")) }
+    };
+    world.eventually(follow).await
+}
+
+/// Waits for a complete statement with so many items.
+async fn statement_with(world: &World, flags: &str, count: usize) -> Value {
+    let command = format!("igra statement {flags} --output json {}", world.urls());
+    let ask = async || {
+        let statement: Value = serde_json::from_str(&world.shell(&command).await).unwrap();
+        if statement["items"].as_array().unwrap().len() == count {
+            Ok(statement)
+        } else {
+            Err(statement.to_string())
+        }
+    };
+    world.eventually(ask).await
+}
+
+/// The status is 0 if the signer does not listen yet.
+async fn get(world: &World, signer: usize, path: &str) -> (u16, Value) {
+    match http_client().get(world.fleet.signers[signer].api.url() + path).send().await {
+        Ok(answer) => (answer.status().as_u16(), answer.json().await.unwrap()),
+        Err(_) => (0, Value::Null),
+    }
+}
