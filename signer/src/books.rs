@@ -6,6 +6,7 @@
 //!
 //! No payment depends on the books.
 
+mod clock;
 mod feed;
 mod items;
 mod keeper;
@@ -14,13 +15,12 @@ mod state;
 #[cfg(test)]
 mod tests;
 
-use std::sync::atomic::{AtomicU64, Ordering};
-
 use igra_core::{AuditEntry, AuditFact, Family, StoredEnd, StoredTransaction, VerifiedEvent};
 use igra_group::{Group, Network, Sompi};
 use igra_tx::{EventKey, Outpoint, Script, TransactionId};
 use tokio::sync::{Semaphore, watch};
 
+pub(crate) use clock::Stretch;
 pub(crate) use feed::{Excerpt, Start, Wanted};
 pub(crate) use items::{Deposit, Item};
 pub(crate) use keeper::{Keeper, Progress};
@@ -39,8 +39,6 @@ pub(crate) struct Books {
     wallet: Script,
     /// Changes after the rows that it describes.
     state: watch::Sender<State>,
-    /// The time of the last block that was noted.
-    noted: AtomicU64,
     waiting: Semaphore,
 }
 
@@ -62,25 +60,22 @@ impl Books {
             network: group.network(),
             wallet: Script::of_wallet(group.wallet()),
             state: watch::channel(state.unwrap_or_default()).0,
-            noted: AtomicU64::new(0),
             waiting: Semaphore::new(MAX_WAITING),
         })
     }
 
-    /// Keeps what only the node knows, before the core hears of these transactions. `last` is the last block that was
-    /// read.
-    pub(crate) fn note_blocks(&self, sightings: Vec<Sighting>, last: Moment) -> Result<(), StoreError> {
+    /// Keeps what only the node knows, before the core hears of these blocks.
+    pub(crate) fn note_blocks(&self, stretch: &Stretch, sightings: Vec<Sighting>) -> Result<(), BooksError> {
         let through = self.state.borrow().through.daa_score;
         let sightings = sightings.into_iter().filter(|sighting| sighting.block.daa_score > through);
-        let mut changes: Vec<_> = sightings.flat_map(Sighting::into_rows).collect();
-        let is_later = self.noted.fetch_max(last.time, Ordering::Relaxed) < last.time;
-        changes.extend((is_later && last.daa_score > through).then(|| rows::queued(last.place(), last.time)));
-        if changes.is_empty() { Ok(()) } else { self.store.write_books(changes) }
+        let mut changes = self.ticks_of(stretch, through)?;
+        changes.extend(sightings.flat_map(Sighting::into_rows));
+        if changes.is_empty() { Ok(()) } else { Ok(self.store.write_books(changes)?) }
     }
 
     /// Notes that the node shows nothing up to this block, before the core hears of that.
-    pub(crate) fn note_unread(&self, to: Moment) -> Result<(), StoreError> {
-        self.store.write_books(vec![(rows::UNREAD.to_vec(), Some(rows::encode(&to)))])
+    pub(crate) fn note_unread(&self, to: Moment) -> Result<(), BooksError> {
+        Ok(self.store.write_books(vec![(rows::UNREAD.to_vec(), Some(rows::encode(&to)))])?)
     }
 
     /// The request or message of an event, as this member took it last.

@@ -16,7 +16,7 @@ pub(crate) struct Item {
     /// No other item has this key, and every member gives it the same one.
     pub key: String,
     pub kind: ItemKind,
-    /// The time of the block that accepted the transaction, as this member saw it. It never goes back.
+    /// The latest time of a block of the chain, up to the one that accepted the transaction. It never goes back.
     pub time: UnixSeconds,
     pub daa_score: u64,
     pub transaction: TransactionId,

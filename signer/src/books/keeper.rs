@@ -7,7 +7,7 @@ use igra_group::Sompi;
 
 use super::{
     Books, BooksError, Moment, Place, State,
-    rows::{self, BOOKED, Booked, QUEUED},
+    rows::{self, BOOKED, Booked, QUEUED, TICK},
 };
 use crate::{audit::stored, store::BookChange};
 
@@ -32,7 +32,7 @@ pub(crate) struct Progress {
 /// The only writer of the state and of booked transactions.
 pub(crate) struct Keeper {
     books: Arc<Books>,
-    /// No queued row is before this place. RocksDB would step over each deleted one.
+    /// No queued row and no tick is before this place. RocksDB would step over each deleted one.
     queued_from: Place,
     /// The `through` of the last coins that were compared.
     compared: u64,
@@ -129,10 +129,14 @@ impl Keeper {
     /// Returns the place of the next row if there were too many for one write.
     fn book_up_to(&self, through: u64, draft: &mut Draft) -> Result<Option<Place>, BooksError> {
         let (booked_before, mut last) = (draft.state.through.daa_score, None);
+        let mut ticks = self.books.ticks_between(self.queued_from, through)?.into_iter().peekable();
         for (count, row) in self.books.store.book_rows(&self.queued_from.key(QUEUED)).enumerate() {
             let (key, value) = row?;
             let place = Place::of_key(QUEUED, &key).filter(|place| place.daa_score <= through);
             let Some(place) = place else { break };
+            while let Some(tick) = ticks.next_if(|tick| tick.place() < place) {
+                draft.pass(tick);
+            }
             if count >= AT_ONCE && last != Some(place.daa_score) {
                 return Ok(Some(place));
             }
@@ -143,11 +147,11 @@ impl Keeper {
                 Some(stored) if stored.is_final && stored.daa_score == place.daa_score => {
                     self.book(place, &stored, time, is_late, draft)?;
                 }
-                None if place == Place::after(place.daa_score) => draft.advance(place.daa_score, time),
                 // A reorganisation has undone it, or put it into another block.
                 Some(_) | None => {}
             }
         }
+        ticks.for_each(|tick| draft.pass(tick));
         draft.advance(through, 0);
         Ok(None)
     }
@@ -219,7 +223,11 @@ impl Keeper {
 }
 
 impl Draft {
-    /// Miners' clocks differ, but the time of the books never goes back.
+    fn pass(&mut self, tick: Moment) {
+        self.changes.push((tick.place().key(TICK), None));
+        self.advance(tick.daa_score, tick.time);
+    }
+
     fn advance(&mut self, daa_score: u64, time: u64) {
         let through = &mut self.state.through;
         if daa_score >= through.daa_score {

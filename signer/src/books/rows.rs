@@ -17,10 +17,12 @@ pub(super) const UNREAD: &[u8] = b"=unread";
 pub(super) const BOOKED: u8 = b'b';
 /// By coin: its amount, until the transaction that spends it is booked. It is 0 for a coin of others.
 const COIN: u8 = b'c';
-/// By place: the time of a block, or of the log's entry about a transaction, until that place is final.
+/// By place: the time of the log's entry about a transaction, until that place is final.
 pub(super) const QUEUED: u8 = b'q';
 /// By transaction: the time of its block and the sum of its outputs, until it is booked.
 const SIGHTED: u8 = b's';
+/// By the place after a block: its time and its id, until it is final. See [`super::clock`].
+pub(super) const TICK: u8 = b'k';
 /// By event: the number of the log's entry with its request.
 const TAKEN: u8 = b't';
 
@@ -52,7 +54,7 @@ pub(crate) struct Sighting {
 /// A final transaction. The core's records have the rest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(super) struct Booked {
-    /// That of its block, but not earlier than anything before it.
+    /// The time of the books at its block.
     pub time: u64,
     /// The sum of all changes up to and with this one.
     pub sum: i128,

@@ -79,6 +79,36 @@ async fn a_deposit_that_is_undone_never_comes_and_one_that_is_accepted_again_com
 }
 
 #[tokio::test]
+async fn an_item_has_the_same_time_however_a_member_has_read_the_chain() {
+    let (mut chain, [mut eager, mut crashed, mut late]) = (Chain::default(), [(); 3].map(|()| Member::new()));
+    let ahead = chain.grow_ahead(60);
+    eager.follow(&chain).await;
+    chain.deposit(10);
+    crashed.follow(&chain).await;
+    chain.grow_ahead(120);
+    eager.follow(&chain).await;
+    crashed.note(&chain);
+    chain.undo_empty();
+    chain.deposit(20);
+    eager.follow(&chain).await;
+    chain.undone.clear();
+    chain.grow(60);
+    let last = chain.deposit(30);
+    let last = TIME + chain.coins[&last].daa_score;
+    eager.await_final(&mut chain).await;
+
+    crashed.follow(&chain).await;
+    late.follow(&chain).await;
+
+    for member in [eager, crashed, late] {
+        assert_eq!(
+            Vec::from_iter(member.read(ALL).items.iter().map(|item| item.time.0)),
+            [ahead, ahead, last]
+        );
+    }
+}
+
+#[tokio::test]
 async fn periods_fit_together_wherever_they_are_cut() {
     let (mut chain, mut member) = (busy_chain(), Member::new());
     member.await_final(&mut chain).await;

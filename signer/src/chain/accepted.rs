@@ -37,10 +37,8 @@ pub(super) struct Advance {
     pub added: Vec<AcceptedBlock>,
     /// What else the node shows of their transactions.
     pub seen: Vec<Seen>,
-    /// The last block that joined the chain; none if the cursor is the node's last block, or the node is behind it.
-    pub last: Option<Place>,
-    /// How many blocks joined the chain.
-    pub blocks: usize,
+    /// All blocks that joined the chain; none if the cursor is the node's last block, or the node is behind it.
+    pub joined: Vec<Place>,
 }
 
 /// A block of the virtual chain.
@@ -70,18 +68,17 @@ pub(super) async fn in_one_call(
 
 fn read(answer: &GetVirtualChainFromBlockV2Response, concern: &Concern) -> Result<Advance, NodeError> {
     let blocks = answer.added_chain_block_hashes.iter().zip(answer.chain_block_accepted_transactions.iter());
-    let (mut added, mut seen, mut last) = (Vec::new(), Vec::new(), None);
+    let (mut added, mut seen, mut joined) = (Vec::new(), Vec::new(), Vec::new());
     for (hash, accepted) in blocks {
-        added.extend(read_block(*hash, accepted, concern, &mut seen)?);
-        last = Some((hash, accepted));
+        let place = place(hash, accepted)?;
+        added.extend(read_block(place, accepted, concern, &mut seen)?);
+        joined.push(place);
     }
-    let last = last.map(|(hash, accepted)| place(hash, accepted)).transpose()?;
     Ok(Advance {
         removed: answer.removed_chain_block_hashes.iter().map(block_id).collect(),
         added,
         seen,
-        last,
-        blocks: answer.added_chain_block_hashes.len(),
+        joined,
     })
 }
 
@@ -97,7 +94,7 @@ fn made(timestamp_ms: u64) -> UnixSeconds {
 }
 
 fn read_block(
-    hash: Hash,
+    place: Place,
     accepted: &RpcChainBlockAcceptedTransactions,
     concern: &Concern,
     seen: &mut Vec<Seen>,
@@ -108,13 +105,13 @@ fn read_block(
         let spent: Vec<Option<UtxoEntry>> = shown.inputs.iter().map(spent_by).collect();
         let transaction = Transaction::try_from(shown.clone()).map_err(|_| lacks("whole transaction"))?;
         let Some(told) = concern.tell(&transaction, &spent) else { continue };
-        seen.extend(Seen::of(&told, place(&hash, accepted)?, concern.shares(&told.spends, &spent)));
+        seen.extend(Seen::of(&told, place, concern.shares(&told.spends, &spent)));
         transactions.push(told);
     }
     if transactions.is_empty() {
         return Ok(None);
     }
-    let Place { block, daa_score, .. } = place(&hash, accepted)?;
+    let Place { block, daa_score, .. } = place;
     Ok(Some(AcceptedBlock { block, daa_score, transactions }))
 }
 
@@ -160,19 +157,18 @@ pub(super) async fn walk(
         removed: answer.removed_chain_block_hashes.iter().map(block_id).collect(),
         added: vec![],
         seen: vec![],
-        last: None,
-        blocks: answer.accepted_transaction_ids.len(),
+        joined: vec![],
     };
     let blocks: Vec<_> =
         answer.accepted_transaction_ids.iter().map(|accepted| walk_block(line, accepted, concern)).collect();
     let mut blocks = stream::iter(blocks).buffered(AT_ONCE);
-    while let Some((last, transactions)) = blocks.try_next().await? {
-        let Place { block, daa_score, .. } = last;
-        advance.seen.extend(transactions.iter().filter_map(|told| Seen::of(told, last, Vec::new())));
+    while let Some((place, transactions)) = blocks.try_next().await? {
+        let Place { block, daa_score, .. } = place;
+        advance.seen.extend(transactions.iter().filter_map(|told| Seen::of(told, place, Vec::new())));
         if !transactions.is_empty() {
             advance.added.push(AcceptedBlock { block, daa_score, transactions });
         }
-        advance.last = Some(last);
+        advance.joined.push(place);
     }
     Ok(advance)
 }

@@ -57,7 +57,9 @@ impl Pages {
         }
         if cursor.blue_score >= self.short_until {
             match long_page(line, cursor, concern).await {
-                Ok(Some(advance)) if advance.last.is_some() => return Ok(Page { advance, is_last: false }),
+                Ok(Some(advance)) if !advance.joined.is_empty() => {
+                    return Ok(Page { advance, is_last: false });
+                }
                 Err(error) if !needs_smaller_answers(&error) => return Err(error),
                 Ok(_) | Err(_) => self.short_until = cursor.blue_score + BATCH,
             }
@@ -68,7 +70,7 @@ impl Pages {
             let advance = short_page(line, cursor, least, concern).await?;
             // Only an answer without a limit shows that the chain ends here. With a limit, the node's last block may
             // have changed between the two calls.
-            if advance.last.is_some() || least.is_none() {
+            if !advance.joined.is_empty() || least.is_none() {
                 return Ok(Page { advance, is_last: least.is_none() });
             }
             reach *= 2;

@@ -221,8 +221,8 @@ impl Watch {
             Err(error) => return Err(error.into()),
         };
         self.unknown_since = None;
-        let Advance { removed, added, seen, last, blocks } = advance;
-        let Some(last) = last else {
+        let Advance { removed, added, seen, joined } = advance;
+        let (Some(last), blocks) = (joined.last().copied(), joined.len()) else {
             // Only removed blocks mean that the node's last block is before our cursor.
             if !removed.is_empty() {
                 return Err(behind(line));
@@ -239,7 +239,12 @@ impl Watch {
         let virtual_daa =
             if is_last || !self.coins.are_known() { health.virtual_daa } else { last.daa_score };
         let from = self.place.map_or(last.daa_score, |place| place.daa_score);
-        (self.witness)(Witnessed::Blocks { transactions: seen, last });
+        (self.witness)(Witnessed::Blocks {
+            after: from,
+            removed: removed.clone(),
+            joined,
+            transactions: seen,
+        });
         self.tell_chain(last, ChainUpdate { removed, added, ..update_at(last, virtual_daa) }).await?;
         if is_last {
             return Ok(self.caught_up(blocks));

@@ -1,6 +1,6 @@
 //! Passes on what the node shows and the core does not need: the times of blocks, and the amounts of spent coins.
 
-use igra_core::AcceptedTransaction;
+use igra_core::{AcceptedTransaction, BlockId};
 use igra_group::Sompi;
 use igra_tx::{Outpoint, TransactionId};
 
@@ -10,8 +10,8 @@ use super::accepted::Place;
 pub(crate) type Witness = Box<dyn Fn(Witnessed) + Send + Sync>;
 
 pub(crate) enum Witnessed {
-    /// The chain was read up to this block.
-    Blocks { transactions: Vec<Seen>, last: Place },
+    /// What happened to the chain whose last block had the DAA score `after`.
+    Blocks { after: u64, removed: Vec<BlockId>, joined: Vec<Place>, transactions: Vec<Seen> },
     /// The node shows nothing up to this block, although the group may have existed.
     Unread { to: Place },
 }

@@ -10,7 +10,7 @@ use tokio::{sync::watch, task::spawn_blocking, time::sleep};
 
 use super::error::in_one_line;
 use crate::{
-    books::{Books, Keeper, Moment, Progress, Sighting},
+    books::{Books, Keeper, Moment, Progress, Sighting, Stretch},
     chain::{Place, Witness, Witnessed},
     disk::Disk,
     metrics::{ErrorKind, Metrics},
@@ -58,14 +58,15 @@ pub(super) fn witness(books: Arc<Books>) -> Witness {
     Box::new(move |witnessed| {
         let noted = match witnessed {
             Witnessed::Unread { to } => books.note_unread(moment(to)),
-            Witnessed::Blocks { transactions, last } => {
+            Witnessed::Blocks { after, removed, joined, transactions } => {
                 let sightings = transactions.into_iter().map(|seen| Sighting {
                     transaction: seen.transaction,
                     block: moment(seen.block),
                     outputs: seen.outputs,
                     inputs: seen.inputs,
                 });
-                books.note_blocks(sightings.collect(), moment(last))
+                let joined = joined.into_iter().map(|place| (place.block, moment(place))).collect();
+                books.note_blocks(&Stretch { after, removed, joined }, sightings.collect())
             }
         };
         // The loop's next write fails as well, and ends the signer.

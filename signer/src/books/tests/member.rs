@@ -11,12 +11,12 @@ use igra_tx::{Coin, EventKey, FeeRate, Outpoint, Output, ProposalKind, Script, T
 use tempfile::TempDir;
 
 use crate::{
-    books::{Books, Excerpt, Keeper, Moment, Progress, Sighting, Wanted},
+    books::{Books, Excerpt, Keeper, Moment, Progress, Sighting, Stretch, Wanted},
     keys::test_keys::{address, group},
     store::{Identity, Store},
 };
 
-/// Each block is one second later than the one before.
+/// A block is as many seconds later as its DAA score says, unless its miner's clock is wrong.
 pub const TIME: u64 = 1_800_000_000;
 /// The members' clock is not that of the blocks.
 const NOW: Now = Now { monotonic: Millis(0), utc: UnixSeconds(TIME - 1_000) };
@@ -27,7 +27,9 @@ pub struct Chain {
     tip: u64,
     /// Each transaction has a block of its own, and the amount of the coin that it spends.
     blocks: Vec<(AcceptedBlock, Sompi)>,
-    undone: Vec<BlockId>,
+    /// All blocks, also those without a transaction.
+    times: Vec<(BlockId, Moment)>,
+    pub undone: Vec<BlockId>,
     made: u8,
 }
 
@@ -44,6 +46,19 @@ pub struct Member {
 impl Chain {
     pub fn grow(&mut self, blocks: u64) {
         self.tip += blocks;
+        self.times.push((block_at(self.tip), moment(self.tip)));
+    }
+
+    /// Adds a block whose miner's clock is so many seconds ahead. Returns its time.
+    pub fn grow_ahead(&mut self, seconds: u64) -> u64 {
+        self.grow(1);
+        self.times.last_mut().unwrap().1.time += seconds;
+        TIME + self.tip + seconds
+    }
+
+    /// Takes the last block back, which has no transaction.
+    pub fn undo_empty(&mut self) {
+        self.undone.extend(self.times.pop().map(|(block, _)| block));
     }
 
     pub fn deposit(&mut self, sompi: u64) -> Outpoint {
@@ -77,6 +92,7 @@ impl Chain {
     pub fn undo(&mut self, count: usize) -> Vec<AcceptedTransaction> {
         let blocks = self.blocks.split_off(self.blocks.len() - count);
         self.undone.extend(blocks.iter().map(|(block, _)| block.block));
+        self.times.retain(|(block, _)| !self.undone.contains(block));
         let undone = Vec::from_iter(blocks.into_iter().flat_map(|(block, _)| block.transactions));
         self.coins.retain(|coin, _| undone.iter().all(|deposit| deposit.id != coin.transaction));
         undone
@@ -170,7 +186,7 @@ impl Member {
     /// Lets the first block of the chain become final, and no other.
     pub async fn half_final(&mut self, chain: &mut Chain) {
         self.follow(chain).await;
-        chain.tip = chain.blocks[0].0.daa_score + group().depths().final_;
+        chain.grow(chain.blocks[0].0.daa_score + group().depths().final_ - chain.tip);
         self.follow(chain).await;
     }
 
@@ -192,22 +208,33 @@ impl Member {
             fee_rate: FeeRate::new(100),
             synced: true,
         };
-        let new = Vec::from_iter(chain.blocks.iter().filter(|(block, _)| block.daa_score > self.followed));
-        let sighting = |(block, spent): &&(AcceptedBlock, Sompi)| Sighting {
-            transaction: block.transactions[0].id,
-            block: moment(block.daa_score),
-            outputs: Sompi(block.transactions[0].outputs.iter().map(|output| output.amount.0).sum()),
-            inputs: block.transactions[0].spends.iter().map(|coin| (*coin, *spent)).collect(),
-        };
         if self.keeps_books {
-            self.books.note_blocks(new.iter().map(sighting).collect(), moment(chain.tip)).unwrap();
+            self.note(chain);
         }
-        let added = new.into_iter().map(|(block, _)| block.clone()).collect();
+        let added = self.new_blocks(chain).map(|(block, _)| block.clone()).collect();
         self.tell(Input::Chain(ChainUpdate { removed: chain.undone.clone(), added, ..update(chain.tip) }))
             .await;
         self.tell(Input::Wallet(wallet)).await;
         self.tell(Input::Chain(ChainUpdate { virtual_daa: chain.tip + 1, ..update(chain.tip) })).await;
         self.followed = chain.tip;
+    }
+
+    /// Only the books hear of the new blocks, as if the member crashed then.
+    pub fn note(&self, chain: &Chain) {
+        let sighting = |(block, spent): &(AcceptedBlock, Sompi)| Sighting {
+            transaction: block.transactions[0].id,
+            block: moment(block.daa_score),
+            outputs: Sompi(block.transactions[0].outputs.iter().map(|output| output.amount.0).sum()),
+            inputs: block.transactions[0].spends.iter().map(|coin| (*coin, *spent)).collect(),
+        };
+        let joined = chain.times.iter().copied().filter(|(_, moment)| moment.daa_score > self.followed);
+        let stretch =
+            Stretch { after: self.followed, removed: chain.undone.clone(), joined: joined.collect() };
+        self.books.note_blocks(&stretch, self.new_blocks(chain).map(sighting).collect()).unwrap();
+    }
+
+    fn new_blocks<'a>(&self, chain: &'a Chain) -> impl Iterator<Item = &'a (AcceptedBlock, Sompi)> {
+        chain.blocks.iter().filter(|(block, _)| block.daa_score > self.followed)
     }
 
     /// The node has forgotten all blocks that the member has not read.

@@ -26,7 +26,9 @@ async fn every_member_has_the_same_feed_and_a_statement_ends_with_the_coins_at_t
         feeds.push(items(&world, signer, 6).await);
     }
     let facts = |items: &[Value]| {
-        Vec::from_iter(items.iter().map(|it| json!([it["key"], it["amountSompi"], it["daaScore"]])))
+        Vec::from_iter(
+            items.iter().map(|it| json!([it["key"], it["amountSompi"], it["daaScore"], it["time"]])),
+        )
     };
     assert!(feeds.iter().all(|feed| facts(feed) == facts(&feeds[0])), "{feeds:#?}");
     let kinds = Vec::from_iter(feeds[0].iter().map(|item| item["kind"].as_str().unwrap()));
@@ -126,6 +128,9 @@ async fn a_new_volume_gives_the_same_feed_to_an_old_cursor() {
         (&page["items"][0]["event"], &page["items"][0]["amountSompi"]),
         (&json!(World::key("one")), &json!(AMOUNT.0.to_string()))
     );
+    let tomorrow = page["through"].as_u64().unwrap() + 86_400;
+    let early = get(&world, 2, &format!("/v1/feed?after={cursor}&since={tomorrow}")).await.1;
+    assert!(early["items"] == json!([]) && early["next"] != cursor, "{early}");
     for (query, code) in [
         ("after=c1abc", "malformed_cursor"),
         ("wait=9", "malformed_request"),
