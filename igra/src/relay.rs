@@ -10,6 +10,7 @@ mod deliver;
 mod origin;
 mod scan;
 mod state;
+mod tally;
 
 use std::{mem, net::SocketAddr, num::NonZeroU32, path::PathBuf, time::Duration};
 
@@ -145,7 +146,7 @@ impl Relay {
         Ok(Running {
             file,
             state,
-            scanner: Scanner::new(origin, depth, self.max_blocks.get().into()),
+            scanner: Scanner::new(origin, from_block, depth, self.max_blocks.get().into()),
             locations,
             courier: Courier::new(signers, self.dismiss.clone()),
             admin: Admin::start(self.metrics).await?,

@@ -203,3 +203,20 @@ fn refusal(refused: &Refused) -> Outcome {
         _ => Outcome::Waits(Waits::Unpayable, why),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_refusal_ends_a_message_only_if_it_says_that_it_is_paid() {
+        let ends = |code| {
+            let refused = serde_json::from_value(json!({"code": code, "message": ""})).unwrap();
+            matches!(refusal(&refused), Outcome::Over(_))
+        };
+        assert_eq!(
+            ["payment_unknown", "nonce_too_low", "too_few_signatures"].map(ends),
+            [true, false, false]
+        );
+    }
+}

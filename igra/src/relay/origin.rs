@@ -16,6 +16,8 @@ use crate::web;
 
 const PATIENCE: Duration = Duration::from_secs(30);
 const LONGEST_PAUSE: Duration = Duration::from_secs(60);
+/// The selector of the tree hook's `count()`.
+const COUNT: &str = "0x06661abd";
 const MAX_ANSWER_BYTES: usize = 16 * 1024 * 1024;
 
 pub struct Origin {
@@ -32,6 +34,11 @@ pub struct Origin {
 #[error("the node of the origin asks for fewer calls (429): lower --calls-per-second")]
 pub struct TooOften;
 
+/// The node has understood a call, and does not answer it.
+#[derive(Debug, thiserror::Error)]
+#[error("the node refuses: {:.200}", visible(.0))]
+pub struct Declined(String);
+
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Log {
@@ -43,7 +50,7 @@ pub struct Log {
     pub transaction_hash: HexBytes<32>,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Clone, Copy, Debug, Deserialize)]
 pub struct Block {
     #[serde(deserialize_with = "quantity")]
     pub number: u64,
@@ -79,8 +86,8 @@ impl Origin {
         })
     }
 
-    pub async fn head(&mut self) -> Result<u64> {
-        Ok(self.call::<Block>("eth_getBlockByNumber", json!(["latest", false])).await?.number)
+    pub async fn head(&mut self) -> Result<Block> {
+        self.call("eth_getBlockByNumber", json!(["latest", false])).await
     }
 
     pub async fn block(&mut self, number: u64) -> Result<Block> {
@@ -93,6 +100,17 @@ impl Origin {
 
     pub async fn has_contract(&mut self, address: HexBytes<20>) -> Result<bool> {
         Ok(!self.call::<Bytes>("eth_getCode", json!([address, "latest"])).await?.0.is_empty())
+    }
+
+    /// How many messages a tree has after a block. Only an archive knows that of an old block.
+    pub async fn count(&mut self, tree_hook: HexBytes<20>, block: u64) -> Result<u64> {
+        let call = json!([{"to": tree_hook, "data": COUNT}, format!("{block:#x}")]);
+        let word = self
+            .call::<Bytes>("eth_call", call)
+            .await
+            .context("could not count the messages of --tree-hook")?;
+        // The answer is empty if the hook did not exist yet.
+        Ok(word.0.last_chunk().copied().map_or(0, u64::from_be_bytes))
     }
 
     /// The logs of these contracts with one of these kinds. Both ends of the range are included.
@@ -134,9 +152,7 @@ impl Origin {
             bail!(TooOften);
         }
         match serde_json::from_slice(&web::body(answer, MAX_ANSWER_BYTES).await?) {
-            Ok(Answer { error: Some(Fault { message }), .. }) => {
-                bail!("the node refuses: {:.200}", visible(&message))
-            }
+            Ok(Answer { error: Some(Fault { message }), .. }) => bail!(Declined(message)),
             Ok(Answer { result, .. }) if status.is_success() => Ok(result),
             Ok(_) | Err(_) => Err(anyhow!("the node answers {status}, without JSON-RPC")),
         }

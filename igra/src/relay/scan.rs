@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, ensure};
 use igra_config::HexBytes;
 use igra_events::{Bytes, hyperlane::Message};
 use serde::{Deserialize, Serialize};
@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::{
     origin::{Log, Origin, TooOften},
     state::{Pending, State},
+    tally::Tally,
 };
 
 /// The hash of `Dispatch(address,uint32,bytes32,bytes)`.
@@ -39,6 +40,7 @@ pub struct Undone(u64);
 
 pub struct Scanner {
     origin: Origin,
+    tally: Tally,
     depth: u64,
     max_blocks: u64,
     /// The blocks of the next call. Providers refuse too many, each with its own words.
@@ -49,8 +51,9 @@ pub struct Scanner {
 }
 
 impl Scanner {
-    pub fn new(origin: Origin, depth: u64, max_blocks: u64) -> Self {
-        Self { origin, depth, max_blocks, blocks: max_blocks, deep: None, has_contracts: false }
+    pub fn new(origin: Origin, from_block: u64, depth: u64, max_blocks: u64) -> Self {
+        let tally = Tally::new(from_block);
+        Self { origin, tally, depth, max_blocks, blocks: max_blocks, deep: None, has_contracts: false }
     }
 
     /// The blocks that are deep enough and not read yet.
@@ -61,7 +64,9 @@ impl Scanner {
     /// Reads the next blocks, and checks that the earlier ones are still there. Returns whether more can be read at once.
     pub async fn next(&mut self, state: &mut State) -> Result<bool> {
         self.check_contracts(state.route).await?;
-        self.deep = self.origin.head().await?.checked_sub(self.depth);
+        let head = self.origin.head().await?;
+        self.deep = head.number.checked_sub(self.depth);
+        self.tally.compare(&mut self.origin, state, head).await?;
         let has_room =
             state.messages.values().filter(|message| message.waits.is_none()).count() < MAX_UNTRIED;
         let from = state.next_block;
@@ -70,6 +75,7 @@ impl Scanner {
         else {
             return self.check_last(state).await.map(|()| false);
         };
+        self.tally.begin(&mut self.origin, state).await?;
         // With the hash first, a reorganisation during the next call shows in a later check.
         let hash = self.origin.block(to).await?.hash;
         let logs = self
@@ -83,8 +89,8 @@ impl Scanner {
         let logs = logs?;
         self.blocks = self.max_blocks.min(self.blocks + self.blocks / 16 + 1);
         self.check_last(state).await?;
-        take(&logs, state)?;
-        (state.next_block, state.last_block) = (to + 1, Some((to, hash)));
+        take(&logs, &self.tally, state)?;
+        (state.next_block, state.last_block) = (to + 1, state.last_block.max(Some((to, hash))));
         Ok(self.behind(state) > 0)
     }
 
@@ -107,36 +113,29 @@ impl Scanner {
     }
 }
 
-/// The tree numbers all messages. A node that leaves logs out, as one behind a load balancer may, breaks that sequence.
-fn take(logs: &[Log], state: &mut State) -> Result<()> {
+/// Nothing of these logs is kept if one is missing.
+fn take(logs: &[Log], tally: &Tally, state: &mut State) -> Result<()> {
     let is = |log: &Log, address, kind| {
         log.address == address && log.topics.first().is_some_and(|it| it.to_string() == kind)
     };
-    let (route, mut last, mut leaves) = (state.route, state.last_leaf, BTreeMap::new());
+    let (route, mut leaves, mut indexes) = (state.route, Vec::new(), BTreeMap::new());
     for log in logs.iter().filter(|log| is(log, route.tree_hook, INSERTED)) {
         let (id, index) = inserted(&log.data.0).context("could not read a log of the tree hook")?;
-        if let Some((before, _)) = last.filter(|(before, _)| u64::from(index) > u64::from(*before) + 1) {
-            // Nothing of these logs is kept, so reading never goes on at a later block than before.
-            state.next_block =
-                state.last_leaf.map_or(state.next_block, |(_, block)| state.next_block.min(block + 1));
-            bail!(
-                "the node has left out the message after number {before} of the tree: reading again from block {}",
-                state.next_block
-            );
-        }
-        last = Some((index, log.block_number));
-        leaves.insert(id, index);
+        leaves.push((index, log.block_number));
+        indexes.insert(id, index);
     }
+    tally.check_sequence(state, leaves.iter().copied())?;
     for log in logs.iter().filter(|log| is(log, route.mailbox, DISPATCH)) {
         let bytes = dispatched(&log.data.0).context("could not read a log of the Mailbox")?;
         let message = Message::parse(bytes)?;
-        if (message.sender, message.destination) == (route.sender, route.destination) {
-            let pending =
-                Pending::new(Bytes(bytes.to_vec()), leaves.get(&message.id).copied(), log.transaction_hash);
+        let index = indexes.get(&message.id).copied();
+        let was_read = index.zip(state.last_leaf).is_some_and(|(index, (last, _))| index <= last);
+        if (message.sender, message.destination) == (route.sender, route.destination) && !was_read {
+            let pending = Pending::new(Bytes(bytes.to_vec()), index, log.transaction_hash);
             state.messages.entry(message.id).or_insert(pending);
         }
     }
-    state.last_leaf = last;
+    state.last_leaf = state.last_leaf.max(leaves.last().copied());
     Ok(())
 }
 

@@ -29,7 +29,7 @@ struct Relay {
 async fn each_message_that_stays_is_paid_once_and_none_that_was_undone() {
     let (world, mut origin) = start().await;
     let (mut first, second) =
-        (Relay::start(&world, &origin, "first"), Relay::start(&world, &origin, "second"));
+        (Relay::start(&world, &origin, "first", 0), Relay::start(&world, &origin, "second", 0));
     let (shop, mut stay) = (world.recipient().to_owned(), Vec::new());
     let mut send = async |origin: &mut Origin, numbers: std::ops::Range<u64>| {
         for number in numbers {
@@ -53,7 +53,7 @@ async fn each_message_that_stays_is_paid_once_and_none_that_was_undone() {
     origin.call("evm_revert", json!([before])).await;
     fs::remove_dir_all(world.fleet.folder().join("v1")).unwrap();
     send(&mut origin, 50..100).await;
-    first = Relay::start(&world, &origin, "first");
+    first = Relay::start(&world, &origin, "first", 0);
     origin.mine(DEPTH).await;
 
     for relay in [&first, &second] {
@@ -76,39 +76,50 @@ async fn each_message_that_stays_is_paid_once_and_none_that_was_undone() {
 async fn a_relay_finds_logs_that_were_left_out_and_stops_at_a_flag_and_at_a_deep_reorganisation() {
     let (mut world, mut origin) = start().await;
     world.fleet.signers[0].kill().await.unwrap();
-    let (relay, shop) = (Relay::start(&world, &origin, "only"), world.recipient().to_owned());
+    let (relay, shop) = (Relay::start(&world, &origin, "only", 2), world.recipient().to_owned());
     let send = async |origin: &mut Origin, number| {
         origin.exit(&shop, LEAST + number, false).await;
         origin.mine(DEPTH).await;
     };
-    send(&mut origin, 0).await;
-    await_coins(&world, |coins| coins.len() == 1).await;
-    origin.provider.loses_logs.store(true, Relaxed);
+    let lose = async |origin: &mut Origin, number| {
+        origin.provider.loses_logs.store(true, Relaxed);
+        send(origin, number).await;
+        let is_lost =
+            async || (!origin.provider.loses_logs.load(Relaxed)).then_some(()).ok_or_else(String::new);
+        world.eventually(is_lost).await;
+    };
+    lose(&mut origin, 0).await;
     send(&mut origin, 1).await;
-    world
-        .eventually(async || {
-            (!origin.provider.loses_logs.load(Relaxed)).then_some(()).ok_or_else(String::new)
-        })
-        .await;
-    send(&mut origin, 2).await;
-    await_coins(&world, |coins| coins.len() == 3).await;
+    await_coins(&world, |coins| coins.len() == 2).await;
+    // No later message shows that this one is missing.
+    lose(&mut origin, 2).await;
+    let is_found = async || {
+        origin.mine(1).await;
+        (world.coins_of_recipient().await.len() == 3).then_some(()).ok_or_else(String::new)
+    };
+    world.eventually(is_found).await;
 
     let flag = world.fleet.folder().join("v3/reorg_flag.json");
     fs::write(&flag, "{}").unwrap();
     relay.await_metric(&world, r#"igra_relay_trouble{kind="flag"} 1"#).await;
+    origin.provider.has_no_files.store(true, Relaxed);
+    relay.await_metric(&world, r#"igra_relay_trouble{kind="validator"} 1"#).await;
     let before = origin.call("evm_snapshot", json!([])).await;
     send(&mut origin, 3).await;
     relay.await_metric(&world, r#"igra_relay_messages{state="new"} 1"#).await;
+    origin.provider.has_no_files.store(false, Relaxed);
     origin.call("evm_revert", json!([before])).await;
     send(&mut origin, 4).await;
     relay.await_metric(&world, r#"igra_relay_trouble{kind="reorganisation"} 1"#).await;
     fs::remove_file(flag).unwrap();
 
     // By the runbook, a new state goes on after a deep reorganisation.
-    let again = Relay::start(&world, &origin, "again");
+    let again = Relay::start(&world, &origin, "again", 1);
     again.await_list(&world, |messages| messages.is_empty(), 4).await;
     assert_eq!(await_coins(&world, |_| true).await, [0, 1, 2, 4].map(|number| LEAST + number));
-    let log = fs::read_to_string(world.fleet.folder().join("only.log")).unwrap();
+    let [log, again] =
+        ["only.log", "again.log"].map(|name| fs::read_to_string(world.fleet.folder().join(name)).unwrap());
+    assert!(again.contains("missing trie node") && !log.contains("on trust"), "{again}");
     assert!(
         log.contains("has left out") && log.contains("deeper than --depth") && !log.contains("secret-key"),
         "{log}"
@@ -155,7 +166,7 @@ async fn await_coins(world: &World, fit: impl Fn(&[u64]) -> bool) -> Vec<u64> {
 
 impl Relay {
     /// One validator publishes in a folder, one over HTTP, and one on S3.
-    fn start(world: &World, origin: &Origin, name: &'static str) -> Self {
+    fn start(world: &World, origin: &Origin, name: &'static str, first_block: u64) -> Self {
         let (metrics, url) = (free_port().unwrap(), &origin.url);
         let words = commands(GUIDE, "Start a relay")
             .replace("igra relay", "exec igra relay --poll 300ms --calls-per-second 50");
@@ -165,7 +176,7 @@ impl Relay {
         }
         command.envs([
             ("NODE_URL", format!("{url}/secret-key")),
-            ("FIRST_BLOCK", "0".to_owned()),
+            ("FIRST_BLOCK", first_block.to_string()),
             ("DEPTH", DEPTH.to_string()),
             ("VALIDATOR_1", "v1".to_owned()),
             ("VALIDATOR_2", format!("{url}/files/v2")),

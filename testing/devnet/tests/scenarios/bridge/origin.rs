@@ -52,6 +52,8 @@ pub struct Provider {
     calls: AtomicU64,
     /// The next answer that would have logs has none, as from a node that is behind.
     pub loses_logs: AtomicBool,
+    /// The server with the validators' files fails.
+    pub has_no_files: AtomicBool,
 }
 
 impl Origin {
@@ -82,6 +84,7 @@ impl Origin {
             folder: folder.to_owned(),
             calls: 0.into(),
             loses_logs: false.into(),
+            has_no_files: false.into(),
         });
         let routes =
             Router::new().route("/secret-key", post(call)).route("/files/{validator}/{name}", get(file));
@@ -119,11 +122,12 @@ async fn call(State(provider): State<Arc<Provider>>, Json(call): Json<Value>) ->
     }
     let block = |end: &str| u64::from_str_radix(&call["params"][0][end].as_str()?[2..], 16).ok();
     let blocks = block("toBlock").zip(block("fromBlock")).map(|(to, from)| to + 1 - from);
+    let refusal = |why| Json(json!({"jsonrpc": "2.0", "id": 1, "error": {"code": -32005, "message": why}}));
     if blocks > Some(MAX_BLOCKS) {
-        return Json(
-            json!({"jsonrpc": "2.0", "id": 1, "error": {"code": -32005, "message": "range too large"}}),
-        )
-        .into_response();
+        return refusal("range too large").into_response();
+    }
+    if call["method"] == "eth_call" && call["params"][1] == "0x0" {
+        return refusal("missing trie node").into_response();
     }
     let mut answer: Value =
         http_client().post(&provider.anvil).json(&call).send().await.unwrap().json().await.unwrap();
@@ -138,6 +142,9 @@ async fn file(
     State(provider): State<Arc<Provider>>,
     extract::Path((validator, name)): extract::Path<(String, String)>,
 ) -> Response {
+    if provider.has_no_files.load(Relaxed) {
+        return StatusCode::BAD_GATEWAY.into_response();
+    }
     let known = name.strip_prefix("checkpoint_").or((name == "reorg_flag.json").then_some(&name));
     match known.and_then(|name| fs::read(Path::new(&provider.folder).join(validator).join(name)).ok()) {
         Some(content) => {
