@@ -86,19 +86,39 @@ fn an_exit_that_waits_for_a_full_batch_delays_no_other_payment() {
 }
 
 #[test]
-fn an_exit_is_mined_again_when_its_fee_is_raised() {
-    let mut signer = bridge(0, 0);
-    let low = signer.take_and_sign(Input::Event(exit(1))).proposals().remove(0);
-    signer.hear(1, &approve(&signer, 1, 1, &low));
-    signer.take(Input::Submitted { transaction: low.transaction_id(), outcome: SubmitOutcome::InMempool });
-    fee_rate(&mut signer, 500);
+fn an_exit_is_mined_again_on_the_present_lane_when_its_fee_is_raised() {
+    for lane in [None, Some(LANE)] {
+        let mut signer = bridge(0, 0);
+        let low = signer.take_and_sign(Input::Event(exit(1))).proposals().remove(0);
+        signer.hear(1, &approve(&signer, 1, 1, &low));
+        signer
+            .take(Input::Submitted { transaction: low.transaction_id(), outcome: SubmitOutcome::InMempool });
+        signer.take_and_sign(Input::Policy(with_exits(lane, 0)));
+        fee_rate(&mut signer, 500);
 
-    signer.after(20_000);
-    // View 3 is this member's next turn.
-    let steps = [1, 2].map(|member| signer.hear(member, &Message::Status(Status { view: 3 })));
-    let high = steps.iter().find_map(|step| raised(step, &low)).unwrap();
+        signer.after(20_000);
+        // View 3 is this member's next turn.
+        let steps = [1, 2].map(|member| signer.hear(member, &Message::Status(Status { view: 3 })));
+        let high = steps.iter().find_map(|step| raised(step, &low)).unwrap();
 
-    assert!(high.transaction_id().to_string().starts_with("97b1"));
+        assert!(high.transaction_id().to_string().starts_with("97b1") && high.lane() == lane);
+    }
+}
+
+#[test]
+fn an_approved_exit_is_not_signed_if_its_lane_has_changed_meanwhile() {
+    for lane in [None, Some(LANE)] {
+        let proposal =
+            Signer::with_policy(0, Q3, with_exits(None, 0)).take(Input::Event(exit(1))).proposals().remove(0);
+        let mut signer = Signer::with_policy(1, Q3, with_exits(None, 0));
+        signer.take(Input::Event(exit(1)));
+        assert!(signer.hear(0, &propose(0, &proposal)).sent_kinds().contains(&MessageKind::Approve));
+        signer.take_and_sign(Input::Policy(with_exits(lane, 0)));
+
+        let [_, last] = [0, 2].map(|member| signer.hear(member, &approve(&signer, member, 1, &proposal)));
+
+        assert_eq!(last.sent_kinds().contains(&MessageKind::Partial), lane.is_none());
+    }
 }
 
 #[test]
@@ -130,11 +150,15 @@ fn bridge(me: u8, wait_ms: u64) -> Signer {
 }
 
 fn bridge_on(lane: Option<Lane>, me: u8, wait_ms: u64) -> Signer {
+    Signer::with_policy(me, Q2, with_exits(lane, wait_ms))
+}
+
+fn with_exits(lane: Option<Lane>, wait_ms: u64) -> Policy {
     let (mut policy, name) = (policy(), exit(0).source);
     policy.lanes.extend(lane.map(|lane| (name.clone(), lane)));
     policy.sources.insert(name.clone(), policy.sources[&event(0).source].clone());
     policy.exits.insert(name, ExitRules { prefix: PREFIX, wait: Millis(wait_ms) });
-    Signer::with_policy(me, Q2, policy)
+    policy
 }
 
 fn exit(id: u64) -> VerifiedEvent {
