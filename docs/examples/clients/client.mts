@@ -71,8 +71,9 @@ async function call<Answer>(path: string, body?: Request): Promise<Answer> {
       const answer = await fetch(member + path, { ...content, headers, signal: AbortSignal.timeout(15_000) });
       if (answer.ok) return (await answer.json()) as Answer;
       const refusal = await answer.text();
-      // Another member may know the time that this one has missed.
-      if (answer.status < 500 && ![408, 429].includes(answer.status) && !refusal.includes("history_missing")) fail(refusal);
+      // Another member may have a part of the feed that this one lacks.
+      const passing = body ? [408, 429] : [404, 408, 409, 429];
+      if (answer.status < 500 && !passing.includes(answer.status)) fail(refusal);
       console.error(`${member}: ${refusal}`);
     } catch (error) {
       console.error(`${member}: ${String((error as Error).cause ?? error)}`);

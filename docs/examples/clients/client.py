@@ -58,8 +58,9 @@ def call(path: str, body: Json | None = None) -> Json:
                 return result
         except HTTPError as error:
             refusal = error.read().decode()
-            # Another member may know the time that this one has missed.
-            if error.code < 500 and error.code not in (408, 429) and "history_missing" not in refusal:
+            # Another member may have a part of the feed that this one lacks.
+            passing = (408, 429) if body else (404, 408, 409, 429)
+            if error.code < 500 and error.code not in passing:
                 sys.exit(refusal)
             print(f"{member}: {refusal}", file=sys.stderr)
         except (OSError, HTTPException) as error:

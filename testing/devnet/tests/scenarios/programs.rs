@@ -22,9 +22,10 @@ async fn both_clients_pay_and_miss_nothing_when_they_and_a_member_are_killed() {
             world.shell(&(settings.clone() + &commands(GUIDE, section))).await;
         }
     }
+    // The first place answers 404, as a member does that is too old for the feed.
     let start = |world: &World, at: usize| -> Child {
         world
-            .command(&format!("{settings} exec {} >> feed-{at}", follows[at]))
+            .command(&format!("{settings} API=\"${{API##* }}/old $API\"; exec {} >> feed-{at}", follows[at]))
             .stderr(Stdio::null())
             .spawn()
             .unwrap()
