@@ -23,8 +23,9 @@ use crate::{
 };
 
 const DEFAULT_PAGE: usize = 100;
+/// `igra statement` asks for pages of this size.
 const LARGEST_PAGE: usize = 2_000;
-/// In seconds. It is shorter than a request may take.
+/// In seconds. It must stay below `REQUEST_TIMEOUT`, and the example clients ask for all of it.
 const LONGEST_WAIT: u64 = 8;
 
 /// The query of `GET /v1/feed`.

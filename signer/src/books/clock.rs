@@ -20,7 +20,7 @@ pub(crate) struct Stretch {
 }
 
 impl Books {
-    /// The changes that make the ticks fit the chain again. Those up to `booked` are used up.
+    /// The changes that make the ticks fit the chain again. Those up to `booked` are applied and deleted already.
     pub(super) fn ticks_of(&self, stretch: &Stretch, booked: u64) -> Result<Vec<BookChange>, BooksError> {
         let (mut changes, mut up_to, mut latest) = (Vec::new(), u64::MAX, 0);
         while let Some((key, value)) = self.store.book_row_up_to(&Place::after(up_to).key(TICK))? {

@@ -16,7 +16,7 @@ pub(crate) struct Wanted {
     pub until: Option<u64>,
     /// No further transaction is read once there are so many items.
     pub limit: usize,
-    /// Otherwise the part ends before the first gap.
+    /// If false, reading stops before the first gap.
     pub passes_gaps: bool,
 }
 
@@ -45,7 +45,7 @@ pub(crate) struct Excerpt {
 }
 
 impl Books {
-    /// Blocks on the disk.
+    /// It waits for the disk, so call it from a blocking thread.
     pub(crate) fn read(
         &self,
         Wanted { start, until, limit, passes_gaps }: Wanted,
@@ -62,7 +62,9 @@ impl Books {
         let before_gap = gaps.first().filter(|_| !passes_gaps).map(|gap| gap.from.place());
         // Another member may have brought the caller further than these books go.
         let end = before_gap.unwrap_or(wanted_end).max(after);
-        let (items, next) = self.items_between(after, end, limit)?;
+        // Without items the caller wants the balance at the start, also if nothing but a gap follows.
+        let (items, next) =
+            if limit == 0 { (Vec::new(), after) } else { self.items_between(after, end, limit)? };
         let sum = self.booked_up_to(next)?.map_or(0, |(_, booked)| booked.sum);
         Ok(Excerpt {
             items,
@@ -102,7 +104,7 @@ impl Books {
         if time > state.through.time {
             return Ok(state.through.place());
         }
-        // All transactions of a block have the same time. This finds the last block without a later one before it.
+        // All transactions of a block have the same time. This finds the highest DAA score up to which all are earlier.
         let (mut low, mut high) = (0, state.through.daa_score);
         while low < high {
             let middle = high - (high - low) / 2;

@@ -51,13 +51,13 @@ impl Keeper {
         Self { books, queued_from: Place::before(0), compared: 0, doubt: None }
     }
 
-    /// Does a part of the work, and returns whether more is left. Blocks on the disk.
+    /// Does a part of the work, and returns whether more is left. It waits for the disk.
     pub(crate) fn work(&mut self, progress: &Progress) -> Result<bool, BooksError> {
         if self.read_log(progress.entry)? {
             return Ok(true);
         }
         let mut draft = self.draft();
-        // The node's edge has written this before the core went beyond it.
+        // The chain edge writes this before it tells the core, so the gap is noted before anything later is booked.
         let unread = self.books.value::<Moment>(rows::UNREAD)?;
         if let Some(to) = unread.filter(|to| to.daa_score > draft.state.through.daa_score) {
             draft.state.through = Moment { time: to.time.max(draft.state.through.time), ..to };
@@ -70,7 +70,7 @@ impl Keeper {
         let through = coins.map_or(progress.through, |coins| coins.through);
         let left = self.book_up_to(through, &mut draft)?;
         if let Some(coins) = coins.filter(|_| left.is_none()) {
-            self.compare(coins, &mut draft.state)?;
+            self.compare(coins, unread, &mut draft.state)?;
         }
         self.write(draft)?;
         self.queued_from = self.queued_from.max(left.unwrap_or(Place::after(through)));
@@ -190,7 +190,12 @@ impl Keeper {
         Ok(())
     }
 
-    fn compare(&mut self, coins: &FinalCoins, state: &mut State) -> Result<(), BooksError> {
+    fn compare(
+        &mut self,
+        coins: &FinalCoins,
+        unread: Option<Moment>,
+        state: &mut State,
+    ) -> Result<(), BooksError> {
         self.compared = coins.through;
         let Some(spent) = self.books.sum_of(&coins.spent)? else { return Ok(()) };
         let offset = i128::from(coins.unspent.0) + i128::from(spent.0) - state.sum;
@@ -202,6 +207,12 @@ impl Keeper {
         if let Some(expected) = state.offset.filter(|expected| *expected != offset) {
             let difference_sompi = offset - expected;
             tracing::warn!(difference_sompi, "the node's coins differ from the books, which get a gap");
+            state.note_gap();
+        }
+        // A new offset hides all that was missed since the gap. Only after unread blocks is the chain surely read without a
+        // hole: books that come from an old log do not know of its holes.
+        let gap_ends = state.gaps.last().map(|gap| gap.to.daa_score);
+        if state.offset.is_none() && gap_ends != unread.map(|to| to.daa_score) {
             state.note_gap();
         }
         (state.offset, state.checked) = (Some(offset), state.through);

@@ -207,16 +207,54 @@ async fn a_store_of_a_version_without_books_gets_them_from_its_log() {
 }
 
 #[tokio::test]
-async fn books_of_format_1_are_read_and_continued() {
-    let (mut chain, mut member, mut other) = (busy_chain(), Member::new(), Member::new());
+async fn books_from_an_old_log_hide_no_deposit_that_the_member_had_missed() {
+    let (mut chain, mut member) = (Chain::default(), Member::new());
     member.keeps_books = false;
-    member.half_final(&mut chain).await;
-    member.open_books(include_str!("../../../releases/books-1.txt"));
+    let old = chain.unseen_coin(900);
+    chain.pay(old, &[100], 1);
+    member.await_final(&mut chain).await;
+    let missed = chain.deposit(5_000);
+    member.skip(&chain).await;
+    member.await_final(&mut chain).await;
+    member.keeps_books = true;
 
     member.await_final(&mut chain).await;
-    other.follow(&chain).await;
 
-    assert_eq!((member.read(ALL).items, member.read(ALL).balance), (other.read(ALL).items, Some(Sompi(743))));
+    let all = member.read(THROUGH_GAPS);
+    assert!(all.gaps.iter().any(|gap| gap.to.daa_score >= chain.coins[&missed].daa_score), "{:?}", all.gaps);
+    assert_eq!(all.balance, Some(Sompi(5_799)));
+}
+
+#[tokio::test]
+async fn a_period_with_nothing_but_a_gap_opens_with_the_balance_before_it() {
+    let (mut chain, mut member) = (busy_chain(), Member::new());
+    member.await_final(&mut chain).await;
+    let start = Start::Since(member.read(ALL).through - 1);
+    chain.deposit(5_000);
+    member.skip(&chain).await;
+    member.await_final(&mut chain).await;
+
+    let balances = [0, 1].map(|limit| member.read(Wanted { start, limit, ..THROUGH_GAPS }).balance);
+
+    assert_eq!(balances, [Some(Sompi(743)), Some(Sompi(5_743))]);
+}
+
+#[tokio::test]
+async fn books_of_format_1_are_read_and_continued() {
+    for rows in
+        [include_str!("../../../releases/books-1.txt"), include_str!("../../../releases/books-1-ticks.txt")]
+    {
+        let (mut chain, mut member, mut other) = (busy_chain(), Member::new(), Member::new());
+        member.keeps_books = false;
+        member.half_final(&mut chain).await;
+        member.open_books(rows);
+
+        member.await_final(&mut chain).await;
+        other.follow(&chain).await;
+
+        let all = member.read(ALL);
+        assert_eq!((all.items, all.balance), (other.read(ALL).items, Some(Sompi(743))));
+    }
 }
 
 #[tokio::test]

@@ -23,14 +23,14 @@ const TRY_AGAIN: Duration = Duration::from_secs(5);
 const COUNT_AGAIN: Duration = Duration::from_secs(1);
 const SHARE: u32 = 1_000;
 
-/// The loop's end: it tells the keeper how far the core is.
+/// The loop's side of the channel: it tells the keeper how far the core is.
 pub(super) struct Bookkeeping {
     progress: watch::Sender<Progress>,
     count_at: Instant,
 }
 
 impl Bookkeeping {
-    /// Returns the loop's end, and the task that writes the books.
+    /// Returns the loop's side, and the task that writes the books.
     pub(super) fn new(books: Arc<Books>, disk: Disk, metrics: Metrics) -> (Self, impl Future<Output = ()>) {
         let (progress, newest) = watch::channel(Progress::default());
         (Self { progress, count_at: Instant::now() }, keep(Keeper::new(books), newest, disk, metrics))

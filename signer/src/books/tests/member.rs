@@ -239,7 +239,9 @@ impl Member {
 
     /// The node has forgotten all blocks that the member has not read.
     pub async fn skip(&mut self, chain: &Chain) {
-        self.books.note_unread(moment(chain.tip)).unwrap();
+        if self.keeps_books {
+            self.books.note_unread(moment(chain.tip)).unwrap();
+        }
         let update =
             ChainUpdate { restarted: true, gapless: false, since_birthday: false, ..update(chain.tip) };
         self.tell(Input::Chain(update)).await;
