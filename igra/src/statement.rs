@@ -30,6 +30,7 @@ pub const EXAMPLES: &str = "Examples:
 It has only what is final, so it ends about an hour ago on the main network. If the member cannot account for a part of the
 period, the statement names that part, and the command fails after it has printed everything else.";
 
+/// The most that a signer allows.
 const PAGE: usize = 2_000;
 
 #[derive(Args, Debug)]
@@ -70,7 +71,7 @@ struct Page {
 }
 
 /// A time for which a member cannot account, in seconds since 1970.
-#[derive(Clone, Copy, Debug, Deserialize, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
 struct Span {
     from: u64,
     to: u64,
@@ -84,6 +85,13 @@ struct Offer {
     start: String,
     /// The items end here.
     until: u64,
+    reach: Reach,
+}
+
+/// The time that the books of an offer cover.
+struct Reach {
+    through: u64,
+    gaps: Vec<Span>,
 }
 
 impl Statement {
@@ -102,8 +110,8 @@ impl Statement {
         );
         ensure!(
             spans.is_empty(),
-            "the statement is not complete: {member} cannot account for the time {}. That time is not final yet, or no \
-             member that was asked has seen it",
+            "the statement is not complete: {member} cannot account for the time {}. That time is not final yet, or this \
+             member has not seen it: ask for it alone, because another member may know it",
             spans.join(", and ")
         );
         Ok(())
@@ -133,7 +141,7 @@ impl Statement {
 
     async fn print(
         &self,
-        Offer { mut signer, head, mut start, until }: Offer,
+        Offer { mut signer, head, mut start, until, reach }: Offer,
         progress: &Progress,
     ) -> Result<()> {
         let mut writer = Writer::begin(BufWriter::new(stdout()), self.output, &head)?;
@@ -141,6 +149,7 @@ impl Statement {
         let closing = loop {
             let page: Page =
                 signer.get(&format!("/v1/feed?after={start}&until={until}&limit={PAGE}&gaps=true")).await?;
+            reach.check(&page)?;
             for item in &page.items {
                 totals.add(item)?;
                 writer.item(item, totals.balance)?;
@@ -187,8 +196,21 @@ impl Offer {
         unaccounted.extend((until < to).then_some(Span { from: until, to }));
         let opening = amount(first.balance_sompi.as_deref())?.filter(|_| from <= checked);
         let head = Head { group, member: member.clone(), from, to, opening, unaccounted };
+        let reach = Reach { through: until.min(checked), gaps: first.gaps.clone() };
+        reach.check(&first)?;
         signer.member = member;
-        Ok(Self { signer, head, start: first.next, until })
+        Ok(Self { signer, head, start: first.next, until, reach })
+    }
+}
+
+impl Reach {
+    /// Behind one URL, each page may come from another member.
+    fn check(&self, page: &Page) -> Result<()> {
+        ensure!(
+            page.through >= self.through && page.gaps.iter().all(|gap| self.gaps.contains(gap)),
+            "a page came from books that lack a part of the period: let each --url name one member, not the group's Service"
+        );
+        Ok(())
     }
 }
 
@@ -199,4 +221,22 @@ fn amount(text: Option<&str>) -> Result<Option<Sompi>> {
 fn is_closed_pipe(error: &anyhow::Error) -> bool {
     error.downcast_ref::<std::io::Error>().is_some_and(|error| error.kind() == ErrorKind::BrokenPipe)
         && error.chain().count() == 1
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_page_of_a_member_that_is_behind_or_has_another_gap_is_refused() {
+        let (known, other) = (Span { from: 1, to: 2 }, Span { from: 5, to: 6 });
+        let fits = |through, gaps| {
+            let page =
+                Page { items: vec![], next: String::new(), more: false, balance_sompi: None, gaps, through };
+            Reach { through: 10, gaps: vec![known] }.check(&page).is_ok()
+        };
+
+        assert!(fits(10, vec![known]) && fits(11, vec![]));
+        assert!(!fits(9, vec![]) && !fits(10, vec![other]));
+    }
 }

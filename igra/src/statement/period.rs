@@ -6,7 +6,7 @@ use k8s_openapi::jiff::{Timestamp, civil::Date};
 
 const DAY: u64 = 24 * 3_600;
 
-/// In seconds since 1970. A time begins and ends at once.
+/// In seconds since 1970. For an exact time, both are equal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Bound {
     pub begins: u64,
