@@ -78,7 +78,7 @@ pub struct Relay {
     /// How long to wait when there is nothing to do
     #[arg(long, value_name = "TIME", default_value = "2s")]
     poll: humantime::Duration,
-    /// Give up the message with this id, for example because it was paid by hand
+    /// Take the message with this id off the list, once it is cancelled or can never be paid
     #[arg(long, value_name = "ID")]
     dismiss: Vec<HexBytes<32>>,
     /// Serve /metrics at this address

@@ -20,6 +20,7 @@ pub enum Trouble {
     Members,
 }
 
+/// The alerts in `manifests/monitoring/rules.yaml` match these labels, and those of [`WAITS`].
 const TROUBLES: [(Trouble, &str); 5] = [
     (Trouble::Origin, "origin"),
     (Trouble::Reorganisation, "reorganisation"),

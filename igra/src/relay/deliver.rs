@@ -12,7 +12,7 @@ use igra_config::{HexBytes, text::visible};
 use igra_core::SessionState;
 use igra_events::{
     Bytes,
-    hyperlane::{Leaf, Message},
+    hyperlane::{Leaf, Message, event_key},
 };
 use serde::{Deserialize, de::DeserializeOwned};
 use serde_json::{Value, json};
@@ -49,6 +49,8 @@ struct Tries {
 
 enum Outcome {
     Waits(Waits, String),
+    /// No relay gets it paid, whatever limits the policy gets. Only such a message may be dismissed.
+    Hopeless(String),
     /// The relay has nothing more to do for it. The word is a label of a metric.
     Over(&'static str),
 }
@@ -86,22 +88,39 @@ impl Courier {
         hook[12..].copy_from_slice(&state.route.tree_hook.0);
         for (_, _, id) in &due {
             let pending = state.messages.get_mut(id).expect("it was just found");
-            match self.try_once(*id, pending, HexBytes(hook), locations).await? {
-                Outcome::Over(result) => {
-                    Progress::new().done(format!("message {id}: {result}"));
-                    admin.count(result);
-                    state.messages.remove(id);
-                    self.tries.remove(id);
+            let outcome = self.try_once(*id, pending, HexBytes(hook), locations).await?;
+            let (waits, why) = match (outcome, self.dismissed.contains(id)) {
+                (Outcome::Over(result), _) => {
+                    self.end(*id, result, state, admin);
+                    continue;
                 }
-                Outcome::Waits(waits, why) => {
-                    if waits == Waits::Unpayable && pending.waits != Some(waits) {
-                        Progress::new().warn(format!("message {id} cannot be paid: {why}"));
-                    }
-                    (pending.waits, pending.why) = (Some(waits), why);
+                (Outcome::Hopeless(_), true) => {
+                    self.end(*id, "dismissed", state, admin);
+                    continue;
                 }
+                (Outcome::Hopeless(why), false) => (Waits::Unpayable, why),
+                (Outcome::Waits(waits, why), true) => {
+                    let cure = format!("igra cancel --key {}", event_key(*id));
+                    (
+                        waits,
+                        format!("{why}. It is not dismissed, because it can still be paid: first run {cure}"),
+                    )
+                }
+                (Outcome::Waits(waits, why), false) => (waits, why),
+            };
+            if waits == Waits::Unpayable && pending.waits != Some(waits) {
+                Progress::new().warn(format!("message {id} cannot be paid: {why}"));
             }
+            (pending.waits, pending.why) = (Some(waits), why);
         }
         Ok(due.len())
+    }
+
+    fn end(&mut self, id: HexBytes<32>, result: &str, state: &mut State, admin: &Admin) {
+        Progress::new().done(format!("message {id}: {result}"));
+        admin.count(result);
+        state.messages.remove(&id);
+        self.tries.remove(&id);
     }
 
     async fn try_once(
@@ -115,11 +134,8 @@ impl Courier {
         let tries = self.tries.entry(id).or_insert(Tries { first: now, next: now, proof: None });
         tries.next = now + ((now - tries.first) / 4).clamp(AGAIN.0, AGAIN.1);
         let known = tries.proof.take();
-        if self.dismissed.contains(&id) {
-            return Ok(Outcome::Over("dismissed"));
-        }
         let Some(index) = pending.leaf else {
-            return Ok(Outcome::Waits(Waits::Unpayable, "it is not in the tree of --tree-hook".to_owned()));
+            return Ok(Outcome::Hopeless("it is not in the tree of --tree-hook".to_owned()));
         };
         let leaf = Leaf { origin: Message::parse(&pending.message.0)?.origin, tree_hook, index, id };
         let proof = match known {
@@ -200,6 +216,9 @@ fn refusal(refused: &Refused) -> Outcome {
     match refused.code.as_str() {
         "payment_unknown" => Outcome::Over("paid"),
         "too_few_signatures" => Outcome::Waits(Waits::Validators, why),
+        "cancelled" | "nonce_too_low" | "undecodable_body" | "invalid_recipient" | "amount_zero" => {
+            Outcome::Hopeless(why)
+        }
         _ => Outcome::Waits(Waits::Unpayable, why),
     }
 }
@@ -209,14 +228,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_refusal_ends_a_message_only_if_it_says_that_it_is_paid() {
-        let ends = |code| {
-            let refused = serde_json::from_value(json!({"code": code, "message": ""})).unwrap();
-            matches!(refusal(&refused), Outcome::Over(_))
-        };
-        assert_eq!(
-            ["payment_unknown", "nonce_too_low", "too_few_signatures"].map(ends),
-            [true, false, false]
-        );
+    fn a_refusal_that_a_policy_can_lift_neither_ends_a_message_nor_lets_it_be_dismissed() {
+        let of = |code| refusal(&serde_json::from_value(json!({"code": code, "message": ""})).unwrap());
+
+        assert!(matches!(of("payment_unknown"), Outcome::Over("paid")));
+        assert!(matches!(
+            [of("nonce_too_low"), of("cancelled")],
+            [Outcome::Hopeless(_), Outcome::Hopeless(_)]
+        ));
+        assert!(matches!(of("amount_above_max"), Outcome::Waits(Waits::Unpayable, _)));
     }
 }

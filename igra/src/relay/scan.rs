@@ -1,8 +1,8 @@
 //! Finds the messages of one route in the blocks of the origin that are deep enough.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail, ensure};
 use igra_config::HexBytes;
 use igra_events::{Bytes, hyperlane::Message};
 use serde::{Deserialize, Serialize};
@@ -66,7 +66,7 @@ impl Scanner {
         self.check_contracts(state.route).await?;
         let head = self.origin.head().await?;
         self.deep = head.number.checked_sub(self.depth);
-        self.tally.compare(&mut self.origin, state, head).await?;
+        self.tally.rewind_if_short(&mut self.origin, state, head).await?;
         let has_room =
             state.messages.values().filter(|message| message.waits.is_none()).count() < MAX_UNTRIED;
         let from = state.next_block;
@@ -113,7 +113,7 @@ impl Scanner {
     }
 }
 
-/// Nothing of these logs is kept if one is missing.
+/// Adds the route's messages to the state. If a log is missing, it adds none.
 fn take(logs: &[Log], tally: &Tally, state: &mut State) -> Result<()> {
     let is = |log: &Log, address, kind| {
         log.address == address && log.topics.first().is_some_and(|it| it.to_string() == kind)
@@ -124,15 +124,25 @@ fn take(logs: &[Log], tally: &Tally, state: &mut State) -> Result<()> {
         leaves.push((index, log.block_number));
         indexes.insert(id, index);
     }
-    tally.check_sequence(state, leaves.iter().copied())?;
+    let mut messages = Vec::new();
     for log in logs.iter().filter(|log| is(log, route.mailbox, DISPATCH)) {
         let bytes = dispatched(&log.data.0).context("could not read a log of the Mailbox")?;
-        let message = Message::parse(bytes)?;
+        messages.push((Message::parse(bytes)?, bytes, log.transaction_hash));
+    }
+    let sent = BTreeSet::from_iter(messages.iter().map(|(message, _, _)| message.id));
+    if let Some(id) = indexes.keys().find(|id| !sent.contains(id)) {
+        bail!(
+            "the tree has the message {id}, and --mailbox has not: it is another contract, or the node has left a log out"
+        );
+    }
+    tally.rewind_at_hole(state, leaves.iter().copied())?;
+    for (message, bytes, transaction) in messages {
         let index = indexes.get(&message.id).copied();
         let was_read = index.zip(state.last_leaf).is_some_and(|(index, (last, _))| index <= last);
         if (message.sender, message.destination) == (route.sender, route.destination) && !was_read {
-            let pending = Pending::new(Bytes(bytes.to_vec()), index, log.transaction_hash);
-            state.messages.entry(message.id).or_insert(pending);
+            let pending = Pending::new(Bytes(bytes.to_vec()), index, transaction);
+            // The node may have left its leaf out before.
+            state.messages.entry(message.id).or_insert(pending).leaf = index;
         }
     }
     state.last_leaf = state.last_leaf.max(leaves.last().copied());

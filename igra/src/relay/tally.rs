@@ -1,5 +1,5 @@
-//! Makes sure that no message is missed. A node may leave logs out, as one behind a load balancer does that is a block
-//! behind. But the tree numbers all messages, and its hook says how many it has.
+//! Makes sure that no message is missed. A node may leave logs out, for example when a load balancer picks one that lags.
+//! But the tree numbers all messages, and its hook says how many it has. If one is missing, reading goes back and fails.
 
 use anyhow::{Result, bail};
 
@@ -12,9 +12,10 @@ use crate::{output::in_words, progress::Progress};
 pub struct Tally {
     /// The first block of the relay, until the node was asked what came before it.
     from_block: Option<u64>,
-    /// It counts until the first message is read.
+    /// The hook's count at the start. It is used until the state has a message.
     first: Option<Count>,
-    /// A block that was the newest one, and the messages up to it. Every node can tell that, but the block is read later.
+    /// A recent block, and the hook's count there. Only an archive counts at old blocks, so the relay asks early and
+    /// compares when it has read that block.
     ahead: Option<(Block, u64)>,
 }
 
@@ -47,11 +48,16 @@ impl Tally {
     }
 
     /// Compares the messages that were read with the hook's count, whenever reading has reached a block with one.
-    pub async fn compare(&mut self, origin: &mut Origin, state: &mut State, head: Block) -> Result<()> {
+    pub async fn rewind_if_short(
+        &mut self,
+        origin: &mut Origin,
+        state: &mut State,
+        head: Block,
+    ) -> Result<()> {
         if let Some((block, messages)) = self.ahead.take_if(|(block, _)| block.number < state.next_block)
             && origin.block(block.number).await?.hash == block.hash
         {
-            self.check(state, self.known(state), messages)?;
+            self.rewind_below(state, self.known(state), messages)?;
             self.first.get_or_insert(Count { messages, block: block.number });
         }
         if self.ahead.is_none() {
@@ -61,17 +67,17 @@ impl Tally {
     }
 
     /// Checks that these indexes, each with its block, go on where the earlier ones ended.
-    pub fn check_sequence(&self, state: &mut State, leaves: impl Iterator<Item = (u32, u64)>) -> Result<()> {
+    pub fn rewind_at_hole(&self, state: &mut State, leaves: impl Iterator<Item = (u32, u64)>) -> Result<()> {
         let mut known = self.known(state);
         for leaf in leaves {
-            self.check(state, known, leaf.0.into())?;
+            self.rewind_below(state, known, leaf.0.into())?;
             known = Some(Count::after(leaf));
         }
         Ok(())
     }
 
     /// If the tree has more messages than are known, reading goes back to the last one of the state.
-    fn check(&self, state: &mut State, known: Option<Count>, messages: u64) -> Result<()> {
+    fn rewind_below(&self, state: &mut State, known: Option<Count>, messages: u64) -> Result<()> {
         let Some(known) = known.filter(|known| known.messages < messages) else { return Ok(()) };
         state.next_block =
             self.known(state).map_or(state.next_block, |kept| kept.block.min(state.next_block));
@@ -104,7 +110,7 @@ mod tests {
         let reads = |last_leaf, leaves: &[(u32, u64)]| {
             let mut state = frozen.clone();
             state.last_leaf = last_leaf;
-            (Tally::new(0).check_sequence(&mut state, leaves.iter().copied()).is_ok(), state.next_block)
+            (Tally::new(0).rewind_at_hole(&mut state, leaves.iter().copied()).is_ok(), state.next_block)
         };
 
         assert_eq!(reads(Some((0, 3)), &[(1, 6), (2, 9)]), (true, 5));

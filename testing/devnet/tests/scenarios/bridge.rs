@@ -29,7 +29,7 @@ struct Relay {
 async fn each_message_that_stays_is_paid_once_and_none_that_was_undone() {
     let (world, mut origin) = start().await;
     let (mut first, second) =
-        (Relay::start(&world, &origin, "first", 0), Relay::start(&world, &origin, "second", 0));
+        (Relay::start(&world, &origin, "first", 0, ""), Relay::start(&world, &origin, "second", 0, ""));
     let (shop, mut stay) = (world.recipient().to_owned(), Vec::new());
     let mut send = async |origin: &mut Origin, numbers: std::ops::Range<u64>| {
         for number in numbers {
@@ -53,7 +53,7 @@ async fn each_message_that_stays_is_paid_once_and_none_that_was_undone() {
     origin.call("evm_revert", json!([before])).await;
     fs::remove_dir_all(world.fleet.folder().join("v1")).unwrap();
     send(&mut origin, 50..100).await;
-    first = Relay::start(&world, &origin, "first", 0);
+    first = Relay::start(&world, &origin, "first", 0, "");
     origin.mine(DEPTH).await;
 
     for relay in [&first, &second] {
@@ -76,23 +76,24 @@ async fn each_message_that_stays_is_paid_once_and_none_that_was_undone() {
 async fn a_relay_finds_logs_that_were_left_out_and_stops_at_a_flag_and_at_a_deep_reorganisation() {
     let (mut world, mut origin) = start().await;
     world.fleet.signers[0].kill().await.unwrap();
-    let (relay, shop) = (Relay::start(&world, &origin, "only", 2), world.recipient().to_owned());
+    let (relay, shop) = (Relay::start(&world, &origin, "only", 2, ""), world.recipient().to_owned());
     let send = async |origin: &mut Origin, number| {
-        origin.exit(&shop, LEAST + number, false).await;
+        let id = origin.exit(&shop, LEAST + number, false).await;
         origin.mine(DEPTH).await;
+        id
     };
-    let lose = async |origin: &mut Origin, number| {
-        origin.provider.loses_logs.store(true, Relaxed);
+    let lose = async |origin: &mut Origin, number, logs| {
+        origin.provider.loses_logs.store(logs, Relaxed);
         send(origin, number).await;
         let is_lost =
-            async || (!origin.provider.loses_logs.load(Relaxed)).then_some(()).ok_or_else(String::new);
+            async || (origin.provider.loses_logs.load(Relaxed) == 0).then_some(()).ok_or_else(String::new);
         world.eventually(is_lost).await;
     };
-    lose(&mut origin, 0).await;
+    lose(&mut origin, 0, 2).await;
     send(&mut origin, 1).await;
     await_coins(&world, |coins| coins.len() == 2).await;
-    // No later message shows that this one is missing.
-    lose(&mut origin, 2).await;
+    // No later message shows that the leaf of this one is missing.
+    lose(&mut origin, 2, 1).await;
     let is_found = async || {
         origin.mine(1).await;
         (world.coins_of_recipient().await.len() == 3).then_some(()).ok_or_else(String::new)
@@ -109,12 +110,14 @@ async fn a_relay_finds_logs_that_were_left_out_and_stops_at_a_flag_and_at_a_deep
     relay.await_metric(&world, r#"igra_relay_messages{state="new"} 1"#).await;
     origin.provider.has_no_files.store(false, Relaxed);
     origin.call("evm_revert", json!([before])).await;
-    send(&mut origin, 4).await;
+    let mistyped = origin.exit(&shop[..shop.len() - 1], LEAST, false).await;
+    let payable = send(&mut origin, 4).await;
     relay.await_metric(&world, r#"igra_relay_trouble{kind="reorganisation"} 1"#).await;
     fs::remove_file(flag).unwrap();
 
     // By the runbook, a new state goes on after a deep reorganisation.
-    let again = Relay::start(&world, &origin, "again", 1);
+    let again =
+        Relay::start(&world, &origin, "again", 1, &format!("--dismiss {mistyped} --dismiss {payable}"));
     again.await_list(&world, |messages| messages.is_empty(), 4).await;
     assert_eq!(await_coins(&world, |_| true).await, [0, 1, 2, 4].map(|number| LEAST + number));
     let [log, again] =
@@ -166,10 +169,10 @@ async fn await_coins(world: &World, fit: impl Fn(&[u64]) -> bool) -> Vec<u64> {
 
 impl Relay {
     /// One validator publishes in a folder, one over HTTP, and one on S3.
-    fn start(world: &World, origin: &Origin, name: &'static str, first_block: u64) -> Self {
+    fn start(world: &World, origin: &Origin, name: &'static str, first_block: u64, flags: &str) -> Self {
         let (metrics, url) = (free_port().unwrap(), &origin.url);
         let words = commands(GUIDE, "Start a relay")
-            .replace("igra relay", "exec igra relay --poll 300ms --calls-per-second 50");
+            .replace("igra relay", &format!("exec igra relay --poll 300ms --calls-per-second 50 {flags}"));
         let mut command = world.command(&words.replace("relay.json", &format!("{name}.json")));
         for (variable, address) in [("MAILBOX", "mailbox"), ("TREE_HOOK", "hook"), ("SENDER", "sender")] {
             command.env(variable, origin.addresses[address].as_str().unwrap());

@@ -6,7 +6,7 @@ use std::{
     process::Stdio,
     sync::{
         Arc,
-        atomic::{AtomicBool, AtomicU64, Ordering::Relaxed},
+        atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering::Relaxed},
     },
 };
 
@@ -50,8 +50,8 @@ pub struct Provider {
     anvil: String,
     folder: PathBuf,
     calls: AtomicU64,
-    /// The next answer that would have logs has none, as from a node that is behind.
-    pub loses_logs: AtomicBool,
+    /// The next answer that has logs loses so many of its last ones, as from a node that is behind.
+    pub loses_logs: AtomicUsize,
     /// The server with the validators' files fails.
     pub has_no_files: AtomicBool,
 }
@@ -83,7 +83,7 @@ impl Origin {
             anvil: direct,
             folder: folder.to_owned(),
             calls: 0.into(),
-            loses_logs: false.into(),
+            loses_logs: 0.into(),
             has_no_files: false.into(),
         });
         let routes =
@@ -131,8 +131,8 @@ async fn call(State(provider): State<Arc<Provider>>, Json(call): Json<Value>) ->
     }
     let mut answer: Value =
         http_client().post(&provider.anvil).json(&call).send().await.unwrap().json().await.unwrap();
-    if answer["result"][0].is_object() && provider.loses_logs.swap(false, Relaxed) {
-        answer["result"] = json!([]);
+    if let Some(logs) = answer["result"].as_array_mut().filter(|logs| !logs.is_empty()) {
+        logs.truncate(logs.len() - provider.loses_logs.swap(0, Relaxed));
     }
     Json(answer).into_response()
 }
