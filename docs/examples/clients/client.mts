@@ -1,7 +1,7 @@
 // Signs and sends payments, and follows the feed. docs/guides/programs.md says how to run it.
 
 import { createPrivateKey, sign as signHash } from "node:crypto";
-import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { blake3 } from "@noble/hashes/blake3";
@@ -88,16 +88,24 @@ async function pay(id: string, recipient: string, amountSompi: string, memo: str
   return call("/v1/events", sign({ network, group, source: setting("SOURCE"), id, recipient, amountSompi, memo }));
 }
 
-/** Prints each item. After a crash the last page may come again, with the same keys. */
-async function follow(file: string): Promise<never> {
+/** Appends each item to the file, and only then saves the cursor. So a crash may repeat a page, but loses none. */
+async function follow(file: string, query: string): Promise<never> {
+  const cursor = `${file}.cursor`;
   for (;;) {
-    const after = existsSync(file) ? `&after=${readFileSync(file, "utf8")}` : "";
-    const page = await call<{ items: unknown[]; next: string; more: boolean }>(`/v1/feed?wait=8${after}`);
-    for (const item of page.items) console.log(JSON.stringify(item));
-    writeFileSync(`${file}.new`, page.next);
-    renameSync(`${file}.new`, file);
+    const after = existsSync(cursor) ? `&after=${readFileSync(cursor, "utf8")}` : "";
+    const page = await call<{ items: unknown[]; next: string; more: boolean }>(`/v1/feed?wait=8${after}&${query}`);
+    save(file, "a", page.items.map((item) => `${JSON.stringify(item)}\n`).join(""));
+    save(`${file}.new`, "w", page.next);
+    renameSync(`${file}.new`, cursor);
     if (!page.more) await sleep(200);
   }
+}
+
+function save(path: string, mode: string, content: string): void {
+  const file = openSync(path, mode);
+  writeFileSync(file, content);
+  fsyncSync(file);
+  closeSync(file);
 }
 
 const [command, ...words] = process.argv.slice(2);
@@ -105,8 +113,8 @@ if (command === "sign") {
   console.log(JSON.stringify(sign(JSON.parse(readFileSync(0, "utf8")) as Request)));
 } else if (command === "pay" && words.length >= 3) {
   console.log(JSON.stringify(await pay(words[0], words[1], words[2], words.slice(3).join(" "))));
-} else if (command === "follow" && words.length === 1) {
-  await follow(words[0]);
+} else if (command === "follow" && words.length >= 1) {
+  await follow(words[0], words.slice(1).join("&"));
 } else {
-  fail("usage: client.mjs sign | pay ID ADDRESS SOMPI [MEMO] | follow CURSOR_FILE");
+  fail("usage: client.mjs sign | pay ID ADDRESS SOMPI [MEMO] | follow FILE [QUERY]");
 }

@@ -76,17 +76,23 @@ def pay(payment: str, recipient: str, sompi: str, memo: str = "") -> Json:
     return call("/v1/events", sign(request))
 
 
-def follow(file: Path) -> None:
-    """Prints each item. After a crash the last page may come again, with the same keys."""
+def follow(file: str, query: str = "") -> None:
+    """Appends each item to the file, and only then saves the cursor. So a crash may repeat a page, but loses none."""
+    cursor, new = Path(f"{file}.cursor"), Path(f"{file}.new")
     while True:
-        after = f"&after={file.read_text()}" if file.exists() else ""
-        page = call(f"/v1/feed?wait=8{after}")
-        for item in page["items"]:
-            print(json.dumps(item), flush=True)
-        new = Path(f"{file}.new")
-        new.write_text(page["next"])
-        new.replace(file)
+        after = f"&after={cursor.read_text()}" if cursor.exists() else ""
+        page = call(f"/v1/feed?wait=8{after}&{query}")
+        save(Path(file), "a", "".join(json.dumps(item) + "\n" for item in page["items"]))
+        save(new, "w", page["next"])
+        new.replace(cursor)
         time.sleep(0 if page["more"] else 0.2)
+
+
+def save(path: Path, mode: str, content: str) -> None:
+    with path.open(mode) as file:
+        file.write(content)
+        file.flush()
+        os.fsync(file.fileno())
 
 
 if __name__ == "__main__":
@@ -95,7 +101,7 @@ if __name__ == "__main__":
             print(json.dumps(sign(json.load(sys.stdin.buffer))))
         case ["pay", payment, recipient, sompi, *memo]:
             print(json.dumps(pay(payment, recipient, sompi, " ".join(memo))))
-        case ["follow", file]:
-            follow(Path(file))
+        case ["follow", file, *query]:
+            follow(file, "&".join(query))
         case _:
-            sys.exit("usage: client.py sign | pay ID ADDRESS SOMPI [MEMO] | follow CURSOR_FILE")
+            sys.exit("usage: client.py sign | pay ID ADDRESS SOMPI [MEMO] | follow FILE [QUERY]")

@@ -15,8 +15,7 @@ const VECTORS: &str = include_str!("../../../../docs/examples/clients/vectors.js
 async fn both_clients_pay_and_miss_nothing_when_they_and_a_member_are_killed() {
     let (mut world, settings) = guarded_world().await;
     let follow = commands(GUIDE, "Follow the feed").trim().to_owned();
-    let follows =
-        [follow.clone(), follow.replace("python3 client.py", "node client.mjs").replace("cursor", "place")];
+    let follows = [follow.clone(), follow.replace("python3 client.py", "node client.mjs") + " since=1"];
     for _ in 0..2 {
         for section in ["Pay from Python", "Pay from TypeScript"] {
             world.shell(&(settings.clone() + &commands(GUIDE, section))).await;
@@ -25,7 +24,10 @@ async fn both_clients_pay_and_miss_nothing_when_they_and_a_member_are_killed() {
     // The first place answers 404, as a member does that is too old for the feed.
     let start = |world: &World, at: usize| -> Child {
         world
-            .command(&format!("{settings} API=\"${{API##* }}/old $API\"; exec {} >> feed-{at}", follows[at]))
+            .command(&format!(
+                "{settings} API=\"${{API##* }}/old $API\"; exec {}",
+                follows[at].replace("feed.jsonl", &format!("feed-{at}"))
+            ))
             .stderr(Stdio::null())
             .spawn()
             .unwrap()
@@ -89,7 +91,7 @@ async fn clients_sign_the_vectors(world: &World) {
     }
 }
 
-/// Waits until both followers have printed the same payments, so many of them. Returns amount and memo by id.
+/// Waits until both followers have saved the same payments, so many of them. Returns amount and memo by id.
 async fn await_payments(world: &World, count: usize) -> BTreeMap<String, Value> {
     let printed = |at: usize| -> BTreeMap<String, Value> {
         let text = fs::read_to_string(world.fleet.folder().join(format!("feed-{at}"))).unwrap_or_default();
