@@ -15,7 +15,7 @@ use crate::{
     progress::Progress,
     recovery, rolling, runbook, sources,
     stage::{GROUP, OPERATOR_NAMESPACE, Stage},
-    two_clusters,
+    tls, two_clusters,
     wait::until,
     watching,
 };
@@ -51,6 +51,7 @@ pub async fn test(environment: Environment, all: bool, only: Option<&str>) -> Re
     )
     .await;
     run.long("signers run under a user that the platform assigns", any_user_will_do(stage)).await;
+    run.long("TLS is switched on and renewed", tls::is_switched_on_and_renewed(stage)).await;
     run.short("the orders in the docs", runbook::orders_work(stage)).await;
     run.short("a signer killed before it answers", a_signer_killed_before_it_answers(stage)).await;
     run.short("a wrong key in a Secret", a_wrong_key_shows_in_the_status(stage)).await;
