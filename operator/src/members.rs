@@ -6,7 +6,7 @@ mod not_ready;
 use self::not_ready::{is_creating, why_not_ready};
 use crate::{
     FIELD_MANAGER,
-    build::{SIGNER_CONTAINER, TEMPLATE},
+    build::{SIGNER_CONTAINER, TEMPLATE, TLS_VOLUME},
     health::Health,
     pod::{PATIENCE_SECONDS, PodFacts, is_ready, is_running, signer},
 };
@@ -101,7 +101,7 @@ pub fn line(
             let password = local.key_password_secret_ref.as_ref().map(|secret| secret.name.as_str());
             let volumes = pod.spec.iter().flat_map(|spec| spec.volumes.iter().flatten());
             let tls = volumes
-                .filter(|it| it.name == "tls")
+                .filter(|it| it.name == TLS_VOLUME)
                 .find_map(|it| it.secret.as_ref()?.secret_name.as_deref());
             let secrets = [Some(local.key_secret_ref.name.as_str()), password, tokens_secret, tls];
             pending = !ready && (is_creating(pod) || signer(pod).is_none() && !is_slow_to_start(pod, now));

@@ -23,6 +23,7 @@ pub(super) const CONFIG_FILE: &str = "config.yaml";
 pub(super) const KEYS_DIR: &str = "/etc/igra/keys";
 pub(super) const PASSWORD_DIR: &str = "/etc/igra/password";
 pub(super) const TOKENS_DIR: &str = "/etc/igra/tokens";
+pub(crate) const TLS_VOLUME: &str = "tls";
 pub(super) const TLS_DIR: &str = "/etc/igra/tls";
 /// The keys of a Secret of the type `kubernetes.io/tls`.
 pub(super) const TLS_FILES: [&str; 2] = ["tls.crt", "tls.key"];

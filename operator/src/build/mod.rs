@@ -22,6 +22,7 @@ use crate::{
     validate::{Storage, ValidGroup, ValidMember},
 };
 pub use config::POLICY_FILE;
+pub(crate) use config::TLS_VOLUME;
 use kube::Resource;
 pub use names::{
     ADMIN_PORT, ADOPT, API_PORT_NAME, GROUP_LABEL, KASPA_PORTS, MANAGED_BY, MANAGED_BY_LABEL, MEMBER_LABEL,

@@ -267,7 +267,7 @@ fn mounts(group: &ValidGroup, local: &Local) -> Vec<VolumeMount> {
         mounts.push(mount("tokens", config::TOKENS_DIR, Some(true)));
     }
     if group.tls_secret.is_some() {
-        mounts.push(mount("tls", config::TLS_DIR, Some(true)));
+        mounts.push(mount(config::TLS_VOLUME, config::TLS_DIR, Some(true)));
     }
     if local.password_secret.is_some() {
         mounts.push(mount("password", config::PASSWORD_DIR, Some(true)));
@@ -304,7 +304,7 @@ fn volumes(group: &ValidGroup, member: &ValidMember, local: &Local, start_config
     ];
     let tokens = group.tokens_secret.as_deref();
     volumes.extend(tokens.map(|tokens| secret("tokens", tokens, &[config::TOKENS_FILE])));
-    volumes.extend(group.tls_secret.iter().map(|name| secret("tls", name, &config::TLS_FILES)));
+    volumes.extend(group.tls_secret.iter().map(|name| secret(config::TLS_VOLUME, name, &config::TLS_FILES)));
     volumes
         .extend(local.password_secret.iter().map(|name| secret("password", name, &[config::PASSWORD_FILE])));
     volumes

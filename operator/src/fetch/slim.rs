@@ -7,14 +7,20 @@ use k8s_openapi::{
 use kube::api::DynamicObject;
 use serde_json::json;
 
-use crate::{FIELD_MANAGER, differ::POD_FIELDS};
+use crate::{FIELD_MANAGER, build::TLS_VOLUME, differ::POD_FIELDS};
 
-/// Keeps only the names and images of the containers from a pod's specification.
+/// Keeps only the names and images of the containers from a pod's specification, and the volume with the certificate.
 pub(super) fn pod(mut pod: Pod) -> Pod {
     pod.metadata.managed_fields = None;
-    let containers = pod.spec.take().map(|spec| spec.containers).unwrap_or_default();
+    let PodSpec { containers, volumes, .. } = pod.spec.take().unwrap_or_default();
     let slim = |Container { name, image, .. }| Container { name, image, ..Container::default() };
-    pod.spec = Some(PodSpec { containers: containers.into_iter().map(slim).collect(), ..PodSpec::default() });
+    let volumes =
+        volumes.and_then(|all| Some(vec![all.into_iter().find(|volume| volume.name == TLS_VOLUME)?]));
+    pod.spec = Some(PodSpec {
+        containers: containers.into_iter().map(slim).collect(),
+        volumes,
+        ..PodSpec::default()
+    });
     pod
 }
 

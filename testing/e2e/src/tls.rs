@@ -13,8 +13,13 @@ pub async fn is_switched_on_and_renewed(stage: &Stage) -> Result<String> {
     let fleet = shell.fleet().await?;
     shell.run(&status_from_a_pod("http", "/dev/null")).await?;
 
-    issue(&shell, "first").await?;
     shell.run(&shell.commands("guides/programs.md", "Switch TLS on")?.replace("treasury", GROUP)).await?;
+    until("the status to name the missing Secret", 90, async || {
+        let members = fleet.status().await?["members"].to_string();
+        Ok(if members.contains("Secret kiosk-tls") { Ok(()) } else { Err(members) })
+    })
+    .await?;
+    issue(&shell, "first").await?;
     fleet.wait_for_change().await?;
     await_serving(&shell, "first").await?;
     shell.refused(&status_from_a_pod("http", "/dev/null"), "https").await?;
