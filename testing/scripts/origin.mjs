@@ -3,6 +3,7 @@
 
 import { mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
 
 import * as core from "@hyperlane-xyz/core";
 import { ethers } from "ethers";
@@ -53,6 +54,8 @@ async function sign(id) {
 async function dispatch({ body, isForeign }) {
   const sender = mailbox.connect(isForeign ? stranger : owner);
   const sent = await sender["dispatch(uint32,bytes32,bytes)"](destination, recipient, body, { gasLimit: 1_000_000 });
+  // `wait` looks again only at a block that is higher than any before, and none comes after a reorganisation.
+  while (!(await chain.send("eth_getTransactionReceipt", [sent.hash]))) await sleep(5);
   const id = (await sent.wait()).events.find((event) => event.event === "DispatchId").args.messageId;
   await sign(id);
   return id;

@@ -19,7 +19,7 @@ use tokio::{process::Command, time::sleep};
 
 pub const FUNDS: Sompi = Sompi(1_000 * igra_group::SOMPI_PER_KAS);
 pub const AMOUNT: Sompi = Sompi(25 * igra_group::SOMPI_PER_KAS);
-const PATIENCE: Duration = Duration::from_secs(120);
+pub const PATIENCE: Duration = Duration::from_secs(120);
 const BLOCK_INTERVAL: Duration = Duration::from_millis(100);
 
 /// How many blocks a node that forgets remembers.

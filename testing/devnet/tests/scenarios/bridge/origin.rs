@@ -25,9 +25,10 @@ use tokio::{
     net::TcpListener,
     process::{Child, ChildStdout, Command},
     task::JoinSet,
+    time::timeout,
 };
 
-use crate::world::{World, scripts};
+use crate::world::{PATIENCE, World, scripts};
 
 pub const DOMAIN: u32 = 38_833;
 pub const RECIPIENT: &str = "0x0000000000000000000000003333333333333333333333333333333333333333";
@@ -112,7 +113,8 @@ impl Origin {
 
     async fn ask(&mut self, command: Value) -> Value {
         self.script.stdin.as_mut().unwrap().write_all(format!("{command}\n").as_bytes()).await.unwrap();
-        self.answers.next_line().await.unwrap().expect("the script runs").parse().unwrap()
+        let answer = timeout(PATIENCE, self.answers.next_line()).await.expect("the script answers");
+        answer.unwrap().expect("the script runs").parse().unwrap()
     }
 }
 
