@@ -101,9 +101,16 @@ impl Statement {
         let progress = Progress::new();
         let offer = self.best_offer(from, to, &progress).await?;
         let (member, unaccounted) = (offer.head.member.clone(), offer.head.unaccounted.clone());
+        let only_lacks_end =
+            (offer.reach.gaps.is_empty() && !unaccounted.is_empty()).then_some(offer.reach.through);
         match self.print(offer, &progress).await {
             Err(error) if is_closed_pipe(&error) => return Ok(()),
             printed => printed.context("the statement is cut off: run the command again")?,
+        }
+        if let Some(end) = only_lacks_end.map(time) {
+            bail!(
+                "the statement is not complete: the books of {member} are final only up to {end}. Try it later, or with --to {end}"
+            );
         }
         let spans = Vec::from_iter(
             unaccounted.iter().map(|span| format!("from {} to {}", time(span.from), time(span.to))),

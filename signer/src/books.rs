@@ -10,6 +10,7 @@ mod clock;
 mod feed;
 mod items;
 mod keeper;
+mod messages;
 mod rows;
 mod state;
 #[cfg(test)]

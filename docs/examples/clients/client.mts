@@ -89,11 +89,11 @@ async function pay(id: string, recipient: string, amountSompi: string, memo: str
 }
 
 /** Appends each item to the file, and only then saves the cursor. So a crash may repeat a page, but loses none. */
-async function follow(file: string, query: string): Promise<never> {
+async function follow(file: string, since: number): Promise<never> {
   const cursor = `${file}.cursor`;
   for (;;) {
     const after = existsSync(cursor) ? `&after=${readFileSync(cursor, "utf8")}` : "";
-    const page = await call<{ items: unknown[]; next: string; more: boolean }>(`/v1/feed?wait=8${after}&${query}`);
+    const page = await call<{ items: unknown[]; next: string; more: boolean }>(`/v1/feed?wait=8&since=${since}${after}`);
     save(file, "a", page.items.map((item) => `${JSON.stringify(item)}\n`).join(""));
     save(`${file}.new`, "w", page.next);
     renameSync(`${file}.new`, cursor);
@@ -114,7 +114,7 @@ if (command === "sign") {
 } else if (command === "pay" && words.length >= 3) {
   console.log(JSON.stringify(await pay(words[0], words[1], words[2], words.slice(3).join(" "))));
 } else if (command === "follow" && words.length >= 1) {
-  await follow(words[0], words.slice(1).join("&"));
+  await follow(words[0], Number(words[1] ?? 0));
 } else {
-  fail("usage: client.mjs sign | pay ID ADDRESS SOMPI [MEMO] | follow FILE [QUERY]");
+  fail("usage: client.mjs sign | pay ID ADDRESS SOMPI [MEMO] | follow FILE [SINCE]");
 }

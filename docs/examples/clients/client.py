@@ -76,12 +76,12 @@ def pay(payment: str, recipient: str, sompi: str, memo: str = "") -> Json:
     return call("/v1/events", sign(request))
 
 
-def follow(file: str, query: str = "") -> None:
+def follow(file: str, since: int) -> None:
     """Appends each item to the file, and only then saves the cursor. So a crash may repeat a page, but loses none."""
     cursor, new = Path(f"{file}.cursor"), Path(f"{file}.new")
     while True:
         after = f"&after={cursor.read_text()}" if cursor.exists() else ""
-        page = call(f"/v1/feed?wait=8{after}&{query}")
+        page = call(f"/v1/feed?wait=8&since={since}{after}")
         save(Path(file), "a", "".join(json.dumps(item) + "\n" for item in page["items"]))
         save(new, "w", page["next"])
         new.replace(cursor)
@@ -101,7 +101,9 @@ if __name__ == "__main__":
             print(json.dumps(sign(json.load(sys.stdin.buffer))))
         case ["pay", payment, recipient, sompi, *memo]:
             print(json.dumps(pay(payment, recipient, sompi, " ".join(memo))))
-        case ["follow", file, *query]:
-            follow(file, "&".join(query))
+        case ["follow", file]:
+            follow(file, 0)
+        case ["follow", file, since]:
+            follow(file, int(since))
         case _:
-            sys.exit("usage: client.py sign | pay ID ADDRESS SOMPI [MEMO] | follow FILE [QUERY]")
+            sys.exit("usage: client.py sign | pay ID ADDRESS SOMPI [MEMO] | follow FILE [SINCE]")

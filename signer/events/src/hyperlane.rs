@@ -52,6 +52,27 @@ pub struct Message<'a> {
     pub body: &'a [u8],
 }
 
+/// Where messages come from, and which domain they are for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Route {
+    /// As in [`Message`].
+    pub origin: u32,
+    /// As in [`Message`].
+    pub sender: HexBytes<32>,
+    /// As in [`Message`].
+    pub destination: u32,
+}
+
+/// What names a message on its origin.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Numbered {
+    /// As in [`Message`].
+    pub nonce: u32,
+    /// As in [`Message`].
+    pub id: HexBytes<32>,
+}
+
 /// The key of a message's event is its id. Exit transactions name ids, and so tell every member which events they pay.
 pub fn event_key(id: HexBytes<32>) -> EventKey {
     EventKey::from_bytes(id.0)
@@ -88,6 +109,11 @@ impl<'a> Message<'a> {
                 && source.recipient.is_none_or(|only| only == recipient)
         });
         found.ok_or_else(|| VerifyError::unknown_route((origin, sender), (destination, recipient)))
+    }
+
+    /// The way that it takes.
+    pub fn route(&self) -> Route {
+        Route { origin: self.origin, sender: self.sender, destination: self.destination }
     }
 
     /// Checks the proof, and returns the payment that the message asks for.

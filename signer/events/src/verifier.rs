@@ -126,6 +126,18 @@ impl Verifier {
         message.source(&self.hyperlane).map(|(_, source)| source)
     }
 
+    /// Fails if no Hyperlane source takes messages of this route.
+    pub fn check_route(&self, route: hyperlane::Route) -> Result<(), VerifyError> {
+        let hyperlane::Route { origin, sender, destination } = route;
+        let mut sources = self.hyperlane.iter().map(|(_, it)| (it.origin, it.sender, it.destination));
+        if sources.any(|source| source == (origin, sender, destination)) {
+            return Ok(());
+        }
+        let message =
+            format!("the policy has no source for messages from {sender} on {origin} to {destination}");
+        Err(VerifyError::new(VerifyCode::UnknownRoute, message))
+    }
+
     /// Clients' events go through their evidence too, so that all members verify the same bytes in the same way.
     fn prove(&self, bytes: Vec<u8>) -> Result<ProvenEvent, VerifyError> {
         let Facts { source, payment, deadline, memo } = match Submission::from_evidence(&bytes)? {

@@ -115,10 +115,8 @@ fn check(api: &Api, query: Option<FeedQuery>) -> Result<(Wanted, Duration), ApiE
         ApiError::new(StatusCode::BAD_REQUEST, "malformed_request", message)
     })?;
     // A client may always send the time at which it began, and its cursor once it has one.
-    let start = match after {
-        Some(text) => Start::After(cursor::read(api.identity.group, &text)?),
-        None => Start::Since(since.unwrap_or(0)),
-    };
+    let after = after.map(|text| cursor::read(api.identity.group, &text)).transpose()?;
+    let start = Start { after, since: since.unwrap_or(0) };
     let wanted = Wanted { start, until, limit: limit.unwrap_or(DEFAULT_PAGE), passes_gaps: gaps };
     Ok((wanted, Duration::from_secs(wait)))
 }
@@ -134,16 +132,17 @@ async fn await_news(books: &Arc<Books>, mut wanted: Wanted, deadline: Instant) -
         if timeout_at(deadline, books.until_beyond(excerpt.next)).await != Ok(true) {
             return Ok(excerpt);
         }
-        wanted.start = Start::After(excerpt.next);
+        wanted.start.after = Some(excerpt.next);
     }
 }
 
 fn history_missing(FeedGap { from, to }: &FeedGap) -> ApiError {
     let message = format!(
         "this member cannot account for the time from {} to {}, so items may be missing: ask another member. If none \
-         knows that time, go on with gaps=true, or begin later with since=SECONDS",
+         knows that time, go on after it with since={}",
         date::time(*from),
-        date::time(*to)
+        date::time(*to),
+        to.0 + 1
     );
     ApiError::new(StatusCode::CONFLICT, "history_missing", message).with("from", from.0).with("to", to.0)
 }

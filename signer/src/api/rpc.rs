@@ -9,10 +9,10 @@ use axum::{
 };
 use futures::{StreamExt, stream};
 use igra_config::HexBytes;
-use igra_core::SessionState;
+use igra_core::{DenialCode, SessionState};
 use igra_events::{
     Bytes, Submission, VerifyError,
-    hyperlane::{self, Message},
+    hyperlane::{self, Message, Route},
     parse_object,
     rpc::{Call, Calls, Fault},
 };
@@ -24,14 +24,18 @@ use super::{
     Api,
     auth::{MayRead, MaySubmit, Refused},
     error::ApiError,
+    feed::in_books,
     handlers::{answers, unknown_event},
 };
+use crate::node::NoAnswer;
 
 /// Room for a full batch of requests with long memos, or of messages with merkle proofs.
 const MAX_BODY_BYTES: usize = 256 * 1024;
 /// Calls of one batch that are with the loop at the same time. They share a write to the disk, and leave room in the loop's
 /// queue for others.
 const CONCURRENT_CALLS: usize = 8;
+/// In one answer to `hyperlane.taken`.
+const MAX_MESSAGES: usize = 200;
 
 const METHOD_NOT_FOUND: i32 = -32601;
 const INVALID_PARAMS: i32 = -32602;
@@ -74,6 +78,13 @@ struct ByMessage {
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 struct ByMessageId {
     message_id: HexBytes<32>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+struct ByRoute {
+    route: Route,
+    from_nonce: u32,
 }
 
 pub async fn serve(
@@ -122,6 +133,7 @@ async fn perform(api: &Api, caller: &Caller, call: &Call<'_>) -> Result<Value, A
         }
         "hyperlane.validators_and_threshold" => validators(api, parse_object(params)?),
         "hyperlane.delivered" => delivered(api, parse_object(params)?).await,
+        "hyperlane.taken" => taken(api, parse_object(params)?).await,
         _ => Err(ApiError::new(
             StatusCode::METHOD_NOT_ALLOWED,
             "method_not_allowed",
@@ -152,14 +164,25 @@ fn validators(api: &Api, ByMessage { message }: ByMessage) -> Result<Value, ApiE
     Ok(json!({"validators": source.validators, "threshold": source.threshold}))
 }
 
-/// This needs no right to read, because the chain shows the same to everybody.
+/// This needs no right to read, because the chain shows payments to everybody, and a delivery shows a cancel.
 async fn delivered(api: &Api, ByMessageId { message_id }: ByMessageId) -> Result<Value, ApiError> {
-    let paid = api
-        .handle
-        .session(hyperlane::event_key(message_id))
-        .await?
-        .filter(|session| matches!(session.state, SessionState::Settled | SessionState::Paid));
-    Ok(json!({"delivered": paid.is_some(), "transaction": paid.and_then(|session| session.transaction)}))
+    let session = api.handle.session(hyperlane::event_key(message_id)).await?;
+    let denial = session.as_ref().and_then(|session| Some(session.denial.as_ref()?.code));
+    let is_void = session.as_ref().is_some_and(|session| session.state == SessionState::Void);
+    let paid = session.filter(|session| matches!(session.state, SessionState::Settled | SessionState::Paid));
+    Ok(json!({
+        "delivered": paid.is_some(),
+        "cancelled": paid.is_none() && (is_void || denial == Some(DenialCode::Cancelled)),
+        "transaction": paid.and_then(|session| session.transaction),
+    }))
+}
+
+/// This needs no right to read either: the origin shows the same messages.
+async fn taken(api: &Api, ByRoute { route, from_nonce }: ByRoute) -> Result<Value, ApiError> {
+    (api.verifier)().check_route(route)?;
+    let books = api.handle.books().ok_or(NoAnswer::Stopping)?;
+    let messages = in_books(&books, move |books| books.messages(route, from_nonce, MAX_MESSAGES)).await?;
+    Ok(json!({"more": messages.len() == MAX_MESSAGES, "messages": messages}))
 }
 
 fn refusal(error: ApiError) -> Outcome {

@@ -5,6 +5,7 @@ use std::{
     io,
     net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr},
     sync::Arc,
+    time::Duration,
 };
 
 use axum::{
@@ -14,9 +15,13 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use rustls::{
-    ServerConfig,
+    CertificateError::ExpiredContext,
+    Error::InvalidCertificate,
+    RootCertStore, ServerConfig,
+    client::verify_server_cert_signed_by_trust_anchor,
     crypto::ring,
-    pki_types::{CertificateDer, PrivateKeyDer, pem::PemObject},
+    pki_types::{CertificateDer, PrivateKeyDer, UnixTime, pem::PemObject},
+    server::ParsedCertificate,
 };
 use tokio::{
     io::{AsyncRead, AsyncWrite},
@@ -38,7 +43,11 @@ pub(crate) type Newest = watch::Receiver<Option<Certificate>>;
 
 /// A certificate and its key.
 #[derive(Clone)]
-pub(crate) struct Certificate(TlsAcceptor);
+pub(crate) struct Certificate {
+    acceptor: TlsAcceptor,
+    /// In seconds since 1970.
+    pub ends: Option<u64>,
+}
 
 /// The texts never quote a file, which may hold any secret.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
@@ -64,6 +73,7 @@ impl Certificate {
     pub(crate) fn from_pem(chain: &[u8], key: &[u8]) -> Result<Self, CertificateError> {
         let chain: Option<Vec<_>> = CertificateDer::pem_slice_iter(chain).map(Result::ok).collect();
         let chain = chain.filter(|chain| !chain.is_empty()).ok_or(CertificateError::Certificate)?;
+        let ends = end_of(&chain[0]);
         let key = PrivateKeyDer::from_pem_slice(key).map_err(|_| CertificateError::Key)?;
         #[expect(deprecated, reason = "iroh uses this provider, and the tree has no other")]
         let provider = Arc::new(ring::default_provider());
@@ -71,7 +81,17 @@ impl Certificate {
             .with_safe_default_protocol_versions()
             .and_then(|builder| builder.with_no_client_auth().with_single_cert(chain, key))
             .map_err(|_| CertificateError::Pair)?;
-        Ok(Self(TlsAcceptor::from(Arc::new(config))))
+        Ok(Self { acceptor: TlsAcceptor::from(Arc::new(config)), ends })
+    }
+}
+
+/// rustls shows the end of a certificate only in its refusal of one that has ended.
+fn end_of(certificate: &CertificateDer<'_>) -> Option<u64> {
+    let (parsed, never) =
+        (ParsedCertificate::try_from(certificate).ok()?, UnixTime::since_unix_epoch(Duration::MAX));
+    match verify_server_cert_signed_by_trust_anchor(&parsed, &RootCertStore::empty(), &[], never, &[]) {
+        Err(InvalidCertificate(ExpiredContext { not_after, .. })) => Some(not_after.as_secs()),
+        Ok(()) | Err(_) => None,
     }
 }
 
@@ -88,7 +108,8 @@ pub(super) async fn open(
         let is_local = THIS_MACHINE.contains(&peer.ip().to_canonical());
         return Ok((Box::new(stream), (!is_local).then_some(Exposed)));
     }
-    let Certificate(acceptor) = newest.borrow().clone().ok_or_else(|| io::Error::other("no certificate"))?;
+    let Certificate { acceptor, .. } =
+        newest.borrow().clone().ok_or_else(|| io::Error::other("no certificate"))?;
     Ok((Box::new(acceptor.accept(stream).await?), None))
 }
 

@@ -20,11 +20,12 @@ pub(crate) struct Wanted {
     pub passes_gaps: bool,
 }
 
+/// The later one counts.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Start {
-    After(Place),
-    /// At this time, or at the end of the books if they do not go that far yet.
-    Since(u64),
+pub(crate) struct Start {
+    pub after: Option<Place>,
+    /// It means the end of the books if they do not go that far yet.
+    pub since: u64,
 }
 
 #[derive(Debug)]
@@ -53,10 +54,8 @@ impl Books {
         // A gap may yet be found in what was not compared, and a caller that had gone past it would never know.
         let mut state = self.state.borrow().clone();
         state.through = state.checked;
-        let after = match start {
-            Start::After(place) => place,
-            Start::Since(time) => self.place_at(time, &state)?,
-        };
+        let since = self.place_at(start.since, &state)?;
+        let after = start.after.map_or(since, |after| after.max(since));
         let wanted_end = until.map_or(Ok(state.through.place()), |time| self.place_at(time, &state))?;
         let gaps: Vec<Gap> = state.gaps_between(after, wanted_end).collect();
         let before_gap = gaps.first().filter(|_| !passes_gaps).map(|gap| gap.from.place());

@@ -6,7 +6,7 @@ use igra_core::{AuditEntry, AuditFact, FinalCoins, StoredTransaction};
 use igra_group::Sompi;
 
 use super::{
-    Books, BooksError, Moment, Place, State,
+    Books, BooksError, Moment, Place, State, messages,
     rows::{self, BOOKED, Booked, QUEUED, TICK},
 };
 use crate::{audit::stored, store::BookChange};
@@ -15,8 +15,9 @@ use crate::{audit::stored, store::BookChange};
 const AT_ONCE: usize = 2_000;
 /// The deposits that the page shows.
 const RECENT_DEPOSITS: usize = 10;
-/// A node's coins may be a moment ahead of its chain. So a new difference counts once it was found this often in a row.
-const SAME_DIFFERENCES: u8 = 3;
+/// A node's coins may be a moment ahead of its chain, and by the same amount again if the coins are equal. So a new
+/// difference counts once it was found this often in a row.
+pub(super) const SAME_DIFFERENCES: u8 = 10;
 
 /// How far the core is. All of it is in the store.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -49,6 +50,12 @@ struct Draft {
 impl Keeper {
     pub(crate) fn new(books: Arc<Books>) -> Self {
         Self { books, queued_from: Place::before(0), compared: 0, doubt: None }
+    }
+
+    /// The time up to which the books were compared, and the number of their gaps.
+    pub(crate) fn reach(&self) -> (u64, usize) {
+        let state = self.books.state.borrow();
+        (state.checked.time, state.gaps.len())
     }
 
     /// Does a part of the work, and returns whether more is left. It waits for the disk.
@@ -103,6 +110,7 @@ impl Keeper {
         let transaction = match entry.fact {
             AuditFact::Taken { ref event, .. } => {
                 draft.changes.push((rows::taken_key(&event.payment.event), Some(rows::encode(&number))));
+                draft.changes.extend(messages::row_of(event));
                 return Ok(());
             }
             AuditFact::Deposited { transaction, .. } => {

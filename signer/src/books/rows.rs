@@ -1,6 +1,7 @@
 //! The rows of the books. The first byte of a key says what the row is, and the first byte of a value is its format.
 
 use borsh::{BorshDeserialize, BorshSerialize};
+use igra_events::hyperlane::Route;
 use igra_group::Sompi;
 use igra_tx::{EventKey, Outpoint, TransactionId};
 
@@ -17,6 +18,8 @@ pub(super) const UNREAD: &[u8] = b"=unread";
 pub(super) const BOOKED: u8 = b'b';
 /// By coin: its amount, until the transaction that spends it is booked. It is 0 for a coin of others.
 const COIN: u8 = b'c';
+/// By route, nonce and id: a Hyperlane message that was taken.
+const MESSAGE: u8 = b'm';
 /// By place: the time of the log's entry about a transaction, until that place is final.
 pub(super) const QUEUED: u8 = b'q';
 /// By transaction: the time of its block and the sum of its outputs, until it is booked.
@@ -115,6 +118,10 @@ pub(super) fn queued(place: Place, time: u64) -> BookChange {
 
 pub(super) fn coin_key(coin: &Outpoint) -> Vec<u8> {
     [&[COIN], coin.transaction.as_bytes().as_slice(), &coin.index.to_be_bytes()].concat()
+}
+
+pub(super) fn messages_of(Route { origin, sender, destination }: Route) -> Vec<u8> {
+    [&[MESSAGE], origin.to_be_bytes().as_slice(), &sender.0, &destination.to_be_bytes()].concat()
 }
 
 pub(super) fn sighted_key(transaction: &TransactionId) -> Vec<u8> {

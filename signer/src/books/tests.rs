@@ -2,12 +2,14 @@
 
 mod member;
 
+use igra_config::HexBytes;
+use igra_events::hyperlane::Route;
 use igra_group::Sompi;
 
 use self::member::{Chain, Member, TIME};
 use super::{items::ItemKind::*, *};
 
-const ALL: Wanted = Wanted { start: Start::Since(0), until: None, limit: 1_000, passes_gaps: false };
+const ALL: Wanted = Wanted { start: since(0), until: None, limit: 1_000, passes_gaps: false };
 const THROUGH_GAPS: Wanted = Wanted { passes_gaps: true, ..ALL };
 
 /// A deposit of 1 000, a payment of 100 and 200 with a fee of 7, and a deposit of 50.
@@ -45,16 +47,16 @@ async fn items_come_only_when_they_are_final_and_add_up_to_the_coins() {
 async fn a_client_that_changes_members_with_each_page_gets_every_item_once() {
     let (mut chain, mut early, mut late) = (busy_chain(), Member::new(), Member::new());
     early.await_final(&mut chain).await;
-    let beyond = Wanted { start: Start::After(early.read(ALL).next), ..ALL };
+    let beyond = Wanted { start: after(early.read(ALL).next), ..ALL };
     let behind = late.read(beyond);
     assert_eq!((behind.items.len(), behind.next, behind.balance), (0, early.read(ALL).next, None));
     late.follow(&chain).await;
 
-    let (mut items, mut start) = (Vec::new(), Start::Since(0));
+    let (mut items, mut start) = (Vec::new(), since(0));
     for member in [&early, &late, &early, &late] {
         let page = member.read(Wanted { start, limit: 1, ..ALL });
         items.extend(page.items);
-        start = Start::After(page.next);
+        start = after(page.next);
     }
 
     assert_eq!((items.len(), items), (5, early.read(ALL).items));
@@ -116,8 +118,8 @@ async fn periods_fit_together_wherever_they_are_cut() {
 
     for cut in TIME..all.items[4].time.0 + 3 {
         let before = member.read(Wanted { until: Some(cut), ..ALL });
-        let opening = member.read(Wanted { start: Start::Since(cut), limit: 0, ..ALL }).balance;
-        let after = member.read(Wanted { start: Start::Since(cut), ..ALL });
+        let opening = member.read(Wanted { start: since(cut), limit: 0, ..ALL }).balance;
+        let after = member.read(Wanted { start: since(cut), ..ALL });
 
         assert!(
             before.items.iter().all(|item| item.time.0 < cut)
@@ -140,13 +142,13 @@ async fn the_feed_stops_before_what_the_node_has_forgotten_and_knows_the_balance
 
     let stopped = member.read(ALL);
     assert_eq!((stopped.items.len(), stopped.is_at_gap, stopped.balance), (5, true, Some(Sompi(743))));
-    let again = member.read(Wanted { start: Start::After(stopped.next), ..ALL });
+    let again = member.read(Wanted { start: after(stopped.next), ..ALL });
     assert_eq!((again.items.len(), again.is_at_gap, again.next), (0, true, stopped.next));
-    let rest = member.read(Wanted { start: Start::After(stopped.next), ..THROUGH_GAPS });
+    let rest = member.read(Wanted { start: after(stopped.next), ..THROUGH_GAPS });
     assert_eq!((amounts(&rest), rest.balance), (vec![(Paid, 400), (Fee, 9)], Some(Sompi(5_334))));
 
     let [gap] = rest.gaps[..] else { panic!("{:?}", rest.gaps) };
-    let at = |time| member.read(Wanted { start: Start::Since(time), limit: 0, ..ALL });
+    let at = |time| member.read(Wanted { start: since(time), limit: 0, ..ALL });
     assert_eq!((at(gap.to.time - 1).balance, at(gap.to.time - 1).gaps.len()), (None, 1));
     assert_eq!((at(gap.to.time + 1).balance, at(gap.to.time + 1).gaps.len()), (Some(Sompi(5_743)), 0));
     assert_eq!(member.read(Wanted { until: Some(gap.to.time - 1), ..THROUGH_GAPS }).gaps.len(), 1);
@@ -169,7 +171,7 @@ async fn coins_that_are_ahead_of_the_chain_for_a_moment_make_no_gap() {
     let (mut chain, mut member) = (busy_chain(), Member::new());
     member.await_final(&mut chain).await;
     let (outpoint, coin) = chain.coins.pop_first().unwrap();
-    for _ in 0..2 {
+    for _ in 0..9 {
         chain.grow(1);
         member.follow(&chain).await;
     }
@@ -229,7 +231,7 @@ async fn books_from_an_old_log_hide_no_deposit_that_the_member_had_missed() {
 async fn a_period_with_nothing_but_a_gap_opens_with_the_balance_before_it() {
     let (mut chain, mut member) = (busy_chain(), Member::new());
     member.await_final(&mut chain).await;
-    let start = Start::Since(member.read(ALL).through - 1);
+    let start = since(member.read(ALL).through - 1);
     chain.deposit(5_000);
     member.skip(&chain).await;
     member.await_final(&mut chain).await;
@@ -258,6 +260,21 @@ async fn books_of_format_1_are_read_and_continued() {
 }
 
 #[tokio::test]
+async fn the_messages_of_format_1_are_listed_by_route_from_a_nonce_on() {
+    let mut member = Member::new();
+    member.open_books(include_str!("../../../releases/books-1-messages.txt"));
+    let route = Route { origin: 38_833, sender: HexBytes([0x11; 32]), destination: 7 };
+    let listed = |from, limit| {
+        Vec::from_iter(
+            member.books.messages(route, from, limit).unwrap().iter().map(|it| (it.nonce, it.id.0[0])),
+        )
+    };
+
+    assert_eq!(listed(0, 9), [(4, 0xaa), (256, 0xbb)]);
+    assert_eq!([listed(4, 1), listed(5, 9)], [[(4, 0xaa)], [(256, 0xbb)]]);
+}
+
+#[tokio::test]
 async fn nothing_is_handed_out_before_it_was_compared_with_the_coins() {
     let (mut chain, mut member) = (Chain::default(), Member::new());
     chain.unseen_coin(7);
@@ -268,4 +285,12 @@ async fn nothing_is_handed_out_before_it_was_compared_with_the_coins() {
 
     let early = member.read(ALL);
     assert_eq!((early.items.len(), early.next), (0, Place::after(0)));
+}
+
+const fn since(since: u64) -> Start {
+    Start { after: None, since }
+}
+
+fn after(place: Place) -> Start {
+    Start { after: Some(place), since: 0 }
 }

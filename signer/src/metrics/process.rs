@@ -17,6 +17,9 @@ pub struct ProcessGauges {
     disk_size: IntGauge,
     file_refused: IntGaugeVec,
     last_backup: IntGauge,
+    certificate_end: OptionalGauge,
+    feed_through: IntGauge,
+    feed_gaps: IntGauge,
 }
 
 /// A file that is read again while the signer runs.
@@ -38,7 +41,13 @@ impl ProcessGauges {
     pub(super) fn new(r: &Registry) -> Self {
         let plain = |name: &str, help: &str| gauge(r, Opts::new(name, help));
         let limit = OptionalGauge::register(r, "igra_memory_limit_bytes", "The container's memory limit.");
+        let certificate_end = OptionalGauge::register(
+            r,
+            "igra_certificate_end_timestamp_seconds",
+            "When the API's certificate ends.",
+        );
         let gauges = Self {
+            certificate_end: certificate_end.expect("each name is registered once"),
             memory_used: plain("memory_used_bytes", "Memory that the kernel cannot take back."),
             memory_limit: limit.expect("each name is registered once"),
             disk_free: plain("disk_free_bytes", "Free space on the volume of the data folder."),
@@ -47,6 +56,8 @@ impl ProcessGauges {
                 "last_backup_timestamp_seconds",
                 "When `igra backup` last saved the group, or 0 if this member has heard of no backup.",
             ),
+            feed_through: plain("feed_through_timestamp_seconds", "The time up to which the feed goes."),
+            feed_gaps: plain("feed_gaps", "The times for which this member cannot account."),
             file_refused: gauges(
                 r,
                 "file_refused",
@@ -66,6 +77,17 @@ impl ProcessGauges {
     /// In seconds since 1970.
     pub fn backed_up(&self, time: u64) {
         self.last_backup.set(number(time));
+    }
+
+    /// In seconds since 1970.
+    pub fn certificate_ends(&self, time: Option<u64>) {
+        self.certificate_end.set(time);
+    }
+
+    /// The time up to which the books go, and how many gaps they have.
+    pub fn books(&self, through: u64, gaps: usize) {
+        self.feed_through.set(number(through));
+        self.feed_gaps.set(number(gaps as u64));
     }
 
     /// In bytes.

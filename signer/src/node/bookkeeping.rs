@@ -86,6 +86,8 @@ async fn keep(mut keeper: Keeper, mut newest: watch::Receiver<Progress>, disk: D
             break;
         };
         keeper = back;
+        let (through, gaps) = keeper.reach();
+        metrics.process.books(through, gaps);
         match worked {
             Ok(false) => sleep(GATHER).await,
             Ok(true) => newest.mark_changed(),

@@ -61,6 +61,7 @@ impl CertificateWatch {
         self.metrics.process.refused(WatchedFile::Certificate, read.is_err());
         match read {
             Ok(certificate) => {
+                self.metrics.process.certificate_ends(certificate.ends);
                 self.newest.send_replace(Some(certificate));
                 self.concern.set(Some((CheckStatus::Pass, "as in its files".to_owned())));
                 tracing::info!("took the certificate");

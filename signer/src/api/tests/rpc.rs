@@ -51,6 +51,10 @@ async fn a_relayer_learns_the_validators_but_reads_no_events() {
         call("hyperlane.validators_and_threshold", json!({"message": example["hyperlane"]["message"]})),
         call("hyperlane.delivered", json!({"messageId": "00".repeat(32)})),
         call("events.status", json!({"event": "00".repeat(32)})),
+        call(
+            "hyperlane.taken",
+            json!({"route": {"origin": 1, "sender": "00".repeat(32), "destination": 7}, "fromNonce": 0})
+        ),
     ]);
 
     let answers = ask(&api, Some(SUBMIT), batch).await;
@@ -58,6 +62,7 @@ async fn a_relayer_learns_the_validators_but_reads_no_events() {
     assert_eq!(answers[0]["result"]["threshold"], 2);
     assert_eq!(answers[1]["result"]["delivered"], false);
     assert_eq!(answers[2]["error"]["data"]["details"]["role"], "read");
+    assert_eq!(answers[3]["error"]["data"]["code"], "unknown_route");
 }
 
 fn call(method: &str, params: Value) -> Value {

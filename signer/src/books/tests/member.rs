@@ -11,7 +11,7 @@ use igra_tx::{Coin, EventKey, FeeRate, Outpoint, Output, ProposalKind, Script, T
 use tempfile::TempDir;
 
 use crate::{
-    books::{Books, Excerpt, Keeper, Moment, Progress, Sighting, Stretch, Wanted},
+    books::{Books, Excerpt, Keeper, Moment, Progress, Sighting, Stretch, Wanted, keeper::SAME_DIFFERENCES},
     keys::test_keys::{address, group},
     store::{Identity, Store},
 };
@@ -192,7 +192,8 @@ impl Member {
 
     /// Lets all transactions become final, and the books be compared a few times.
     pub async fn await_final(&mut self, chain: &mut Chain) {
-        for blocks in [1, group().depths().final_, 1, 1, 1, 1, group().depths().final_] {
+        let (deep, often) = (group().depths().final_, [1; SAME_DIFFERENCES as usize + 1]);
+        for blocks in [[1, deep].as_slice(), &often, &[deep]].concat() {
             chain.grow(blocks);
             self.follow(chain).await;
         }

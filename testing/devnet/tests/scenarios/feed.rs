@@ -92,6 +92,11 @@ async fn a_member_that_slept_longer_than_its_node_remembers_names_that_time() {
     assert_eq!(refusal["code"], "history_missing");
     assert_eq!(get(&world, 0, &format!("/v1/feed?after={after}")).await.1["items"][0]["id"], "missed");
 
+    let end = refusal["details"]["to"].as_u64().unwrap();
+    assert!(refusal["message"].as_str().unwrap().ends_with(&format!("since={}", end + 1)));
+    let past = async |since| get(&world, 2, &format!("/v1/feed?after={after}&since={since}&wait=1")).await.0;
+    assert_eq!([past(end).await, past(end + 1).await], [409, 200]);
+
     let since = format!("--from $(date -u -d @{from} +%FT%TZ)");
     let coins = world.coins_of_group().await.iter().map(|(_, sompi)| sompi).sum::<u64>().to_string();
     assert_eq!(statement_with(&world, &since, 2).await["closingSompi"], coins);

@@ -15,7 +15,7 @@ const VECTORS: &str = include_str!("../../../../docs/examples/clients/vectors.js
 async fn both_clients_pay_and_miss_nothing_when_they_and_a_member_are_killed() {
     let (mut world, settings) = guarded_world().await;
     let follow = commands(GUIDE, "Follow the feed").trim().to_owned();
-    let follows = [follow.clone(), follow.replace("python3 client.py", "node client.mjs") + " since=1"];
+    let follows = [follow.clone(), follow.replace("python3 client.py", "node client.mjs") + " 1"];
     for _ in 0..2 {
         for section in ["Pay from Python", "Pay from TypeScript"] {
             world.shell(&(settings.clone() + &commands(GUIDE, section))).await;

@@ -43,6 +43,10 @@ async fn a_renewed_certificate_is_served_without_a_restart_and_a_broken_one_is_n
     world.shell("cp second.key tls.key").await;
     await_check(&world, "as in its files").await;
     world.shell(&trusting("second")).await;
+    let end =
+        world.shell("date +%s -d \"$(openssl x509 -in second.crt -noout -enddate | cut -d= -f2)\"").await;
+    let metrics = world.fleet.signers[0].api.metrics().await.unwrap();
+    assert!(metrics.contains(&format!("igra_certificate_end_timestamp_seconds {}", end.trim())), "{metrics}");
     assert!(!world.command(&trusting("first")).output().await.unwrap().status.success());
     world.stop().await;
 }
