@@ -6,6 +6,7 @@
 
 mod admin;
 mod checkpoints;
+mod compare;
 mod deliver;
 mod origin;
 mod scan;
@@ -18,6 +19,7 @@ use anyhow::{Context, Result, ensure};
 use clap::Args;
 use futures::future::join_all;
 use igra_config::HexBytes;
+use igra_events::hyperlane;
 use tokio::{
     signal::unix::{SignalKind, signal},
     time::sleep,
@@ -26,6 +28,7 @@ use tokio::{
 use self::{
     admin::{Admin, Trouble},
     checkpoints::Location,
+    compare::Standing,
     deliver::Courier,
     origin::Origin,
     scan::{Route, Scanner},
@@ -78,7 +81,7 @@ pub struct Relay {
     /// How long to wait when there is nothing to do
     #[arg(long, value_name = "TIME", default_value = "2s")]
     poll: humantime::Duration,
-    /// Take the message with this id off the list, once it is cancelled or can never be paid
+    /// Go on without the message with this id: one that is cancelled, can never be paid, or was undone by the origin
     #[arg(long, value_name = "ID")]
     dismiss: Vec<HexBytes<32>>,
     /// Serve /metrics at this address
@@ -116,7 +119,11 @@ struct Running {
     scanner: Scanner,
     locations: Vec<Location>,
     courier: Courier,
+    /// The members that did not answer in this round.
+    away: Vec<Signer>,
     admin: Admin,
+    /// Why the last try of a message has failed.
+    undelivered: Option<String>,
 }
 
 impl Relay {
@@ -150,6 +157,8 @@ impl Relay {
             locations,
             courier: Courier::new(signers, self.dismiss.clone()),
             admin: Admin::start(self.metrics).await?,
+            away: Vec::new(),
+            undelivered: None,
         })
     }
 }
@@ -161,7 +170,7 @@ impl Running {
         loop {
             let has_more = self.round().await;
             self.file.save(&self.state)?;
-            self.admin.show(&self.state, self.scanner.behind(&self.state));
+            self.admin.show(&self.state, &self.scanner);
             if !has_more {
                 sleep(poll).await;
             }
@@ -169,41 +178,76 @@ impl Running {
     }
 
     /// Returns whether more work is due at once. Nothing is delivered unless this round has shown that the origin still
-    /// has the blocks that were read.
+    /// has the blocks that were read, and the messages that the group has.
     async fn round(&mut self) -> bool {
-        let scanned = self.scanner.next(&mut self.state).await;
-        let is_undone = scanned.as_ref().is_err_and(|error| error.is::<scan::Undone>());
-        let error = scanned.as_ref().err().map(in_words);
-        self.admin.note(Trouble::Reorganisation, error.clone().filter(|_| is_undone));
-        self.admin.note(Trouble::Origin, error.filter(|_| !is_undone));
-        let Ok(has_more_blocks) = scanned else { return false };
-
-        let flags = join_all(self.locations.iter().map(Location::has_flag)).await;
-        let (mut usable, mut failed, before) = (Vec::new(), None, mem::take(&mut self.state.flagged));
-        for (location, flag) in self.locations.iter().zip(flags) {
-            let place = location.to_string();
-            // A place that does not answer has not taken its flag back.
-            let has_flag = flag.as_ref().map_or(before.contains(&place), |flag| *flag);
-            self.state.flagged.extend(has_flag.then_some(place));
-            match flag {
-                Ok(_) => usable.push(location),
-                Err(error) => failed = Some(in_words(&error)),
-            }
-        }
-        let flagged = self.state.flagged.first();
-        let flagged =
-            flagged.map(|place| format!("{place} has reorg_flag.json: its validator saw a reorganisation"));
-        let is_stopped = flagged.is_some();
-        self.admin.note(Trouble::Flag, flagged);
-        self.admin.note(Trouble::Validator, failed);
-        if is_stopped {
+        let read = self.read().await;
+        let cause =
+            |trouble| read.as_ref().err().filter(|(it, _)| *it == trouble).map(|(_, error)| in_words(error));
+        self.admin.note(Trouble::Reorganisation, cause(Trouble::Reorganisation));
+        self.admin.note(Trouble::Origin, cause(Trouble::Origin));
+        self.admin.note(Trouble::Members, cause(Trouble::Members).or(self.undelivered.clone()));
+        let (has_more_blocks, unread) = match read {
+            Ok((has_more, Standing::Level)) => (has_more, None),
+            Ok((has_more, Standing::Behind(unread))) => (has_more, Some(unread)),
+            Ok((_, Standing::Unfinished)) => return true,
+            Err(_) => return false,
+        };
+        let usable = look_for_flags(&self.locations, &mut self.state, &mut self.admin).await;
+        if !self.state.flagged.is_empty() {
             return has_more_blocks;
         }
-        let delivered = self.courier.deliver_due(&mut self.state, &usable, &self.admin).await;
+        let delivered = self.courier.deliver_due(&mut self.state, unread, &usable, &self.admin).await;
         // A round without a try shows nothing about the members.
         if !matches!(delivered, Ok(0)) {
-            self.admin.note(Trouble::Members, delivered.as_ref().err().map(in_words));
+            self.undelivered = delivered.as_ref().err().map(in_words);
         }
         has_more_blocks || delivered.is_ok_and(|tried| tried == deliver::AT_ONCE)
     }
+
+    /// Reads the next blocks, and compares their messages with the group's. Returns also whether more blocks can be read.
+    async fn read(&mut self) -> Result<(bool, Standing), (Trouble, anyhow::Error)> {
+        let of_origin = |error: anyhow::Error| match error.is::<scan::Undone>() {
+            true => (Trouble::Reorganisation, error),
+            false => (Trouble::Origin, error),
+        };
+        let Route { sender, destination, .. } = self.state.route;
+        let origin = self.scanner.domain(self.state.route).await.map_err(of_origin)?;
+        let has_more = self.scanner.next(&mut self.state).await.map_err(of_origin)?;
+        let route = hyperlane::Route { origin, sender, destination };
+        let taken = compare::ask(&mut self.courier.signers, &mut self.away, route, &self.state).await;
+        let taken = taken.map_err(|error| (Trouble::Members, error))?;
+        let standing = compare::compare(&taken, &self.courier.dismissed, &mut self.state);
+        Ok((has_more, standing.map_err(|gone| (Trouble::Reorganisation, gone.into()))?))
+    }
+}
+
+/// Notes which places have a flag, and returns those that answer.
+async fn look_for_flags<'a>(
+    locations: &'a [Location],
+    state: &mut State,
+    admin: &mut Admin,
+) -> Vec<&'a Location> {
+    let flags = join_all(locations.iter().map(Location::has_flag)).await;
+    let (mut usable, mut failed, before) = (Vec::new(), None, mem::take(&mut state.flagged));
+    for (location, flag) in locations.iter().zip(flags) {
+        let place = location.to_string();
+        // A place that does not answer has not taken its flag back.
+        let has_flag = flag.as_ref().map_or(before.contains(&place), |flag| *flag);
+        state.flagged.extend(has_flag.then_some(place));
+        match flag {
+            Ok(_) => usable.push(location),
+            Err(error) => failed = Some(in_words(&error)),
+        }
+    }
+    let (full, empty): (Vec<_>, Vec<_>) = locations.iter().partition(|place| place.has_checkpoints());
+    let empty = empty.first().filter(|_| !full.is_empty()).map(|place| {
+        format!("{place} shows no checkpoint, and would show no flag: check its address. A private bucket needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
+    });
+    let flagged = state.flagged.first();
+    admin.note(
+        Trouble::Flag,
+        flagged.map(|place| format!("{place} has reorg_flag.json: its validator saw a reorganisation")),
+    );
+    admin.note(Trouble::Validator, failed.or(empty));
+    usable
 }

@@ -40,9 +40,9 @@ impl Url {
             .with_no_client_auth();
         let name = ServerName::try_from(self.host.trim_matches(['[', ']']).to_owned())?;
         let secured = TlsConnector::from(Arc::new(config)).connect(name, stream).await;
-        Ok(Box::new(
-            secured.context("TLS failed. SSL_CERT_FILE can name the certificate of your own authority")?,
-        ))
+        Ok(Box::new(secured.context(
+            "TLS failed. A member without TLS needs http://, and your own authority needs SSL_CERT_FILE",
+        )?))
     }
 }
 

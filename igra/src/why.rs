@@ -111,7 +111,8 @@ impl Which {
         };
         let as_id =
             sources.iter().map(|source| (event_key(network, source, &self.payment), Some(source.clone())));
-        let as_key = self.payment.parse().ok().map(|key| (key, None));
+        // A bridge shows the id of a message, which is its key, with 0x.
+        let as_key = self.payment.trim_start_matches("0x").parse().ok().map(|key| (key, None));
         ensure!(as_key.is_some() || !self.is_key, "the key of an event has 64 digits of hex");
         let mut payments = Vec::new();
         for (key, source) in as_id.chain(as_key) {

@@ -446,6 +446,37 @@ tests:
           The signer alpha of treasury/desk cannot use its new policy file. It still uses the last good one.
         runbook: docs/runbook.md#a-new-policy-is-refused
 
+# One member can no longer compare its books.
+- interval: 1m
+  input_series:
+  - {series: 'igra_feed_through_timestamp_seconds{namespace="treasury", group="desk", member="alpha"}', values: 0+60x10 600+0x170}
+  - {series: 'igra_feed_through_timestamp_seconds{namespace="treasury", group="desk", member="beta"}', values: 0+60x180}
+  alert_rule_test:
+  - {alertname: IgraFeedStandsStill, eval_time: 130m, exp_alerts: []}
+  - alertname: IgraFeedStandsStill
+    eval_time: 150m
+    exp_alerts:
+    - exp_labels: {namespace: treasury, group: desk, member: alpha, severity: warning}
+      exp_annotations:
+        summary: The feed of signer alpha of group desk stands still
+        description: Clients of alpha of treasury/desk have got no news for two hours.
+        runbook: docs/runbook.md#the-feed-stands-still
+
+# A certificate is not renewed.
+- interval: 1m
+  input_series:
+  - {series: 'igra_certificate_end_timestamp_seconds{namespace="treasury", group="desk", member="alpha"}', values: 605400+0x30}
+  alert_rule_test:
+  - {alertname: IgraCertificateEnds, eval_time: 19m, exp_alerts: []}
+  - alertname: IgraCertificateEnds
+    eval_time: 23m
+    exp_alerts:
+    - exp_labels: {namespace: treasury, group: desk, severity: warning}
+      exp_annotations:
+        summary: The certificate of group desk ends
+        description: The API of treasury/desk has a certificate that has ended, or ends within a week.
+        runbook: docs/runbook.md#the-certificate-ends
+
 # Memory fills. A signer without a limit has no such series.
 - interval: 1m
   input_series:
@@ -685,6 +716,8 @@ tests:
   - {series: 'igra_relay_trouble{namespace="bridge", group="cut", kind="origin"}', values: 0+0x30 1+0x30}
   - {series: 'igra_relay_messages{namespace="bridge", group="refused", state="unpayable"}', values: 0+0x30 1+0x30}
   - {series: 'igra_relay_oldest_timestamp_seconds{namespace="bridge", group="slow"}', values: 60+0x60}
+  - {series: 'igra_relay_head_timestamp_seconds{namespace="bridge", group="stale"}', values: 60+0x60}
+  - {series: 'igra_relay_head_timestamp_seconds{namespace="bridge", group="idle"}', values: 60+60x60}
   - {series: 'up{namespace="bridge", group="down", job="igra-relay"}', values: 1+0x30 0+0x30}
   - {series: 'igra_relay_oldest_timestamp_seconds{namespace="bridge", group="idle"}', values: 0+0x60}
   alert_rule_test:
@@ -696,27 +729,34 @@ tests:
       exp_annotations:
         summary: Messages for group cut are not paid
         description: >-
-          A relay of bridge/cut is down, cannot reach the origin or the group, or has a message that cannot be paid or
-          has waited for half an hour.
+          A relay of bridge/cut is down or behind, cannot reach the origin, a validator or the group, or has a message that
+          cannot be paid or has waited for half an hour.
         runbook: docs/runbook.md#a-message-is-not-paid
     - exp_labels: {namespace: bridge, group: refused, severity: warning}
       exp_annotations:
         summary: Messages for group refused are not paid
         description: >-
-          A relay of bridge/refused is down, cannot reach the origin or the group, or has a message that cannot be paid or
-          has waited for half an hour.
+          A relay of bridge/refused is down or behind, cannot reach the origin, a validator or the group, or has a message that
+          cannot be paid or has waited for half an hour.
         runbook: docs/runbook.md#a-message-is-not-paid
     - exp_labels: {namespace: bridge, group: slow, severity: warning}
       exp_annotations:
         summary: Messages for group slow are not paid
         description: >-
-          A relay of bridge/slow is down, cannot reach the origin or the group, or has a message that cannot be paid or
-          has waited for half an hour.
+          A relay of bridge/slow is down or behind, cannot reach the origin, a validator or the group, or has a message that
+          cannot be paid or has waited for half an hour.
+        runbook: docs/runbook.md#a-message-is-not-paid
+    - exp_labels: {namespace: bridge, group: stale, severity: warning}
+      exp_annotations:
+        summary: Messages for group stale are not paid
+        description: >-
+          A relay of bridge/stale is down or behind, cannot reach the origin, a validator or the group, or has a message that
+          cannot be paid or has waited for half an hour.
         runbook: docs/runbook.md#a-message-is-not-paid
     - exp_labels: {namespace: bridge, group: down, severity: warning}
       exp_annotations:
         summary: Messages for group down are not paid
         description: >-
-          A relay of bridge/down is down, cannot reach the origin or the group, or has a message that cannot be paid or
-          has waited for half an hour.
+          A relay of bridge/down is down or behind, cannot reach the origin, a validator or the group, or has a message that
+          cannot be paid or has waited for half an hour.
         runbook: docs/runbook.md#a-message-is-not-paid

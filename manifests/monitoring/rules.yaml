@@ -340,6 +340,24 @@ groups:
         {{ $labels.file }} file. It still uses the last good one.
       runbook: docs/runbook.md#a-new-policy-is-refused
 
+  - alert: IgraFeedStandsStill
+    expr: changes(igra_feed_through_timestamp_seconds[15m]) == 0
+    for: 2h
+    labels: {severity: warning}
+    annotations:
+      summary: The feed of signer {{ $labels.member }} of group {{ $labels.group }} stands still
+      description: Clients of {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} have got no news for two hours.
+      runbook: docs/runbook.md#the-feed-stands-still
+
+  - alert: IgraCertificateEnds
+    expr: min by (namespace, group) (igra_certificate_end_timestamp_seconds) - time() < 7 * 86400
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: The certificate of group {{ $labels.group }} ends
+      description: The API of {{ $labels.namespace }}/{{ $labels.group }} has a certificate that has ended, or ends within a week.
+      runbook: docs/runbook.md#the-certificate-ends
+
   # Signers never get settings or rules that the operator refuses, so they cannot report them.
   - alert: IgraGroupRefused
     expr: |
@@ -442,9 +460,11 @@ groups:
   - alert: IgraRelayStuck
     expr: |
       max by (namespace, group) (
-        igra_relay_trouble{kind=~"origin|members"} == 1
+        igra_relay_trouble{kind=~"origin|members|validator"} == 1
         or igra_relay_messages{state="unpayable"} > 0
         or time() - (igra_relay_oldest_timestamp_seconds > 0) > 1800
+        or time() - (igra_relay_head_timestamp_seconds > 0) > 1800
+        or igra_relay_blocks_behind > 0
         or up{job="igra-relay"} == 0
       )
     for: 10m
@@ -452,6 +472,6 @@ groups:
     annotations:
       summary: Messages for group {{ $labels.group }} are not paid
       description: >-
-        A relay of {{ $labels.namespace }}/{{ $labels.group }} is down, cannot reach the origin or the group, or has a
-        message that cannot be paid or has waited for half an hour.
+        A relay of {{ $labels.namespace }}/{{ $labels.group }} is down or behind, cannot reach the origin, a validator or the
+        group, or has a message that cannot be paid or has waited for half an hour.
       runbook: docs/runbook.md#a-message-is-not-paid

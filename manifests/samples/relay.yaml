@@ -44,6 +44,8 @@ spec:
         - name: ORIGIN_RPC
           valueFrom:
             secretKeyRef: {name: bridge-relay, key: ORIGIN_RPC}
+        # For a group with TLS from your own authority, add ca.crt to the Secret. It must hold the public authorities too.
+        # - {name: SSL_CERT_FILE, value: /etc/igra/ca.crt}
         ports:
         - {name: metrics, containerPort: 9090}
         readinessProbe:
@@ -60,13 +62,11 @@ spec:
         - {name: state, mountPath: /var/lib/igra}
       volumes:
       - name: token
-        secret:
-          secretName: bridge-relay
-          items: [{key: api.token, path: api.token}]
+        secret: {secretName: bridge-relay}
   volumeClaimTemplates:
   - metadata: {name: state}
     spec:
-      accessModes: [ReadWriteOnce]
+      accessModes: [ReadWriteOncePod]
       resources:
         requests: {storage: 1Gi}
 ---

@@ -7,7 +7,10 @@ use axum::{Router, routing::get};
 use prometheus::{IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry, TextEncoder};
 use tokio::net::TcpListener;
 
-use super::state::{Pending, State, Waits};
+use super::{
+    scan::Scanner,
+    state::{Pending, State, Waits},
+};
 use crate::progress::Progress;
 
 /// With any but `Validator`, nothing is delivered.
@@ -28,8 +31,9 @@ const TROUBLES: [(Trouble, &str); 5] = [
     (Trouble::Validator, "validator"),
     (Trouble::Members, "members"),
 ];
-const WAITS: [(Option<Waits>, &str); 5] = [
+const WAITS: [(Option<Waits>, &str); 6] = [
     (None, "new"),
+    (Some(Waits::Origin), "origin"),
     (Some(Waits::Validators), "validators"),
     (Some(Waits::Payment), "payment"),
     (Some(Waits::Finality), "finality"),
@@ -43,6 +47,7 @@ pub struct Admin {
     ended: IntCounterVec,
     behind: IntGauge,
     oldest: IntGauge,
+    head: IntGauge,
 }
 
 impl Admin {
@@ -67,6 +72,10 @@ impl Admin {
                 "oldest_timestamp_seconds",
                 "When the oldest payable message that is not settled was found, or 0.",
             ))?,
+            head: IntGauge::with_opts(opts(
+                "head_timestamp_seconds",
+                "The time of the origin's newest block, or 0.",
+            ))?,
         };
         let registry = Registry::new();
         registry.register(Box::new(admin.trouble.clone()))?;
@@ -74,6 +83,7 @@ impl Admin {
         registry.register(Box::new(admin.ended.clone()))?;
         registry.register(Box::new(admin.behind.clone()))?;
         registry.register(Box::new(admin.oldest.clone()))?;
+        registry.register(Box::new(admin.head.clone()))?;
         if let Some(address) = listen {
             let listener =
                 TcpListener::bind(address).await.with_context(|| format!("could not listen at {address}"))?;
@@ -109,7 +119,7 @@ impl Admin {
         self.ended.with_label_values(&[result]).inc();
     }
 
-    pub fn show(&self, state: &State, behind: u64) {
+    pub fn show(&self, state: &State, scanner: &Scanner) {
         for (trouble, kind) in TROUBLES {
             self.trouble.with_label_values(&[kind]).set(self.troubles.contains_key(&trouble).into());
         }
@@ -120,6 +130,7 @@ impl Admin {
         let is_due = |message: &&Pending| !matches!(message.waits, Some(Waits::Finality | Waits::Unpayable));
         let oldest = state.messages.values().filter(is_due).map(|message| message.found).min();
         self.oldest.set(oldest.unwrap_or(0).cast_signed());
-        self.behind.set(behind.cast_signed());
+        self.behind.set(scanner.behind(state).cast_signed());
+        self.head.set(scanner.head_time.cast_signed());
     }
 }

@@ -1,6 +1,12 @@
 //! Reads the files that one validator publishes: in a folder, over HTTP, or on S3.
 
-use std::{fmt, io::ErrorKind, path::PathBuf, time::Duration};
+use std::{
+    fmt,
+    io::ErrorKind,
+    path::PathBuf,
+    sync::atomic::{AtomicBool, Ordering::Relaxed},
+    time::Duration,
+};
 
 use anyhow::{Context, Result, anyhow, bail, ensure};
 use igra_events::hyperlane::SignedCheckpoint;
@@ -17,6 +23,7 @@ const MAX_BYTES: usize = 16 * 1024;
 pub struct Location {
     shown: String,
     files: Files,
+    has_checkpoints: AtomicBool,
 }
 
 enum Files {
@@ -26,7 +33,7 @@ enum Files {
 }
 
 impl Location {
-    /// It takes the forms in which validators announce their places. S3 needs no credentials.
+    /// It takes the forms in which validators announce their places. A public bucket needs no credentials.
     pub fn open(text: &str) -> Result<Self> {
         let shown = text.trim_end_matches('/').to_owned();
         let files = match shown.split_once("://") {
@@ -46,7 +53,12 @@ impl Location {
             }
             Some(_) => bail!("{text} is neither a folder, nor an HTTP URL, nor s3://BUCKET/REGION/FOLDER"),
         };
-        Ok(Self { shown, files })
+        Ok(Self { shown, files, has_checkpoints: false.into() })
+    }
+
+    /// Whether it has shown one since the start. A wrong or forbidden place looks like one without files.
+    pub fn has_checkpoints(&self) -> bool {
+        self.has_checkpoints.load(Relaxed)
     }
 
     /// Whether the validator says that the chain has undone something that it had signed.
@@ -59,6 +71,7 @@ impl Location {
         // Validators leave the beginning out in a folder, and a web server may show such a folder.
         for name in [format!("checkpoint_{index}_with_id.json"), format!("{index}_with_id.json")] {
             if let Some(json) = self.read(&name).await? {
+                self.has_checkpoints.store(true, Relaxed);
                 return SignedCheckpoint::parse(&json)
                     .map(Some)
                     .with_context(|| format!("{self}/{name} is no checkpoint"));

@@ -12,7 +12,7 @@ use igra_config::{HexBytes, text::visible};
 use igra_core::SessionState;
 use igra_events::{
     Bytes,
-    hyperlane::{Leaf, Message, event_key},
+    hyperlane::{Leaf, Message, Numbered},
 };
 use serde::{Deserialize, de::DeserializeOwned};
 use serde_json::{Value, json};
@@ -34,8 +34,8 @@ pub const AT_ONCE: usize = 20;
 const AGAIN: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(300));
 
 pub struct Courier {
-    signers: Vec<Signer>,
-    dismissed: Vec<HexBytes<32>>,
+    pub signers: Vec<Signer>,
+    pub dismissed: Vec<HexBytes<32>>,
     tries: BTreeMap<HexBytes<32>, Tries>,
 }
 
@@ -62,6 +62,12 @@ struct Validators {
 }
 
 #[derive(Deserialize)]
+struct Delivered {
+    delivered: bool,
+    cancelled: bool,
+}
+
+#[derive(Deserialize)]
 struct Receipt {
     state: SessionState,
 }
@@ -71,16 +77,19 @@ impl Courier {
         Self { signers, dismissed, tries: BTreeMap::new() }
     }
 
-    /// Tries the messages that are due, and returns their number. Fails if no member answers.
+    /// Tries the messages that are due, and returns their number. Fails if no member answers. While the group has an
+    /// `unread` message, it gets no new one.
     pub async fn deliver_due(
         &mut self,
         state: &mut State,
+        unread: Option<Numbered>,
         locations: &[&Location],
         admin: &Admin,
     ) -> Result<usize> {
         let now = Instant::now();
-        let next_try = |id| self.tries.get(id).map(|tries: &Tries| tries.next);
-        let mut due = Vec::from_iter(state.messages.iter().map(|(id, it)| (next_try(id), it.leaf, *id)));
+        let is_released = |it: &Pending| unread.is_none() && it.waits == Some(Waits::Origin);
+        let next_try = |id, it| self.tries.get(id).filter(|_| !is_released(it)).map(|tries| tries.next);
+        let mut due = Vec::from_iter(state.messages.iter().map(|(id, it)| (next_try(id, it), it.leaf, *id)));
         due.retain(|(next, _, _)| *next <= Some(now));
         due.sort_unstable();
         due.truncate(AT_ONCE);
@@ -88,7 +97,7 @@ impl Courier {
         hook[12..].copy_from_slice(&state.route.tree_hook.0);
         for (_, _, id) in &due {
             let pending = state.messages.get_mut(id).expect("it was just found");
-            let outcome = self.try_once(*id, pending, HexBytes(hook), locations).await?;
+            let outcome = self.try_once(*id, pending, HexBytes(hook), unread, locations).await?;
             let (waits, why) = match (outcome, self.dismissed.contains(id)) {
                 (Outcome::Over(result), _) => {
                     self.end(*id, result, state, admin);
@@ -100,7 +109,7 @@ impl Courier {
                 }
                 (Outcome::Hopeless(why), false) => (Waits::Unpayable, why),
                 (Outcome::Waits(waits, why), true) => {
-                    let cure = format!("igra cancel --key {}", event_key(*id));
+                    let cure = format!("igra cancel --key {id} --reason TEXT");
                     (
                         waits,
                         format!("{why}. It is not dismissed, because it can still be paid: first run {cure}"),
@@ -128,6 +137,7 @@ impl Courier {
         id: HexBytes<32>,
         pending: &Pending,
         tree_hook: HexBytes<32>,
+        unread: Option<Numbered>,
         locations: &[&Location],
     ) -> Result<Outcome> {
         let now = Instant::now();
@@ -137,12 +147,20 @@ impl Courier {
         let Some(index) = pending.leaf else {
             return Ok(Outcome::Hopeless("it is not in the tree of --tree-hook".to_owned()));
         };
+        let is_taken = matches!(pending.waits, Some(Waits::Payment | Waits::Finality));
+        if let Some(unread) = unread.filter(|_| !is_taken) {
+            match self.end_at_group(id).await? {
+                Some(Outcome::Over(_)) => {}
+                other => return Ok(other.unwrap_or_else(|| behind(unread, pending))),
+            }
+        }
         let leaf = Leaf { origin: Message::parse(&pending.message.0)?.origin, tree_hook, index, id };
         let proof = match known {
             Some(proof) => proof,
             None => match self.prove(&pending.message, leaf, locations).await? {
                 Ok(proof) => proof,
-                Err(outcome) => return Ok(outcome),
+                // Validators change, and delete old files.
+                Err(outcome) => return Ok(self.end_at_group(id).await?.unwrap_or(outcome)),
             },
         };
         let delivery = json!({"message": pending.message, "metadata": proof});
@@ -165,6 +183,14 @@ impl Courier {
         })
     }
 
+    /// What the group knows of a message without a proof.
+    async fn end_at_group(&mut self, id: HexBytes<32>) -> Result<Option<Outcome>> {
+        let Delivered { delivered, cancelled } =
+            self.call("hyperlane.delivered", json!({"messageId": id})).await??;
+        let cancelled = cancelled.then(|| Outcome::Hopeless("it is cancelled".to_owned()));
+        Ok(delivered.then_some(Outcome::Over("paid")).or(cancelled))
+    }
+
     /// The group says whose signatures count, so that a change of its validators needs no change here.
     async fn prove(
         &mut self,
@@ -178,14 +204,19 @@ impl Courier {
             Err(refused) => return Ok(Err(refusal(&refused))),
         };
         let files = join_all(locations.iter().map(|location| location.checkpoint(leaf.index))).await;
-        let failed = files.iter().find_map(|file| Some(format!("; {}", in_words(file.as_ref().err()?))));
+        let lacking =
+            String::from_iter(locations.iter().zip(&files).filter_map(|(place, file)| match file {
+                Ok(Some(_)) => None,
+                Ok(None) => Some(format!("; {place} does not show it")),
+                Err(error) => Some(format!("; {}", in_words(error))),
+            }));
         let signed = Vec::from_iter(files.into_iter().flatten().flatten());
         Ok(leaf.prove(&signed, &validators, threshold).map_err(|count| {
             let why = format!(
                 "{count} of the {threshold} validators that it needs have signed number {}",
                 leaf.index
             );
-            Outcome::Waits(Waits::Validators, why + &failed.unwrap_or_default())
+            Outcome::Waits(Waits::Validators, why + &lacking)
         }))
     }
 
@@ -211,14 +242,26 @@ impl Courier {
     }
 }
 
+/// A refusal stays on the list, so that its alert does not come and go.
+fn behind(Numbered { nonce, id }: Numbered, pending: &Pending) -> Outcome {
+    if pending.waits == Some(Waits::Unpayable) {
+        return Outcome::Waits(Waits::Unpayable, pending.why.clone());
+    }
+    let why = format!(
+        "the group has the later message {id} with the nonce {nonce}, and this relay has not read it: it is behind another \
+         one, or the origin has undone that message"
+    );
+    Outcome::Waits(Waits::Origin, why)
+}
+
 fn refusal(refused: &Refused) -> Outcome {
     let why = visible(&refused.to_string()).to_string();
     match refused.code.as_str() {
         "payment_unknown" => Outcome::Over("paid"),
         "too_few_signatures" => Outcome::Waits(Waits::Validators, why),
-        "cancelled" | "nonce_too_low" | "undecodable_body" | "invalid_recipient" | "amount_zero" => {
-            Outcome::Hopeless(why)
-        }
+        // A bridge may have many messages from before the group's time, and `firstNonce` is never lowered.
+        "nonce_too_low" => Outcome::Over("nonce_too_low"),
+        "cancelled" | "undecodable_body" | "invalid_recipient" | "amount_zero" => Outcome::Hopeless(why),
         _ => Outcome::Waits(Waits::Unpayable, why),
     }
 }
@@ -231,11 +274,11 @@ mod tests {
     fn a_refusal_that_a_policy_can_lift_neither_ends_a_message_nor_lets_it_be_dismissed() {
         let of = |code| refusal(&serde_json::from_value(json!({"code": code, "message": ""})).unwrap());
 
-        assert!(matches!(of("payment_unknown"), Outcome::Over("paid")));
         assert!(matches!(
-            [of("nonce_too_low"), of("cancelled")],
-            [Outcome::Hopeless(_), Outcome::Hopeless(_)]
+            [of("payment_unknown"), of("nonce_too_low")],
+            [Outcome::Over("paid"), Outcome::Over(_)]
         ));
+        assert!(matches!(of("cancelled"), Outcome::Hopeless(_)));
         assert!(matches!(of("amount_above_max"), Outcome::Waits(Waits::Unpayable, _)));
     }
 }

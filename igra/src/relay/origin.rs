@@ -18,6 +18,8 @@ const PATIENCE: Duration = Duration::from_secs(30);
 const LONGEST_PAUSE: Duration = Duration::from_secs(60);
 /// The selector of the tree hook's `count()`.
 const COUNT: &str = "0x06661abd";
+/// The selector of the Mailbox's `localDomain()`.
+const LOCAL_DOMAIN: &str = "0x8d3638f4";
 const MAX_ANSWER_BYTES: usize = 16 * 1024 * 1024;
 
 pub struct Origin {
@@ -54,6 +56,8 @@ pub struct Log {
 pub struct Block {
     #[serde(deserialize_with = "quantity")]
     pub number: u64,
+    #[serde(deserialize_with = "quantity")]
+    pub timestamp: u64,
     pub hash: HexBytes<32>,
 }
 
@@ -100,6 +104,17 @@ impl Origin {
 
     pub async fn has_contract(&mut self, address: HexBytes<20>) -> Result<bool> {
         Ok(!self.call::<Bytes>("eth_getCode", json!([address, "latest"])).await?.0.is_empty())
+    }
+
+    pub async fn domain(&mut self, mailbox: HexBytes<20>) -> Result<u32> {
+        let word =
+            self.call::<Bytes>("eth_call", json!([{"to": mailbox, "data": LOCAL_DOMAIN}, "latest"])).await;
+        let word = word.context("could not ask --mailbox for its domain")?;
+        word.0
+            .last_chunk()
+            .copied()
+            .map(u32::from_be_bytes)
+            .context("--mailbox is no Mailbox: it has no domain")
     }
 
     /// How many messages a tree has after a block. Only an archive knows that of an old block.

@@ -47,13 +47,16 @@ pub struct Scanner {
     blocks: u64,
     /// The last block that was deep enough.
     deep: Option<u64>,
-    has_contracts: bool,
+    /// The time of the newest block. A node without peers goes on answering, with an old one.
+    pub head_time: u64,
+    /// The Mailbox's domain, once both contracts were found.
+    domain: Option<u32>,
 }
 
 impl Scanner {
     pub fn new(origin: Origin, from_block: u64, depth: u64, max_blocks: u64) -> Self {
         let tally = Tally::new(from_block);
-        Self { origin, tally, depth, max_blocks, blocks: max_blocks, deep: None, has_contracts: false }
+        Self { origin, tally, depth, max_blocks, blocks: max_blocks, deep: None, head_time: 0, domain: None }
     }
 
     /// The blocks that are deep enough and not read yet.
@@ -63,9 +66,8 @@ impl Scanner {
 
     /// Reads the next blocks, and checks that the earlier ones are still there. Returns whether more can be read at once.
     pub async fn next(&mut self, state: &mut State) -> Result<bool> {
-        self.check_contracts(state.route).await?;
         let head = self.origin.head().await?;
-        self.deep = head.number.checked_sub(self.depth);
+        (self.deep, self.head_time) = (head.number.checked_sub(self.depth), head.timestamp);
         self.tally.rewind_if_short(&mut self.origin, state, head).await?;
         let has_room =
             state.messages.values().filter(|message| message.waits.is_none()).count() < MAX_UNTRIED;
@@ -100,16 +102,18 @@ impl Scanner {
         Ok(())
     }
 
-    /// With a wrong address there would be no message, and no error.
-    async fn check_contracts(&mut self, route: Route) -> Result<()> {
+    /// Checks the contracts at the first call. With a wrong address there would be no message, and no error.
+    pub async fn domain(&mut self, route: Route) -> Result<u32> {
+        if let Some(domain) = self.domain {
+            return Ok(domain);
+        }
         for (flag, address) in [("--mailbox", route.mailbox), ("--tree-hook", route.tree_hook)] {
             ensure!(
-                self.has_contracts || self.origin.has_contract(address).await?,
+                self.origin.has_contract(address).await?,
                 "the origin has no contract at {flag} {address}"
             );
         }
-        self.has_contracts = true;
-        Ok(())
+        Ok(*self.domain.insert(self.origin.domain(route.mailbox).await?))
     }
 }
 
@@ -137,6 +141,8 @@ fn take(logs: &[Log], tally: &Tally, state: &mut State) -> Result<()> {
     }
     tally.rewind_at_hole(state, leaves.iter().copied())?;
     for (message, bytes, transaction) in messages {
+        let nonces = state.uncompared.get_or_insert(message.nonce..message.nonce);
+        nonces.end = nonces.end.max(message.nonce.saturating_add(1));
         let index = indexes.get(&message.id).copied();
         let was_read = index.zip(state.last_leaf).is_some_and(|(index, (last, _))| index <= last);
         if (message.sender, message.destination) == (route.sender, route.destination) && !was_read {
@@ -159,4 +165,26 @@ fn inserted(data: &[u8]) -> Option<(HexBytes<32>, u32)> {
 fn dispatched(data: &[u8]) -> Option<&[u8]> {
     let (head, rest) = data.split_first_chunk::<64>()?;
     rest.get(..u32::from_be_bytes(*head.last_chunk()?) as usize)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_leaf_that_the_mailbox_did_not_send_stops_the_reading() {
+        let frozen: State = serde_json::from_str(include_str!("../../../releases/relay-1.json")).unwrap();
+        let leaf = json!({
+            "address": frozen.route.tree_hook, "topics": [INSERTED], "data": format!("0x{:064x}{:064x}", 7, 1),
+            "blockNumber": "0x6", "transactionHash": HexBytes([9; 32]),
+        });
+        let mut state = frozen.clone();
+
+        let error = take(&[serde_json::from_value(leaf).unwrap()], &Tally::new(0), &mut state).unwrap_err();
+
+        assert!(error.to_string().contains("--mailbox has not"), "{error}");
+        assert_eq!(state, frozen);
+    }
 }

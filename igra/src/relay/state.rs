@@ -4,6 +4,7 @@ use std::{
     collections::{BTreeMap, BTreeSet},
     fs::{self, File},
     io::{ErrorKind, Write},
+    ops::Range,
     path::{Path, PathBuf},
     time::UNIX_EPOCH,
 };
@@ -29,6 +30,9 @@ pub struct State {
     pub last_block: Option<(u64, HexBytes<32>)>,
     /// The index of the last message in the tree, of whatever route, and its block.
     pub last_leaf: Option<(u32, u64)>,
+    /// The nonces that were read, and not compared with the group's messages yet.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub uncompared: Option<Range<u32>>,
     /// The places that had a flag when they last answered.
     pub flagged: BTreeSet<String>,
     pub messages: BTreeMap<HexBytes<32>, Pending>,
@@ -52,6 +56,8 @@ pub struct Pending {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Waits {
+    /// The group has a later message, which the relay has not read yet.
+    Origin,
     Validators,
     Payment,
     /// Its payment is settled.
@@ -88,6 +94,7 @@ impl StateFile {
             next_block,
             last_block: None,
             last_leaf: None,
+            uncompared: None,
             flagged: BTreeSet::new(),
             messages: BTreeMap::new(),
         };
@@ -149,8 +156,7 @@ fn read(path: &Path) -> Result<Option<State>> {
     let state = serde_json::from_slice(&text).ok().filter(|state: &State| state.format == FORMAT);
     state.map(Some).with_context(|| {
         format!(
-            "{} is no state of a relay of this version. Move it away, and the relay begins at --from-block: nothing is \
-             paid twice",
+            "{} is no state of a relay of this version. Move it away, and the relay begins at --from-block",
             path.display()
         )
     })
@@ -161,6 +167,14 @@ mod tests {
     use super::*;
 
     const FROZEN: &str = include_str!("../../../releases/relay-1.json");
+
+    #[test]
+    fn the_waiting_messages_of_format_1_are_read_whole() {
+        let written = include_str!("../../../releases/relay-1-waiting.json");
+        let state: State = serde_json::from_str(written).unwrap();
+
+        assert_eq!(json!(state), written.parse::<serde_json::Value>().unwrap());
+    }
 
     #[test]
     fn a_state_of_format_1_is_continued_by_one_relay_of_its_route() {

@@ -9,6 +9,8 @@ use super::{
 };
 use crate::{output::in_words, progress::Progress};
 
+const TRIES: u8 = 4;
+
 pub struct Tally {
     /// The first block of the relay, until the node was asked what came before it.
     from_block: Option<u64>,
@@ -35,10 +37,18 @@ impl Tally {
     pub async fn begin(&mut self, origin: &mut Origin, state: &State) -> Result<()> {
         let Some(block) = self.from_block.filter(|_| state.last_leaf.is_none()) else { return Ok(()) };
         let block = block.min(state.next_block);
-        match origin.count(state.route.tree_hook, block.saturating_sub(1)).await {
+        let mut counted = origin.count(state.route.tree_hook, block.saturating_sub(1)).await;
+        // Some providers refuse too many calls in the same way as an old block.
+        for _ in 1..TRIES {
+            if counted.as_ref().is_err_and(|error| error.is::<Declined>()) {
+                counted = origin.count(state.route.tree_hook, block.saturating_sub(1)).await;
+            }
+        }
+        match counted {
             Ok(messages) => self.first = Some(Count { messages, block }),
             Err(error) if error.is::<Declined>() => Progress::new().warn(format!(
-                "the first message from block {block} on is taken on trust, unless ORIGIN_RPC names an archive: {}",
+                "it is taken on trust that the node has the logs from block {block} on. If it has not, the messages before \
+                 its first one are missed: let ORIGIN_RPC name an archive. {}",
                 in_words(&error)
             )),
             Err(error) => return Err(error),

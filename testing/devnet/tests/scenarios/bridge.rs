@@ -2,7 +2,12 @@
 
 mod origin;
 
-use std::{fs, net::SocketAddr, process::Stdio, sync::atomic::Ordering::Relaxed};
+use std::{
+    fs, io,
+    net::{SocketAddr, TcpListener},
+    process::Stdio,
+    sync::atomic::Ordering::Relaxed,
+};
 
 use igra_config::{DestinationRule, SourceRule};
 use igra_devnet::http_client;
@@ -57,13 +62,11 @@ async fn each_message_that_stays_is_paid_once_and_none_that_was_undone() {
     origin.mine(DEPTH).await;
 
     for relay in [&first, &second] {
-        let left = relay
-            .await_list(&world, |messages| messages.len() == 1 && messages.contains_key(&mistyped), 100)
-            .await;
-        assert!(
-            left[&mistyped]["waits"] == "unpayable"
-                && left[&mistyped]["why"].to_string().contains("invalid_recipient")
-        );
+        let is_left = |all: &serde_json::Map<_, Value>| {
+            all.len() == 1 && all.get(&mistyped).is_some_and(|it| it["waits"] == "unpayable")
+        };
+        let left = relay.await_list(&world, is_left, 100).await;
+        assert!(left[&mistyped]["why"].to_string().contains("invalid_recipient"), "{left}");
         relay.await_metric(&world, r#"igra_relay_messages{state="unpayable"} 1"#).await;
     }
     assert_eq!(await_coins(&world, |_| true).await, stay);
@@ -115,7 +118,8 @@ async fn a_relay_finds_logs_that_were_left_out_and_stops_at_a_flag_and_at_a_deep
     relay.await_metric(&world, r#"igra_relay_trouble{kind="reorganisation"} 1"#).await;
     fs::remove_file(flag).unwrap();
 
-    // By the runbook, a new state goes on after a deep reorganisation.
+    // By the runbook, a new state goes on after a deep reorganisation. The first message is paid, and has no proof now.
+    world.shell("rm v1/0_* v2/0_*").await;
     let again =
         Relay::start(&world, &origin, "again", 1, &format!("--dismiss {mistyped} --dismiss {payable}"));
     again.await_list(&world, |messages| messages.is_empty(), 4).await;
@@ -127,6 +131,78 @@ async fn a_relay_finds_logs_that_were_left_out_and_stops_at_a_flag_and_at_a_deep
         log.contains("has left out") && log.contains("deeper than --depth") && !log.contains("secret-key"),
         "{log}"
     );
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_new_relay_does_not_deliver_the_copy_of_a_paid_message_that_was_undone() {
+    let (mut world, mut origin) = start().await;
+    let shop = world.recipient().to_owned();
+    world.fleet.signers[0].kill().await.unwrap();
+    let mut first = Relay::start(&world, &origin, "first", 0, "");
+    let before = origin.call("evm_snapshot", json!([])).await;
+    origin.exit(&shop, LEAST, true).await;
+    let undone = origin.exit(&shop, LEAST, false).await;
+    origin.mine(DEPTH).await;
+    await_coins(&world, |coins| coins == [LEAST]).await;
+    first.process.kill().await.unwrap();
+    world.fleet.signers[0].start().unwrap();
+
+    // The copy has an earlier nonce, and at first no message has that of the paid one.
+    origin.call("evm_revert", json!([before])).await;
+    let copy = origin.exit(&shop, LEAST, false).await;
+    origin.mine(DEPTH).await;
+    let mut second = Relay::start(&world, &origin, "second", 0, "--checkpoints node_modules");
+    second.await_metric(&world, r#"igra_relay_messages{state="origin"} 1"#).await;
+    origin.exit(&shop, LEAST + 1, false).await;
+    origin.mine(DEPTH).await;
+    second.await_metric(&world, r#"igra_relay_trouble{kind="reorganisation"} 1"#).await;
+    let log = fs::read_to_string(world.fleet.folder().join("second.log")).unwrap();
+    assert!(log.contains(&format!("under a new id: {undone}.")), "{log}");
+    second.process.kill().await.unwrap();
+
+    for signer in &world.fleet.signers {
+        signer.command(&["forbid", "--reason", "a copy", &copy[2..]]).await.unwrap();
+    }
+    let flags = format!("--checkpoints node_modules --dismiss {undone} --dismiss {copy}");
+    let mut second = Relay::start(&world, &origin, "second", 0, &flags);
+    second.await_list(&world, |messages| messages.is_empty(), 2).await;
+    assert_eq!(await_coins(&world, |_| true).await, [LEAST, LEAST + 1]);
+    // The added place has no checkpoints.
+    second.await_metric(&world, r#"igra_relay_trouble{kind="validator"} 1"#).await;
+
+    // One that nobody signs can be dismissed too, once it is cancelled.
+    second.process.kill().await.unwrap();
+    let unsigned = origin.exit(&shop, LEAST + 2, false).await;
+    world.shell("rm v?/2_*").await;
+    origin.mine(DEPTH).await;
+    let second = Relay::start(&world, &origin, "second", 0, &format!("{flags} --dismiss {unsigned}"));
+    second.await_metric(&world, r#"igra_relay_messages{state="validators"} 1"#).await;
+    for signer in &world.fleet.signers {
+        signer.command(&["forbid", "--reason", "paid by hand", &unsigned[2..]]).await.unwrap();
+    }
+    second.await_list(&world, |messages| messages.is_empty(), 2).await;
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_member_that_hangs_gets_no_delivery() {
+    let (mut world, mut origin) = start().await;
+    world.fleet.signers[0].kill().await.unwrap();
+    let address = world.fleet.signers[0].api.url().replace("http://", "");
+    // The system takes the connections, and nobody reads them until the end.
+    let hanging = TcpListener::bind(address).unwrap();
+    origin.exit(world.recipient(), LEAST, false).await;
+    origin.mine(DEPTH).await;
+
+    let mut relay = Relay::start(&world, &origin, "only", 0, "");
+    await_coins(&world, |coins| coins == [LEAST]).await;
+    relay.process.kill().await.unwrap();
+
+    hanging.set_nonblocking(true).unwrap();
+    let calls = hanging.incoming().map_while(Result::ok).map(|call| io::read_to_string(call).unwrap());
+    let calls = String::from_iter(calls);
+    assert!(calls.contains("hyperlane.taken") && !calls.contains("hyperlane.validators"), "{calls}");
     world.stop().await;
 }
 
