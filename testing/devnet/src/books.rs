@@ -28,10 +28,11 @@ use crate::{
     up::fresh_address,
 };
 
-/// Whether each run has followers. In this order, a store that grows slows both kinds alike.
-const RUNS: [bool; 4] = [false, true, true, false];
+/// Whether each run has followers. The first only warms up, because a new group is faster than one at work. In the order
+/// of the others, a store that grows slows both kinds alike.
+const RUNS: [bool; 5] = [false, false, true, true, false];
 
-/// Sends `rate` requests a second in four runs, of `seconds` each. Prints JSON.
+/// Sends `rate` requests a second in five runs, of `seconds` each. Prints JSON.
 pub async fn run(rate: u32, seconds: u32, stop: impl Future<Output = ()>) -> anyhow::Result<()> {
     ensure!(rate > 0 && seconds > 0, "no payments, nothing to measure");
     let node =
@@ -73,6 +74,7 @@ async fn measure(
             failed = following, if has_followers => drop(failed?),
         }
     }
+    let warm_up = alone.remove(0);
     let statement = final_statement(&igra, fleet, node).await?;
     let ratio =
         |of: fn(&LoadReport) -> f64| followed.iter().map(of).sum::<f64>() / alone.iter().map(of).sum::<f64>();
@@ -82,7 +84,7 @@ async fn measure(
             "p50": ratio(|report| report.event_to_submitted_ms.p50),
             "signersCores": ratio(|report| report.signers_cores),
         },
-        "statement": statement, "floorStatement": floor, "alone": alone, "followed": followed,
+        "statement": statement, "floorStatement": floor, "warmUp": warm_up, "alone": alone, "followed": followed,
     }))
 }
 

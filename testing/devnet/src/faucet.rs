@@ -23,7 +23,7 @@ use secp256k1::{Keypair, SECP256K1, SecretKey};
 use tokio::time::sleep;
 
 /// The most inputs of a transaction. More make it too heavy for the mempool.
-const MAX_INPUTS: usize = 80;
+pub(crate) const MAX_INPUTS: usize = 80;
 
 /// Ten times what nodes ask for an input; coins of simnet are worth nothing.
 const FEE_PER_INPUT: u64 = 2_000_000;

@@ -41,7 +41,7 @@ enum Command {
         /// Requests a second.
         #[arg(long, default_value_t = 1_000)]
         load: u32,
-        /// Seconds that each of the four runs lasts.
+        /// Seconds that each of the five runs lasts.
         #[arg(long, default_value_t = 10)]
         load_seconds: u32,
     },
