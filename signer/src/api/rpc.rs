@@ -1,5 +1,7 @@
 //! Answers JSON-RPC 2.0, for relayers and for clients that send many payments at once.
 
+use std::time::Duration;
+
 use axum::{
     Json,
     body::{Body, to_bytes},
@@ -19,6 +21,7 @@ use igra_events::{
 use igra_tx::EventKey;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json, value::RawValue};
+use tokio::time::timeout;
 
 use super::{
     Api,
@@ -36,6 +39,8 @@ const MAX_BODY_BYTES: usize = 256 * 1024;
 const CONCURRENT_CALLS: usize = 8;
 /// In one answer to `hyperlane.taken`.
 const MAX_MESSAGES: usize = 200;
+/// How long that answer waits for the books.
+const BOOKS_WITHIN: Duration = Duration::from_secs(3);
 
 const METHOD_NOT_FOUND: i32 = -32601;
 const INVALID_PARAMS: i32 = -32602;
@@ -161,7 +166,9 @@ async fn status(api: &Api, caller: &Caller, ByEvent { event }: ByEvent) -> Resul
 fn validators(api: &Api, ByMessage { message }: ByMessage) -> Result<Value, ApiError> {
     let verifier = (api.verifier)();
     let source = verifier.source_of(&Message::parse(&message.0)?)?;
-    Ok(json!({"validators": source.validators, "threshold": source.threshold}))
+    Ok(
+        json!({"validators": source.validators, "threshold": source.threshold, "firstNonce": source.first_nonce}),
+    )
 }
 
 /// This needs no right to read, because the chain shows payments to everybody, and a delivery shows a cancel.
@@ -181,8 +188,21 @@ async fn delivered(api: &Api, ByMessageId { message_id }: ByMessageId) -> Result
 async fn taken(api: &Api, ByRoute { route, from_nonce }: ByRoute) -> Result<Value, ApiError> {
     (api.verifier)().check_route(route)?;
     let books = api.handle.books().ok_or(NoAnswer::Stopping)?;
-    let messages = in_books(&books, move |books| books.messages(route, from_nonce, MAX_MESSAGES)).await?;
-    Ok(json!({"more": messages.len() == MAX_MESSAGES, "messages": messages}))
+    let group = api.handle.group().await?;
+    let head = group.members.iter().find(|member| member.index == group.me).and_then(|me| me.audit);
+    timeout(BOOKS_WITHIN, books.until_entry(head.map_or(0, |head| head.number))).await.map_err(|_| {
+        let message = "the member's books have not read all of its audit log yet";
+        ApiError::new(StatusCode::SERVICE_UNAVAILABLE, "late", message)
+            .with("withinMs", BOOKS_WITHIN.as_millis() as u64)
+    })?;
+    let (messages, before) = in_books(&books, move |books| {
+        Ok((books.messages(route, from_nonce, MAX_MESSAGES)?, books.message_before(route, from_nonce)?))
+    })
+    .await?;
+    Ok(json!({
+        "more": messages.len() == MAX_MESSAGES, "messages": messages, "before": before,
+        "member": api.identity.member, "membersNeeded": group.members.len() - usize::from(group.quorum) + 1,
+    }))
 }
 
 fn refusal(error: ApiError) -> Outcome {

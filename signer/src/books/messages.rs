@@ -20,14 +20,35 @@ impl Books {
     ) -> Result<Vec<Numbered>, BooksError> {
         let (prefix, mut messages) = (rows::messages_of(route), Vec::new());
         for row in self.store.book_rows(&[prefix.as_slice(), &from.to_be_bytes()].concat()).take(limit) {
-            let (key, _) = row?;
-            let Some(rest) = key.strip_prefix(prefix.as_slice()) else { break };
-            let (nonce, id) = rest.split_first_chunk().ok_or(BooksError::Unreadable)?;
-            let id = HexBytes(id.try_into().map_err(|_| BooksError::Unreadable)?);
-            messages.push(Numbered { nonce: u32::from_be_bytes(*nonce), id });
+            let Some(message) = numbered(&prefix, &row?.0)? else { break };
+            messages.push(message);
         }
         Ok(messages)
     }
+
+    /// The last message of a route with a lower nonce.
+    pub(crate) fn message_before(&self, route: Route, nonce: u32) -> Result<Option<Numbered>, BooksError> {
+        let prefix = rows::messages_of(route);
+        let row = self.store.book_row_up_to(&[prefix.as_slice(), &nonce.to_be_bytes()].concat())?;
+        row.map_or(Ok(None), |(key, _)| numbered(&prefix, &key))
+    }
+
+    /// Waits until the books have the messages up to this entry of the audit log.
+    pub(crate) async fn until_entry(&self, entry: u64) {
+        self.state
+            .subscribe()
+            .wait_for(|state| state.entry >= entry)
+            .await
+            .expect("the books have the sender");
+    }
+}
+
+/// None if the key is of another row.
+fn numbered(prefix: &[u8], key: &[u8]) -> Result<Option<Numbered>, BooksError> {
+    let Some(rest) = key.strip_prefix(prefix) else { return Ok(None) };
+    let (nonce, id) = rest.split_first_chunk().ok_or(BooksError::Unreadable)?;
+    let id = HexBytes(id.try_into().map_err(|_| BooksError::Unreadable)?);
+    Ok(Some(Numbered { nonce: u32::from_be_bytes(*nonce), id }))
 }
 
 /// None if the event is no Hyperlane message.

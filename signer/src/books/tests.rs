@@ -2,6 +2,7 @@
 
 mod member;
 
+use futures::FutureExt;
 use igra_config::HexBytes;
 use igra_events::hyperlane::Route;
 use igra_group::Sompi;
@@ -272,6 +273,21 @@ async fn the_messages_of_format_1_are_listed_by_route_from_a_nonce_on() {
 
     assert_eq!(listed(0, 9), [(4, 0xaa), (256, 0xbb)]);
     assert_eq!([listed(4, 1), listed(5, 9)], [[(4, 0xaa)], [(256, 0xbb)]]);
+    let before = |nonce| member.books.message_before(route, nonce).unwrap().map(|it| it.nonce);
+    assert_eq!([4, 5, 256, u32::MAX].map(before), [None, Some(4), Some(4), Some(256)]);
+}
+
+#[tokio::test]
+async fn a_caller_waits_until_the_books_have_read_the_audit_log() {
+    let (mut chain, mut member) = (busy_chain(), Member::new());
+    member.keeps_books = false;
+    member.half_final(&mut chain).await;
+    assert_eq!(member.books.until_entry(1).now_or_never(), None);
+
+    member.keeps_books = true;
+    member.await_final(&mut chain).await;
+
+    assert_eq!(member.books.until_entry(1).now_or_never(), Some(()));
 }
 
 #[tokio::test]
