@@ -8,6 +8,7 @@ mod admin;
 mod checkpoints;
 mod compare;
 mod deliver;
+mod members;
 mod origin;
 mod scan;
 mod state;
@@ -28,8 +29,9 @@ use tokio::{
 use self::{
     admin::{Admin, Trouble},
     checkpoints::Location,
-    compare::Standing,
+    compare::{Doubt, Standing},
     deliver::Courier,
+    members::Question,
     origin::Origin,
     scan::{Route, Scanner},
     state::{State, StateFile},
@@ -46,7 +48,7 @@ pub const EXAMPLES: &str = "Examples:
   ORIGIN_RPC=https://… igra relay --state relay.json --from-block 1200000 --depth 64 \\
     --mailbox 0x3a86… --tree-hook 0x7571… --sender 0x4bb8… --destination 7 \\
     --checkpoints s3://first/eu-central-1/igra --checkpoints https://second.example/igra \\
-    --url http://alpha:8080 --url http://beta:8080 --access relay
+    --url http://alpha:8080 --url http://beta:8080 --url http://gamma:8080 --access relay
   igra relay --state relay.json --list
 
 It runs until it is stopped, and goes on from its state. Any number of relays may run, each with a state of its own.";
@@ -142,7 +144,7 @@ impl Relay {
 
     async fn start(&self, reading: &Reading) -> Result<Running> {
         let Reading { mailbox, tree_hook, sender, destination, from_block, depth } = *reading;
-        ensure!(!self.url.is_empty(), "name the API of at least one member with --url");
+        ensure!(!self.url.is_empty(), "name the API of each member with --url");
         let url = std::env::var("ORIGIN_RPC").context("set ORIGIN_RPC to the URL of a node of the origin")?;
         let origin = Origin::new(&url, self.calls_per_second)?;
         let locations = self.checkpoints.iter().map(|place| Location::open(place)).collect::<Result<_>>()?;
@@ -214,10 +216,18 @@ impl Running {
         let origin = self.scanner.domain(self.state.route).await.map_err(of_origin)?;
         let has_more = self.scanner.next(&mut self.state).await.map_err(of_origin)?;
         let route = hyperlane::Route { origin, sender, destination };
-        let taken = compare::ask(&mut self.courier.signers, &mut self.away, route, &self.state).await;
-        let taken = taken.map_err(|error| (Trouble::Members, error))?;
-        let standing = compare::compare(&taken, &self.courier.dismissed, &mut self.state);
-        Ok((has_more, standing.map_err(|gone| (Trouble::Reorganisation, gone.into()))?))
+        let from = compare::first_nonce(&self.state);
+        let question = Question { route, from, wants_all: self.scanner.behind(&self.state) == 0 };
+        let asked = members::ask(&mut self.courier.signers, &mut self.away, question).await;
+        let (taken, silent) = asked.map_err(|error| (Trouble::Members, error))?;
+        self.admin.note(Trouble::Member, silent.as_ref().map(in_words));
+        compare::note(&taken, &self.courier.dismissed, &mut self.state);
+        compare::found(self.scanner.look_ahead(&self.state).await.map_err(of_origin)?, &mut self.state);
+        let standing = compare::judge(&taken, &mut self.state).map_err(|doubt| match doubt {
+            Doubt::Gone(_) => (Trouble::Reorganisation, doubt.into()),
+            Doubt::Skipped(_) => (Trouble::Origin, doubt.into()),
+        });
+        Ok((has_more, standing?))
     }
 }
 

@@ -1,4 +1,4 @@
-# A relay for the group bridge. Replace the image and all arguments down to the checkpoints: docs/guides/bridge.md explains
+# A relay for the group bridge. Replace the image and all arguments down to the URLs: docs/guides/bridge.md explains
 # them. It needs a Secret with a token that may submit, and with the URL of a node of the origin:
 #
 #   kubectl create secret generic bridge-relay -n bridge --from-file api.token --from-literal ORIGIN_RPC=https://…
@@ -36,7 +36,9 @@ spec:
         - --checkpoints=https://first.example/igra
         - --checkpoints=https://second.example/igra
         - --checkpoints=https://third.example/igra
-        - --url=http://bridge-api:8080
+        - --url=http://bridge-alpha-0.bridge-gossip:8080
+        - --url=http://bridge-beta-0.bridge-gossip:8080
+        - --url=http://bridge-gamma-0.bridge-gossip:8080
         - --access=/etc/igra
         - --state=/var/lib/igra/relay.json
         - --metrics=0.0.0.0:9090

@@ -13,22 +13,24 @@ use super::{
 };
 use crate::progress::Progress;
 
-/// With any but `Validator`, nothing is delivered.
+/// With any but `Validator` and `Member`, nothing is delivered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Trouble {
     Origin,
     Reorganisation,
     Flag,
     Validator,
+    Member,
     Members,
 }
 
 /// The alerts in `manifests/monitoring/rules.yaml` match these labels, and those of [`WAITS`].
-const TROUBLES: [(Trouble, &str); 5] = [
+const TROUBLES: [(Trouble, &str); 6] = [
     (Trouble::Origin, "origin"),
     (Trouble::Reorganisation, "reorganisation"),
     (Trouble::Flag, "flag"),
     (Trouble::Validator, "validator"),
+    (Trouble::Member, "member"),
     (Trouble::Members, "members"),
 ];
 const WAITS: [(Option<Waits>, &str); 6] = [
@@ -99,10 +101,10 @@ impl Admin {
         match cause {
             Some(cause) if self.troubles.get(&trouble) == Some(&cause) => {}
             Some(cause) => {
-                let result = if trouble == Trouble::Validator {
-                    "going on without a validator"
-                } else {
-                    "delivering nothing"
+                let result = match trouble {
+                    Trouble::Validator => "going on without a validator",
+                    Trouble::Member => "going on without a member",
+                    _ => "delivering nothing",
                 };
                 Progress::new().warn(format!("{result}: {cause}"));
                 self.troubles.insert(trouble, cause);

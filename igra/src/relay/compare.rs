@@ -1,102 +1,87 @@
 //! Makes sure that the origin still has each message that the group has taken, from whatever relay.
 //!
 //! A transaction that is undone and included again may send its message under a new id, and the group would pay both. A
-//! relay that is new, or was down, has not seen that happen. But the group then has an id that the relay never reads.
+//! relay that is new, or was down, has not seen that happen. But the group then has an id that the relay never finds.
 
-use std::time::Duration;
-
-use anyhow::{Context, Result, anyhow};
-use futures::future::join_all;
 use igra_config::HexBytes;
-use igra_events::hyperlane::{Numbered, Route};
-use serde::Deserialize;
-use serde_json::{Value, json};
-use tokio::time::timeout;
+use igra_events::hyperlane::Numbered;
 
-use super::state::State;
-use crate::signer::Signer;
-
-/// A member that hangs delays each round by this.
-const PATIENCE: Duration = Duration::from_secs(5);
+use super::{members::Taken, state::State};
 
 /// How the messages that were read stand to those of the group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Standing {
-    /// The relay has read all that the group has.
+    /// The relay has found all that the group has.
     Level,
-    /// The group has this later one. Until the relay has read it, it may be undone, and an earlier one may be its copy.
+    /// The group has this later one. Until the relay has found it, it may be undone, and an earlier one may be its copy.
     Behind(Numbered),
     /// Some that were read are not compared yet.
     Unfinished,
 }
 
-/// The origin has other messages with the nonces of these.
+/// Why a message that was read may be a copy.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
-#[error(
-    "the group has taken messages that the origin does not have, and may pay each again under a new id: {}. See \"A relay \
-     has stopped\" in docs/runbook.md",
-    Vec::from_iter(.0.iter().map(ToString::to_string)).join(", ")
-)]
-pub struct Gone(Vec<HexBytes<32>>);
-
-/// An answer to `hyperlane.taken`.
-#[derive(Deserialize)]
-pub struct Taken {
-    messages: Vec<Numbered>,
-    more: bool,
+pub enum Doubt {
+    /// The origin has other messages with the nonces of these.
+    #[error(
+        "the group has taken messages that the origin does not have, and may pay each again under a new id: {}. See \"A \
+         relay has stopped\" in docs/runbook.md",
+        Vec::from_iter(.0.iter().map(ToString::to_string)).join(", ")
+    )]
+    Gone(Vec<HexBytes<32>>),
+    #[error(
+        "the group's last message, {0}, is older than --from-block, so the relay cannot tell whether the origin has undone \
+         it. Begin a new --state at or before its block. If no node has that block, look the message up elsewhere, and \
+         --dismiss it only if the origin still has it"
+    )]
+    Skipped(HexBytes<32>),
 }
 
-/// Asks all members, because one that was away does not know every message. Only those that answer stay `present`, so that
-/// one which hangs delays no delivery. Fails if none answers.
-pub async fn ask(
-    present: &mut Vec<Signer>,
-    away: &mut Vec<Signer>,
-    route: Route,
-    state: &State,
-) -> Result<Vec<Taken>> {
-    let from = state.uncompared.as_ref().map_or(u32::MAX, |nonces| nonces.start);
-    let params = &json!({"route": route, "fromNonce": from});
-    let all = present.drain(..).chain(away.drain(..));
-    let asked = join_all(all.map(async |mut signer| (ask_one(&mut signer, params).await, signer))).await;
-    let (mut answers, mut failure) = (Vec::new(), anyhow!("there is no member"));
-    for (answer, signer) in asked {
-        if answer.is_ok() { &mut *present } else { &mut *away }.push(signer);
-        match answer {
-            Ok(taken) => answers.push(taken),
-            Err(error) => failure = error,
-        }
+/// The nonce from which the members are asked. A new relay that has read no message lists all of theirs.
+pub fn first_nonce(state: &State) -> u32 {
+    state.uncompared.as_ref().map_or(if state.is_new { 0 } else { u32::MAX }, |nonces| nonces.start)
+}
+
+/// Keeps the members' messages that were not read. Nothing was delivered since the uncompared messages were read, so the
+/// state still has all of those.
+pub fn note(answers: &[Taken], dismissed: &[HexBytes<32>], state: &mut State) {
+    if state.is_new {
+        state.unfound.clear();
+        state.skipped = answers.iter().filter_map(|taken| taken.before).max();
+        state.is_new = state.uncompared.is_none();
     }
-    if answers.is_empty() {
-        Err(failure.context("no member says which messages it has"))
-    } else {
-        Ok(answers)
+    state.unfound.extend(answers.iter().flat_map(|taken| &taken.messages));
+    state.unfound.retain(|message| !dismissed.contains(&message.id));
+    state.skipped.take_if(|message| dismissed.contains(&message.id));
+    let read = state.unfound.iter().filter(|message| state.messages.contains_key(&message.id));
+    found(Vec::from_iter(read.copied()), state);
+}
+
+/// The origin has these messages of the group. So it also has the earlier ones, or the relay that delivered these has
+/// dealt with them.
+pub fn found(messages: impl IntoIterator<Item = Numbered>, state: &mut State) {
+    for message in messages {
+        state.unfound.remove(&message);
+        state.skipped = None;
     }
 }
 
-async fn ask_one(signer: &mut Signer, params: &Value) -> Result<Taken> {
-    let answers = timeout(PATIENCE, signer.batch("hyperlane.taken", &[params])).await;
-    Ok(answers.with_context(|| format!("{} does not answer", signer.member))??.remove(0)?)
-}
-
-/// Nothing was delivered since the uncompared messages were read, so the state still has all of them.
-pub fn compare(answers: &[Taken], dismissed: &[HexBytes<32>], state: &mut State) -> Result<Standing, Gone> {
+/// Ends the comparison of the nonces that these answers cover.
+pub fn judge(answers: &[Taken], state: &mut State) -> Result<Standing, Doubt> {
     let Some(nonces) = &mut state.uncompared else { return Ok(Standing::Level) };
-    let cut_at =
-        answers.iter().filter(|taken| taken.more).filter_map(|taken| Some(taken.messages.last()?.nonce));
-    let end = cut_at.fold(nonces.end, u32::min);
-    let mut unread = Vec::from_iter(answers.iter().flat_map(|taken| &taken.messages).copied());
-    unread.retain(|message| !state.messages.contains_key(&message.id) && !dismissed.contains(&message.id));
-    unread.sort_unstable();
-    unread.dedup();
-    if unread.first().is_some_and(|first| first.nonce < end) {
-        return Err(Gone(unread.iter().filter(|it| it.nonce < nonces.end).map(|it| it.id).collect()));
+    let cut_at = answers.iter().filter(|taken| taken.more).filter_map(|taken| taken.messages.last()).min();
+    let end = cut_at.map_or(nonces.end, |last| last.nonce.min(nonces.end));
+    let gone = Vec::from_iter(state.unfound.iter().filter(|it| it.nonce < nonces.end).map(|it| it.id));
+    if !gone.is_empty() {
+        return Err(Doubt::Gone(gone));
     }
     nonces.start = end;
-    Ok(match unread.first() {
-        _ if end < nonces.end => Standing::Unfinished,
-        Some(later) => Standing::Behind(*later),
-        None => Standing::Level,
-    })
+    match (state.unfound.first().or(cut_at), state.skipped) {
+        _ if end < nonces.end => Ok(Standing::Unfinished),
+        (Some(later), _) => Ok(Standing::Behind(*later)),
+        (None, Some(skipped)) => Err(Doubt::Skipped(skipped.id)),
+        (None, None) => Ok(Standing::Level),
+    }
 }
 
 #[cfg(test)]
@@ -105,34 +90,61 @@ mod tests {
 
     const READ: Numbered = Numbered { nonce: 3, id: HexBytes([0x55; 32]) };
 
-    /// The nonces 2 to 4 were read, and only 3 is of the route. Returns also where the next comparison begins.
-    fn compared(
-        answers: &[(&[Numbered], bool)],
-        dismissed: &[HexBytes<32>],
-    ) -> (Result<Standing, Gone>, u32) {
+    /// A new relay has read the nonces 2 to 4, and only 3 is of the route.
+    fn state() -> State {
         let mut state: State = serde_json::from_str(include_str!("../../../releases/relay-1.json")).unwrap();
-        state.uncompared = Some(2..5);
-        let answers = Vec::from_iter(
-            answers.iter().map(|(messages, more)| Taken { messages: messages.to_vec(), more: *more }),
-        );
-        (compare(&answers, dismissed, &mut state), state.uncompared.unwrap().start)
+        (state.uncompared, state.is_new) = (Some(2..5), true);
+        state
+    }
+
+    fn other(nonce: u32) -> Numbered {
+        Numbered { nonce, id: HexBytes([nonce as u8; 32]) }
+    }
+
+    fn has(messages: &[Numbered]) -> Taken {
+        Taken { messages: messages.to_vec(), ..Taken::default() }
+    }
+
+    /// Returns also where the next comparison begins.
+    fn compared(
+        state: &mut State,
+        answers: &[Taken],
+        dismissed: &[HexBytes<32>],
+    ) -> (Result<Standing, Doubt>, u32) {
+        note(answers, dismissed, state);
+        (judge(answers, state), state.uncompared.as_ref().unwrap().start)
     }
 
     #[test]
-    fn a_message_that_one_member_has_and_the_origin_lacks_stops_the_relay_until_it_is_dismissed() {
-        let undone = Numbered { nonce: 4, id: HexBytes([1; 32]) };
-        let answers: [(&[_], _); 2] = [(&[READ], false), (&[READ, undone], false)];
+    fn a_message_that_the_origin_lacks_stops_the_relay_until_it_is_dismissed_even_if_its_member_goes_away() {
+        let (state, gone) = (&mut state(), || (Err(Doubt::Gone(vec![other(4).id])), 2));
 
-        assert_eq!(compared(&answers[..1], &[]), (Ok(Standing::Level), 5));
-        assert_eq!(compared(&answers, &[]), (Err(Gone(vec![undone.id])), 2));
-        assert_eq!(compared(&answers, &[undone.id]), (Ok(Standing::Level), 5));
+        assert_eq!(compared(state, &[has(&[READ]), has(&[READ, other(4)])], &[]), gone());
+        assert_eq!(compared(state, &[has(&[READ])], &[]), gone());
+        assert_eq!(compared(state, &[has(&[READ, other(4)])], &[other(4).id]), (Ok(Standing::Level), 5));
     }
 
     #[test]
     fn a_later_message_or_a_cut_list_leaves_the_comparison_open() {
-        let later = Numbered { nonce: 5, id: HexBytes([1; 32]) };
+        let cut = Taken { more: true, ..has(&[READ]) };
 
-        assert_eq!(compared(&[(&[READ, later], false)], &[]), (Ok(Standing::Behind(later)), 5));
-        assert_eq!(compared(&[(&[READ], true), (&[], false)], &[]), (Ok(Standing::Unfinished), 3));
+        assert_eq!(
+            compared(&mut state(), &[has(&[READ, other(5)])], &[]),
+            (Ok(Standing::Behind(other(5))), 5)
+        );
+        assert_eq!(compared(&mut state(), &[cut, has(&[])], &[]), (Ok(Standing::Unfinished), 3));
+        let dismissed = Taken { more: true, ..has(&[READ, other(5)]) };
+        assert_eq!(compared(&mut state(), &[dismissed], &[other(5).id]), (Ok(Standing::Behind(other(5))), 5));
+    }
+
+    #[test]
+    fn a_new_relay_must_find_a_message_of_the_group_if_that_has_earlier_ones() {
+        let after_one = |messages: &[Numbered]| [Taken { before: Some(other(1)), ..has(messages) }];
+        let (late, skipped) = (&mut state(), || (Err(Doubt::Skipped(other(1).id)), 5));
+
+        assert_eq!(compared(&mut state(), &after_one(&[READ]), &[]), (Ok(Standing::Level), 5));
+        assert_eq!(compared(late, &after_one(&[other(4)]), &[other(4).id]), skipped());
+        assert_eq!(compared(late, &[has(&[])], &[]), skipped());
+        assert_eq!(compared(late, &[has(&[])], &[other(1).id]), (Ok(Standing::Level), 5));
     }
 }

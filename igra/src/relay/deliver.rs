@@ -32,6 +32,8 @@ use crate::{
 pub const AT_ONCE: usize = 20;
 /// A message is tried again after a quarter of the time since its first try, within these bounds.
 const AGAIN: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(300));
+/// A bridge may have many messages from before the group's time, and `firstNonce` is never lowered.
+const TOO_OLD: Outcome = Outcome::Over("nonce_too_low");
 
 pub struct Courier {
     pub signers: Vec<Signer>,
@@ -56,9 +58,11 @@ enum Outcome {
 }
 
 #[derive(Deserialize)]
-struct Validators {
+#[serde(rename_all = "camelCase")]
+struct Source {
     validators: Vec<HexBytes<20>>,
     threshold: u8,
+    first_nonce: u32,
 }
 
 #[derive(Deserialize)]
@@ -147,14 +151,20 @@ impl Courier {
         let Some(index) = pending.leaf else {
             return Ok(Outcome::Hopeless("it is not in the tree of --tree-hook".to_owned()));
         };
+        let message = Message::parse(&pending.message.0)?;
         let is_taken = matches!(pending.waits, Some(Waits::Payment | Waits::Finality));
         if let Some(unread) = unread.filter(|_| !is_taken) {
             match self.end_at_group(id).await? {
                 Some(Outcome::Over(_)) => {}
-                other => return Ok(other.unwrap_or_else(|| behind(unread, pending))),
+                Some(other) => return Ok(other),
+                None => {
+                    let source = self.source(&pending.message).await?;
+                    let is_old = source.is_ok_and(|source| message.nonce < source.first_nonce);
+                    return Ok(if is_old { TOO_OLD } else { behind(unread, pending) });
+                }
             }
         }
-        let leaf = Leaf { origin: Message::parse(&pending.message.0)?.origin, tree_hook, index, id };
+        let leaf = Leaf { origin: message.origin, tree_hook, index, id };
         let proof = match known {
             Some(proof) => proof,
             None => match self.prove(&pending.message, leaf, locations).await? {
@@ -192,14 +202,17 @@ impl Courier {
     }
 
     /// The group says whose signatures count, so that a change of its validators needs no change here.
+    async fn source(&mut self, message: &Bytes) -> Result<Result<Source, Refused>> {
+        self.call("hyperlane.validators_and_threshold", json!({"message": message})).await
+    }
+
     async fn prove(
         &mut self,
         message: &Bytes,
         leaf: Leaf,
         locations: &[&Location],
     ) -> Result<Result<Bytes, Outcome>> {
-        let asked = self.call("hyperlane.validators_and_threshold", json!({"message": message})).await?;
-        let Validators { validators, threshold } = match asked {
+        let Source { validators, threshold, .. } = match self.source(message).await? {
             Ok(known) => known,
             Err(refused) => return Ok(Err(refusal(&refused))),
         };
@@ -248,8 +261,8 @@ fn behind(Numbered { nonce, id }: Numbered, pending: &Pending) -> Outcome {
         return Outcome::Waits(Waits::Unpayable, pending.why.clone());
     }
     let why = format!(
-        "the group has the later message {id} with the nonce {nonce}, and this relay has not read it: it is behind another \
-         one, or the origin has undone that message"
+        "the group has the later message {id} with the nonce {nonce}, and this relay has not found it: it is behind \
+         another one, or the origin has undone that message"
     );
     Outcome::Waits(Waits::Origin, why)
 }
@@ -259,8 +272,7 @@ fn refusal(refused: &Refused) -> Outcome {
     match refused.code.as_str() {
         "payment_unknown" => Outcome::Over("paid"),
         "too_few_signatures" => Outcome::Waits(Waits::Validators, why),
-        // A bridge may have many messages from before the group's time, and `firstNonce` is never lowered.
-        "nonce_too_low" => Outcome::Over("nonce_too_low"),
+        "nonce_too_low" => TOO_OLD,
         "cancelled" | "undecodable_body" | "invalid_recipient" | "amount_zero" => Outcome::Hopeless(why),
         _ => Outcome::Waits(Waits::Unpayable, why),
     }

@@ -4,7 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::{Context, Result, bail, ensure};
 use igra_config::HexBytes;
-use igra_events::{Bytes, hyperlane::Message};
+use igra_events::{
+    Bytes,
+    hyperlane::{Message, Numbered},
+};
 use serde::{Deserialize, Serialize};
 
 use super::{
@@ -47,6 +50,7 @@ pub struct Scanner {
     blocks: u64,
     /// The last block that was deep enough.
     deep: Option<u64>,
+    head: u64,
     /// The time of the newest block. A node without peers goes on answering, with an old one.
     pub head_time: u64,
     /// The Mailbox's domain, once both contracts were found.
@@ -56,7 +60,17 @@ pub struct Scanner {
 impl Scanner {
     pub fn new(origin: Origin, from_block: u64, depth: u64, max_blocks: u64) -> Self {
         let tally = Tally::new(from_block);
-        Self { origin, tally, depth, max_blocks, blocks: max_blocks, deep: None, head_time: 0, domain: None }
+        Self {
+            origin,
+            tally,
+            depth,
+            max_blocks,
+            blocks: max_blocks,
+            deep: None,
+            head: 0,
+            head_time: 0,
+            domain: None,
+        }
     }
 
     /// The blocks that are deep enough and not read yet.
@@ -67,7 +81,8 @@ impl Scanner {
     /// Reads the next blocks, and checks that the earlier ones are still there. Returns whether more can be read at once.
     pub async fn next(&mut self, state: &mut State) -> Result<bool> {
         let head = self.origin.head().await?;
-        (self.deep, self.head_time) = (head.number.checked_sub(self.depth), head.timestamp);
+        (self.deep, self.head, self.head_time) =
+            (head.number.checked_sub(self.depth), head.number, head.timestamp);
         self.tally.rewind_if_short(&mut self.origin, state, head).await?;
         let has_room =
             state.messages.values().filter(|message| message.waits.is_none()).count() < MAX_UNTRIED;
@@ -80,20 +95,45 @@ impl Scanner {
         self.tally.begin(&mut self.origin, state).await?;
         // With the hash first, a reorganisation during the next call shows in a later check.
         let hash = self.origin.block(to).await?.hash;
-        let logs = self
-            .origin
-            .logs((from, to), &[state.route.mailbox, state.route.tree_hook], &[DISPATCH, INSERTED])
-            .await;
-        if logs.as_ref().is_err_and(|error| !error.is::<TooOften>()) && to > from {
-            self.blocks = (to - from).div_ceil(2);
+        let Some(logs) = self.logs((from, to), state.route).await? else {
             return self.check_last(state).await.map(|()| true);
-        }
-        let logs = logs?;
-        self.blocks = self.max_blocks.min(self.blocks + self.blocks / 16 + 1);
+        };
         self.check_last(state).await?;
         take(&logs, &self.tally, state)?;
         (state.next_block, state.last_block) = (to + 1, state.last_block.max(Some((to, hash))));
         Ok(self.behind(state) > 0)
+    }
+
+    /// Which of the unfound messages are in the blocks that are not deep enough. A relay with a smaller depth has delivered
+    /// those, and they are not undone.
+    pub async fn look_ahead(&mut self, state: &State) -> Result<BTreeSet<Numbered>> {
+        let (mut from, mut found) = (state.next_block, BTreeSet::new());
+        while self.behind(state) == 0 && from <= self.head && found.len() < state.unfound.len() {
+            let to = self.head.min(from + self.blocks - 1);
+            let Some(logs) = self.logs((from, to), state.route).await? else { continue };
+            for log in logs.iter().filter(|log| is(log, state.route.mailbox, DISPATCH)) {
+                let Message { nonce, id, .. } = Message::parse(dispatched(log)?)?;
+                found.extend(state.unfound.get(&Numbered { nonce, id }));
+            }
+            from = to + 1;
+        }
+        if !found.is_empty() {
+            self.check_last(state).await?;
+        }
+        Ok(found)
+    }
+
+    /// None if the next call should ask for fewer blocks.
+    async fn logs(&mut self, (from, to): (u64, u64), route: Route) -> Result<Option<Vec<Log>>> {
+        let logs =
+            self.origin.logs((from, to), &[route.mailbox, route.tree_hook], &[DISPATCH, INSERTED]).await;
+        if logs.as_ref().is_err_and(|error| !error.is::<TooOften>()) && to > from {
+            self.blocks = (to - from).div_ceil(2);
+            return Ok(None);
+        }
+        let logs = logs?;
+        self.blocks = self.max_blocks.min(self.blocks + self.blocks / 16 + 1);
+        Ok(Some(logs))
     }
 
     async fn check_last(&mut self, state: &State) -> Result<()> {
@@ -119,9 +159,6 @@ impl Scanner {
 
 /// Adds the route's messages to the state. If a log is missing, it adds none.
 fn take(logs: &[Log], tally: &Tally, state: &mut State) -> Result<()> {
-    let is = |log: &Log, address, kind| {
-        log.address == address && log.topics.first().is_some_and(|it| it.to_string() == kind)
-    };
     let (route, mut leaves, mut indexes) = (state.route, Vec::new(), BTreeMap::new());
     for log in logs.iter().filter(|log| is(log, route.tree_hook, INSERTED)) {
         let (id, index) = inserted(&log.data.0).context("could not read a log of the tree hook")?;
@@ -130,7 +167,7 @@ fn take(logs: &[Log], tally: &Tally, state: &mut State) -> Result<()> {
     }
     let mut messages = Vec::new();
     for log in logs.iter().filter(|log| is(log, route.mailbox, DISPATCH)) {
-        let bytes = dispatched(&log.data.0).context("could not read a log of the Mailbox")?;
+        let bytes = dispatched(log)?;
         messages.push((Message::parse(bytes)?, bytes, log.transaction_hash));
     }
     let sent = BTreeSet::from_iter(messages.iter().map(|(message, _, _)| message.id));
@@ -155,6 +192,10 @@ fn take(logs: &[Log], tally: &Tally, state: &mut State) -> Result<()> {
     Ok(())
 }
 
+fn is(log: &Log, address: HexBytes<20>, kind: &str) -> bool {
+    log.address == address && log.topics.first().is_some_and(|it| it.to_string() == kind)
+}
+
 /// Two words: the message's id, and its index.
 fn inserted(data: &[u8]) -> Option<(HexBytes<32>, u32)> {
     let ([id, index], []) = data.as_chunks::<32>() else { return None };
@@ -162,9 +203,10 @@ fn inserted(data: &[u8]) -> Option<(HexBytes<32>, u32)> {
 }
 
 /// A word with the offset, a word with the length, and the message.
-fn dispatched(data: &[u8]) -> Option<&[u8]> {
-    let (head, rest) = data.split_first_chunk::<64>()?;
-    rest.get(..u32::from_be_bytes(*head.last_chunk()?) as usize)
+fn dispatched(log: &Log) -> Result<&[u8]> {
+    let parts = log.data.0.split_first_chunk::<64>();
+    let message = parts.and_then(|(head, rest)| rest.get(..u32::from_be_bytes(*head.last_chunk()?) as usize));
+    message.context("could not read a log of the Mailbox")
 }
 
 #[cfg(test)]

@@ -4,14 +4,14 @@ use std::{
     collections::{BTreeMap, BTreeSet},
     fs::{self, File},
     io::{ErrorKind, Write},
-    ops::Range,
+    ops::{Not, Range},
     path::{Path, PathBuf},
     time::UNIX_EPOCH,
 };
 
 use anyhow::{Context, Result, anyhow, ensure};
 use igra_config::{HexBytes, text::visible};
-use igra_events::Bytes;
+use igra_events::{Bytes, hyperlane::Numbered};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -33,6 +33,15 @@ pub struct State {
     /// The nonces that were read, and not compared with the group's messages yet.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub uncompared: Option<Range<u32>>,
+    /// Whether no message was compared yet.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub is_new: bool,
+    /// The group's last message before the first one that was read, until a later one of the group is found.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub skipped: Option<Numbered>,
+    /// The messages that a member has named, and that the relay has not found on the origin.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub unfound: BTreeSet<Numbered>,
     /// The places that had a flag when they last answered.
     pub flagged: BTreeSet<String>,
     pub messages: BTreeMap<HexBytes<32>, Pending>,
@@ -95,6 +104,9 @@ impl StateFile {
             last_block: None,
             last_leaf: None,
             uncompared: None,
+            is_new: true,
+            skipped: None,
+            unfound: BTreeSet::new(),
             flagged: BTreeSet::new(),
             messages: BTreeMap::new(),
         };
@@ -131,7 +143,10 @@ pub fn print(path: &Path, output: Output) -> Result<()> {
     let state =
         read(path)?.with_context(|| format!("{} is not there: has the relay run yet?", path.display()))?;
     if output == Output::Json {
-        println!("{}", json!({"nextBlock": state.next_block, "messages": state.messages}));
+        println!(
+            "{}",
+            json!({"nextBlock": state.next_block, "messages": state.messages, "unfound": state.unfound})
+        );
         return Ok(());
     }
     println!(
@@ -139,6 +154,9 @@ pub fn print(path: &Path, output: Output) -> Result<()> {
         state.next_block,
         state.messages.len()
     );
+    for Numbered { nonce, id } in &state.unfound {
+        println!("The group has {id} with the nonce {nonce}, which the relay has not found on the origin");
+    }
     let mut messages = Vec::from_iter(&state.messages);
     messages.sort_by_key(|(_, message)| (message.waits != Some(Waits::Unpayable), message.leaf));
     for (id, Pending { transaction, found, waits, why, .. }) in messages {
@@ -170,10 +188,14 @@ mod tests {
 
     #[test]
     fn the_waiting_messages_of_format_1_are_read_whole() {
-        let written = include_str!("../../../releases/relay-1-waiting.json");
-        let state: State = serde_json::from_str(written).unwrap();
+        for written in [
+            include_str!("../../../releases/relay-1-waiting.json"),
+            include_str!("../../../releases/relay-1-unfound.json"),
+        ] {
+            let state: State = serde_json::from_str(written).unwrap();
 
-        assert_eq!(json!(state), written.parse::<serde_json::Value>().unwrap());
+            assert_eq!(json!(state), written.parse::<serde_json::Value>().unwrap());
+        }
     }
 
     #[test]

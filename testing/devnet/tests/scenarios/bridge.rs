@@ -1,6 +1,7 @@
 //! Tests a bridge from its origin to the coins, with relays that run by the words of `docs/guides/bridge.md`.
 
 mod origin;
+mod undone;
 
 use std::{
     fs, io,
@@ -135,57 +136,6 @@ async fn a_relay_finds_logs_that_were_left_out_and_stops_at_a_flag_and_at_a_deep
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_new_relay_does_not_deliver_the_copy_of_a_paid_message_that_was_undone() {
-    let (mut world, mut origin) = start().await;
-    let shop = world.recipient().to_owned();
-    world.fleet.signers[0].kill().await.unwrap();
-    let mut first = Relay::start(&world, &origin, "first", 0, "");
-    let before = origin.call("evm_snapshot", json!([])).await;
-    origin.exit(&shop, LEAST, true).await;
-    let undone = origin.exit(&shop, LEAST, false).await;
-    origin.mine(DEPTH).await;
-    await_coins(&world, |coins| coins == [LEAST]).await;
-    first.process.kill().await.unwrap();
-    world.fleet.signers[0].start().unwrap();
-
-    // The copy has an earlier nonce, and at first no message has that of the paid one.
-    origin.call("evm_revert", json!([before])).await;
-    let copy = origin.exit(&shop, LEAST, false).await;
-    origin.mine(DEPTH).await;
-    let mut second = Relay::start(&world, &origin, "second", 0, "--checkpoints node_modules");
-    second.await_metric(&world, r#"igra_relay_messages{state="origin"} 1"#).await;
-    origin.exit(&shop, LEAST + 1, false).await;
-    origin.mine(DEPTH).await;
-    second.await_metric(&world, r#"igra_relay_trouble{kind="reorganisation"} 1"#).await;
-    let log = fs::read_to_string(world.fleet.folder().join("second.log")).unwrap();
-    assert!(log.contains(&format!("under a new id: {undone}.")), "{log}");
-    second.process.kill().await.unwrap();
-
-    for signer in &world.fleet.signers {
-        signer.command(&["forbid", "--reason", "a copy", &copy[2..]]).await.unwrap();
-    }
-    let flags = format!("--checkpoints node_modules --dismiss {undone} --dismiss {copy}");
-    let mut second = Relay::start(&world, &origin, "second", 0, &flags);
-    second.await_list(&world, |messages| messages.is_empty(), 2).await;
-    assert_eq!(await_coins(&world, |_| true).await, [LEAST, LEAST + 1]);
-    // The added place has no checkpoints.
-    second.await_metric(&world, r#"igra_relay_trouble{kind="validator"} 1"#).await;
-
-    // One that nobody signs can be dismissed too, once it is cancelled.
-    second.process.kill().await.unwrap();
-    let unsigned = origin.exit(&shop, LEAST + 2, false).await;
-    world.shell("rm v?/2_*").await;
-    origin.mine(DEPTH).await;
-    let second = Relay::start(&world, &origin, "second", 0, &format!("{flags} --dismiss {unsigned}"));
-    second.await_metric(&world, r#"igra_relay_messages{state="validators"} 1"#).await;
-    for signer in &world.fleet.signers {
-        signer.command(&["forbid", "--reason", "paid by hand", &unsigned[2..]]).await.unwrap();
-    }
-    second.await_list(&world, |messages| messages.is_empty(), 2).await;
-    world.stop().await;
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_member_that_hangs_gets_no_delivery() {
     let (mut world, mut origin) = start().await;
     world.fleet.signers[0].kill().await.unwrap();
@@ -208,12 +158,16 @@ async fn a_member_that_hangs_gets_no_delivery() {
 
 /// A funded group that pays the exits of an origin, on a lane.
 async fn start() -> (World, Origin) {
+    start_at(0).await
+}
+
+async fn start_at(first_nonce: u32) -> (World, Origin) {
     let mut world = World::prepare(World::node().await, Plan::default()).await;
     let origin = Origin::start(&world).await;
     let Value::Object(addresses) = &origin.addresses else { panic!("{}", origin.addresses) };
     let source = json!({"name": "igra", "hyperlane": {
         "origin": DOMAIN, "sender": addresses["sender"], "treeHook": addresses["hook"], "destination": 7, "recipient": RECIPIENT,
-        "firstNonce": 0, "validators": addresses["validators"], "threshold": 2,
+        "firstNonce": first_nonce, "validators": addresses["validators"], "threshold": 2,
         "decoder": "igra-exit", "exit": {"idPrefix": "97b1", "lane": "97b10000", "waitMs": 500},
     }});
     let source: SourceRule = serde_json::from_value(source).unwrap();
@@ -246,6 +200,16 @@ async fn await_coins(world: &World, fit: impl Fn(&[u64]) -> bool) -> Vec<u64> {
 impl Relay {
     /// One validator publishes in a folder, one over HTTP, and one on S3.
     fn start(world: &World, origin: &Origin, name: &'static str, first_block: u64, flags: &str) -> Self {
+        Self::with_depth(world, origin, name, (first_block, DEPTH), flags)
+    }
+
+    fn with_depth(
+        world: &World,
+        origin: &Origin,
+        name: &'static str,
+        (first_block, depth): (u64, u64),
+        flags: &str,
+    ) -> Self {
         let (metrics, url) = (free_port().unwrap(), &origin.url);
         let words = commands(GUIDE, "Start a relay")
             .replace("igra relay", &format!("exec igra relay --poll 300ms --calls-per-second 50 {flags}"));
@@ -256,13 +220,14 @@ impl Relay {
         command.envs([
             ("NODE_URL", format!("{url}/secret-key")),
             ("FIRST_BLOCK", first_block.to_string()),
-            ("DEPTH", DEPTH.to_string()),
+            ("DEPTH", depth.to_string()),
             ("VALIDATOR_1", "v1".to_owned()),
             ("VALIDATOR_2", format!("{url}/files/v2")),
             ("VALIDATOR_3", "s3://files/eu-central-1/v3".to_owned()),
             ("AWS_ENDPOINT_URL", url.clone()),
             ("ALPHA", world.fleet.signers[0].api.url()),
             ("BETA", world.fleet.signers[1].api.url()),
+            ("GAMMA", world.fleet.signers[2].api.url()),
             ("METRICS", metrics.to_string()),
         ]);
         let log = fs::File::options()
@@ -294,6 +259,14 @@ impl Relay {
             }
         };
         world.eventually(look).await
+    }
+
+    async fn await_log(&self, world: &World, words: &str) {
+        let look = async || {
+            let log = fs::read_to_string(world.fleet.folder().join(format!("{}.log", self.name))).unwrap();
+            if log.contains(words) { Ok(()) } else { Err(format!("no {words} in {log}")) }
+        };
+        world.eventually(look).await;
     }
 
     async fn await_metric(&self, world: &World, line: &str) {

@@ -1,0 +1,126 @@
+//! Tests relays after the origin has undone messages that the group had taken.
+
+use std::fs;
+
+use serde_json::{Value, json};
+
+use super::{DEPTH, LEAST, Relay, await_coins, origin::Origin, start, start_at};
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_new_relay_does_not_deliver_the_copy_of_a_paid_message_that_was_undone() {
+    let (mut world, mut origin) = start().await;
+    let shop = world.recipient().to_owned();
+    world.fleet.signers[0].kill().await.unwrap();
+    let mut first = Relay::start(&world, &origin, "first", 0, "");
+    let before = origin.call("evm_snapshot", json!([])).await;
+    origin.exit(&shop, LEAST, true).await;
+    let undone = origin.exit(&shop, LEAST, false).await;
+    origin.mine(DEPTH).await;
+    await_coins(&world, |coins| coins == [LEAST]).await;
+    first.process.kill().await.unwrap();
+    world.fleet.signers[0].start().unwrap();
+
+    // The copy has an earlier nonce, and at first no message has that of the paid one.
+    origin.call("evm_revert", json!([before])).await;
+    let copy = origin.exit(&shop, LEAST, false).await;
+    origin.mine(DEPTH).await;
+    let mut second = Relay::start(&world, &origin, "second", 0, "--checkpoints node_modules");
+    second.await_metric(&world, r#"igra_relay_messages{state="origin"} 1"#).await;
+    origin.exit(&shop, LEAST + 1, false).await;
+    origin.mine(DEPTH).await;
+    second.await_metric(&world, r#"igra_relay_trouble{kind="reorganisation"} 1"#).await;
+    let log = fs::read_to_string(world.fleet.folder().join("second.log")).unwrap();
+    assert!(log.contains(&format!("under a new id: {undone}.")), "{log}");
+    second.process.kill().await.unwrap();
+
+    for signer in &world.fleet.signers {
+        signer.command(&["forbid", "--reason", "a copy", &copy[2..]]).await.unwrap();
+    }
+    let flags = format!("--checkpoints node_modules --dismiss {undone} --dismiss {copy}");
+    let mut second = Relay::start(&world, &origin, "second", 0, &flags);
+    second.await_list(&world, |messages| messages.is_empty(), 2).await;
+    assert_eq!(await_coins(&world, |_| true).await, [LEAST, LEAST + 1]);
+    // The added place has no checkpoints.
+    second.await_metric(&world, r#"igra_relay_trouble{kind="validator"} 1"#).await;
+
+    // One that nobody signs can be dismissed too, once it is cancelled.
+    second.process.kill().await.unwrap();
+    let unsigned = origin.exit(&shop, LEAST + 2, false).await;
+    world.shell("rm v?/2_*").await;
+    origin.mine(DEPTH).await;
+    let second = Relay::start(&world, &origin, "second", 0, &format!("{flags} --dismiss {unsigned}"));
+    second.await_metric(&world, r#"igra_relay_messages{state="validators"} 1"#).await;
+    for signer in &world.fleet.signers {
+        signer.command(&["forbid", "--reason", "paid by hand", &unsigned[2..]]).await.unwrap();
+    }
+    second.await_list(&world, |messages| messages.is_empty(), 2).await;
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn neither_a_member_that_was_down_nor_a_later_first_block_hides_an_undone_message() {
+    let (mut world, mut origin) = start().await;
+    let shop = world.recipient().to_owned();
+    world.fleet.signers[1].kill().await.unwrap();
+    let mut first = Relay::start(&world, &origin, "first", 0, "");
+    let before = origin.call("evm_snapshot", json!([])).await;
+    let undone = origin.exit(&shop, LEAST, false).await;
+    origin.mine(DEPTH).await;
+    await_coins(&world, |coins| coins == [LEAST]).await;
+    first.process.kill().await.unwrap();
+    origin.call("evm_revert", json!([before])).await;
+    origin.exit(&shop, LEAST, true).await;
+    let block_of_copy = next_block(&mut origin).await;
+    origin.exit(&shop, LEAST, false).await;
+    origin.mine(DEPTH).await;
+
+    // Only the member that has missed the message answers.
+    for payer in [0, 2] {
+        world.fleet.signers[payer].kill().await.unwrap();
+    }
+    world.fleet.signers[1].start().unwrap();
+    let second = Relay::start(&world, &origin, "second", 0, "");
+    second.await_log(&world, "1 of the 2 members").await;
+    world.fleet.signers[2].start().unwrap();
+    second.await_log(&world, &format!("under a new id: {undone}.")).await;
+
+    let late = Relay::start(&world, &origin, "late", block_of_copy, "");
+    late.await_log(&world, &format!("{undone}, is older than --from-block")).await;
+    for relay in [second, late] {
+        relay.await_metric(&world, r#"igra_relay_messages{state="new"} 1"#).await;
+    }
+    assert_eq!(await_coins(&world, |_| true).await, [LEAST]);
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_message_that_is_not_deep_enough_holds_nothing_back_and_all_undone_ones_are_listed() {
+    let (world, mut origin) = start_at(1).await;
+    let shop = world.recipient().to_owned();
+    origin.exit(&shop, LEAST + 9, false).await;
+    let deep = origin.exit(&shop, LEAST, false).await;
+    origin.mine(DEPTH).await;
+    let (before, block) = (origin.call("evm_snapshot", json!([])).await, next_block(&mut origin).await);
+    let shallow = [origin.exit(&shop, LEAST + 1, false).await, origin.exit(&shop, LEAST + 2, false).await];
+    let mut eager = Relay::with_depth(&world, &origin, "first", (block, 0), "");
+    await_coins(&world, |coins| coins.len() == 2).await;
+    eager.process.kill().await.unwrap();
+
+    let mut patient = Relay::start(&world, &origin, "second", 0, "");
+    await_coins(&world, |coins| coins == [LEAST, LEAST + 1, LEAST + 2]).await;
+    patient.process.kill().await.unwrap();
+
+    // The message below `firstNonce` ends although the relay delivers nothing new.
+    origin.call("evm_revert", json!([before])).await;
+    let new = Relay::start(&world, &origin, "only", 0, "");
+    new.await_log(&world, "nonce_too_low").await;
+    new.await_list(&world, |messages| messages.keys().all(|id| *id == deep), 3).await;
+    let list: Value = world.shell("igra relay --state only.json --list --output json").await.parse().unwrap();
+    assert_eq!(list["unfound"], json!([{"nonce": 2, "id": shallow[0]}, {"nonce": 3, "id": shallow[1]}]));
+    world.stop().await;
+}
+
+async fn next_block(origin: &mut Origin) -> u64 {
+    let head = origin.call("eth_blockNumber", json!([])).await;
+    u64::from_str_radix(&head.as_str().unwrap()[2..], 16).unwrap() + 1
+}
