@@ -29,7 +29,7 @@ use tokio::{
 use self::{
     admin::{Admin, Trouble},
     checkpoints::Location,
-    compare::{Doubt, Standing},
+    compare::Standing,
     deliver::Courier,
     members::Question,
     origin::Origin,
@@ -126,6 +126,8 @@ struct Running {
     admin: Admin,
     /// Why the last try of a message has failed.
     undelivered: Option<String>,
+    /// Why the last comparison keeps the relay from delivering.
+    doubt: Option<String>,
 }
 
 impl Relay {
@@ -161,6 +163,7 @@ impl Relay {
             admin: Admin::start(self.metrics).await?,
             away: Vec::new(),
             undelivered: None,
+            doubt: None,
         })
     }
 }
@@ -185,12 +188,12 @@ impl Running {
         let read = self.read().await;
         let cause =
             |trouble| read.as_ref().err().filter(|(it, _)| *it == trouble).map(|(_, error)| in_words(error));
-        self.admin.note(Trouble::Reorganisation, cause(Trouble::Reorganisation));
+        self.admin.note(Trouble::Reorganisation, cause(Trouble::Reorganisation).or(self.doubt.clone()));
         self.admin.note(Trouble::Origin, cause(Trouble::Origin));
         self.admin.note(Trouble::Members, cause(Trouble::Members).or(self.undelivered.clone()));
-        let (has_more_blocks, unread) = match read {
+        let (has_more_blocks, unfound) = match read {
             Ok((has_more, Standing::Level)) => (has_more, None),
-            Ok((has_more, Standing::Behind(unread))) => (has_more, Some(unread)),
+            Ok((has_more, Standing::Behind(unfound))) => (has_more, Some(unfound)),
             Ok((_, Standing::Unfinished)) => return true,
             Err(_) => return false,
         };
@@ -198,7 +201,7 @@ impl Running {
         if !self.state.flagged.is_empty() {
             return has_more_blocks;
         }
-        let delivered = self.courier.deliver_due(&mut self.state, unread, &usable, &self.admin).await;
+        let delivered = self.courier.deliver_due(&mut self.state, unfound, &usable, &self.admin).await;
         // A round without a try shows nothing about the members.
         if !matches!(delivered, Ok(0)) {
             self.undelivered = delivered.as_ref().err().map(in_words);
@@ -212,22 +215,23 @@ impl Running {
             true => (Trouble::Reorganisation, error),
             false => (Trouble::Origin, error),
         };
+        self.state.has_searched = false;
         let Route { sender, destination, .. } = self.state.route;
         let origin = self.scanner.domain(self.state.route).await.map_err(of_origin)?;
         let has_more = self.scanner.next(&mut self.state).await.map_err(of_origin)?;
         let route = hyperlane::Route { origin, sender, destination };
-        let from = compare::first_nonce(&self.state);
-        let question = Question { route, from, wants_all: self.scanner.behind(&self.state) == 0 };
+        let from = self.state.uncompared.as_ref().map_or(u32::MAX, |nonces| nonces.start);
+        let has_read_all = self.scanner.behind(&self.state) == 0;
+        let question = Question { route, from, wants_all: has_read_all };
         let asked = members::ask(&mut self.courier.signers, &mut self.away, question).await;
         let (taken, silent) = asked.map_err(|error| (Trouble::Members, error))?;
         self.admin.note(Trouble::Member, silent.as_ref().map(in_words));
         compare::note(&taken, &self.courier.dismissed, &mut self.state);
-        compare::found(self.scanner.look_ahead(&self.state).await.map_err(of_origin)?, &mut self.state);
-        let standing = compare::judge(&taken, &mut self.state).map_err(|doubt| match doubt {
-            Doubt::Gone(_) => (Trouble::Reorganisation, doubt.into()),
-            Doubt::Skipped(_) => (Trouble::Origin, doubt.into()),
-        });
-        Ok((has_more, standing?))
+        self.doubt = compare::doubt(&self.state).map(|doubt| doubt.to_string());
+        let shallow = self.scanner.look_ahead(&self.state).await.map_err(of_origin)?;
+        self.state.unfound.retain(|message| !shallow.contains(message));
+        self.state.has_searched = has_read_all && !self.state.is_new && self.state.skipped.is_none();
+        Ok((has_more, compare::standing(&taken, &self.state)))
     }
 }
 

@@ -3,6 +3,8 @@
 //! A transaction that is undone and included again may send its message under a new id, and the group would pay both. A
 //! relay that is new, or was down, has not seen that happen. But the group then has an id that the relay never finds.
 
+use std::mem;
+
 use igra_config::HexBytes;
 use igra_events::hyperlane::Numbered;
 
@@ -13,13 +15,13 @@ use super::{members::Taken, state::State};
 pub enum Standing {
     /// The relay has found all that the group has.
     Level,
-    /// The group has this later one. Until the relay has found it, it may be undone, and an earlier one may be its copy.
+    /// The relay has not found this one. It may be undone, and one that was read may be its copy.
     Behind(Numbered),
     /// Some that were read are not compared yet.
     Unfinished,
 }
 
-/// Why a message that was read may be a copy.
+/// Why reading on will not make the relay level.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Doubt {
     /// The origin has other messages with the nonces of these.
@@ -30,58 +32,49 @@ pub enum Doubt {
     )]
     Gone(Vec<HexBytes<32>>),
     #[error(
-        "the group's last message, {0}, is older than --from-block, so the relay cannot tell whether the origin has undone \
-         it. Begin a new --state at or before its block. If no node has that block, look the message up elsewhere, and \
-         --dismiss it only if the origin still has it"
+        "one of the group's messages, {0}, is older than --from-block, so the relay cannot tell whether the origin has \
+         undone it. Begin a new --state before the group's first message. See \"A relay has stopped\" in docs/runbook.md"
     )]
     Skipped(HexBytes<32>),
 }
 
-/// The nonce from which the members are asked. A new relay that has read no message lists all of theirs.
-pub fn first_nonce(state: &State) -> u32 {
-    state.uncompared.as_ref().map_or(if state.is_new { 0 } else { u32::MAX }, |nonces| nonces.start)
-}
-
-/// Keeps the members' messages that were not read. Nothing was delivered since the uncompared messages were read, so the
-/// state still has all of those.
+/// Keeps the members' messages that were not read, and ends the comparison of the nonces that these answers cover. No
+/// message has ended since the uncompared ones were read, so the state still has all of those.
 pub fn note(answers: &[Taken], dismissed: &[HexBytes<32>], state: &mut State) {
-    if state.is_new {
-        state.unfound.clear();
+    let Some(nonces) = &mut state.uncompared else { return };
+    nonces.start = cut_at(answers).map_or(nonces.end, |last| last.nonce.min(nonces.end));
+    if mem::take(&mut state.is_new) {
         state.skipped = answers.iter().filter_map(|taken| taken.before).max();
-        state.is_new = state.uncompared.is_none();
     }
-    state.unfound.extend(answers.iter().flat_map(|taken| &taken.messages));
-    state.unfound.retain(|message| !dismissed.contains(&message.id));
     state.skipped.take_if(|message| dismissed.contains(&message.id));
-    let read = state.unfound.iter().filter(|message| state.messages.contains_key(&message.id));
-    found(Vec::from_iter(read.copied()), state);
+    state.unfound.extend(answers.iter().flat_map(|taken| &taken.messages));
+    state
+        .unfound
+        .retain(|message| !state.messages.contains_key(&message.id) && !dismissed.contains(&message.id));
 }
 
-/// The origin has these messages of the group. So it also has the earlier ones, or the relay that delivered these has
-/// dealt with them.
-pub fn found(messages: impl IntoIterator<Item = Numbered>, state: &mut State) {
-    for message in messages {
-        state.unfound.remove(&message);
-        state.skipped = None;
+pub fn standing(answers: &[Taken], state: &State) -> Standing {
+    match &state.uncompared {
+        Some(nonces) if !nonces.is_empty() => Standing::Unfinished,
+        _ => state
+            .skipped
+            .or(state.unfound.first().copied())
+            .or(cut_at(answers))
+            .map_or(Standing::Level, Standing::Behind),
     }
 }
 
-/// Ends the comparison of the nonces that these answers cover.
-pub fn judge(answers: &[Taken], state: &mut State) -> Result<Standing, Doubt> {
-    let Some(nonces) = &mut state.uncompared else { return Ok(Standing::Level) };
-    let cut_at = answers.iter().filter(|taken| taken.more).filter_map(|taken| taken.messages.last()).min();
-    let end = cut_at.map_or(nonces.end, |last| last.nonce.min(nonces.end));
-    let gone = Vec::from_iter(state.unfound.iter().filter(|it| it.nonce < nonces.end).map(|it| it.id));
-    if !gone.is_empty() {
-        return Err(Doubt::Gone(gone));
-    }
-    nonces.start = end;
-    match (state.unfound.first().or(cut_at), state.skipped) {
-        _ if end < nonces.end => Ok(Standing::Unfinished),
-        (Some(later), _) => Ok(Standing::Behind(*later)),
-        (None, Some(skipped)) => Err(Doubt::Skipped(skipped.id)),
-        (None, None) => Ok(Standing::Level),
-    }
+pub fn doubt(state: &State) -> Option<Doubt> {
+    let end = state.uncompared.as_ref()?.end;
+    let gone =
+        Vec::from_iter(state.unfound.iter().filter(|message| message.nonce < end).map(|message| message.id));
+    let skipped = state.skipped.map(|message| Doubt::Skipped(message.id));
+    skipped.or((!gone.is_empty()).then_some(Doubt::Gone(gone)))
+}
+
+/// The message after which the shortest list goes on.
+fn cut_at(answers: &[Taken]) -> Option<Numbered> {
+    answers.iter().filter(|taken| taken.more).filter_map(|taken| taken.messages.last()).min().copied()
 }
 
 #[cfg(test)]
@@ -105,46 +98,46 @@ mod tests {
         Taken { messages: messages.to_vec(), ..Taken::default() }
     }
 
-    /// Returns also where the next comparison begins.
     fn compared(
         state: &mut State,
         answers: &[Taken],
         dismissed: &[HexBytes<32>],
-    ) -> (Result<Standing, Doubt>, u32) {
+    ) -> (Standing, Option<Doubt>) {
         note(answers, dismissed, state);
-        (judge(answers, state), state.uncompared.as_ref().unwrap().start)
+        (standing(answers, state), doubt(state))
     }
 
     #[test]
     fn a_message_that_the_origin_lacks_stops_the_relay_until_it_is_dismissed_even_if_its_member_goes_away() {
-        let (state, gone) = (&mut state(), || (Err(Doubt::Gone(vec![other(4).id])), 2));
+        let (state, gone) =
+            (&mut state(), (Standing::Behind(other(4)), Some(Doubt::Gone(vec![other(4).id]))));
 
-        assert_eq!(compared(state, &[has(&[READ]), has(&[READ, other(4)])], &[]), gone());
-        assert_eq!(compared(state, &[has(&[READ])], &[]), gone());
-        assert_eq!(compared(state, &[has(&[READ, other(4)])], &[other(4).id]), (Ok(Standing::Level), 5));
+        assert_eq!(compared(state, &[has(&[READ]), has(&[READ, other(4)])], &[]), gone);
+        assert_eq!(compared(state, &[has(&[])], &[]), gone);
+        assert_eq!(compared(state, &[has(&[])], &[other(4).id]), (Standing::Level, None));
     }
 
     #[test]
     fn a_later_message_or_a_cut_list_leaves_the_comparison_open() {
-        let cut = Taken { more: true, ..has(&[READ]) };
+        let cut = |messages: &[Numbered]| Taken { more: true, ..has(messages) };
+        let (unfinished, behind) = (&mut state(), (Standing::Behind(other(5)), None));
 
-        assert_eq!(
-            compared(&mut state(), &[has(&[READ, other(5)])], &[]),
-            (Ok(Standing::Behind(other(5))), 5)
-        );
-        assert_eq!(compared(&mut state(), &[cut, has(&[])], &[]), (Ok(Standing::Unfinished), 3));
-        let dismissed = Taken { more: true, ..has(&[READ, other(5)]) };
-        assert_eq!(compared(&mut state(), &[dismissed], &[other(5).id]), (Ok(Standing::Behind(other(5))), 5));
+        assert_eq!(compared(&mut state(), &[has(&[READ, other(5)])], &[]), behind);
+        assert_eq!(compared(&mut state(), &[cut(&[READ, other(5)])], &[other(5).id]), behind);
+        assert_eq!(compared(unfinished, &[cut(&[READ]), has(&[])], &[]), (Standing::Unfinished, None));
+        assert_eq!(unfinished.uncompared, Some(3..5));
     }
 
     #[test]
-    fn a_new_relay_must_find_a_message_of_the_group_if_that_has_earlier_ones() {
-        let after_one = |messages: &[Numbered]| [Taken { before: Some(other(1)), ..has(messages) }];
-        let (late, skipped) = (&mut state(), || (Err(Doubt::Skipped(other(1).id)), 5));
+    fn a_message_before_the_first_one_that_was_read_stops_the_relay_although_it_finds_a_later_one() {
+        let (state, answers) = (&mut state(), [Taken { before: Some(other(1)), ..has(&[READ]) }]);
+        let skipped = (Standing::Behind(other(1)), Some(Doubt::Skipped(other(1).id)));
 
-        assert_eq!(compared(&mut state(), &after_one(&[READ]), &[]), (Ok(Standing::Level), 5));
-        assert_eq!(compared(late, &after_one(&[other(4)]), &[other(4).id]), skipped());
-        assert_eq!(compared(late, &[has(&[])], &[]), skipped());
-        assert_eq!(compared(late, &[has(&[])], &[other(1).id]), (Ok(Standing::Level), 5));
+        assert_eq!(compared(state, &answers, &[]), skipped);
+        assert_eq!(compared(state, &[has(&[])], &[]), skipped);
+        assert_eq!(
+            compared(state, &[Taken { before: Some(READ), ..has(&[]) }], &[other(1).id]),
+            (Standing::Level, None)
+        );
     }
 }

@@ -32,6 +32,8 @@ use crate::{
 pub const AT_ONCE: usize = 20;
 /// A message is tried again after a quarter of the time since its first try, within these bounds.
 const AGAIN: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(300));
+/// The method that answers with a [`Source`].
+const SOURCE: &str = "hyperlane.validators_and_threshold";
 /// A bridge may have many messages from before the group's time, and `firstNonce` is never lowered.
 const TOO_OLD: Outcome = Outcome::Over("nonce_too_low");
 
@@ -68,6 +70,8 @@ struct Source {
 #[derive(Deserialize)]
 struct Delivered {
     delivered: bool,
+    #[serde(rename = "final")]
+    is_final: bool,
     cancelled: bool,
 }
 
@@ -82,16 +86,16 @@ impl Courier {
     }
 
     /// Tries the messages that are due, and returns their number. Fails if no member answers. While the group has an
-    /// `unread` message, it gets no new one.
+    /// `unfound` message, it gets no delivery, and is only asked what has become of each.
     pub async fn deliver_due(
         &mut self,
         state: &mut State,
-        unread: Option<Numbered>,
+        unfound: Option<Numbered>,
         locations: &[&Location],
         admin: &Admin,
     ) -> Result<usize> {
         let now = Instant::now();
-        let is_released = |it: &Pending| unread.is_none() && it.waits == Some(Waits::Origin);
+        let is_released = |it: &Pending| unfound.is_none() && it.waits == Some(Waits::Origin);
         let next_try = |id, it| self.tries.get(id).filter(|_| !is_released(it)).map(|tries| tries.next);
         let mut due = Vec::from_iter(state.messages.iter().map(|(id, it)| (next_try(id, it), it.leaf, *id)));
         due.retain(|(next, _, _)| *next <= Some(now));
@@ -101,7 +105,7 @@ impl Courier {
         hook[12..].copy_from_slice(&state.route.tree_hook.0);
         for (_, _, id) in &due {
             let pending = state.messages.get_mut(id).expect("it was just found");
-            let outcome = self.try_once(*id, pending, HexBytes(hook), unread, locations).await?;
+            let outcome = self.try_once(*id, pending, HexBytes(hook), unfound, locations).await?;
             let (waits, why) = match (outcome, self.dismissed.contains(id)) {
                 (Outcome::Over(result), _) => {
                     self.end(*id, result, state, admin);
@@ -141,7 +145,7 @@ impl Courier {
         id: HexBytes<32>,
         pending: &Pending,
         tree_hook: HexBytes<32>,
-        unread: Option<Numbered>,
+        unfound: Option<Numbered>,
         locations: &[&Location],
     ) -> Result<Outcome> {
         let now = Instant::now();
@@ -152,17 +156,12 @@ impl Courier {
             return Ok(Outcome::Hopeless("it is not in the tree of --tree-hook".to_owned()));
         };
         let message = Message::parse(&pending.message.0)?;
-        let is_taken = matches!(pending.waits, Some(Waits::Payment | Waits::Finality));
-        if let Some(unread) = unread.filter(|_| !is_taken) {
-            match self.end_at_group(id).await? {
-                Some(Outcome::Over(_)) => {}
-                Some(other) => return Ok(other),
-                None => {
-                    let source = self.source(&pending.message).await?;
-                    let is_old = source.is_ok_and(|source| message.nonce < source.first_nonce);
-                    return Ok(if is_old { TOO_OLD } else { behind(unread, pending) });
-                }
-            }
+        if let Some(unfound) = unfound {
+            return Ok(match self.end_at_group(id).await? {
+                Some(outcome) => outcome,
+                None if self.is_too_old(&pending.message, message.nonce).await => TOO_OLD,
+                None => behind(unfound, pending),
+            });
         }
         let leaf = Leaf { origin: message.origin, tree_hook, index, id };
         let proof = match known {
@@ -195,24 +194,31 @@ impl Courier {
 
     /// What the group knows of a message without a proof.
     async fn end_at_group(&mut self, id: HexBytes<32>) -> Result<Option<Outcome>> {
-        let Delivered { delivered, cancelled } =
+        let Delivered { delivered, is_final, cancelled } =
             self.call("hyperlane.delivered", json!({"messageId": id})).await??;
         let cancelled = cancelled.then(|| Outcome::Hopeless("it is cancelled".to_owned()));
-        Ok(delivered.then_some(Outcome::Over("paid")).or(cancelled))
+        let settled =
+            delivered.then(|| Outcome::Waits(Waits::Finality, "the group has it as settled".to_owned()));
+        Ok(is_final.then_some(Outcome::Over("paid")).or(settled).or(cancelled))
+    }
+
+    /// All members must say so, because one may have a mistake in its policy.
+    async fn is_too_old(&mut self, message: &Bytes, nonce: u32) -> bool {
+        let params = [json!({"message": message})];
+        let asked =
+            join_all(self.signers.iter_mut().map(|signer| signer.batch::<Source>(SOURCE, &params))).await;
+        asked.iter().all(|answer| matches!(answer.as_deref(), Ok([Ok(source)]) if nonce < source.first_nonce))
     }
 
     /// The group says whose signatures count, so that a change of its validators needs no change here.
-    async fn source(&mut self, message: &Bytes) -> Result<Result<Source, Refused>> {
-        self.call("hyperlane.validators_and_threshold", json!({"message": message})).await
-    }
-
     async fn prove(
         &mut self,
         message: &Bytes,
         leaf: Leaf,
         locations: &[&Location],
     ) -> Result<Result<Bytes, Outcome>> {
-        let Source { validators, threshold, .. } = match self.source(message).await? {
+        let asked = self.call(SOURCE, json!({"message": message})).await?;
+        let Source { validators, threshold, .. } = match asked {
             Ok(known) => known,
             Err(refused) => return Ok(Err(refusal(&refused))),
         };
@@ -255,14 +261,13 @@ impl Courier {
     }
 }
 
-/// A refusal stays on the list, so that its alert does not come and go.
+/// What the group has said stays on the list, so that its alert does not come and go.
 fn behind(Numbered { nonce, id }: Numbered, pending: &Pending) -> Outcome {
-    if pending.waits == Some(Waits::Unpayable) {
-        return Outcome::Waits(Waits::Unpayable, pending.why.clone());
+    if let Some(waits @ (Waits::Unpayable | Waits::Payment | Waits::Finality)) = pending.waits {
+        return Outcome::Waits(waits, pending.why.clone());
     }
     let why = format!(
-        "the group has the later message {id} with the nonce {nonce}, and this relay has not found it: it is behind \
-         another one, or the origin has undone that message"
+        "the group has the message {id} with the nonce {nonce}, and this relay has not found it on the origin"
     );
     Outcome::Waits(Waits::Origin, why)
 }

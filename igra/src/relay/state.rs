@@ -36,12 +36,15 @@ pub struct State {
     /// Whether no message was compared yet.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub is_new: bool,
-    /// The group's last message before the first one that was read, until a later one of the group is found.
+    /// The group's last message before the first one that was read, until it is dismissed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub skipped: Option<Numbered>,
     /// The messages that a member has named, and that the relay has not found on the origin.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub unfound: BTreeSet<Numbered>,
+    /// Whether the last round has looked for those up to the origin's newest block. Only then are they gone.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub has_searched: bool,
     /// The places that had a flag when they last answered.
     pub flagged: BTreeSet<String>,
     pub messages: BTreeMap<HexBytes<32>, Pending>,
@@ -107,6 +110,7 @@ impl StateFile {
             is_new: true,
             skipped: None,
             unfound: BTreeSet::new(),
+            has_searched: false,
             flagged: BTreeSet::new(),
             messages: BTreeMap::new(),
         };
@@ -142,11 +146,9 @@ impl StateFile {
 pub fn print(path: &Path, output: Output) -> Result<()> {
     let state =
         read(path)?.with_context(|| format!("{} is not there: has the relay run yet?", path.display()))?;
+    let gone = state.has_searched.then_some(&state.unfound);
     if output == Output::Json {
-        println!(
-            "{}",
-            json!({"nextBlock": state.next_block, "messages": state.messages, "unfound": state.unfound})
-        );
+        println!("{}", json!({"nextBlock": state.next_block, "messages": state.messages, "gone": gone}));
         return Ok(());
     }
     println!(
@@ -154,8 +156,12 @@ pub fn print(path: &Path, output: Output) -> Result<()> {
         state.next_block,
         state.messages.len()
     );
-    for Numbered { nonce, id } in &state.unfound {
-        println!("The group has {id} with the nonce {nonce}, which the relay has not found on the origin");
+    match gone {
+        Some(gone) => println!("Messages of the group that are gone from the origin: {}", gone.len()),
+        None => println!("The relay has not compared the group's messages with the whole origin."),
+    }
+    for Numbered { nonce, id } in gone.into_iter().flatten() {
+        println!("  {id} with the nonce {nonce}");
     }
     let mut messages = Vec::from_iter(&state.messages);
     messages.sort_by_key(|(_, message)| (message.waits != Some(Waits::Unpayable), message.leaf));

@@ -179,6 +179,7 @@ async fn delivered(api: &Api, ByMessageId { message_id }: ByMessageId) -> Result
     let paid = session.filter(|session| matches!(session.state, SessionState::Settled | SessionState::Paid));
     Ok(json!({
         "delivered": paid.is_some(),
+        "final": paid.as_ref().is_some_and(|session| session.state == SessionState::Paid),
         "cancelled": paid.is_none() && (is_void || denial == Some(DenialCode::Cancelled)),
         "transaction": paid.and_then(|session| session.transaction),
     }))

@@ -37,7 +37,8 @@ async fn each_example_of_the_reference_is_paid_once() {
     assert_eq!(coins, ["1.5", "1.5", "12.5", "20", "30", "31", "40"]);
     let batch = &run(&world, "JSON-RPC").await[0];
     assert_eq!(batch[0]["result"]["transaction"], transactions[3]);
-    let delivered = json!({"delivered": true, "transaction": transactions[3], "cancelled": false});
+    let delivered =
+        json!({"delivered": true, "final": true, "transaction": transactions[3], "cancelled": false});
     assert_eq!(batch[1]["result"], delivered);
     world.fleet.signers[2].start().unwrap();
     for (receipt, kas) in exits.iter().zip(["30", "31"]) {

@@ -87,7 +87,7 @@ async fn neither_a_member_that_was_down_nor_a_later_first_block_hides_an_undone_
     let late = Relay::start(&world, &origin, "late", block_of_copy, "");
     late.await_log(&world, &format!("{undone}, is older than --from-block")).await;
     for relay in [second, late] {
-        relay.await_metric(&world, r#"igra_relay_messages{state="new"} 1"#).await;
+        relay.await_metric(&world, r#"igra_relay_messages{state="origin"} 1"#).await;
     }
     assert_eq!(await_coins(&world, |_| true).await, [LEAST]);
     world.stop().await;
@@ -98,7 +98,7 @@ async fn a_message_that_is_not_deep_enough_holds_nothing_back_and_all_undone_one
     let (world, mut origin) = start_at(1).await;
     let shop = world.recipient().to_owned();
     origin.exit(&shop, LEAST + 9, false).await;
-    let deep = origin.exit(&shop, LEAST, false).await;
+    origin.exit(&shop, LEAST, false).await;
     origin.mine(DEPTH).await;
     let (before, block) = (origin.call("evm_snapshot", json!([])).await, next_block(&mut origin).await);
     let shallow = [origin.exit(&shop, LEAST + 1, false).await, origin.exit(&shop, LEAST + 2, false).await];
@@ -110,13 +110,23 @@ async fn a_message_that_is_not_deep_enough_holds_nothing_back_and_all_undone_one
     await_coins(&world, |coins| coins == [LEAST, LEAST + 1, LEAST + 2]).await;
     patient.process.kill().await.unwrap();
 
-    // The message below `firstNonce` ends although the relay delivers nothing new.
+    // By the runbook. Paid messages and the one below `firstNonce` end without a delivery, so that reading never rests.
     origin.call("evm_revert", json!([before])).await;
+    origin.exit(&shop, LEAST, true).await;
+    origin.mine(DEPTH).await;
+    for signer in &world.fleet.signers {
+        signer.command(&["halt", "--reason", "a deep reorganisation"]).await.unwrap();
+    }
     let new = Relay::start(&world, &origin, "only", 0, "");
-    new.await_log(&world, "nonce_too_low").await;
-    new.await_list(&world, |messages| messages.keys().all(|id| *id == deep), 3).await;
-    let list: Value = world.shell("igra relay --state only.json --list --output json").await.parse().unwrap();
-    assert_eq!(list["unfound"], json!([{"nonce": 2, "id": shallow[0]}, {"nonce": 3, "id": shallow[1]}]));
+    new.await_metric(&world, r#"igra_relay_trouble{kind="reorganisation"} 1"#).await;
+    new.await_list(&world, |messages| messages.is_empty(), 3).await;
+    let gone = json!([{"nonce": 2, "id": shallow[0]}, {"nonce": 3, "id": shallow[1]}]);
+    let is_listed = async || {
+        let list: Value =
+            world.shell("igra relay --state only.json --list --output json").await.parse().unwrap();
+        (list["gone"] == gone).then_some(()).ok_or_else(|| list.to_string())
+    };
+    world.eventually(is_listed).await;
     world.stop().await;
 }
 
