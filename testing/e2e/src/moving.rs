@@ -32,7 +32,7 @@ async fn replace_while_paying(stage: &Stage) -> Result<String> {
     found(&shell, &stage.node, &payee).await?;
     let old = shell.fleet().await?.address()?;
     shell.run("igra access --admin --group shop | igra token add --admin --group shop -").await?;
-    // With one coin and one payment in a transaction, the list takes some minutes.
+    // With one coin and one payment in a transaction, the list takes most of a minute.
     shell.run(&patch("shop", json!({"batch": {"most": 1}}))).await?;
     let suspend = json!([{"op": "add", "path": "/spec/members/2/local/suspend", "value": true}]);
     shell.run(&format!("kubectl patch signergroup shop -n shop --type json --patch '{suspend}'")).await?;
@@ -41,6 +41,9 @@ async fn replace_while_paying(stage: &Stage) -> Result<String> {
     shell.run(&patch("shop2", json!({"batch": null}))).await?;
     shell.run("igra backup shop2 --to early").await?;
     shell.run("igra cancel cancelled --source desk --group shop --member alpha --member beta --reason mistake --yes").await?;
+    // A policy may take longer to reach the pods than the list takes.
+    let [first_phase, later_phases @ ..] = PHASES;
+    shell.kill_at(&move_, first_phase).await?;
 
     let lines = (0..LINES).map(|line| format!("line-{line},{payee},1.{line:04}\n"));
     fs::write(shell.folder.join("payouts.csv"), format!("id,address,amount\n{}", String::from_iter(lines)))?;
@@ -54,7 +57,7 @@ async fn replace_while_paying(stage: &Stage) -> Result<String> {
             Ok(if paid >= 3 { Ok(()) } else { Err(format!("{paid} are paid")) })
         })
         .await?;
-        for phase in PHASES {
+        for phase in later_phases {
             shell.kill_at(&move_, phase).await.with_context(|| format!("before {phase:?}"))?;
         }
         shell.run(&move_).await
