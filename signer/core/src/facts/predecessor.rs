@@ -92,21 +92,17 @@ impl<'a, R: Rules> Facts<'a, R> {
     /// Everything that this signer still waits for.
     pub(crate) fn awaited(&self) -> Vec<Awaited> {
         let Some(predecessor) = self.setup.group.predecessor() else { return Vec::new() };
-        let mut awaited = Vec::new();
-        if !self.shows_all() {
-            awaited.push(Awaited::Node);
-        }
         let (migrations, coins) = (self.final_migrations(), self.old_coins());
         let gapless = self.readiness.inheritance.is_some_and(|inheritance| inheritance.is_whole());
         let handover = Handover { migrations: &migrations, coins: &coins, gapless };
-        awaited.extend(match may_begin(&handover, predecessor.dust) {
+        let more = match may_begin(&handover, predecessor.dust) {
             Ok(()) => None,
             Err(Waits::NotBegun) => Some(Awaited::Migration),
             Err(Waits::Elsewhere) => Some(Awaited::Elsewhere),
             Err(Waits::Unmoved(coins)) => Some(Awaited::Coins { unmoved: coins.len() }),
             Err(Waits::Gap) => Some(Awaited::History),
-        });
-        awaited
+        };
+        self.waits_for_node(more.is_some()).then_some(Awaited::Node).into_iter().chain(more).collect()
     }
 
     fn final_migrations(&self) -> Vec<(u64, bool)> {

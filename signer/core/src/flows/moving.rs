@@ -77,8 +77,12 @@ impl<R: Rules> Coordinator<R> {
     /// Lets this signer make promises if it has nothing left to wait for.
     pub(crate) fn begin_due(&mut self) {
         // There may be many coins to look at, so this waits until the node shows wallet and chain as of one moment.
-        if self.facts().awaits_predecessor() && self.facts().shows_all() && self.facts().awaited().is_empty()
-        {
+        if !self.facts().awaits_predecessor() || !self.facts().shows_all() {
+            return;
+        }
+        let awaited = self.facts().awaited();
+        self.readiness.set_lacks_only_history(awaited == [Awaited::History]);
+        if awaited.is_empty() {
             self.out.note(Note::PredecessorMoved);
             self.begin(None);
         }
@@ -98,7 +102,7 @@ impl<R: Rules> Coordinator<R> {
         }
         let awaited = self.facts().awaited();
         let about = awaited.iter().map(Awaited::as_str).collect::<Vec<_>>().join(", ");
-        let word = if awaited == [Awaited::History] { Word::Paid } else { Word::Over };
+        let word = if self.readiness.lacks_only_history { Word::Paid } else { Word::Over };
         self.begin(Some(word));
         if self.readiness.lacks_predecessors_history() {
             self.gaps.lose_history(0, &mut self.out);

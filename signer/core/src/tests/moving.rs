@@ -488,6 +488,40 @@ fn a_history_file_of_this_group_confirms_a_release() {
     assert_eq!(signer.coordinator.knows_ended_through(), Ok(120));
 }
 
+/// The coins are read after each block, so they are as late as the chain for most of the time.
+#[test]
+fn between_two_blocks_a_member_has_read_its_node_and_a_release_vouches_for_no_more_than_it_lacks() {
+    let mut signer = successor();
+    signer.take(Input::Chain(ChainUpdate { gapless: false, since_birthday: true, ..tip_at(105) }));
+    chain(&mut signer, 110, 150, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
+    shows(&mut signer, 150, vec![]);
+
+    shows(&mut signer, 151, vec![]);
+
+    let history = signer.coordinator.history_view();
+    assert_eq!((history.decided, history.lacks_through), (true, Some(105)));
+    assert_eq!(awaited(&signer), [Awaited::History]);
+    signer.take(release());
+    signer.take(Input::PredecessorKnown { through: 105, reason: "from alpha's store".to_owned() });
+    assert_eq!(signer.coordinator.knows_ended_through(), Ok(120));
+    signer.take(Input::NodeDown);
+    assert!(!signer.coordinator.history_view().decided);
+}
+
+#[test]
+fn a_release_vouches_for_an_old_coin_that_left_the_wallet_before_the_chain_shows_why() {
+    let mut signer = successor();
+    signer.take(Input::Chain(ChainUpdate { gapless: false, since_birthday: true, ..tip_at(105) }));
+    chain(&mut signer, 110, 150, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
+    shows(&mut signer, 150, vec![old_coin(2, 50)]);
+    shows(&mut signer, 151, vec![]);
+
+    signer.take(release());
+
+    signer.take(Input::PredecessorKnown { through: 105, reason: "from alpha's store".to_owned() });
+    assert_eq!(signer.coordinator.knows_ended_through(), Err(Incomplete::Released));
+}
+
 #[test]
 fn what_the_predecessor_paid_can_be_given_after_a_release_too() {
     let mut signer = successor();

@@ -287,6 +287,20 @@ fn coins_that_left_the_wallet_before_the_chain_shows_why_do_not_count_as_swept()
 }
 
 #[test]
+fn between_two_blocks_a_signer_that_waits_for_sweeps_does_not_blame_its_node() {
+    let (mut signer, _) = sweeping();
+    let all = coins(&signer);
+    signer.take(Input::Chain(tip_at(150)));
+
+    as_of(&mut signer, 150, all);
+
+    let unswept = Missing::Coins { unswept: 3, of: 3 };
+    assert_eq!(signer.coordinator.facts().missing(), std::slice::from_ref(&unswept));
+    signer.take(Input::NodeDown);
+    assert_eq!(signer.coordinator.facts().missing(), [Missing::Node, unswept]);
+}
+
+#[test]
 fn a_coin_that_was_not_swept_keeps_the_signer_in_quarantine_and_a_later_deposit_does_not() {
     let (mut signer, _) = sweeping();
     let all = coins(&signer);

@@ -93,20 +93,23 @@ impl<R: Rules> Facts<'_, R> {
         if !self.readiness.handshake_done {
             missing.push(Missing::Hello);
         }
-        if !self.shows_all() {
+        let stays = self.readiness.own_tag().map_or(Some(Missing::Tag), |tag| self.stays(&tag));
+        if self.waits_for_node(!missing.is_empty() || stays.is_some()) {
             missing.push(Missing::Node);
         }
-        match self.readiness.own_tag() {
-            Some(tag) => missing.extend(self.stays(&tag)),
-            None => missing.push(Missing::Tag),
-        }
+        missing.extend(stays);
         missing
     }
 
-    /// Whether this member's node has shown the wallet and the chain as of the same moment.
+    /// Whether this member's node has shown the wallet and the chain as of the same moment. That may last
+    /// for only one step.
     pub(crate) fn shows_all(&self) -> bool {
-        let fits = self.chain.fits_wallet(self.setup.group.depths().final_);
-        self.chain.synced && self.chain.sink.is_some() && fits
+        self.chain.is_read() && self.chain.fits_wallet(self.setup.group.depths().final_)
+    }
+
+    /// Whether the node is among what this signer waits for. Its next block counts only if nothing else is left.
+    pub(crate) fn waits_for_node(&self, waits_for_more: bool) -> bool {
+        !(self.shows_all() || waits_for_more && self.chain.is_between_blocks())
     }
 
     /// The reason in the chain data why this signer cannot leave quarantine yet.

@@ -35,10 +35,7 @@ impl<R: Rules> Coordinator<R> {
     /// Decides once whether an empty store can be trusted, from the first wallet and chain that the node shows. The
     /// group must be as new as the store.
     pub(crate) fn decide_birth(&mut self) {
-        if self.readiness.first_start != FirstStart::Undecided
-            || !self.chain.synced
-            || self.chain.sink.is_none()
-        {
+        if self.readiness.first_start != FirstStart::Undecided || !self.chain.is_read() {
             return;
         }
         self.turns.recheck_all();

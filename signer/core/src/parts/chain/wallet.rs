@@ -29,6 +29,17 @@ impl Chain {
         !self.moved_back && (1..=final_depth.max(1)).contains(&ahead)
     }
 
+    /// Whether the node has shown chain and wallet, and still answers.
+    pub(crate) fn is_read(&self) -> bool {
+        self.synced && self.sink.is_some()
+    }
+
+    /// Whether the chain only lacks the next block to fit the wallet. That is the usual state, because the wallet is
+    /// read again just after each block.
+    pub(crate) fn is_between_blocks(&self) -> bool {
+        self.is_read() && !self.moved_back && self.tip_daa <= self.view.virtual_daa
+    }
+
     /// The same as [`Chain::spendable_sum`], and it remembers the sum.
     pub(crate) fn available(&mut self, group: &Group) -> Sompi {
         if let Some(sum) = self.available {

@@ -32,6 +32,8 @@ pub(crate) struct Readiness {
     pub past: Past,
     /// The state of the move from the predecessor, if the group has one.
     pub inheritance: Option<Succession>,
+    /// When chain and wallet last fitted, the move was final, and only the predecessor's history was missing.
+    pub lacks_only_history: bool,
     /// The successor's address, as this member's administrator confirmed it.
     pub confirmed_successor: Option<Script>,
     /// The newest policy of this member's owners, if it has any.

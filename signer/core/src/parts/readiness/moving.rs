@@ -58,6 +58,10 @@ impl Readiness {
         self.change_inheritance(out, |inheritance| (inheritance.known, inheritance.word) = (known, word));
     }
 
+    pub(crate) fn set_lacks_only_history(&mut self, is_so: bool) {
+        self.lacks_only_history = is_so;
+    }
+
     /// Stops waiting for the predecessor.
     pub(crate) fn begin(&mut self, word: Option<Word>, now: UnixSeconds, out: &mut Out) {
         self.change_inheritance(out, |inheritance| (inheritance.begun, inheritance.word) = (Some(now), word));
