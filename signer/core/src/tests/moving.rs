@@ -523,6 +523,22 @@ fn a_release_vouches_for_an_old_coin_that_left_the_wallet_before_the_chain_shows
 }
 
 #[test]
+fn a_release_vouches_for_a_move_to_another_group_that_the_chain_showed_while_the_node_was_away() {
+    let mut signer = successor();
+    signer.take(Input::Chain(ChainUpdate { gapless: false, since_birthday: true, ..tip_at(105) }));
+    chain(&mut signer, 110, 150, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
+    shows(&mut signer, 150, vec![]);
+    signer.take(Input::NodeDown);
+    let elsewhere = AcceptedTransaction { pays: Vec::new(), ..old(10, &[2], ProposalKind::Migrate, &[]) };
+    chain(&mut signer, 160, 200, vec![elsewhere]);
+
+    signer.take(release());
+
+    signer.take(Input::PredecessorKnown { through: 105, reason: "from alpha's store".to_owned() });
+    assert_eq!(signer.coordinator.knows_ended_through(), Err(Incomplete::Released));
+}
+
+#[test]
 fn what_the_predecessor_paid_can_be_given_after_a_release_too() {
     let mut signer = successor();
     signer.take(Input::Chain(ChainUpdate { gapless: false, since_birthday: true, ..tip_at(105) }));
