@@ -34,8 +34,9 @@ pub const AT_ONCE: usize = 20;
 const AGAIN: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(300));
 /// The method that answers with a [`Source`].
 const SOURCE: &str = "hyperlane.validators_and_threshold";
+const NONCE_TOO_LOW: &str = "nonce_too_low";
 /// A bridge may have many messages from before the group's time, and `firstNonce` is never lowered.
-const TOO_OLD: Outcome = Outcome::Over("nonce_too_low");
+const TOO_OLD: Outcome = Outcome::Over(NONCE_TOO_LOW);
 
 pub struct Courier {
     pub signers: Vec<Signer>,
@@ -175,6 +176,12 @@ impl Courier {
         let delivery = json!({"message": pending.message, "metadata": proof});
         let state = match self.call::<Receipt>("hyperlane.mailbox_process", delivery).await? {
             Ok(receipt) => receipt.state,
+            Err(refused)
+                if refused.code == NONCE_TOO_LOW
+                    && self.is_too_old(&pending.message, message.nonce).await =>
+            {
+                return Ok(TOO_OLD);
+            }
             Err(refused) => return Ok(refusal(&refused)),
         };
         // A member may take messages although it does not reach the others.
@@ -202,7 +209,7 @@ impl Courier {
         Ok(is_final.then_some(Outcome::Over("paid")).or(settled).or(cancelled))
     }
 
-    /// All members must say so, because one may have a mistake in its policy.
+    /// All that are present must say so, because one may have a mistake in its policy. The others are no quorum.
     async fn is_too_old(&mut self, message: &Bytes, nonce: u32) -> bool {
         let params = [json!({"message": message})];
         let asked =
@@ -277,7 +284,6 @@ fn refusal(refused: &Refused) -> Outcome {
     match refused.code.as_str() {
         "payment_unknown" => Outcome::Over("paid"),
         "too_few_signatures" => Outcome::Waits(Waits::Validators, why),
-        "nonce_too_low" => TOO_OLD,
         "cancelled" | "undecodable_body" | "invalid_recipient" | "amount_zero" => Outcome::Hopeless(why),
         _ => Outcome::Waits(Waits::Unpayable, why),
     }
@@ -291,11 +297,10 @@ mod tests {
     fn a_refusal_that_a_policy_can_lift_neither_ends_a_message_nor_lets_it_be_dismissed() {
         let of = |code| refusal(&serde_json::from_value(json!({"code": code, "message": ""})).unwrap());
 
-        assert!(matches!(
-            [of("payment_unknown"), of("nonce_too_low")],
-            [Outcome::Over("paid"), Outcome::Over(_)]
-        ));
+        assert!(matches!(of("payment_unknown"), Outcome::Over("paid")));
         assert!(matches!(of("cancelled"), Outcome::Hopeless(_)));
-        assert!(matches!(of("amount_above_max"), Outcome::Waits(Waits::Unpayable, _)));
+        for code in ["amount_above_max", NONCE_TOO_LOW] {
+            assert!(matches!(of(code), Outcome::Waits(Waits::Unpayable, _)));
+        }
     }
 }

@@ -156,6 +156,30 @@ async fn a_member_that_hangs_gets_no_delivery() {
     world.stop().await;
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_first_nonce_that_is_too_high_at_one_member_loses_no_message_while_the_others_are_halted() {
+    let (mut world, mut origin) = start().await;
+    world.fleet.signers[2].kill().await.unwrap();
+    let file = world.fleet.signers[2].config_file.with_file_name("policy.yaml");
+    fs::write(&file, fs::read_to_string(&file).unwrap().replace("firstNonce: 0", "firstNonce: 5")).unwrap();
+    world.fleet.signers[2].start().unwrap();
+    for signer in &world.fleet.signers[..2] {
+        signer.command(&["halt", "--reason", "a check"]).await.unwrap();
+    }
+    origin.exit(world.recipient(), LEAST, false).await;
+    origin.mine(DEPTH).await;
+
+    let relay = Relay::start(&world, &origin, "only", 0, "");
+    relay.await_log(&world, "nonce_too_low").await;
+    relay.await_list(&world, |messages| messages.len() == 1, 0).await;
+    for signer in &world.fleet.signers[..2] {
+        signer.command(&["halt", "clear", "--reason", "all is well"]).await.unwrap();
+    }
+
+    await_coins(&world, |coins| coins == [LEAST]).await;
+    world.stop().await;
+}
+
 /// A funded group that pays the exits of an origin, on a lane.
 async fn start() -> (World, Origin) {
     start_at(0).await
