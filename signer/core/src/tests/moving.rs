@@ -488,54 +488,53 @@ fn a_history_file_of_this_group_confirms_a_release() {
     assert_eq!(signer.coordinator.knows_ended_through(), Ok(120));
 }
 
-/// The coins are read after each block, so they are as late as the chain for most of the time.
-#[test]
-fn between_two_blocks_a_member_has_read_its_node_and_a_release_vouches_for_no_more_than_it_lacks() {
+/// A member whose node shows a final migration and these old coins, but nothing up to DAA score 105.
+fn moved_after_a_gap(left: Vec<Coin>) -> Signer {
     let mut signer = successor();
     signer.take(Input::Chain(ChainUpdate { gapless: false, since_birthday: true, ..tip_at(105) }));
     chain(&mut signer, 110, 150, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
-    shows(&mut signer, 150, vec![]);
+    shows(&mut signer, 150, left);
+    signer
+}
+
+/// How far the member knows the past after a release, and then the predecessor's history.
+fn released_and_told(signer: &mut Signer) -> Result<u64, Incomplete> {
+    signer.take(release());
+    signer.take(Input::PredecessorKnown { through: 105, reason: "from alpha's store".to_owned() });
+    signer.coordinator.knows_ended_through()
+}
+
+/// The coins are read after each block, so most of the time the chain is not ahead of the wallet.
+#[test]
+fn between_two_blocks_a_member_has_read_its_node_and_a_release_vouches_for_no_more_than_it_lacks() {
+    let mut signer = moved_after_a_gap(vec![]);
 
     shows(&mut signer, 151, vec![]);
 
     let history = signer.coordinator.history_view();
     assert_eq!((history.decided, history.lacks_through), (true, Some(105)));
     assert_eq!(awaited(&signer), [Awaited::History]);
-    signer.take(release());
-    signer.take(Input::PredecessorKnown { through: 105, reason: "from alpha's store".to_owned() });
-    assert_eq!(signer.coordinator.knows_ended_through(), Ok(120));
+    assert_eq!(released_and_told(&mut signer), Ok(120));
     signer.take(Input::NodeDown);
     assert!(!signer.coordinator.history_view().decided);
 }
 
 #[test]
 fn a_release_vouches_for_an_old_coin_that_left_the_wallet_before_the_chain_shows_why() {
-    let mut signer = successor();
-    signer.take(Input::Chain(ChainUpdate { gapless: false, since_birthday: true, ..tip_at(105) }));
-    chain(&mut signer, 110, 150, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
-    shows(&mut signer, 150, vec![old_coin(2, 50)]);
+    let mut signer = moved_after_a_gap(vec![old_coin(2, 50)]);
     shows(&mut signer, 151, vec![]);
 
-    signer.take(release());
-
-    signer.take(Input::PredecessorKnown { through: 105, reason: "from alpha's store".to_owned() });
-    assert_eq!(signer.coordinator.knows_ended_through(), Err(Incomplete::Released));
+    assert_eq!(released_and_told(&mut signer), Err(Incomplete::Released));
 }
 
 #[test]
 fn a_release_vouches_for_a_move_to_another_group_that_the_chain_showed_while_the_node_was_away() {
-    let mut signer = successor();
-    signer.take(Input::Chain(ChainUpdate { gapless: false, since_birthday: true, ..tip_at(105) }));
-    chain(&mut signer, 110, 150, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
-    shows(&mut signer, 150, vec![]);
+    let mut signer = moved_after_a_gap(vec![]);
     signer.take(Input::NodeDown);
     let elsewhere = AcceptedTransaction { pays: Vec::new(), ..old(10, &[2], ProposalKind::Migrate, &[]) };
     chain(&mut signer, 160, 200, vec![elsewhere]);
 
-    signer.take(release());
-
-    signer.take(Input::PredecessorKnown { through: 105, reason: "from alpha's store".to_owned() });
-    assert_eq!(signer.coordinator.knows_ended_through(), Err(Incomplete::Released));
+    assert_eq!(released_and_told(&mut signer), Err(Incomplete::Released));
 }
 
 #[test]
