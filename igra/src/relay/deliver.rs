@@ -209,7 +209,8 @@ impl Courier {
         Ok(is_final.then_some(Outcome::Over("paid")).or(settled).or(cancelled))
     }
 
-    /// All that are present must say so, because one may have a mistake in its policy. The others are no quorum.
+    /// All members that are present must say so, because one may have a mistake in its policy. The absent ones are too
+    /// few to pay the message.
     async fn is_too_old(&mut self, message: &Bytes, nonce: u32) -> bool {
         let params = [json!({"message": message})];
         let asked =

@@ -102,8 +102,8 @@ impl<R: Rules> Coordinator<R> {
         }
         let awaited = self.facts().awaited();
         let about = awaited.iter().map(Awaited::as_str).collect::<Vec<_>>().join(", ");
-        let is_same = awaited.iter().all(|awaited| matches!(awaited, Awaited::Node | Awaited::History));
-        let word = if self.readiness.lacks_only_history && is_same { Word::Paid } else { Word::Over };
+        let is_still_so = awaited.iter().all(|awaited| matches!(awaited, Awaited::Node | Awaited::History));
+        let word = if self.readiness.lacks_only_history && is_still_so { Word::Paid } else { Word::Over };
         self.begin(Some(word));
         if self.readiness.lacks_predecessors_history() {
             self.gaps.lose_history(0, &mut self.out);

@@ -107,7 +107,7 @@ impl<R: Rules> Facts<'_, R> {
         self.chain.is_read() && self.chain.fits_wallet(self.setup.group.depths().final_)
     }
 
-    /// Whether the node is among what this signer waits for. Its next block counts only if nothing else is left.
+    /// Whether this signer waits for its node. Between two blocks that is only so if it waits for nothing else.
     pub(crate) fn waits_for_node(&self, waits_for_more: bool) -> bool {
         !(self.shows_all() || waits_for_more && self.chain.is_between_blocks())
     }
