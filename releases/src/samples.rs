@@ -2,12 +2,13 @@
 //! written it. A new kind or code gets a new sample.
 
 use ed25519_dalek::{Signer, SigningKey};
-use igra_core::{Evidence, PolicyDigest, RefusalCode, SourceName, messages::*};
+use igra_core::{Evidence, PolicyDigest, RefusalCode, Ruling, Says, SourceName, UnixSeconds, messages::*};
 use igra_group::{
     ConfigDigest, Depths, Group, Member, MemberIndex, MemberKey, Network, SignatureScheme, Sompi, TransportId,
 };
 use igra_tx::{
-    Coin, EventKey, Outpoint, Output, Proposal, ProposalId, ProposalKind, Script, Signature, TransactionId,
+    Coin, EventKey, Outpoint, Output, PayloadHash, Proposal, ProposalId, ProposalKind, Script, Signature,
+    TransactionId,
 };
 
 const PUBLIC_KEYS: [&str; 2] = [
@@ -121,11 +122,29 @@ fn kinds() -> Vec<Message> {
 
 /// Kinds that the first release lacks.
 fn later_kinds() -> Vec<Message> {
+    let announce = |byte: u8| Announce {
+        event: EVENT,
+        evidence: Evidence { source: SourceName("desk".to_owned()), bytes: vec![byte; 3] },
+    };
+    let ruling = |says| Ruling { public_key: PUBLIC_KEYS[0].to_owned(), says, signature: [0xd5; 64] };
+    let yes = Says::Yes { event: EVENT, payload: PayloadHash::from_bytes([0xc5; 32]) };
+    let stop = Says::Stop { time: UnixSeconds(102), reason: "fraud".to_owned(), event: Some(LAST_EVENT) };
     vec![
         Message::Health(Health { node_synced: true, virtual_daa: 81, halted: false }),
         Message::Audit(igra_core::AuditHead {
             number: 91,
             hash: igra_core::AuditHash::from_bytes([0xc4; 32]),
+        }),
+        Message::Ability(Ability { obstacle: 4 }),
+        Message::Lapsed(announce(0xd1)),
+        Message::FormerSources(vec![SourceName("till".to_owned())]),
+        Message::Reopen(announce(0xd2)),
+        Message::FirstPaid(101),
+        Message::Announces(vec![announce(0xd3), announce(0xd4)]),
+        Message::Rulings(RulingsMessage {
+            rulings: vec![ruling(yes), ruling(stop)],
+            vouches: true,
+            time: UnixSeconds(103),
         }),
     ]
 }

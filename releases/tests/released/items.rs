@@ -4,11 +4,12 @@
 mod config {
     use igra_config::{
         AdminConfig, AmountRule, ApiConfig, ApiSource, Approver, ApproverScheme, AuditConfig, Auth,
-        BatchRule, Cidr, CidrError, Config, ConfigError, ConsolidateRule, Decoder, DestinationRule,
+        BatchRule, Binding, Cidr, CidrError, Config, ConfigError, ConsolidateRule, Decoder, DestinationRule,
         EventsConfig, ExitRule, FeeRule, GossipConfig, GroupConfig, GroupConfigBuilder, HexBytes, HexError,
         HostPort, HostPortError, HyperlaneSource, InternalFees, KaspaNodeConfig, KeysConfig, LayerZeroSource,
-        LogConfig, LogFormat, MAX_VALIDATORS, MemberConfig, PolicyFile, PredecessorConfig, Problem, Role,
-        Scope, SourceKind, SourceRule, TimingConfig, TokenEntry, TokenHash, TokenHashError, TokensFile,
+        LogConfig, LogFormat, MAX_VALIDATORS, MemberConfig, Owners, PolicyFile, PredecessorConfig, Problem,
+        PublicKey, Role, SIGNED_POLICY_FILE, SOURCE_NAMES_FILE, Scope, SharedSettings, SignedPolicy,
+        SourceKind, SourceRule, TimingConfig, TlsConfig, TokenEntry, TokenHash, TokenHashError, TokensFile,
         VerifierRule, VolumeRule, Window,
     };
 }
@@ -22,26 +23,31 @@ mod config_defaults {
 
 mod config_health {
     use igra_config::health::{
-        ABLE, ALARM, BALANCE, GOSSIP, KASPA_NODE, LAG, POLICY, POLICY_HASH, PREDECESSOR, QUARANTINE, REACHED,
-        TOKENS_REFUSED,
+        ABLE, ALARM, BALANCE, BEING_READ, ChainRead, DELAYED_UNTIL, FROZEN, GOSSIP, HISTORY, KASPA_NODE, LAG,
+        OWNERS, POLICY, POLICY_HASH, PREDECESSOR, QUARANTINE, REACHED, TOKENS_REFUSED,
     };
+}
+
+mod config_text {
+    use igra_config::text::{decode, is_invisible, unicode, visible, windows};
 }
 
 mod core {
     use igra_core::{
-        AcceptedBlock, AcceptedTransaction, Alarm, AnchorConflict, ApproverKey, AuditCheck, AuditEntry,
-        AuditFact, AuditFlaw, AuditHash, AuditHead, Awaited, BatchRules, BlockId, BudgetOf, BudgetView,
-        Cancelled, ChainUpdate, ClosedEvent, Consolidate, Coordinator, Denial, DenialCode, Earlier, Effect,
-        EndedEvent, Equivocation, Evidence, EvidenceFault, Excerpt, ExitRules, Explanation, Family,
-        FeeWindow, FinalCoin, Forecast, GroupView, Halt, HaltCause, Handover, HeldBy, Ignored, Incomplete,
-        Input, Intake, InternalRules, Intervention, InterventionKind, Journal, MAX_EVIDENCE_BYTES,
-        MemberHealth, MemberView, MessageKind, Millis, Missing, Move, Moves, Note, Now, OldCoin, OpenEvents,
-        OpenState, Overview, Parents, Policy, PolicyDigest, PredecessorView, QuarantineCause, QuarantineView,
-        Reason, RecordError, Records, RefusalCode, RefusedEvent, RequestRules, Row, Rows, Scan, SessionState,
-        SessionView, Signs, SourceName, SourceRules, SourceSettings, Stays, Step, StoreWarnings,
-        SubmitOutcome, SuccessorView, Timing, To, Trouble, UnixSeconds, Verdict, VerifiedEvent, VoidReason,
-        Volume, VolumeScope, VolumeWindow, Waits, WalletUpdate, anchor_rule, carriers, is_swept, is_washed,
-        killer, may_begin, may_leave, may_sweep, unswept, unwashed,
+        AboveView, AcceptedBlock, AcceptedTransaction, Alarm, AnchorConflict, ApproverKey, AuditCheck,
+        AuditEntry, AuditFact, AuditFlaw, AuditHash, AuditHead, Awaited, BatchRules, BlockId, BudgetOf,
+        BudgetView, Cancelled, ChainUpdate, ClosedEvent, Consolidate, Coordinator, Denial, DenialCode,
+        Earlier, Effect, EndedEvent, Equivocation, Evidence, EvidenceFault, Excerpt, ExitRules, Explanation,
+        Family, FeeWindow, FinalCoin, FinalCoins, Forecast, GroupView, Halt, HaltCause, Handover, HeldBy,
+        HistoryView, Ignored, Incomplete, Input, Intake, InternalRules, Intervention, InterventionKind,
+        Journal, MAX_EVIDENCE_BYTES, MemberHealth, MemberView, MessageKind, Millis, Missing, Move, Moves,
+        Note, Now, OldCoin, OpenEvents, OpenState, Overview, Parents, Policy, PolicyDigest, PredecessorView,
+        QuarantineCause, QuarantineView, Reason, RecordError, Records, RefusalCode, RefusedEvent,
+        RequestRules, Row, Rows, Scan, SessionState, SessionView, SignedPolicyView, Signs, SourceName,
+        SourceRules, SourceSettings, Stays, Step, StopView, StoreWarnings, StoredEnd, StoredTransaction,
+        SubmitOutcome, SuccessorView, Timing, To, TransactionFee, Trouble, UnixSeconds, Verdict,
+        VerifiedEvent, VoidReason, Volume, VolumeScope, VolumeWindow, Waits, WalletUpdate, anchor_rule,
+        carriers, inspect, is_swept, is_washed, killer, may_begin, may_leave, may_sweep, unswept, unwashed,
     };
 }
 
@@ -73,18 +79,18 @@ mod crds {
         GroupPolicy, GroupPolicySpec, GroupPolicyStatus, HyperlaneSpec, ImagePullPolicy, InternalFeesSpec,
         KaspaNodeSpec, LayerZeroSpec, LocalMember, LocalRef, LogFormat, LogLevel, LogSpec, MEMBER_NAME_MAX,
         MemberExpose, MemberSpec, MemberStatus, MemberStorage, NetworkName, NetworkPolicySpec, PASSWORD_FILE,
-        PaymentRequest, PaymentRequestSpec, PaymentRequestStatus, PodSettings, PredecessorSpec, RECONCILE,
-        RESERVED_MEMBER_NAMES, RateLimitSpec, Reason, Refusal, RemoteMember, ResourceAmounts, ResourcesSpec,
-        RolloutSpec, Scheme, ScopeName, SettingsState, SignerGroup, SignerGroupSpec, SignerGroupStatus,
-        SourceSpec, StorageSpec, TOKENS_FILE, Tolerates, VerifierSpec, VolumeSpec, WindowSpec, condition,
-        definitions, generated_files,
+        PaymentRequest, PaymentRequestSpec, PaymentRequestStatus, PodSettings, PodUser, PredecessorSpec,
+        RECONCILE, RESERVED_MEMBER_NAMES, RateLimitSpec, Reason, Refusal, RemoteMember, ResourceAmounts,
+        ResourcesSpec, RolloutSpec, Scheme, ScopeName, SettingsState, SignerGroup, SignerGroupSpec,
+        SignerGroupStatus, SourceSpec, StorageSpec, TOKENS_FILE, Tolerates, VerifierSpec, VolumeSpec,
+        WindowSpec, condition, definitions, generated_files,
     };
 }
 
 mod devnet {
     use igra_devnet::{
-        Accepted, AcceptedOutput, Answer, ApiClient, Fleet, FleetOptions, Node, NodeOptions, NodeState,
-        Reorganisation, SHORTEST_MEMORY, Seen, Signer, Utxo, http_client, signer_binary,
+        Accepted, AcceptedOutput, Answer, ApiClient, Distance, Fleet, FleetOptions, Node, NodeOptions,
+        NodeState, Reorganisation, SHORTEST_MEMORY, Seen, Signer, Utxo, http_client, signer_binary,
     };
 }
 
@@ -93,7 +99,11 @@ mod devnet_attack {
 }
 
 mod devnet_bench {
-    use igra_devnet::bench::{BenchOptions, Percentiles, run};
+    use igra_devnet::bench::{BenchOptions, Percentiles, run, run_group};
+}
+
+mod devnet_books {
+    use igra_devnet::books::run;
 }
 
 mod devnet_client {
@@ -123,12 +133,17 @@ mod devnet_up {
 mod events {
     use igra_events::{
         Approval, ApprovalJson, Bytes, FileError, ProvenEvent, Request, RequestJson, SignedRequest,
-        Submission, Verifier, VerifierError, VerifyCode, VerifyError, event_key, parse_object, split_file,
+        Submission, Verifier, VerifierError, VerifyCode, VerifyError, event_key, limits, parse_object,
+        split_file,
     };
 }
 
+mod events_history {
+    use igra_events::history::Line;
+}
+
 mod events_hyperlane {
-    use igra_events::hyperlane::{Delivery, Message, event_key};
+    use igra_events::hyperlane::{Delivery, Leaf, Message, Numbered, Route, SignedCheckpoint, event_key};
 }
 
 mod events_layerzero {
@@ -142,7 +157,13 @@ mod events_limits {
 }
 
 mod events_list {
-    use igra_events::list::{Line, ListError, read};
+    use igra_events::list::{
+        Amount, DecimalMark, Line, List, ListError, MAX_BYTES, MAX_LINES, Options, address, read, read_with,
+    };
+}
+
+mod events_list_table {
+    use igra_events::list::table::{Row, Rows, find, with_plain_line_ends};
 }
 
 mod events_rpc {
@@ -155,16 +176,18 @@ mod events_transfer {
 
 mod group {
     use igra_group::{
-        AmountError, ConfigDigest, Depths, Digest, Group, GroupError, GroupId, KeyError, MAX_MEMBERS, Member,
-        MemberIndex, MemberKey, Network, Predecessor, Quorum, SOMPI_PER_KAS, SignatureScheme, Sompi,
-        Threshold, ThresholdError, TransportId, UnknownNetwork, Wallet, WalletError, tagged_hash,
+        Above, AmountError, Approver, ApproverScheme, ConfigDigest, Depths, Digest, Group, GroupError,
+        GroupId, Kas, KeyError, MAX_MEMBERS, Member, MemberIndex, MemberKey, Network, Period, PeriodError,
+        Predecessor, PublicKey, Quorum, Restrictions, SOMPI_PER_KAS, SignatureScheme, Sompi, Threshold,
+        ThresholdError, TransportId, UnknownNetwork, Wallet, WalletError, tagged_hash,
     };
 }
 
 mod keys {
     use igra_keys::{
-        ApproverKey, Backup, BackupError, Entry, KeyError, MemberSecrets, PublicWallet, Secret, SigningKey,
-        TransportKey, WrongMember, forbid_core_dumps, new_token, read_new_password, read_password,
+        ApproverKey, Backup, BackupError, BackupSeal, Entry, KeyError, MemberSecrets, PublicWallet, Secret,
+        SigningKey, TransportKey, WrongMember, forbid_core_dumps, new_token, read_new_password,
+        read_password,
     };
 }
 
@@ -235,13 +258,17 @@ mod operator_storage {
 mod operator_validate {
     use igra_operator::validate::{
         Local, Place, Problem, RateLimit, Resources, Storage, ValidGroup, ValidMember, group_of,
-        is_unlimited, pays_nothing, policy_file, policy_problems, rollout_deadline, unreadable_policy,
-        validate,
+        is_unlimited, local_nodes, pays_nothing, policy_file, policy_problems, rollout_deadline, rules_of,
+        signed_policy, unreadable_policy, validate,
     };
 }
 
 mod ports {
     use igra_ports::{free_port, free_port_on};
+}
+
+mod signer {
+    use igra_signer::{events, keys};
 }
 
 mod signer_api {
@@ -257,16 +284,16 @@ mod signer_api_socket {
 
 mod signer_audit {
     use igra_signer::audit::{
-        Copies, CopyError, FORMAT, FileLines, Files, FilesError, Line, Stdout, StdoutError, in_words, stored,
-        visible,
+        Copies, CopyError, FORMAT, FileLines, Files, FilesError, Found, Line, Search, Stdout, StdoutError,
+        in_words, stored, visible,
     };
 }
 
 mod signer_chain {
     use igra_signer::chain::{
         Beginning, Breaker, BreakerSettings, BreakerState, CLOCK_TOLERANCE, CLOCKS_DIFFER, Chain,
-        ChainMetrics, HealthReader, Node, NodeError, NodeHealth, Permit, Refusal, Submission, Submitter,
-        Trial, WatchedCoins, shows_time, try_node,
+        ChainMetrics, HealthReader, Node, NodeError, NodeHealth, Permit, READ_BEFORE, Refusal, Submission,
+        Submitter, Trial, WatchedCoins, shows_time, try_node,
     };
 }
 
@@ -331,17 +358,17 @@ mod signer_store {
 
 mod tx {
     use igra_tx::{
-        ALL_MONEY, AddressError, ChainView, CheckError, Coin, CombineError, DecodeError, Draft, DraftError,
-        EventKey, FeeLimits, FeeRate, LEAST_CONSOLIDATED, MAX_CHANGE, MAX_INPUTS, MAX_PAYMENTS,
-        MINIMUM_SOMPI_PER_GRAM, Masses, Outpoint, Output, Partial, PartialError, PayloadHash, Payment,
-        Proposal, ProposalId, ProposalKind, Purpose, SMALLEST_PAYMENT, Script, SigHash, SignError, Signature,
-        SignedTransaction, TOO_MANY_COINS, Tag, Terms, TransactionId, check, check_again, combine,
-        divide_change, draft, fee_rate, raise_fee, sighashes, sign, signers_of, verify_partial,
+        ALL_MONEY, AddressError, AtOnce, ChainView, CheckError, Coin, CombineError, DecodeError, Draft,
+        DraftError, EventKey, FeeLimits, FeeRate, Funds, LEAST_CONSOLIDATED, MAX_CHANGE, MAX_INPUTS,
+        MAX_PAYMENTS, MINIMUM_SOMPI_PER_GRAM, Masses, Outpoint, Output, Partial, PartialError, PayloadHash,
+        Payment, Proposal, ProposalId, ProposalKind, Purpose, SMALLEST_PAYMENT, Script, SigHash, SignError,
+        Signature, SignedTransaction, TOO_MANY_COINS, Tag, Terms, TransactionId, Young, check, check_again,
+        combine, divide_change, draft, fee_rate, raise_fee, sighashes, sign, signers_of, verify_partial,
     };
 }
 
 mod tx_exit {
-    use igra_tx::exit::{IdPrefix, encode, mine, read};
+    use igra_tx::exit::{IdPrefix, Lane, encode, mine, on_lane, read};
 }
 
 mod tx_kaspa {
