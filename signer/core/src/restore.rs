@@ -102,18 +102,14 @@ impl<R: Rules> Coordinator<R> {
                 events.wait(event);
             }
         }
-        self.policy.restore_volumes(
-            take(&mut records.volumes),
-            (chain.highest_daa(), chain.first_open()),
-            archive,
-            out,
-        );
         // Stores of earlier versions keep no coins. They know those that their last transactions made.
         if self.gaps.coins.coins.is_empty() {
             let made = chain.accepted.iter().flat_map(|(id, record)| made_by(*id, record));
             made.filter(|coin| !chain.spent.contains_key(coin))
                 .for_each(|coin| self.gaps.coins.add(coin, out));
         }
+        self.recall_spent();
+        self.policy.restore_volumes(take(&mut records.volumes), &mut self.archive, &mut self.out);
         self.recall_first_paid();
     }
 

@@ -49,7 +49,11 @@ pub(crate) struct Facts<'a, R> {
 
 impl<'a, R: Rules> Facts<'a, R> {
     pub(crate) fn stage(&self, event: &EventKey) -> Stage<'a> {
-        self.events.stage(event, self.archive)
+        let unloaded = || self.is_unloaded(event).then_some(Stage::Unloaded);
+        let ended = || self.archive.tombstone(event).map(Stage::Ended);
+        let closed = || self.archive.closed(event).map(Stage::Closed);
+        let open = self.events.sessions.get(event).map(Stage::Open);
+        open.or_else(unloaded).or_else(ended).or_else(closed).unwrap_or(Stage::Unknown)
     }
 
     /// An accepted transaction, from memory or from the store.

@@ -1,6 +1,6 @@
 //! Writes the audit log at the end of each step.
 
-use std::borrow::Cow;
+use std::{borrow::Cow, ops::Bound::Unbounded};
 
 use crate::{coordinator::Coordinator, facts::audit::fact_of_alarm, prelude::*};
 
@@ -11,8 +11,8 @@ impl<R: Rules> Coordinator<R> {
             return;
         }
         let facts = self.facts();
-        let accepted =
-            self.events.unloaded.events.iter().map(|event| Cow::Owned(self.archive.read_event(event).event));
+        let accepted = facts.unloaded_in((Unbounded, Unbounded));
+        let accepted = accepted.map(|event| Cow::Owned(self.archive.read_event(&event).event));
         let accepted = accepted.map(|event| AuditFact::Taken { event, from: None, verdict: None });
         let open = self.events.sessions.keys().filter_map(|event| facts.taken(event, None)).chain(accepted);
         let entries = self.audit.entries(None, open, self.setup.now.utc);

@@ -98,7 +98,7 @@ impl<R: Rules> Coordinator<R> {
         self.turns.try_coins_again();
         self.follow_policy();
         self.events.proofs.policy_changed(self.setup.now.monotonic);
-        self.policy.recall_spent(self.chain.highest_daa(), self.chain.first_open(), &self.archive);
+        self.recall_spent();
         self.turns.recheck_all();
         self.out.note(Note::PolicyChanged { digest: self.policy.digest });
         self.greet_all();

@@ -44,11 +44,23 @@ impl<R: Rules> Coordinator<R> {
 
     /// Of all accepted transactions of an event, only the one that ended it counts.
     pub(crate) fn forget_other_payments(&mut self, event: &EventKey, ended_by: TransactionId) {
-        let others = self.chain.links(event).filter(|(_, id)| *id != ended_by);
-        let places = others.filter_map(|(_, id)| self.chain.accepted.get(id)).map(|record| record.daa_score);
+        let others = self.chain.links(event).map(|mention| mention.transaction).filter(|id| *id != ended_by);
+        let places = others.filter_map(|id| self.chain.accepted.get(&id)).map(|record| record.daa_score);
         for place in places.collect::<Vec<_>>() {
             self.out.write(self.archive.keep(Row::forget_paid(paid_key(place, event))));
         }
+    }
+
+    /// Reads the spent payments that the policy's windows reach back to, unless they are in memory.
+    pub(crate) fn recall_spent(&mut self) {
+        let (chain, unloaded, open) = (&self.chain, &self.events.unloaded, self.chain.first_open());
+        let is_only_summed = |event: &EventKey, accepted: u64| {
+            accepted < open
+                || chain.link(event).is_some_and(|(id, record)| {
+                    record.daa_score == accepted && unloaded.transactions.contains_key(&id)
+                })
+        };
+        self.policy.recall_spent(chain.highest_daa(), is_only_summed, &self.archive);
     }
 
     fn write_spent(&mut self, event: EventKey, entry: VolumeEntry, daa_score: u64) {

@@ -1,13 +1,12 @@
 //! Leaves the records of accepted events on disk when a signer starts. A group may have more of them than fit into
 //! memory; see `flows/events/unloading.rs`.
 
-use std::collections::BTreeMap;
-
 use igra_tx::{EventKey, Proposal, TransactionId};
 
 use super::{
-    chain::events_of,
-    event::EventRecord,
+    chain::keys_of,
+    event::{EventRecord, Unloaded},
+    event_index::Mention,
     journal::Journal,
     open::Records,
     promise::{ApprovalRecord, OutboxRecord, spends_any},
@@ -21,36 +20,45 @@ impl Records {
     /// Finds the accepted transactions whose events stay on disk: nobody objects to these events, and no other accepted
     /// transaction names them.
     pub(crate) fn find_accepted(&mut self) {
-        let mut names: BTreeMap<EventKey, usize> = BTreeMap::new();
-        for event in self.chain.values().flat_map(events_of) {
-            *names.entry(event).or_default() += 1;
-        }
-        let is_plain =
-            |event: &EventKey| names.get(event) == Some(&1) && !self.objections.contains_key(event);
+        let index = &mut self.accepted.index;
+        self.chain.iter().for_each(|(id, record)| index.insert(id, record));
+        let is_plain = |event: &EventKey| {
+            index.find(*event, &self.chain).count() == 1 && !self.objections.contains_key(event)
+        };
         let open = self.chain.iter().filter(|(_, record)| !record.is_final);
-        let named = open.map(|(id, record)| (*id, events_of(record)));
-        let plain = named.filter(|(_, events)| events.iter().all(is_plain));
-        self.accepted.with =
-            plain.flat_map(|(id, events)| events.into_iter().map(move |event| (event, id))).collect();
+        let named = open.map(|(id, record)| (*id, keys_of(record)));
+        let plain = named.filter(|(_, events)| !events.is_empty() && events.iter().all(is_plain));
+        self.accepted.transactions = plain.map(|(id, events)| (id, Unloaded::new(events.len()))).collect();
+    }
+
+    /// Where an event is named, if it stays on disk.
+    fn staying(&self, event: &EventKey) -> Option<Mention> {
+        let mention = self.accepted.index.find(*event, &self.chain).next();
+        mention.filter(|mention| self.accepted.transactions.contains_key(&mention.transaction))
+    }
+
+    fn unloaded(&mut self, id: &TransactionId) -> &mut Unloaded {
+        self.accepted.transactions.get_mut(id).expect("`staying` has found the transaction")
     }
 
     /// The transaction with whose events a proposal stays on disk. It names all events of the proposal, and spends one
     /// of its coins.
     fn accepted_instead_of(&self, proposal: &Proposal) -> Option<TransactionId> {
-        let id = self.accepted.with.get(proposal.events.first()?)?;
-        let is_covered = proposal.events.iter().all(|event| self.accepted.with.get(event) == Some(id));
-        (is_covered && spends_any(proposal, &self.chain.get(id)?.spends)).then_some(*id)
+        let id = self.staying(proposal.events.first()?)?.transaction;
+        let record = self.chain.get(&id)?;
+        let is_covered = proposal.events.iter().all(|event| keys_of(record).contains(event));
+        (is_covered && spends_any(proposal, &record.spends)).then_some(id)
     }
 
     pub(crate) fn take_event(&mut self, key: &[u8], value: &[u8]) -> Result<(), RecordError> {
         let record: EventRecord = Stored { family: Family::Event, key, value }.read()?;
         let event = record.event.payment.event;
-        let Some(id) = self.accepted.with.get(&event).copied().filter(|_| event.as_bytes() == key) else {
+        let Some(mention) = self.staying(&event).filter(|_| event.as_bytes() == key) else {
             return self.take(Family::Event, key, value);
         };
-        let unloaded = self.accepted.transactions.entry(id).or_default();
+        let unloaded = self.unloaded(&mention.transaction);
         unloaded.first_seen = unloaded.first_seen.min(record.seen);
-        self.accepted.events.insert(event);
+        unloaded.is_known[mention.position] = true;
         Ok(())
     }
 
@@ -62,7 +70,7 @@ impl Records {
     ) -> Result<(), RecordError> {
         let approval: ApprovalRecord = Stored { family: Family::Approval, key, value }.read()?;
         let body = match approval.events.first() {
-            Some(event) if self.accepted.with.contains_key(event) => {
+            Some(event) if self.staying(event).is_some() => {
                 read_row::<Proposal>(journal, Family::Proposal, approval.proposal.as_bytes())?
             }
             Some(_) | None => None,
@@ -74,7 +82,7 @@ impl Records {
         };
         let accepted = body.filter(in_place).and_then(|body| Some((self.accepted_instead_of(&body)?, body)));
         let Some((id, body)) = accepted else { return self.take(Family::Approval, key, value) };
-        let unloaded = self.accepted.transactions.entry(id).or_default();
+        let unloaded = self.unloaded(&id);
         unloaded.promises.push(approval.promise);
         if body.transaction_id() == id {
             let partials = journal.get(Family::Partial, approval.proposal.as_bytes()).is_some().into();
@@ -91,7 +99,7 @@ impl Records {
         let Some(id) = self.accepted_instead_of(body).filter(|_| in_place) else {
             return self.take(Family::Outbox, key, value);
         };
-        let unloaded = self.accepted.transactions.entry(id).or_default();
+        let unloaded = self.unloaded(&id);
         if signed != id {
             unloaded.signed.push(signed);
         } else {

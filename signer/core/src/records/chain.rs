@@ -64,7 +64,12 @@ impl ParentRecord {
 
 /// The events that a transaction of the group names.
 pub(crate) fn events_of(record: &ChainRecord) -> Vec<EventKey> {
-    record.link.iter().flat_map(|link| link.events.iter().copied()).collect()
+    keys_of(record).to_vec()
+}
+
+/// The same without a copy.
+pub(crate) fn keys_of(record: &ChainRecord) -> &[EventKey] {
+    record.link.as_ref().map_or(&[], |link| &link.events)
 }
 
 /// The tags that a transaction of the group carries.

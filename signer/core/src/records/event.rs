@@ -77,6 +77,8 @@ pub struct RefusedEvent {
 /// The events of one transaction, with what is needed to find everything about them on disk.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Unloaded {
+    /// For each event of the transaction, whether this signer has its evidence.
+    pub is_known: Vec<bool>,
     /// When the first of the events was seen.
     pub first_seen: UnixSeconds,
     /// The last round in which the verifier had judged all of them.
@@ -136,10 +138,22 @@ impl Closed {
     }
 }
 
-impl Default for Unloaded {
-    fn default() -> Self {
-        let (first_seen, proof_round) = (UnixSeconds(u64::MAX), 0);
-        Self { first_seen, proof_round, proposal: None, promises: Vec::new(), signed: Vec::new() }
+impl Unloaded {
+    /// A transaction with so many events, of which nothing is known yet.
+    pub(crate) fn new(events: usize) -> Self {
+        let (is_known, first_seen) = (vec![false; events], UnixSeconds(u64::MAX));
+        Self {
+            is_known,
+            first_seen,
+            proof_round: 0,
+            proposal: None,
+            promises: Vec::new(),
+            signed: Vec::new(),
+        }
+    }
+
+    pub(crate) fn known_count(&self) -> usize {
+        self.is_known.iter().filter(|is_known| **is_known).count()
     }
 }
 

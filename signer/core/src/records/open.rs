@@ -12,6 +12,7 @@ use super::{
     audit::{AuditLog, PeerLog, Refusals},
     chain::{ChainRecord, Cursor, ParentRecord},
     event::{EventRecord, Objection, Unloaded},
+    event_index::EventIndex,
     gaps::{Comparison, GapList, KeyDate, LostHistory, Statements},
     journal::Journal,
     policy::{Baseline, SourceNames, VolumeEntry},
@@ -82,11 +83,9 @@ pub struct Records {
 /// The accepted events that stay on disk.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct AcceptedEvents {
-    /// Those whose evidence is there.
-    pub events: BTreeSet<EventKey>,
     /// Their transactions. Who approved and signed a proposal is 1 if this signer did, because the records do not say
     /// which member it is.
     pub transactions: BTreeMap<TransactionId, Unloaded>,
-    /// All events of these transactions.
-    pub with: BTreeMap<EventKey, TransactionId>,
+    /// The events of all accepted transactions.
+    pub index: EventIndex,
 }

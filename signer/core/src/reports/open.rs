@@ -6,10 +6,10 @@ use crate::{coordinator::Coordinator, parts::events::session::Session, prelude::
 
 /// In seconds since the event became payable. A payment without an obstacle takes only a few seconds.
 const STUCK_AFTER: u64 = 600;
-// How much memory events need at most, in bytes: one with its evidence and its proposals, one that is only on disk, and
+// How much memory events need at most, in bytes: one with its evidence and its proposals, the key of an accepted one, and
 // a transaction until it is final. The test in `tests/unloading.rs` measures them.
 const LOADED: usize = 10 << 10;
-const UNLOADED: usize = 256;
+const ACCEPTED: usize = 64;
 const TRANSACTION: usize = 1_536;
 
 /// The reason why an event is still open.
@@ -76,17 +76,16 @@ impl<R: Rules> Coordinator<R> {
             };
             add(state, 1, session.seen);
         }
-        let unseen: Vec<&EventKey> = unseen.intersection(&self.events.unloaded.events).collect();
+        let unseen: Vec<&EventKey> = unseen.iter().filter(|event| self.facts().is_unloaded(event)).collect();
         for event in &unseen {
             let seen = self.facts().first_seen(event).unwrap_or(now);
             let is_stuck = self.chain.synced && is_late(seen, now);
             add(if is_stuck { OpenState::Stuck } else { OpenState::InProgress }, 1, seen);
         }
-        let accepted = self.events.unloaded.events.len() - unseen.len();
+        let accepted = self.events.unloaded.count - unseen.len();
         if accepted > 0 {
-            let is_seen =
-                |id: &TransactionId| self.chain.accepted.get(id).is_some_and(|record| !record.unseen);
-            let seen = self.events.unloaded.transactions.iter().filter(|(id, _)| is_seen(id));
+            let lost: BTreeSet<&TransactionId> = self.chain.unseen.iter().map(|(_, id)| id).collect();
+            let seen = self.events.unloaded.transactions.iter().filter(|(id, _)| !lost.contains(id));
             let oldest = seen.map(|(_, unloaded)| unloaded.first_seen).min();
             add(OpenState::Accepted, accepted, oldest.unwrap_or(now));
         }
@@ -115,8 +114,10 @@ impl<R: Rules> Coordinator<R> {
 
     /// How much memory the open events need at most, in bytes, with everything that belongs to them.
     pub fn memory_of_events(&self) -> usize {
-        let events = self.events.sessions.len() * LOADED + self.events.unloaded.events.len() * UNLOADED;
-        events + self.chain.accepted.len() * TRANSACTION + self.policy.volumes.memory()
+        let events = self.events.sessions.len() * LOADED + self.chain.linked.len() * ACCEPTED;
+        events
+            + self.chain.accepted.len() * TRANSACTION
+            + self.policy.volumes.memory(self.events.unloaded.count)
     }
 }
 

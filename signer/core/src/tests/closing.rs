@@ -112,7 +112,7 @@ fn an_event_is_not_closed_if_it_is_approved_or_in_the_chain_or_before_its_deadli
     let (mut accepted, event) = approver(Q3);
     accepted.accept(1, 90, 100, &[&proposal_from(&accepted, &event, 10)]);
     pass(&mut accepted);
-    assert!(accepted.coordinator.events.knows(&key(&event)) && !is_closed(&accepted, &event));
+    assert!(accepted.coordinator.facts().knows(&key(&event)) && !is_closed(&accepted, &event));
 
     let (mut early, event) = approver(Q3);
     early.take(Input::Policy(Policy { amount_max: Some(Sompi(1)), ..policy() }));

@@ -23,7 +23,7 @@ fn unloaded() -> (Signer, VerifiedEvent, Proposal) {
 fn is_only_on_disk(signer: &Signer, event: &VerifiedEvent) -> bool {
     let core = &signer.coordinator;
     let loaded = core.events.sessions.len() + core.proposals.by_id.len() + core.outbox.by_id.len();
-    loaded == 0 && core.events.unloaded.events.contains(&key(event))
+    loaded == 0 && core.facts().is_unloaded(&key(event))
 }
 
 fn shown(signer: &Signer, event: &VerifiedEvent) -> SessionView {
@@ -324,6 +324,55 @@ fn the_memory_that_events_take_is_estimated_and_an_accepted_one_takes_little() {
         let after = estimate(&signer);
         assert!(after * 2 < before);
     }
+}
+
+#[test]
+fn an_accepted_payment_of_a_full_batch_takes_under_a_hundred_bytes_also_after_a_restart() {
+    let (mut signer, signed) = busy(20, 64);
+    let rules = signer.coordinator.policy.rules.clone();
+
+    signer.accept(1, 100, 102, &signed.iter().collect::<Vec<_>>());
+
+    let before = taken(&signer);
+    restart_indexed(&mut signer, &rules);
+    assert!(before.max(taken(&signer)) < 100 * 20 * 64, "{before} and {}", taken(&signer));
+}
+
+#[test]
+fn unloaded_payments_count_once_against_the_limits_whatever_loads_them_again() {
+    let (mut signer, signed) = busy(2, 3);
+    let (rules, signed) = (signer.coordinator.policy.rules.clone(), Vec::from_iter(&signed));
+    let counted_once = |signer: &Signer| {
+        for rule in &rules.volumes {
+            let used = signer.coordinator.policy.volumes.used(rule, &event(99), &[], signer.now.utc);
+            assert_eq!(used, Sompi(6 * event(0).payment.amount.0));
+        }
+    };
+    let disturbances: [&dyn Fn(&mut Signer) -> Step; 4] = [
+        &|signer| signer.take(Input::Tick),
+        &|signer| restart_indexed(signer, &rules),
+        &|signer| {
+            signer.take(Input::Policy(policy()));
+            signer.take(Input::Policy(rules.clone()))
+        },
+        &|signer| signer.take(Input::Cancel { event: key(&event(0)), by: "anna".to_owned() }),
+    ];
+    for disturb in disturbances {
+        signer.accept(1, 100, 102, &signed);
+        disturb(&mut signer);
+        counted_once(&signer);
+        signer.reorganise(1, 102);
+        counted_once(&signer);
+    }
+    signer.accept(1, 100, 102, &signed);
+    signer.take(Input::Chain(tip_at(200)));
+    counted_once(&signer);
+}
+
+/// The first restart of a test's signer only indexes its store, and loads all events.
+fn restart_indexed(signer: &mut Signer, rules: &Policy) -> Step {
+    signer.restart_under(rules.clone(), Default::default());
+    signer.restart_under(rules.clone(), Default::default())
 }
 
 #[test]

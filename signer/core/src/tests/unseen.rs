@@ -290,7 +290,7 @@ fn over_the_weekend_with_starts(starts: usize) -> (Signer, VerifiedEvent, Propos
     (0..starts).for_each(|_| drop(signer.restart()));
     let gap = ChainUpdate { restarted: true, gapless: false, since_birthday: false, ..tip_at(MONDAY) };
     signer.take(Input::Chain(gap));
-    assert!(signer.coordinator.events.unloaded.events.contains(&key(&event)), "after {starts} starts");
+    assert!(signer.coordinator.facts().is_unloaded(&key(&event)), "after {starts} starts");
     assert_eq!(signer.coordinator.open_events(signer.now.utc).len(), 1);
     let waiting = signer.coordinator.overview().waiting;
     assert_eq!(waiting[0].events.iter().map(|view| view.event).collect::<Vec<_>>(), [key(&event)]);

@@ -1,5 +1,7 @@
 //! Reads accepted events that are only on disk.
 
+use std::ops::Bound;
+
 use crate::{
     facts::{Facts, tracked::Tracked},
     parts::events::session::Session,
@@ -7,9 +9,37 @@ use crate::{
 };
 
 impl<'a, R: Rules> Facts<'a, R> {
+    /// Whether this signer has the evidence of an event that has not ended.
+    pub(crate) fn knows(&self, event: &EventKey) -> bool {
+        self.events.sessions.contains_key(event) || self.is_unloaded(event)
+    }
+
+    /// The first such events of a range, in the order of their keys.
+    pub(crate) fn open_keys(&self, range: (Bound<EventKey>, Bound<EventKey>), limit: usize) -> Vec<EventKey> {
+        let loaded = self.events.sessions.range(range).map(|(event, _)| *event).take(limit);
+        let mut all: BTreeSet<EventKey> = loaded.collect();
+        let end = all.last().filter(|_| all.len() == limit).map_or(range.1, |last| Bound::Excluded(*last));
+        all.extend(self.unloaded_in((range.0, end)).take(limit));
+        all.into_iter().take(limit).collect()
+    }
+
+    /// Whether the evidence of an event is on disk, and only there.
+    pub(crate) fn is_unloaded(&self, event: &EventKey) -> bool {
+        self.chain.links(event).any(|mention| self.events.unloaded.contains(&mention))
+    }
+
+    /// All such events of a range, in the order of their keys.
+    pub(crate) fn unloaded_in(
+        &self,
+        range: (Bound<EventKey>, Bound<EventKey>),
+    ) -> impl Iterator<Item = EventKey> {
+        let unloaded = self.chain.links_in(range).filter(|mention| self.events.unloaded.contains(mention));
+        unloaded.map(|mention| mention.event).take(self.events.unloaded.count)
+    }
+
     /// Reads an event that is only on disk.
     pub(crate) fn unloaded_event(&self, event: &EventKey) -> Option<EventRecord> {
-        self.events.unloaded.events.contains(event).then(|| self.archive.read_event(event))
+        self.is_unloaded(event).then(|| self.archive.read_event(event))
     }
 
     /// The accepted transaction of an event, if its events are only on disk. Such an event may be unknown here.
@@ -67,7 +97,7 @@ impl<'a, R: Rules> Facts<'a, R> {
 
     /// When an open event was first seen. If it is only on disk, this is when the first event of its transaction was.
     pub(crate) fn first_seen(&self, event: &EventKey) -> Option<UnixSeconds> {
-        let unloaded = || self.events.unloaded.events.contains(event).then(|| self.unloaded_with(event))?;
+        let unloaded = || self.is_unloaded(event).then(|| self.unloaded_with(event))?;
         let loaded = self.events.sessions.get(event).map(|session| session.seen);
         loaded.or_else(|| unloaded().map(|(_, unloaded)| unloaded.first_seen))
     }

@@ -37,7 +37,7 @@ impl<R: Rules> Facts<'_, R> {
         let mut runs: Vec<Vec<EventKey>> = Vec::new();
         for event in events.iter().take(MAX_DIGEST_ENTRIES) {
             let is_next = |last: &EventKey| {
-                self.events.open_keys((Bound::Excluded(*last), Bound::Excluded(*event)), 1).is_empty()
+                self.open_keys((Bound::Excluded(*last), Bound::Excluded(*event)), 1).is_empty()
             };
             let full = runs.len() == MAX_PAGES;
             match runs.last_mut() {
@@ -47,7 +47,7 @@ impl<R: Rules> Facts<'_, R> {
             }
         }
         let digest = |run: Vec<EventKey>| {
-            let here = |event: &&EventKey| **event == INTERNAL || self.events.knows(event);
+            let here = |event: &&EventKey| **event == INTERNAL || self.knows(event);
             let known = run.iter().filter(here);
             let entries = known.map(|event| self.entry(*event)).collect();
             let (from, to) = (run[0], run[run.len() - 1]);
@@ -59,7 +59,7 @@ impl<R: Rules> Facts<'_, R> {
     /// The page that begins at a key. Also returns its last event if more events follow.
     pub(crate) fn page(&self, from: EventKey, answer: bool) -> (Digest, Option<EventKey>) {
         let internal = (from == INTERNAL && !self.proposals.internal.known.is_empty()).then_some(INTERNAL);
-        let open = self.events.open_keys((Bound::Included(from), Bound::Unbounded), MAX_DIGEST_ENTRIES + 1);
+        let open = self.open_keys((Bound::Included(from), Bound::Unbounded), MAX_DIGEST_ENTRIES + 1);
         let mut keys = internal.into_iter().chain(open);
         let page: Vec<EventKey> = keys.by_ref().take(MAX_DIGEST_ENTRIES).collect();
         let more = keys.next().is_some();
@@ -101,7 +101,7 @@ impl<R: Rules> Facts<'_, R> {
         let most = MAX_DIGEST_ENTRIES + MAX_PUSHED;
         let waiting: Vec<EventKey> = self.events.waiting.range(range).take(most).copied().collect();
         let rest = most - waiting.len();
-        let others = self.events.open_keys(range, most).into_iter();
+        let others = self.open_keys(range, most).into_iter();
         let others = others.filter(|event| !self.events.waiting.contains(event)).take(rest);
         let (lapsed, waiting): (Vec<EventKey>, Vec<EventKey>) =
             waiting.into_iter().partition(|event| self.has_lapsed(event));
@@ -110,7 +110,7 @@ impl<R: Rules> Facts<'_, R> {
 
     /// Whether a peer's entry names something that this signer lacks.
     pub(crate) fn lacks(&self, entry: &Entry) -> bool {
-        if self.events.unloaded.events.contains(&entry.event) {
+        if self.is_unloaded(&entry.event) {
             return false;
         }
         if entry.event != INTERNAL && !self.events.sessions.contains_key(&entry.event) {
@@ -157,7 +157,7 @@ impl<R: Rules> Facts<'_, R> {
     }
 
     fn session_after(&self, event: EventKey) -> Option<EventKey> {
-        self.events.open_keys((Bound::Excluded(event), Bound::Unbounded), 1).first().copied()
+        self.open_keys((Bound::Excluded(event), Bound::Unbounded), 1).first().copied()
     }
 
     /// Events of accepted transactions that are not settled. It continues where the last exchange ended.
@@ -167,7 +167,7 @@ impl<R: Rules> Facts<'_, R> {
         let mut events = BTreeSet::new();
         let last = rest.by_ref().copied().find(|(_, id)| {
             let named = self.chain.accepted.get(id).map(events_of).unwrap_or_default();
-            events.extend(named.into_iter().filter(|event| self.events.knows(event)));
+            events.extend(named.into_iter().filter(|event| self.knows(event)));
             events.len() >= MAX_DIGEST_ENTRIES / 2
         });
         *place = last.filter(|_| rest.next().is_some());

@@ -37,7 +37,7 @@ impl<R: Rules> Coordinator<R> {
             if cancelled.is_some() {
                 self.reload_event(&event);
             }
-            if self.events.knows(&event) {
+            if self.facts().knows(&event) {
                 self.set_cancelled(&event, cancelled);
                 continue;
             }

@@ -20,11 +20,14 @@ impl<R: Rules> Coordinator<R> {
         let Some(record) = self.chain.accepted.get(id).filter(|record| !record.is_final) else { return };
         let (events, spends) = (events_of(record), record.spends.clone());
         self.chain.forget_body(id);
-        if self.events.unloaded.transactions.contains_key(id)
+        if events.is_empty()
+            || self.events.unloaded.transactions.contains_key(id)
             || !events.iter().all(|event| self.facts().may_unload(event))
         {
             return;
         }
+        events.iter().for_each(|event| self.policy.end(event));
+        let is_known = events.iter().map(|event| self.events.sessions.contains_key(event)).collect();
         let sessions: Vec<Session> = events.iter().filter_map(|event| self.events.remove(event)).collect();
         let mut ids: BTreeSet<ProposalId> =
             events.iter().filter_map(|event| self.proposals.close_round(event)).flatten().collect();
@@ -32,7 +35,8 @@ impl<R: Rules> Coordinator<R> {
         let mut unloaded = Unloaded {
             first_seen: sessions.iter().map(|session| session.seen).min().unwrap_or(UnixSeconds(u64::MAX)),
             proof_round: sessions.iter().map(|session| session.proof_round).min().unwrap_or(0),
-            ..Unloaded::default()
+            is_known,
+            ..Unloaded::new(0)
         };
         for proposal in ids {
             let is_needed = |tracked: &Tracked| self.facts().stays_loaded(tracked, &events, &spends);
@@ -50,15 +54,16 @@ impl<R: Rules> Coordinator<R> {
             self.drop_proposal(&proposal);
         }
         self.chain.set_on_its_way(None);
-        self.events.unloaded.add(*id, &sessions, unloaded);
+        self.events.unloaded.add(*id, unloaded);
     }
 
     /// Loads the events of a transaction again if they are only on disk. Returns the proposals that this signer
     /// approved for them.
     pub(crate) fn reload(&mut self, transaction: &TransactionId) -> Vec<ProposalId> {
-        let mut events = self.chain.accepted.get(transaction).map(events_of).unwrap_or_default();
-        let Some(unloaded) = self.events.unloaded.take(transaction, &mut events) else { return Vec::new() };
-        for event in events {
+        let Some(record) = self.chain.accepted.get(transaction) else { return Vec::new() };
+        let Some(unloaded) = self.events.unloaded.take(transaction) else { return Vec::new() };
+        self.policy.reload_spent(keys_of(record), record.daa_score, &self.archive);
+        for (&event, _) in keys_of(record).iter().zip(unloaded.is_known).filter(|(_, is_known)| *is_known) {
             let session = Session::new(self.archive.read_event(&event), self.setup.now.monotonic);
             self.events.open(Session { proof_round: unloaded.proof_round, ..session });
             self.proposals.open_round(event);

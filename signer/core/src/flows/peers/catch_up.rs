@@ -57,8 +57,9 @@ impl<R: Rules> Coordinator<R> {
     /// Remembers unknown events that a message named. What the message said about them has to be asked for later.
     pub(crate) fn note_missed<'a>(&mut self, events: impl IntoIterator<Item = &'a EventKey>) {
         // Accepted events that are only on disk lack nothing.
-        let unknown = events.into_iter().filter(|event| !self.events.unloaded.events.contains(event));
-        self.peers.catch_up.note_missed(unknown.copied());
+        let unknown = events.into_iter().filter(|event| !self.facts().is_unloaded(event));
+        let unknown: Vec<EventKey> = unknown.copied().collect();
+        self.peers.catch_up.note_missed(unknown.into_iter());
     }
 
     /// Asks a peer for what this signer lacks for some events, by listing what it has.

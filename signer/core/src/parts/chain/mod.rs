@@ -3,6 +3,8 @@
 pub(crate) mod reread;
 pub(crate) mod wallet;
 
+use std::ops::Bound;
+
 use igra_tx::{ChainView, Funds};
 
 use crate::prelude::*;
@@ -35,7 +37,7 @@ pub(crate) struct Chain {
     /// Those of `open` that are not settled either.
     pub unsettled: BTreeSet<(u64, TransactionId)>,
     /// Events that accepted transactions name, each with the transaction.
-    linked: BTreeSet<(EventKey, TransactionId)>,
+    pub linked: EventIndex,
     /// Coins that accepted transactions spend, final or not.
     pub spent: BTreeMap<Outpoint, TransactionId>,
     /// The final transactions in memory, by the DAA score of the accepting block.
@@ -82,7 +84,7 @@ impl Chain {
             self.view.own.insert(id);
             self.judge_coins_of(&id);
         }
-        self.linked.extend(events_of(&record).into_iter().map(|event| (event, id)));
+        self.linked.insert(&id, &record);
         self.spent.extend(record.spends.iter().map(|outpoint| (*outpoint, id)));
         self.leaving.extend(record.spends.iter().filter(|outpoint| self.view.coins.contains_key(outpoint)));
         if record.is_final {
@@ -119,9 +121,7 @@ impl Chain {
         self.count_again();
         self.close(id, &record);
         self.ended.remove(&(record.daa_score, *id));
-        for event in events_of(&record) {
-            self.linked.remove(&(event, *id));
-        }
+        self.linked.remove(id, &record, &self.accepted);
         for outpoint in &record.spends {
             if self.spent.get(outpoint) == Some(id) {
                 self.spent.remove(outpoint);
@@ -197,8 +197,8 @@ impl Chain {
 
     /// The accepted transaction that names an event.
     pub(crate) fn link(&self, event: &EventKey) -> Option<(TransactionId, &ChainRecord)> {
-        let (_, id) = self.links(event).next()?;
-        self.accepted.get(id).map(|record| (*id, record))
+        let id = self.links(event).next()?.transaction;
+        self.accepted.get(&id).map(|record| (id, record))
     }
 
     /// Whether an event is named by one accepted transaction and no more.
@@ -207,8 +207,16 @@ impl Chain {
     }
 
     /// The accepted transactions that name an event. There may be several, because not all of them may stay in the chain.
-    pub(crate) fn links(&self, event: &EventKey) -> impl Iterator<Item = &(EventKey, TransactionId)> {
-        self.linked.range((*event, FIRST_TRANSACTION)..=(*event, LAST_TRANSACTION))
+    pub(crate) fn links(&self, event: &EventKey) -> impl Iterator<Item = Mention> {
+        self.linked.find(*event, &self.accepted)
+    }
+
+    /// The same for a range of events, in the order of their keys.
+    pub(crate) fn links_in(
+        &self,
+        range: (Bound<EventKey>, Bound<EventKey>),
+    ) -> impl Iterator<Item = Mention> {
+        self.linked.range(range, &self.accepted)
     }
 
     /// The events of transactions whose end the node did not show.

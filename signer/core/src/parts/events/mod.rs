@@ -9,7 +9,7 @@ pub(crate) mod unloaded;
 pub(crate) mod verifying;
 pub(crate) mod waiting;
 
-use std::{mem::take, ops::Bound};
+use std::mem::take;
 
 use self::{
     proofs::Proofs, recent::Recent, reopened::Reopened, session::Session, unloaded::UnloadedEvents,
@@ -73,14 +73,6 @@ impl Events {
             events.open(Session { objection, ..Session::new(record, now) });
         }
         events
-    }
-
-    pub(crate) fn stage(&self, event: &EventKey, archive: &Archive) -> Stage<'_> {
-        let unloaded = || self.unloaded.events.contains(event).then_some(Stage::Unloaded);
-        let stored = || {
-            archive.tombstone(event).map(Stage::Ended).or_else(|| archive.closed(event).map(Stage::Closed))
-        };
-        self.sessions.get(event).map(Stage::Open).or_else(unloaded).or_else(stored).unwrap_or(Stage::Unknown)
     }
 
     pub(crate) fn open(&mut self, session: Session) {
@@ -153,21 +145,8 @@ impl Events {
         self.contradicted.retain(|event| self.sessions.contains_key(event));
     }
 
-    /// Whether this signer has the evidence of an event that has not ended.
-    pub(crate) fn knows(&self, event: &EventKey) -> bool {
-        self.sessions.contains_key(event) || self.unloaded.events.contains(event)
-    }
-
     pub(crate) fn open_len(&self) -> usize {
-        self.sessions.len() + self.unloaded.events.len()
-    }
-
-    /// The first such events of a range, in the order of their keys.
-    pub(crate) fn open_keys(&self, range: (Bound<EventKey>, Bound<EventKey>), limit: usize) -> Vec<EventKey> {
-        let loaded = self.sessions.range(range).map(|(event, _)| *event).take(limit);
-        let unloaded = self.unloaded.events.range(range).copied().take(limit);
-        let all: BTreeSet<EventKey> = loaded.chain(unloaded).collect();
-        all.into_iter().take(limit).collect()
+        self.sessions.len() + self.unloaded.count
     }
 
     /// Whether the verifier has yet to say if an event is still proven.

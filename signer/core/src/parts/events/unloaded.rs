@@ -1,14 +1,13 @@
-//! Keeps the keys of accepted events that are only on disk.
+//! Knows which accepted transactions have their events only on disk.
 
-use super::session::Session;
 use crate::prelude::*;
 
 /// Accepted events that are only on disk.
 #[readonly::make]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct UnloadedEvents {
-    /// Those whose evidence this signer has.
-    pub events: BTreeSet<EventKey>,
+    /// The number of those whose evidence this signer has.
+    pub count: usize,
     pub transactions: BTreeMap<TransactionId, Unloaded>,
     /// Accepted transactions whose events leave memory once they are deep enough, by DAA score.
     due: BTreeSet<(u64, TransactionId)>,
@@ -17,11 +16,15 @@ pub(crate) struct UnloadedEvents {
 impl UnloadedEvents {
     /// Takes over the events that a start left on disk. Of the promises for them, it knows only this signer's.
     pub(crate) fn restore(accepted: AcceptedEvents, me: MemberIndex) -> Self {
-        let AcceptedEvents { events, mut transactions, .. } = accepted;
+        let mut transactions = accepted.transactions;
         for known in transactions.values_mut().filter_map(|unloaded| unloaded.proposal.as_mut()) {
             (known.approvals, known.partials) = (known.approvals * bit(me), known.partials * bit(me));
         }
-        Self { events, transactions, due: BTreeSet::new() }
+        Self {
+            count: transactions.values().map(Unloaded::known_count).sum(),
+            transactions,
+            due: BTreeSet::new(),
+        }
     }
 
     /// The events of a transaction may leave memory once it is deep enough.
@@ -34,15 +37,19 @@ impl UnloadedEvents {
         self.due.pop_first().map(|(_, id)| id)
     }
 
-    pub(crate) fn add(&mut self, id: TransactionId, sessions: &[Session], unloaded: Unloaded) {
-        self.events.extend(sessions.iter().map(|session| session.event.payment.event));
-        self.transactions.extend((unloaded != Unloaded::default()).then_some((id, unloaded)));
+    /// Whether the evidence of this event is on disk, and only there.
+    pub(crate) fn contains(&self, mention: &Mention) -> bool {
+        self.transactions
+            .get(&mention.transaction)
+            .is_some_and(|unloaded| unloaded.is_known[mention.position])
     }
 
-    /// Takes a transaction back, and leaves only those of its events in the list that were on disk.
-    pub(crate) fn take(&mut self, id: &TransactionId, events: &mut Vec<EventKey>) -> Option<Unloaded> {
-        let unloaded = self.transactions.remove(id)?;
-        events.retain(|event| self.events.remove(event));
-        Some(unloaded)
+    pub(crate) fn add(&mut self, id: TransactionId, unloaded: Unloaded) {
+        self.count += unloaded.known_count();
+        self.transactions.insert(id, unloaded);
+    }
+
+    pub(crate) fn take(&mut self, id: &TransactionId) -> Option<Unloaded> {
+        self.transactions.remove(id).inspect(|unloaded| self.count -= unloaded.known_count())
     }
 }

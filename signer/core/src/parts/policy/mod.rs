@@ -38,7 +38,7 @@ pub(crate) struct PolicyInForce {
 impl PolicyInForce {
     /// The volumes are restored later, because they depend on the chain.
     pub(crate) fn restore(rules: Policy, baseline: Option<Baseline>, source_names: SourceNames) -> Self {
-        let (digest, fee, volumes) = (rules.digest(), rules.fee, Volumes::default());
+        let (digest, fee, volumes) = (rules.digest(), rules.fee, Volumes::unread());
         let mut policy =
             Self { rules, digest, baseline, differs: false, earliest_end: None, fee, volumes, source_names };
         policy.combine();

@@ -1,8 +1,8 @@
 //! Keeps the volumes in step with the chain and the store.
 //!
-//! Memory holds all reserved payments, and the spent ones as far back as the policy's longest window reaches, of final
-//! ones only the sums. The store holds more of the spent ones, in the order of the chain, for a policy with a longer
-//! window.
+//! Memory holds all reserved payments, and the spent ones as far back as the policy's longest window reaches. Of those
+//! that are final or unloaded, it holds only the sums. The store has each spent one, in the order of the chain, and keeps
+//! older ones for a policy with a longer window.
 
 use super::PolicyInForce;
 use crate::prelude::*;
@@ -51,9 +51,21 @@ impl PolicyInForce {
         self.volumes.insert(event, entry, daa_score);
     }
 
-    /// Keeps only the sums of a payment, because it is final.
+    /// Keeps only the sums of a payment, because it is final or unloaded.
     pub(crate) fn end(&mut self, event: &EventKey) {
         self.volumes.end(event);
+    }
+
+    /// Undoes [`Self::end`] for the payments of a transaction that was accepted at this DAA score.
+    pub(crate) fn reload_spent(&mut self, events: &[EventKey], daa_score: u64, archive: &Archive) {
+        if daa_score < self.volumes.since {
+            return;
+        }
+        for event in events {
+            if let Some(entry) = archive.get(Family::Paid, &paid_key(daa_score, event)) {
+                self.volumes.reopen(*event, entry, daa_score);
+            }
+        }
     }
 
     /// Turns payments back into reservations, because a reorganisation removed the transaction that was accepted at
@@ -90,17 +102,13 @@ impl PolicyInForce {
         }
     }
 
-    /// Restores the volumes from their rows. In an older store, spent payments are among the reserved ones.
+    /// Restores the reserved payments. In an older store, spent payments are among the reserved ones.
     pub(crate) fn restore_volumes(
         &mut self,
         rows: BTreeMap<EventKey, VolumeEntry>,
-        (tip, open): (u64, u64),
         archive: &mut Archive,
         out: &mut Out,
     ) {
-        // No spent payment is in memory yet.
-        self.volumes.since = u64::MAX;
-        self.recall_spent(tip, open, archive);
         for (event, entry) in rows {
             let mut accepted = 0;
             if entry.state != VolumeState::Reserved {
@@ -112,8 +120,13 @@ impl PolicyInForce {
     }
 
     /// Loads the spent payments that the policy's windows reach back to from the DAA score `tip`, and drops all others
-    /// from memory. Those below `open` are final.
-    pub(crate) fn recall_spent(&mut self, tip: u64, open: u64, archive: &Archive) {
+    /// from memory. `is_only_summed` gets each event with the DAA score of its acceptance.
+    pub(crate) fn recall_spent(
+        &mut self,
+        tip: u64,
+        is_only_summed: impl Fn(&EventKey, u64) -> bool,
+        archive: &Archive,
+    ) {
         let since = self.counted_since(tip);
         let without =
             self.both().flat_map(|policy| &policy.volumes).all(|rule| rule.scope != VolumeScope::Destination);
@@ -125,7 +138,7 @@ impl PolicyInForce {
             let (accepted, event) = paid_place(&key);
             if self.volumes.reserved(&event).is_none() {
                 self.volumes.insert(event, entry, accepted);
-                if accepted < open {
+                if is_only_summed(&event, accepted) {
                     self.volumes.end(&event);
                 }
             }

@@ -141,7 +141,7 @@ fn take<K: Ord>(sums: &mut BTreeMap<Arc<K>, Sums>, of: &K, amount: Sompi, state:
 
 fn take_from(sums: &mut BTreeMap<u64, u128>, at: u64, amount: u128) {
     if let Some(sum) = sums.get_mut(&at) {
-        *sum -= amount;
+        *sum = sum.saturating_sub(amount);
         if *sum == 0 {
             sums.remove(&at);
         }

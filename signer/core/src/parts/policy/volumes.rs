@@ -14,17 +14,17 @@ const SECONDS_PER_DAY: u64 = 86_400;
 const PART: usize = 320;
 const DESTINATION: usize = 768;
 
-/// All payments that a rule may count. Their sums are kept up to date, so that a verdict is fast. Of final payments there
-/// are only sums, because nothing takes them back.
+/// All payments that a rule may count. Their sums are kept up to date, so that a verdict is fast. Of final and unloaded
+/// payments there are only sums.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Volumes {
-    /// The payments that are not final.
+    /// The payments that are neither final nor unloaded.
     parts: BTreeMap<EventKey, Part>,
     open: Totals,
     /// Those of them that are spent, in the order of the DAA score at which they were accepted.
     spent: BTreeSet<(u64, EventKey)>,
     ended: Totals,
-    /// The quarters of an hour with final payments, each with the highest DAA score at which one of them was accepted.
+    /// The quarters of an hour with payments in `ended`, each with the highest DAA score at which one of them was accepted.
     quarters: BTreeMap<u64, u64>,
     /// No rule counts by destination. There may be as many destinations as payments, so their sums are left out then.
     pub(super) without_destinations: bool,
@@ -46,6 +46,11 @@ struct Part {
 }
 
 impl Volumes {
+    /// No spent payment has been read from the store yet.
+    pub(super) fn unread() -> Self {
+        Self { since: u64::MAX, ..Self::default() }
+    }
+
     pub(crate) fn recipients(&self) -> BTreeSet<&Script> {
         let all = self.open.by_recipient.keys().chain(self.ended.by_recipient.keys());
         all.map(AsRef::as_ref).collect()
@@ -112,13 +117,21 @@ impl Volumes {
         Some(part)
     }
 
-    /// Keeps only the sums of a payment, because it is final.
+    /// Keeps only the sums of a payment, because it is final or unloaded.
     pub(crate) fn end(&mut self, event: &EventKey) {
         let Some(VolumeState::Spent { at }) = self.parts.get(event).map(|part| part.state) else { return };
         let Some(part) = self.take(event) else { return };
         self.ended.add(part.entry(), !self.without_destinations);
         let last = self.quarters.entry(quarter_of(at.0)).or_default();
         *last = part.accepted.max(*last);
+    }
+
+    /// Undoes [`Self::end`], so that the payment can be changed or taken back.
+    pub(super) fn reopen(&mut self, event: EventKey, entry: VolumeEntry, accepted: u64) {
+        if !self.parts.contains_key(&event) {
+            self.ended.take(entry.amount, entry.state, &entry.source, &entry.recipient);
+            self.insert(event, entry, accepted);
+        }
     }
 
     /// How much of a rule other events use now, if those in `beside` are paid in the same transaction.
@@ -167,9 +180,10 @@ impl Volumes {
         }
     }
 
-    /// How much memory the payments that are not final take at most, in bytes.
-    pub(crate) fn memory(&self) -> usize {
-        self.parts.len() * PART + self.open.by_recipient.len() * DESTINATION
+    /// How much memory the payments that are not final take at most, in bytes, if so many are unloaded.
+    pub(crate) fn memory(&self, unloaded: usize) -> usize {
+        let destinations = self.open.by_recipient.len() + self.ended.by_recipient.len().min(unloaded);
+        self.parts.len() * PART + destinations * DESTINATION
     }
 }
 
