@@ -12,8 +12,14 @@ impl<R: Rules> Facts<'_, R> {
     ) -> Option<TransactionId> {
         let tracked = self.tracked(id).filter(|tracked| tracked.dead.is_none())?;
         let body = tracked.body()?;
-        let parents =
-            if R::holds(Rule::Parents) { self.promises.parents.above(body) } else { Parents::new() };
+        // No other transaction has spent an input of a parent that is in the chain, nor one of that parent's ancestors. In
+        // a busy wallet these are most transactions of the last hour.
+        let is_in_chain = |parent: &TransactionId| self.chain.is_confirmed(parent);
+        let parents = if R::holds(Rule::Parents) {
+            self.promises.parents.above(body, is_in_chain)
+        } else {
+            Parents::new()
+        };
         killer(body, tracked.transaction?, &parents, taken)
     }
 }

@@ -44,6 +44,12 @@ impl Chain {
         self.unconfirmed = beyond.copied().collect();
     }
 
+    /// Whether a transaction is in the chain as the node shows it now.
+    pub(crate) fn is_confirmed(&self, id: &TransactionId) -> bool {
+        let record = self.accepted.get(id);
+        record.is_some_and(|record| !record.unseen && !self.unconfirmed.contains(&(record.daa_score, *id)))
+    }
+
     /// Notes that a block holds a transaction. Returns whether that was known before the node began anew.
     pub(crate) fn confirm(&mut self, id: &TransactionId) -> bool {
         let place = self.accepted.get(id).map(|record| (record.daa_score, *id));

@@ -103,12 +103,16 @@ impl ParentTransactions {
         self.dropped.first().map(|(next, _)| *next)
     }
 
-    /// All kept transactions that a proposal builds on, directly or through others.
-    pub(crate) fn above(&self, proposal: &Proposal) -> Parents {
+    /// All kept transactions that a proposal builds on, directly or through others. The search leaves out those
+    /// for which `is_in_chain` holds, and does not continue through them.
+    pub(crate) fn above(&self, proposal: &Proposal, is_in_chain: impl Fn(&TransactionId) -> bool) -> Parents {
         let mut found = Parents::new();
         let mut open: Vec<TransactionId> = creators(proposal.outpoints().iter());
         while let Some(id) = open.pop() {
-            let Some(parent) = self.by_id.get(&id).filter(|_| !found.contains_key(&id)) else { continue };
+            let Some(parent) = self.by_id.get(&id).filter(|_| !found.contains_key(&id) && !is_in_chain(&id))
+            else {
+                continue;
+            };
             open.extend(creators(parent.record.spends.iter()));
             found.insert(id, parent.record.spends.clone());
         }
