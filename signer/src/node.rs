@@ -363,7 +363,7 @@ impl Signer {
         self.show_watched();
         self.show_audited();
         self.bookkeeping.show(&self.coordinator);
-        self.pace.show(self.coordinator.backlog());
+        self.pace.show(self.coordinator.backlog(), self.coordinator.awaiting_change());
         self.performer.spans.learn(&turn.effects, |proposal| self.coordinator.proposal(proposal));
         self.performer.perform(turn.effects, &mut self.own);
         turn.answers.into_iter().for_each(|answer| answer());

@@ -8,8 +8,8 @@ use std::collections::BTreeMap;
 use igra_group::Group;
 
 use crate::{
-    ChainView, Coin, EventKey, FeeLimits, LEAST_CONSOLIDATED, MAX_CHANGE, MAX_INPUTS, MAX_PAYMENTS, Masses,
-    Output, Payment, Proposal, ProposalKind, Script,
+    ChainView, Coin, EventKey, FeeLimits, LEAST_CONSOLIDATED, MAX_CHANGE, MAX_INPUTS, MAX_PAYMENTS, MAX_POOL,
+    Masses, Output, Payment, Proposal, ProposalKind, Script,
     exit::{self, IdPrefix},
     payload,
 };
@@ -202,14 +202,14 @@ fn check_change(group: &Group, change: &[Output], script: &Script) -> Result<(),
     Ok(())
 }
 
-/// Checks that the group needs the parts of the change. Otherwise a proposer could break all coins into more than one
-/// transaction can spend.
+/// Checks that the group may need the parts of the change. Otherwise a proposer could break the wallet into any number of
+/// UTXOs.
 fn check_parts(group: &Group, view: &ChainView, proposal: &Proposal) -> Result<(), CheckError> {
     let [_, parts @ ..] = proposal.change(group) else { return Ok(()) };
     let Some(part) = parts.first() else { return Ok(()) };
     let as_large =
         view.coins.values().filter(|coin| coin.amount >= part.amount && coin.script == part.script);
-    if as_large.take(MAX_INPUTS).count() == MAX_INPUTS {
+    if as_large.take(MAX_POOL).count() == MAX_POOL {
         return Err(CheckError::NeedlessParts);
     }
     Ok(())

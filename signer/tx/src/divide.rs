@@ -5,6 +5,9 @@ use igra_group::{Group, Sompi};
 
 use crate::{ChainView, FeeLimits, MAX_CHANGE, Proposal, ProposalKind, Script, exit, fee::settle};
 
+/// A member refuses change in several parts once the wallet has so many UTXOs of their size.
+pub const MAX_POOL: usize = 2_048;
+
 // A coin is large if it can pay this many times as much as the transaction. Smaller parts would soon be worth nothing.
 const TIMES_LARGER: u64 = 4;
 

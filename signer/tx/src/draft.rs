@@ -167,7 +167,7 @@ fn anchors<'a>(
 }
 
 /// The spendable coins that need not be avoided.
-fn free_coins<'a>(
+pub(crate) fn free_coins<'a>(
     group: &'a Group,
     view: &'a ChainView,
     avoid: &'a BTreeSet<Outpoint>,
@@ -197,7 +197,7 @@ fn at_most<K: Ord>(most: usize, mut coins: Vec<&Coin>, order: impl Fn(&Coin) -> 
 
 /// How far a coin is from an event. Both begin with bits of a hash, so each event has another order of coins. The
 /// outputs of one transaction are spread as well.
-fn distance(event: &EventKey, outpoint: &Outpoint) -> u64 {
+pub(crate) fn distance(event: &EventKey, outpoint: &Outpoint) -> u64 {
     // 2^64 divided by the golden ratio, which is an odd number with well mixed bits.
     const SPREAD: u64 = 0x9e37_79b9_7f4a_7c15;
     let head = |bytes: &[u8; 32]| bytes.iter().take(8).fold(0, |head, byte| head << 8 | u64::from(*byte));

@@ -58,6 +58,7 @@
 //! ```
 #![deny(missing_docs)]
 
+mod absorb;
 mod check;
 mod coin;
 mod combine;
@@ -78,10 +79,11 @@ mod script;
 mod sign;
 mod signers;
 
+pub use absorb::absorb_surplus;
 pub use check::{CheckError, Terms, check, check_again};
 pub use coin::{ChainView, Coin, FeeRate, Outpoint};
 pub use combine::{CombineError, SignedTransaction, combine};
-pub use divide::divide_change;
+pub use divide::{MAX_POOL, divide_change};
 pub use draft::{Draft, DraftError, Purpose, TOO_MANY_COINS, draft};
 pub use fee::fee_rate;
 pub use funds::{AtOnce, Funds, Young};

@@ -125,6 +125,11 @@ impl<R: Rules> Coordinator<R> {
         self.turns.unproposed.len()
     }
 
+    /// How many allowed events wait until the group can spend its own change.
+    pub fn awaiting_change(&self) -> usize {
+        self.turns.awaiting_change.len()
+    }
+
     /// The group as this signer sees it.
     pub fn view(&self) -> GroupView {
         let held = |event: &&EventKey| self.facts().state_of(event) == SessionState::Held;

@@ -40,6 +40,7 @@ mod own_messages;
 mod owners;
 mod paid_elsewhere;
 mod parents;
+mod pool;
 mod promises;
 mod proofs;
 mod proposing;

@@ -2,7 +2,7 @@
 
 use igra_group::Sompi;
 
-use crate::{EventKey, LEAST_CONSOLIDATED, MAX_CHANGE, MAX_INPUTS, Outpoint};
+use crate::{EventKey, LEAST_CONSOLIDATED, MAX_CHANGE, MAX_INPUTS, MAX_POOL, Outpoint};
 
 /// Why a signer does not approve a proposal.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -105,8 +105,8 @@ pub enum CheckError {
         /// The largest part.
         most: Sompi,
     },
-    /// A proposer could break the group's coins into more than one transaction can spend.
-    #[error("the change comes in several parts, and the group has {MAX_INPUTS} coins of that size already")]
+    /// A proposer could break the group's coins into any number of pieces.
+    #[error("the change comes in several parts, and the group has {MAX_POOL} UTXOs of that size already")]
     NeedlessParts,
     /// An amount is 0, or the sum is more money than there can be.
     #[error("no transaction can have these amounts")]

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use igra_group::Sompi;
 use igra_tx::{
-    ChainView, CheckError, Coin, Draft, FeeLimits, FeeRate, MAX_CHANGE, MAX_INPUTS, Masses, Outpoint,
-    Proposal, Purpose, Terms, divide_change, fee_rate, raise_fee,
+    ChainView, CheckError, Coin, Draft, FeeLimits, FeeRate, MAX_CHANGE, MAX_POOL, Masses, Outpoint, Proposal,
+    Purpose, Terms, divide_change, fee_rate, raise_fee,
 };
 
 use crate::fixture::{KAS, Keyed, LIMITS, check, draft, keyed, payment, recipient, view_of};
@@ -122,7 +122,7 @@ fn a_sweep_comes_home_in_parts_and_voids_and_migrations_do_not() {
 }
 
 #[test]
-fn a_proposer_cannot_break_the_coins_into_more_than_one_transaction_spends() {
+fn a_proposer_cannot_break_the_coins_into_more_than_the_largest_pool() {
     let keyed = keyed(2, 3);
     let proposal = divided(&keyed, &keyed.view(&[1_000 * KAS]), 1, &LIMITS);
     let part = proposal.outputs[4].amount.0;
@@ -134,9 +134,9 @@ fn a_proposer_cannot_break_the_coins_into_more_than_one_transaction_spends() {
         let view = view_of(others.chain([keyed.coin(1, 1_000 * KAS)]));
         check(&keyed.group, &view, &proposal, &[payment(1, KAS)], &LIMITS)
     };
-    assert_eq!(refused(MAX_INPUTS - 2, part + 1), Ok(()));
-    assert_eq!(refused(MAX_INPUTS - 1, part + 1), Err(CheckError::NeedlessParts));
-    assert_eq!(refused(MAX_INPUTS - 1, part - 1), Ok(()), "smaller coins do not count");
+    assert_eq!(refused(MAX_POOL - 2, part + 1), Ok(()));
+    assert_eq!(refused(MAX_POOL - 1, part + 1), Err(CheckError::NeedlessParts));
+    assert_eq!(refused(MAX_POOL - 1, part - 1), Ok(()), "smaller coins do not count");
 }
 
 #[test]

@@ -10,14 +10,15 @@
 use crate::{facts::Facts, parts::turns::UnderWay, prelude::*};
 
 impl<R: Rules> Facts<'_, R> {
-    /// The latest time until which fresh events wait. None if no proposed payment can still be signed.
+    /// The latest time until which fresh events wait. None if the last payment needs no more signatures, and the pause
+    /// after it is over.
     pub(crate) fn waits_behind_until(&self) -> Option<Millis> {
-        let UnderWay { proposal, until } = self.turns.under_way?;
+        let UnderWay { proposal, until, paced_until } = self.turns.under_way?;
         let tracked = self.tracked(&proposal)?;
         let open =
             tracked.view == Some(self.turns.views.view) && tracked.is_live() && tracked.assembled.is_none();
         let refused = tracked.refusals.len() > self.can_spare();
-        (open && !refused && until > self.setup.now.monotonic).then_some(until)
+        Some(if open && !refused { until } else { paced_until }).filter(|end| *end > self.setup.now.monotonic)
     }
 
     /// A cheap test that saves calls of [`Self::batches`], which has the rule. It must hold whenever that gives a batch of

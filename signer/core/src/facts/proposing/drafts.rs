@@ -1,11 +1,8 @@
 //! Drafts payments and voids from the coins that this member's node shows.
 
-use igra_tx::{Draft, FeeRate, divide_change, draft, fee_rate, raise_fee};
+use igra_tx::{Draft, FeeRate, draft, fee_rate, raise_fee};
 
 use crate::{facts::Facts, prelude::*};
-
-// With so many large coins, a group can pay with some of them while it waits for the change of the others.
-const ENOUGH_COINS: usize = 16;
 
 impl<R: Rules> Facts<'_, R> {
     /// A new payment of these events that shares an input with each of the given proposals.
@@ -49,15 +46,7 @@ impl<R: Rules> Facts<'_, R> {
         let tags = self.readiness.served_tags();
         let order = Draft { purpose, tags: &tags, limits: &self.policy.fee, avoid, must_share };
         let drafted = draft(&self.setup.group, &self.chain.view, &order)?;
-        Ok(self.with_enough_coins(drafted))
-    }
-
-    /// Divides the change of a draft if the group has few coins.
-    pub(crate) fn with_enough_coins(&self, drafted: Proposal) -> Proposal {
-        // If the policy consolidates coins, the group stays well below the number at which that begins. Otherwise the
-        // two would work against each other.
-        let consolidated = self.policy.rules.internal.consolidate.as_ref().map(|rules| rules.coins / 2);
-        let coins = consolidated.map_or(ENOUGH_COINS, |half| ENOUGH_COINS.min(half as usize));
-        divide_change(&self.setup.group, &self.chain.view, drafted, &self.policy.fee, coins)
+        let is_new_payment = matches!(purpose, Purpose::Pay(_)) && must_share.is_empty();
+        Ok(self.grow_pool(if is_new_payment { self.shrink_pool(drafted, avoid) } else { drafted }))
     }
 }

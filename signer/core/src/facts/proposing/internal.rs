@@ -45,7 +45,10 @@ impl<R: Rules> Facts<'_, R> {
         if let Some(successor) = successor {
             return self.draft_from(all_in, &Purpose::Migrate(successor));
         }
-        if self.may_promise(ProposalKind::Consolidate).is_err() || self.may_consolidate().is_err() {
+        if self.may_promise(ProposalKind::Consolidate).is_err()
+            || self.may_consolidate().is_err()
+            || self.needs_its_pool()
+        {
             return Wanted::Nothing;
         }
         match self.draft_from(all_in, &Purpose::Consolidate) {
@@ -91,8 +94,6 @@ impl<R: Rules> Facts<'_, R> {
         let drafted = draft(&self.setup.group, &self.chain.view, &order);
         // A merge is there to make a coin as large as possible.
         let divides = !matches!(purpose, Purpose::Merge);
-        Wanted::Draft(
-            drafted.map(|proposal| if divides { self.with_enough_coins(proposal) } else { proposal }),
-        )
+        Wanted::Draft(drafted.map(|proposal| if divides { self.grow_pool(proposal) } else { proposal }))
     }
 }

@@ -8,5 +8,6 @@ pub(crate) mod exits;
 pub(crate) mod held_coins;
 pub(crate) mod internal;
 pub(crate) mod merge;
+pub(crate) mod pool;
 pub(crate) mod shortage;
 pub(crate) mod turns;

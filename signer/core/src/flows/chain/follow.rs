@@ -22,6 +22,8 @@ impl<R: Rules> Coordinator<R> {
         self.chain.set_tip(update.virtual_daa);
         update.added.into_iter().for_each(|block| self.accept_block(block));
         self.chain.follow(update.cursor, update.cursor_daa, &mut self.out);
+        let demand = self.facts().demand();
+        self.turns.peak.note(demand, update.virtual_daa, self.setup.group.depths().coin);
         self.settle();
         self.finalise();
         self.forget_ended_internals();

@@ -65,7 +65,10 @@ impl<R: Rules> Coordinator<R> {
                 }
                 let (tried, drafted) = self.facts().draft_beside_merge(&batch, &avoid);
                 match &drafted {
-                    Ok(proposal) => self.turns.wait_behind(proposal.id(), &self.setup),
+                    Ok(proposal) => {
+                        let pause = self.facts().pause_after(proposal, &avoid);
+                        self.turns.wait_behind(proposal.id(), pause, &self.setup);
+                    }
                     Err(error) => {
                         self.turns.wait_for_coins(self.setup.now.monotonic);
                         if !yields && error.lack().is_some() {

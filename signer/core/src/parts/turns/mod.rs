@@ -1,9 +1,11 @@
 //! Knows whose turn it is to propose, and which events need a look.
 
+pub(crate) mod peak;
 pub(crate) mod recheck;
 pub(crate) mod views;
 
 use self::{
+    peak::Peak,
     recheck::{FEW, Times, ToRecheck},
     views::Views,
 };
@@ -19,6 +21,8 @@ pub(crate) struct UnderWay {
     pub proposal: ProposalId,
     /// No event waits for it longer than this.
     pub until: Millis,
+    /// A batch that is not full waits at least until then, to save UTXOs.
+    pub paced_until: Millis,
 }
 
 /// The views, and what this signer wants to propose in them.
@@ -26,6 +30,10 @@ pub(crate) struct UnderWay {
 #[derive(Default)]
 pub(crate) struct Turns {
     pub views: Views,
+    pub peak: Peak,
+    /// The allowed events that waited for the group's own change when they were last looked at.
+    #[readonly]
+    pub awaiting_change: BTreeSet<EventKey>,
     #[readonly]
     pub to_recheck: ToRecheck,
     /// The fresh events that are in no proposal of this view, by the time when they have waited long enough for company.
@@ -75,6 +83,7 @@ impl Turns {
     /// Forgets an event that was accepted, ended or closed.
     pub(crate) fn forget(&mut self, event: EventKey) {
         self.set_needs_merge(event, false);
+        self.set_awaits_change(event, false);
         self.set_wanted(event, None);
         self.set_unproposed(event, None);
     }
@@ -95,6 +104,19 @@ impl Turns {
         };
     }
 
+    pub(crate) fn set_awaits_change(&mut self, event: EventKey, awaits: bool) {
+        if awaits {
+            self.awaiting_change.insert(event)
+        } else {
+            self.awaiting_change.remove(&event)
+        };
+    }
+
+    /// How many events wait only for a transaction, or for the group's own change.
+    pub(crate) fn payable(&self) -> usize {
+        self.wanted.len() + self.awaiting_change.len()
+    }
+
     pub(crate) fn set_failed_merge(&mut self, failed: Option<(Millis, Option<String>)>) {
         self.failed_merge = failed;
     }
@@ -106,12 +128,12 @@ impl Turns {
         self.ripening = self.unproposed.after(now);
     }
 
-    /// Makes fresh events wait until this payment is signed.
-    pub(crate) fn wait_behind(&mut self, proposal: ProposalId, setup: &Setup<impl Rules>) {
+    /// Makes fresh events wait until this payment is signed and the pause is over.
+    pub(crate) fn wait_behind(&mut self, proposal: ProposalId, pause: Millis, setup: &Setup<impl Rules>) {
         // Half a view. The timeout of the other members is already running for the waiting events, and they must see a
         // proposal for them before it ends.
-        self.under_way =
-            Some(UnderWay { proposal, until: setup.after(Millis(setup.timing.view_timeout.0 / 2)) });
+        let until = setup.after(Millis(setup.timing.view_timeout.0 / 2));
+        self.under_way = Some(UnderWay { proposal, until, paced_until: setup.after(pause).min(until) });
     }
 
     pub(crate) fn stop_waiting_behind(&mut self) {

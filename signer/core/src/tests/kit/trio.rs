@@ -23,7 +23,7 @@ pub(crate) struct Trio {
     pub accepted: Vec<(u64, Proposal)>,
     pub elapsed_ms: u64,
     down: BTreeSet<u8>,
-    coins: BTreeMap<Outpoint, Coin>,
+    pub coins: BTreeMap<Outpoint, Coin>,
     /// Sender, receiver and message.
     on_the_wire: VecDeque<(u8, u8, Message)>,
     mempool: Vec<Proposal>,
@@ -33,9 +33,13 @@ pub(crate) struct Trio {
 impl Trio {
     /// A group whose wallet has old mining rewards of these amounts, in sompi.
     pub(crate) fn new(policy: &Policy, amounts: &[u64]) -> Self {
+        Self::with_depths(DEPTHS, policy, amounts)
+    }
+
+    pub(crate) fn with_depths(depths: Depths, policy: &Policy, amounts: &[u64]) -> Self {
         let shallow = group(3, 2, None);
         let (network, scheme, keys) = (shallow.network(), shallow.wallet().scheme(), shallow.members());
-        let group = Group::new(network, scheme, 2, None, keys.to_vec(), DEPTHS, shallow.dust()).unwrap();
+        let group = Group::new(network, scheme, 2, None, keys.to_vec(), depths, shallow.dust()).unwrap();
         let coins = (0..).zip(amounts).map(|(index, amount)| {
             let outpoint = Outpoint { transaction: TransactionId::from_bytes([7; 32]), index };
             let script = Script::of_wallet(group.wallet());

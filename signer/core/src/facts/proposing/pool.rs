@@ -1,0 +1,84 @@
+//! Sizes the wallet's pool of UTXOs by the demand, and paces batches so that the spendable UTXOs last.
+//!
+//! Change is spendable only after depth `coin`. That time is a *cycle*: ten seconds on mainnet. A group makes at most one
+//! transaction for each UTXO in a cycle, so payments split their change while the pool is too small, and spend an extra
+//! UTXO while it is too large.
+
+use igra_tx::{MAX_INPUTS, MAX_POOL, absorb_surplus, divide_change};
+
+use crate::{facts::Facts, parts::policy::spending::DAA_PER_SECOND, prelude::*};
+
+/// The target of a group that is seldom used.
+const SMALLEST_POOL: usize = 16;
+/// Transactions in a cycle, unless full batches need more. Each costs a fee, and memory until it is final.
+const PACED_TRANSACTIONS: usize = 100;
+/// UTXOs in the target for each transaction of a cycle. Splitting ends at half of the target, and pacing begins when half of
+/// the pool is in use, so four would leave no margin.
+const HEADROOM: usize = 5;
+/// Members of this version refuse to split change once the wallet has [`MAX_INPUTS`] UTXOs of that size.
+const SMALL_POOL_VERSION: &str = "0.1.0";
+
+impl<R: Rules> Facts<'_, R> {
+    /// The payments of the last cycle, and those that wait only for a transaction or for change.
+    pub(crate) fn demand(&self) -> usize {
+        self.last_cycle().map(|record| keys_of(record).len()).sum::<usize>() + self.turns.payable()
+    }
+
+    /// Splits the change of a draft if the pool is too small.
+    pub(crate) fn grow_pool(&self, draft: Proposal) -> Proposal {
+        divide_change(&self.setup.group, &self.chain.view, draft, &self.policy.fee, self.pool_target())
+    }
+
+    /// Adds an input to a new payment if the pool is too large. UTXOs that fit into one transaction do no harm.
+    pub(crate) fn shrink_pool(&self, payment: Proposal, avoid: &BTreeSet<Outpoint>) -> Proposal {
+        let keep = self.pool_target().max(MAX_INPUTS);
+        absorb_surplus(&self.setup.group, &self.chain.view, payment, &self.policy.fee, avoid, keep)
+    }
+
+    /// Whether a consolidation would merge UTXOs that payments have just split, or would split again.
+    pub(crate) fn needs_its_pool(&self) -> bool {
+        let ample = 2 * self.pool_target();
+        self.chain.view.spendable(&self.setup.group).take(ample).count() < ample
+    }
+
+    /// How long a batch that is not full waits after this payment, whose draft had to avoid the UTXOs in `held`.
+    pub(crate) fn pause_after(&self, payment: &Proposal, held: &BTreeSet<Outpoint>) -> Millis {
+        let amounts = payment.events.iter().map(|event| self.events.amount_of(event));
+        let paid = amounts.fold(Sompi::ZERO, Sompi::saturating_add);
+        let spendable = self.chain.view.spendable(&self.setup.group);
+        let free = spendable.filter(|coin| coin.amount > paid && !held.contains(&coin.outpoint));
+        let free = free.take(PACED_TRANSACTIONS).count();
+        // Without a UTXO that pays such a batch alone, the funds are the limit and the number of UTXOs is not.
+        if free == 0 || self.last_cycle().count() + held.len() < free {
+            return Millis(0);
+        }
+        let cycle_ms = self.setup.group.depths().coin.saturating_mul(1_000) / DAA_PER_SECOND;
+        Millis(cycle_ms / free as u64)
+    }
+
+    /// The pool grows until it has between half of this number of large UTXOs and all of it.
+    fn pool_target(&self) -> usize {
+        let payments = self.turns.peak.payments.max(self.turns.payable());
+        let full_batches = payments / usize::from(self.policy.rules.batch.most).max(1);
+        let needed = HEADROOM * payments.min(PACED_TRANSACTIONS).max(full_batches);
+        let consolidate = self.policy.rules.internal.consolidate.as_ref();
+        let unconsolidated = consolidate.map_or(usize::MAX, |rules| rules.coins as usize / 2);
+        if needed <= SMALLEST_POOL {
+            return SMALLEST_POOL.min(unconsolidated);
+        }
+        // Older members also consolidate whatever the demand is.
+        needed.min(if self.has_older_member() { MAX_INPUTS.min(unconsolidated) } else { MAX_POOL })
+    }
+
+    fn has_older_member(&self) -> bool {
+        let mut hellos = self.peers.known.values().filter_map(|peer| peer.hello.as_ref());
+        hellos.any(|hello| hello.software.split('-').any(|part| part == SMALL_POOL_VERSION))
+    }
+
+    /// The group's transactions whose change is not spendable yet.
+    fn last_cycle(&self) -> impl Iterator<Item = &ChainRecord> {
+        let depth = self.setup.group.depths().coin;
+        let young = self.chain.open.iter().rev().take_while(move |(daa, _)| !self.chain.is_deep(*daa, depth));
+        young.filter_map(|(_, id)| self.chain.accepted.get(id)).filter(|record| record.by_group)
+    }
+}

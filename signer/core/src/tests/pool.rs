@@ -1,0 +1,121 @@
+//! Tests that the wallet's UTXOs follow the demand, with mainnet's depths and one deposit. Time is virtual.
+
+use igra_group::{Depths, SOMPI_PER_KAS};
+use igra_tx::{MAX_INPUTS, ProposalKind};
+
+use super::{
+    kit::{HOP_MS, Trio},
+    *,
+};
+use crate::{Consolidate, InternalRules, messages::Hello};
+
+const DEPOSIT: u64 = 10_000_000 * SOMPI_PER_KAS;
+
+#[test]
+fn after_a_minute_five_payments_a_second_each_get_a_transaction_at_once() {
+    let dust = [vec![DEPOSIT], vec![3_000_000; 300]].concat();
+    for (wallet, down) in [(&[DEPOSIT][..], None), (&[DEPOSIT], Some(0)), (&dust, None)] {
+        let mut trio = funded(&policy(), wallet);
+        down.into_iter().for_each(|member| trio.kill(member));
+        pay(&mut trio, 5, 60);
+
+        let asked = pay(&mut trio, 5, 15);
+
+        assert!(longest_wait_ms(&mut trio, &asked) <= 200, "{} UTXOs, {down:?} down", wallet.len());
+        assert!((100..=260).contains(&large_utxos(&trio)), "{}", large_utxos(&trio));
+    }
+}
+
+#[test]
+fn a_busy_group_makes_about_ten_transactions_a_second_and_never_runs_dry() {
+    let mut trio = funded(&policy(), &[DEPOSIT]);
+    let first = pay(&mut trio, 50, 60);
+    let before = trio.accepted.len();
+
+    let asked = pay(&mut trio, 50, 20);
+
+    let transactions = trio.accepted.len() - before;
+    assert!((150..=230).contains(&transactions), "{transactions}");
+    assert!(longest_wait_ms(&mut trio, &asked) <= 400);
+    assert!(longest_wait_ms(&mut trio, &first) <= 22_000);
+    assert!((250..=500).contains(&large_utxos(&trio)), "{}", large_utxos(&trio));
+}
+
+#[test]
+fn payments_shrink_a_pool_that_is_too_large() {
+    let mut trio = funded(&policy(), &[DEPOSIT / 100; 100]);
+
+    pay(&mut trio, 1, 45);
+
+    assert!((MAX_INPUTS..=MAX_INPUTS + 11).contains(&trio.coins.len()), "{}", trio.coins.len());
+}
+
+#[test]
+fn consolidation_waits_until_the_demand_is_over() {
+    let consolidate = Some(Consolidate { coins: 32, max_sompi_per_gram: 100 });
+    let policy = Policy { internal: InternalRules { consolidate, ..Default::default() }, ..policy() };
+    let mut trio = funded(&policy, &[DEPOSIT]);
+
+    pay(&mut trio, 5, 50);
+    trio.run(60_000);
+    assert!(trio.coins.len() > 100 && trio.of_kind(ProposalKind::Consolidate).is_empty());
+
+    trio.elapsed_ms += 20 * 60_000;
+    trio.run(30_000);
+    assert!(trio.coins.len() < 32, "{}", trio.coins.len());
+    assert!(trio.of_kind(ProposalKind::Consolidate).len() <= 4);
+}
+
+#[test]
+fn a_small_wallet_pays_out_nearly_all_that_it_has() {
+    let mut trio = funded(&policy(), &[1_005 * SOMPI_PER_KAS]);
+
+    let asked = pay(&mut trio, 5, 40);
+
+    trio.run(30_000);
+    assert!(longest_wait_ms(&mut trio, &asked) <= 22_000);
+    assert!(trio.coins.len() <= 16, "{}", trio.coins.len());
+}
+
+#[test]
+fn beside_a_member_of_version_0_1_the_pool_stays_as_small_as_that_member_allows() {
+    let mut trio = funded(&policy(), &[DEPOSIT]);
+    trio.kill(2);
+    for member in &mut trio.members[..2] {
+        member.hear(2, &Message::Hello(Hello { software: "0.1.0".to_owned(), ..member.hello() }));
+    }
+
+    let asked = pay(&mut trio, 10, 70);
+
+    assert!((33..=MAX_INPUTS).contains(&trio.coins.len()), "{}", trio.coins.len());
+    assert!(longest_wait_ms(&mut trio, &asked[600..]) <= 1_000);
+}
+
+fn funded(policy: &Policy, wallet: &[u64]) -> Trio {
+    Trio::with_depths(Depths::default(), &Policy { fee: Default::default(), ..policy.clone() }, wallet)
+}
+
+/// Requests payments of 5 KAS at a steady rate. Returns each with its time.
+fn pay(trio: &mut Trio, per_second: u64, seconds: u64) -> Vec<(u64, EventKey)> {
+    assert!((1_000 / per_second).is_multiple_of(HOP_MS));
+    let one = |_| {
+        let (at, request) = (trio.elapsed_ms, event(trio.elapsed_ms));
+        trio.tell(1, &request);
+        trio.run(1_000 / per_second);
+        (at, key(&request))
+    };
+    (0..per_second * seconds).map(one).collect()
+}
+
+/// From the request until a block accepts the payment.
+fn longest_wait_ms(trio: &mut Trio, asked: &[(u64, EventKey)]) -> u64 {
+    trio.run(1_000);
+    let longest =
+        asked.iter().map(|(at, event)| trio.paid_at(event).expect("it is paid") - at).max().unwrap();
+    println!("the longest wait is {longest} ms");
+    longest
+}
+
+fn large_utxos(trio: &Trio) -> usize {
+    trio.coins.values().filter(|coin| coin.amount.0 > 20 * SOMPI_PER_KAS).count()
+}
