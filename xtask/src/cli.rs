@@ -233,9 +233,11 @@ fn measure(places: &Places, bench: &Bench) -> Result<()> {
         return streamed(fleet.args(&bench.arguments).env("KUBEBUILDER_ASSETS", tools.kubernetes));
     }
     let mut build = workspace::cargo(places, &["build", "--release", "--workspace", "--locked"]);
-    build.args(["--bin", "igra-devnet", "--bin", "igra-signer"]);
-    if !bench.group_only {
-        build.args(["--bin", if bench.books { "igra" } else { "igra-bench" }]);
+    // That RocksDB is optimised too, and compiling another one takes longer than all the rest.
+    workspace::link_installed_rocksdb(places, &mut build);
+    build.args(["--bin", "igra-devnet", "--bin", "igra-signer", "--bin", "igra"]);
+    if !bench.group_only && !bench.books {
+        build.args(["--bin", "igra-bench"]);
     }
     streamed(&mut build)?;
     let released = |name: &str| places.target.join("release").join(name);

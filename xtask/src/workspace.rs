@@ -34,10 +34,17 @@ pub fn cargo(places: &Places, arguments: &[&str]) -> Command {
     cargo.envs(COMPILERS.into_iter().filter(|(name, compiler)| is_unset(name) && on_path(compiler)));
     if arguments.contains(&"--release") {
         cargo.env_remove("ROCKSDB_LIB_DIR").env_remove("ROCKSDB_STATIC");
-    } else if let Some(folder) = setup::rocksdb_folder(places).filter(|_| is_unset("ROCKSDB_LIB_DIR")) {
-        cargo.env("ROCKSDB_LIB_DIR", folder).env("ROCKSDB_STATIC", "1");
+    } else {
+        link_installed_rocksdb(places, &mut cargo);
     }
     cargo
+}
+
+/// Makes a cargo command take the RocksDB that setup has installed, if there is one.
+pub fn link_installed_rocksdb(places: &Places, cargo: &mut Command) {
+    if let Some(folder) = setup::rocksdb_folder(places).filter(|_| is_unset("ROCKSDB_LIB_DIR")) {
+        cargo.env("ROCKSDB_LIB_DIR", folder).env("ROCKSDB_STATIC", "1");
+    }
 }
 
 fn is_unset(variable: &str) -> bool {

@@ -7,7 +7,10 @@ use std::{
 
 use anyhow::Context;
 use igra_group::Sompi;
-use reqwest::{Client, RequestBuilder, StatusCode};
+use reqwest::{
+    Certificate, Client, ClientBuilder, RequestBuilder, StatusCode,
+    header::{AUTHORIZATION, HeaderMap},
+};
 use serde_json::{Value, json};
 
 const LIMIT: Duration = Duration::from_secs(10);
@@ -18,6 +21,8 @@ pub struct ApiClient {
     client: Client,
     api: SocketAddr,
     admin: SocketAddr,
+    /// The certificate of an API with TLS, and the header with its token.
+    credentials: Option<(Certificate, HeaderMap)>,
 }
 
 /// The answer of a signer.
@@ -29,17 +34,33 @@ pub struct Answer {
 
 impl ApiClient {
     pub fn new(api: SocketAddr, admin: SocketAddr) -> Self {
-        Self { client: http_client(), api, admin }
+        Self { client: http_client(), api, admin, credentials: None }
     }
 
     /// The same client, with another local address.
     pub fn from_address(&self, address: IpAddr) -> anyhow::Result<Self> {
-        Ok(Self { client: Client::builder().local_address(address).build()?, ..*self })
+        Ok(Self { client: self.builder().local_address(address).build()?, ..self.clone() })
     }
 
-    /// `http://host:port` of the API.
+    /// The same client, with TLS and a token.
+    pub(crate) fn secured(&self, certificate: Certificate, token: &str) -> anyhow::Result<Self> {
+        let headers = HeaderMap::from_iter([(AUTHORIZATION, format!("Bearer {token}").parse()?)]);
+        let secured = Self { credentials: Some((certificate, headers)), ..self.clone() };
+        Ok(Self { client: secured.builder().build()?, ..secured })
+    }
+
+    fn builder(&self) -> ClientBuilder {
+        match self.credentials.clone() {
+            Some((certificate, headers)) => {
+                Client::builder().tls_certs_only([certificate]).default_headers(headers)
+            }
+            None => Client::builder(),
+        }
+    }
+
+    /// `http://host:port` of the API, or `https://host:port`.
     pub fn url(&self) -> String {
-        format!("http://{}", self.api)
+        format!("{}://{}", if self.credentials.is_some() { "https" } else { "http" }, self.api)
     }
 
     pub fn api(&self) -> SocketAddr {
@@ -57,7 +78,7 @@ impl ApiClient {
 
     /// `POST /v1/events`.
     pub async fn post_event(&self, body: &Value) -> anyhow::Result<Answer> {
-        answer(self.client.post(format!("http://{}/v1/events", self.api)).json(body)).await
+        answer(self.client.post(format!("{}/v1/events", self.url())).json(body)).await
     }
 
     /// One call to `POST /rpc`.
@@ -68,18 +89,18 @@ impl ApiClient {
 
     /// `GET /v1/events/{key}`.
     pub async fn event(&self, key: &str) -> anyhow::Result<Answer> {
-        answer(self.client.get(format!("http://{}/v1/events/{key}", self.api))).await
+        answer(self.client.get(format!("{}/v1/events/{key}", self.url()))).await
     }
 
     /// `POST /v1/events/{key}/cancel`.
     pub async fn cancel(&self, key: &str, reason: &str) -> anyhow::Result<Answer> {
-        let url = format!("http://{}/v1/events/{key}/cancel", self.api);
+        let url = format!("{}/v1/events/{key}/cancel", self.url());
         answer(self.client.post(url).json(&json!({ "reason": reason }))).await
     }
 
     /// `GET /v1/group`.
     pub async fn group(&self) -> anyhow::Result<Answer> {
-        answer(self.client.get(format!("http://{}/v1/group", self.api))).await
+        answer(self.client.get(format!("{}/v1/group", self.url()))).await
     }
 
     /// `GET /`: the page for people.
@@ -107,7 +128,7 @@ impl ApiClient {
 
 /// A client that speaks plain HTTP.
 pub fn http_client() -> Client {
-    #[expect(deprecated, reason = "nothing here speaks TLS, and another provider would be built for nothing")]
+    #[expect(deprecated, reason = "the tree has no other provider")]
     let provider = rustls::crypto::ring::default_provider();
     // This fails from the second client of a process on, because the provider is there already.
     let _ = provider.install_default();

@@ -1,5 +1,7 @@
 //! Signs requests, as the program of a business does.
 
+use std::{fs::File, io::Write, os::unix::fs::OpenOptionsExt, path::Path};
+
 use igra_config::{ApiSource, Approver, ApproverScheme, PolicyFile, SourceRule};
 use igra_events::Request;
 use igra_group::{Group, Sompi};
@@ -16,6 +18,17 @@ pub(crate) struct ApproverKey(Keypair);
 impl ApproverKey {
     pub(crate) fn generate() -> Self {
         Self(Keypair::new(SECP256K1, &mut thread_rng()))
+    }
+
+    /// Writes the key where `igra --access FOLDER` looks for it.
+    pub(crate) fn save_in(&self, folder: &Path) -> std::io::Result<()> {
+        let mut file = File::options()
+            .create(true)
+            .write(true)
+            .truncate(true)
+            .mode(0o600)
+            .open(folder.join("approver.key"))?;
+        writeln!(file, "{}", self.0.display_secret())
     }
 
     /// Makes this the policy's only approver, whose signature each request of its only source needs.

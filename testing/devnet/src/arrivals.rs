@@ -27,8 +27,15 @@ const LOOKS_PER_CHAIN: u32 = 10;
 pub(crate) struct Arrived {
     /// When the payment of each amount was first in the mempool or in the chain.
     first: BTreeMap<u64, Instant>,
-    /// Payments in the chain.
-    accepted: usize,
+    accepted: Accepted,
+}
+
+/// The payments in the chain.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Accepted {
+    pub payments: usize,
+    pub transactions: usize,
+    pub sompi: u64,
 }
 
 /// Looks at the node until it is dropped.
@@ -74,8 +81,8 @@ impl Arrivals {
         arrived.first.get(&amount).copied()
     }
 
-    /// How many payments the chain has accepted so far.
-    pub(crate) fn accepted(&self) -> usize {
+    /// The payments that the chain has accepted so far.
+    pub(crate) fn accepted(&self) -> Accepted {
         self.seen.borrow().accepted
     }
 }
@@ -86,19 +93,17 @@ impl Looker {
             self.rpc.get_mempool_entries_by_addresses(vec![self.address.clone()], false, false).await?;
         let waiting = waiting.into_iter().flat_map(|entry| entry.receiving);
         let outputs = waiting.flat_map(|entry| entry.transaction.outputs);
-        let mut amounts: Vec<u64> = outputs
+        let amounts: Vec<u64> = outputs
             .filter(|output| output.script_public_key == self.script)
             .map(|output| output.value)
             .collect();
         let accepted = if at_chain { self.read_chain().await? } else { vec![] };
-        let count = accepted.len();
-        amounts.extend(accepted);
-        seen.send_if_modified(|arrived| arrived.note(amounts, count));
+        seen.send_if_modified(|arrived| arrived.note(&amounts, &accepted));
         Ok(())
     }
 
-    /// The payments that the chain has accepted since the last look.
-    async fn read_chain(&mut self) -> anyhow::Result<Vec<u64>> {
+    /// The payments that the chain has accepted since the last look, by transaction.
+    async fn read_chain(&mut self) -> anyhow::Result<Vec<Vec<u64>>> {
         let mut amounts = Vec::new();
         loop {
             let level = Some(RpcDataVerbosityLevel::Low);
@@ -108,21 +113,27 @@ impl Looker {
             };
             self.cursor = *last;
             let accepted = answer.chain_block_accepted_transactions.iter();
-            let outputs =
-                accepted.flat_map(|block| &block.accepted_transactions).flat_map(|paid| &paid.outputs);
-            let here = outputs.filter(|output| output.script_public_key.as_ref() == Some(&self.script));
-            amounts.extend(here.filter_map(|output| output.value));
+            for transaction in accepted.flat_map(|block| &block.accepted_transactions) {
+                let here = transaction
+                    .outputs
+                    .iter()
+                    .filter(|output| output.script_public_key.as_ref() == Some(&self.script));
+                let paid: Vec<u64> = here.filter_map(|output| output.value).collect();
+                amounts.extend((!paid.is_empty()).then_some(paid));
+            }
         }
     }
 }
 
 impl Arrived {
-    fn note(&mut self, amounts: Vec<u64>, accepted: usize) -> bool {
-        let before = self.first.len();
-        for amount in amounts {
-            self.first.entry(amount).or_insert_with(Instant::now);
+    fn note(&mut self, waiting: &[u64], accepted: &[Vec<u64>]) -> bool {
+        let (before, paid) = (self.first.len(), accepted.concat());
+        for amount in waiting.iter().chain(&paid) {
+            self.first.entry(*amount).or_insert_with(Instant::now);
         }
-        self.accepted += accepted;
-        accepted > 0 || self.first.len() > before
+        self.accepted.transactions += accepted.len();
+        self.accepted.payments += paid.len();
+        self.accepted.sompi += paid.iter().sum::<u64>();
+        !paid.is_empty() || self.first.len() > before
     }
 }

@@ -4,7 +4,6 @@
 use std::{
     future::Future,
     path::Path,
-    pin::pin,
     process::Stdio,
     time::{Duration, Instant},
 };
@@ -19,12 +18,10 @@ use tokio::{
 };
 
 use crate::{
-    ApiClient, Fleet, Node, NodeOptions,
-    bench::{self, BenchOptions},
-    http_client,
+    ApiClient, Fleet, Node, Profile, Testbed, TestbedOptions, bench, http_client,
     load::{self, LoadReport},
     progress::Progress,
-    signer_binary,
+    testbed::igra_binary,
     up::fresh_address,
 };
 
@@ -35,39 +32,23 @@ const RUNS: [bool; 5] = [false, false, true, true, false];
 /// Sends `rate` requests a second in five runs, of `seconds` each. Prints JSON.
 pub async fn run(rate: u32, seconds: u32, stop: impl Future<Output = ()>) -> anyhow::Result<()> {
     ensure!(rate > 0 && seconds > 0, "no payments, nothing to measure");
-    let node =
-        Node::start(NodeOptions { block_interval: Some(bench::BLOCK_INTERVAL), ..NodeOptions::default() })
-            .await?;
-    let (load, recipients) = (vec![rate; RUNS.len()], RUNS.map(|_| fresh_address()));
-    let options =
-        BenchOptions { events: 0, load, load_seconds: seconds, batch_wait: 0, coins: 0, signer_bin: None };
-    let options_of_fleet =
-        bench::fleet_options((2, 3), &options, signer_binary(None)?, &node, recipients.to_vec());
-    let mut fleet = Fleet::prepare(options_of_fleet).await?;
-    fleet.require_approval()?;
-    fleet.start_signers()?;
-    let measured = tokio::select! {
-        measured = measure(&options, &fleet, &node, &recipients) => measured.map(|figures| println!("{figures:#}")),
-        () = pin!(stop) => Ok(()),
-    };
-    fleet.stop().await?;
-    node.stop().await?;
-    measured
+    // The feed has only final payments, which take an hour with mainnet's depths.
+    let funds = bench::funds_for(u64::from(rate) * u64::from(seconds) * RUNS.len() as u64);
+    let options = TestbedOptions { raises_rate_limit: true, ..TestbedOptions::new(Profile::Quick, funds) };
+    if let Some(figures) =
+        Testbed::run(&options, stop, async |testbed| measure(testbed, rate, seconds).await).await?
+    {
+        println!("{figures:#}");
+    }
+    Ok(())
 }
 
-async fn measure(
-    options: &BenchOptions,
-    fleet: &Fleet,
-    node: &Node,
-    recipients: &[String],
-) -> anyhow::Result<Value> {
-    let (progress, igra) = (Progress::start(), signer_binary(None)?.with_file_name("igra"));
-    fleet.await_ready(Duration::from_secs(60)).await?;
-    bench::fund_load(options, fleet, node).await?;
+async fn measure(Testbed { fleet, node, .. }: &Testbed, rate: u32, seconds: u32) -> anyhow::Result<Value> {
+    let (progress, igra, recipients) = (Progress::start(), igra_binary()?, RUNS.map(|_| fresh_address()));
     let floor = final_statement(&igra, fleet, node).await?;
     let (mut alone, mut followed) = (Vec::new(), Vec::new());
-    for (has_followers, recipient) in RUNS.into_iter().zip(recipients) {
-        let paying = load::run(fleet, node, recipient, options.load[0], options.load_seconds, &progress);
+    for (has_followers, recipient) in RUNS.into_iter().zip(&recipients) {
+        let paying = load::run(fleet, node, recipient, rate, seconds, &progress);
         let following = try_join_all(fleet.signers.iter().map(|signer| follow(&signer.api)));
         tokio::select! {
             report = paying => if has_followers { &mut followed } else { &mut alone }.push(report?),

@@ -137,6 +137,7 @@ impl Fleet {
     pub fn require_approval(&mut self) -> anyhow::Result<()> {
         let approver = ApproverKey::generate();
         self.change_policy(|policy| approver.guard(Self::SOURCE, policy))?;
+        approver.save_in(self.folder())?;
         self.approver = Some(approver);
         Ok(())
     }
@@ -321,9 +322,18 @@ impl Signer {
 
     /// Resident memory in KiB, if the kernel tells.
     pub fn memory_kib(&self) -> Option<u64> {
+        self.status_kib("VmRSS:")
+    }
+
+    /// The highest resident memory since the start, in KiB.
+    pub(crate) fn peak_memory_kib(&self) -> Option<u64> {
+        self.status_kib("VmHWM:")
+    }
+
+    fn status_kib(&self, field: &str) -> Option<u64> {
         let id = self.process.as_ref()?.id()?;
         let status = std::fs::read_to_string(format!("/proc/{id}/status")).ok()?;
-        let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"))?;
+        let line = status.lines().find_map(|line| line.strip_prefix(field))?;
         line.split_whitespace().next()?.parse().ok()
     }
 

@@ -25,6 +25,7 @@ mod phases;
 pub mod prepare;
 pub mod progress;
 mod reorg;
+mod testbed;
 pub mod up;
 
 pub use api::{Answer, ApiClient, http_client};
@@ -33,3 +34,4 @@ pub use fleet::{Fleet, FleetOptions, Signer, signer_binary};
 pub use ledger::{Accepted, AcceptedOutput};
 pub use memory::SHORTEST_MEMORY;
 pub use node::{Node, NodeOptions, NodeState, Reorganisation, Seen, Utxo};
+pub use testbed::{Profile, Testbed, TestbedOptions};

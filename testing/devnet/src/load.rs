@@ -1,24 +1,22 @@
 //! Sends events at a fixed rate, whether or not the group keeps up. The chain shows how many of them are paid. A sample
 //! of the events is followed until the node has their transactions.
 
-use std::{
-    net::Ipv4Addr,
-    time::{Duration, Instant},
-};
+pub(crate) mod meter;
+
+use std::{net::Ipv4Addr, time::Duration};
 
 use anyhow::bail;
 use futures::{StreamExt, stream};
 use igra_group::Sompi;
 use serde::Serialize;
-use serde_json::Value;
 use tokio::{
     sync::Semaphore,
     time::{MissedTickBehavior, interval, sleep_until, timeout},
 };
 
+use self::meter::{Meter, Totals};
 use crate::{
     ApiClient, Fleet, Node,
-    arrivals::Arrivals,
     fleet::cpu_time,
     percentiles::{Percentiles, percentiles},
     progress::Progress,
@@ -27,6 +25,10 @@ use crate::{
 /// Followed events a second.
 const FOLLOWED: u32 = 20;
 const GIVE_UP: Duration = Duration::from_secs(60);
+/// A new group needs this long to split its deposit.
+pub(crate) const WARM_UP: Duration = Duration::from_secs(60);
+/// A request that still has no connection this long after the end of a run is not sent.
+const OVERTIME: Duration = Duration::from_secs(2);
 
 /// Smaller coins cost nodes so much storage that the chain takes only some hundred such payments a second.
 pub(crate) const AMOUNT: Sompi = Sompi(10 * igra_group::SOMPI_PER_KAS);
@@ -60,6 +62,22 @@ pub struct LoadReport {
     pub bench_cores: f64,
 }
 
+/// A [`LoadReport`] with the course of the run.
+#[derive(Clone, Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct Run {
+    #[serde(flatten)]
+    pub report: LoadReport,
+    #[serde(flatten)]
+    pub totals: Totals,
+    /// Requests that were left at the end, because the group had slowed its clients down.
+    pub not_sent: usize,
+    /// The latency of the requests that were due after the first minute.
+    pub warm_ms: Option<Percentiles>,
+    /// The rate from then until the end of the load.
+    pub warm_paid_per_second: Option<f64>,
+}
+
 /// Sends events to the first signer at one rate for this many seconds. Nobody else may pay the recipient.
 pub async fn run(
     fleet: &Fleet,
@@ -69,26 +87,36 @@ pub async fn run(
     seconds: u32,
     progress: &Progress,
 ) -> anyhow::Result<LoadReport> {
-    let total = rate * seconds;
-    // Signing takes processor time, so it is done before the clock starts.
-    let request = |number| {
-        fleet.request(
-            &format!("load-{}-{number}", &recipient[recipient.len() - 8..]),
-            recipient,
-            amount_of(number, rate),
-        )
-    };
-    let bodies = (0..total).map(request).collect();
-    let (clients, arrivals) = (clients(fleet)?, Arrivals::at(recipient, node).await?);
-    let load = Load { clients, arrivals, bodies, rate, start: Instant::now() };
+    Ok(measure(fleet, node, recipient, rate, seconds, progress).await?.report)
+}
+
+pub(crate) async fn measure(
+    fleet: &Fleet,
+    node: &Node,
+    recipient: &str,
+    rate: u32,
+    seconds: u32,
+    progress: &Progress,
+) -> anyhow::Result<Run> {
+    let (total, lasts) = (rate * seconds, Duration::from_secs(seconds.into()));
+    let (clients, meter) = (clients(fleet)?, Meter::start(fleet, node, recipient).await?);
+    let load = Load { fleet, recipient, clients, meter, rate, lasts };
     let mut clock = interval(Duration::from_secs(1) / rate);
     clock.set_missed_tick_behavior(MissedTickBehavior::Burst);
     let ticks = stream::unfold((clock, 0), |(mut clock, number)| async move {
         clock.tick().await;
         (number < total).then_some((number, (clock, number + 1)))
     });
-    let events = ticks.map(|number| load.one(number)).buffer_unordered(usize::MAX).collect::<Vec<Event>>();
-    let (events, usage) = tokio::join!(events, load.usage(fleet, Duration::from_secs(seconds.into())));
+    let (mut events, mut sent_in) = (Vec::new(), lasts);
+    let sending = async {
+        let sent = ticks.map(|number| load.one(number)).buffer_unordered(usize::MAX);
+        events = sent.filter_map(std::future::ready).collect::<Vec<Event>>().await;
+        sent_in = load.meter.start.elapsed();
+        Ok(events.iter().filter(|event| event.taken).count())
+    };
+    let every = Duration::from_secs(if seconds > 300 { 60 } else { 10 });
+    let (totals, usage) = tokio::join!(load.meter.measure(every, progress, sending), load.usage());
+    let totals = totals?;
     let times: Vec<Duration> = events.iter().filter_map(|event| event.submitted).collect();
     if times.is_empty() {
         bail!("no event was submitted at {rate} events a second");
@@ -96,17 +124,29 @@ pub async fn run(
     let taken = events.iter().filter(|event| event.taken).count();
     progress.say(format!("{rate} events a second for {seconds} s: {taken} taken"));
     let followed = events.iter().filter(|event| event.taken && event.followed).count();
-    Ok(LoadReport {
+    let report = LoadReport {
         events_per_second: rate,
         taken,
         refused: events.len() - taken,
         not_submitted: followed - times.len(),
         event_to_submitted_ms: percentiles(times),
         paid_per_second: usage.paid_per_second,
-        submitted_per_second: taken as f64 / load.start.elapsed().as_secs_f64(),
+        submitted_per_second: taken as f64 / sent_in.as_secs_f64(),
         client_late_ms: percentiles(events.iter().map(|event| event.late).collect()),
         signers_cores: usage.signers_cores,
         bench_cores: usage.bench_cores,
+    };
+    let warm: Vec<Duration> =
+        events.iter().filter(|event| event.is_warm).filter_map(|event| event.submitted).collect();
+    let warm_seconds = WARM_UP.as_secs() + 1..=lasts.as_secs();
+    let intervals = totals.intervals.iter().filter(|interval| warm_seconds.contains(&interval.end_seconds));
+    let rates: Vec<f64> = intervals.map(|interval| interval.paid_per_second).collect();
+    Ok(Run {
+        report,
+        totals,
+        not_sent: total as usize - events.len(),
+        warm_ms: (!warm.is_empty()).then(|| percentiles(warm)),
+        warm_paid_per_second: (!rates.is_empty()).then(|| rates.iter().sum::<f64>() / rates.len() as f64),
     })
 }
 
@@ -117,12 +157,13 @@ fn amount_of(number: u32, rate: u32) -> Sompi {
 }
 
 /// The events of one rate.
-struct Load {
+struct Load<'a> {
+    fleet: &'a Fleet,
+    recipient: &'a str,
     clients: Vec<(ApiClient, Semaphore)>,
-    arrivals: Arrivals,
-    bodies: Vec<Value>,
+    meter: Meter<'a>,
     rate: u32,
-    start: Instant,
+    lasts: Duration,
 }
 
 /// The result of one event.
@@ -131,6 +172,8 @@ struct Event {
     late: Duration,
     taken: bool,
     followed: bool,
+    /// It was due after the warm-up.
+    is_warm: bool,
     /// The time from when it was due until the node had its transaction.
     submitted: Option<Duration>,
 }
@@ -142,31 +185,41 @@ struct Usage {
     bench_cores: f64,
 }
 
-impl Load {
-    async fn one(&self, number: u32) -> Event {
-        let due = self.start + Duration::from_secs(1) * number / self.rate;
+impl Load<'_> {
+    /// None if the run ended before the request was sent.
+    async fn one(&self, number: u32) -> Option<Event> {
+        let offset = Duration::from_secs(1) * number / self.rate;
+        let due = self.meter.start + offset;
         let late = due.elapsed();
         let amount = amount_of(number, self.rate);
-        let (followed, taken) = (amount != AMOUNT, self.is_taken(number).await);
+        let (followed, taken) = (amount != AMOUNT, self.is_taken(number, amount).await?);
         let submitted = match taken && followed {
-            true => timeout(GIVE_UP, self.arrivals.first(amount.0)).await.ok().flatten(),
+            true => timeout(GIVE_UP, self.meter.arrivals.first(amount.0)).await.ok().flatten(),
             false => None,
         };
-        Event { late, taken, followed, submitted: submitted.map(|at| at.duration_since(due)) }
+        let submitted =
+            submitted.map(|at| at.duration_since(due)).inspect(|latency| self.meter.note_latency(*latency));
+        Some(Event { late, taken, followed, is_warm: offset >= WARM_UP, submitted })
     }
 
-    async fn is_taken(&self, number: u32) -> bool {
+    async fn is_taken(&self, number: u32, amount: Sompi) -> Option<bool> {
         let (client, room) = &self.clients[number as usize % self.clients.len()];
         let _place = room.acquire().await;
-        client.post_event(&self.bodies[number as usize]).await.is_ok_and(|answer| answer.status.is_success())
+        if self.meter.start.elapsed() > self.lasts + OVERTIME {
+            return None;
+        }
+        let id = format!("load-{}-{number}", &self.recipient[self.recipient.len() - 8..]);
+        let request = self.fleet.request(&id, self.recipient, amount);
+        Some(client.post_event(&request).await.is_ok_and(|answer| answer.status.is_success()))
     }
 
     /// Measures only the last four fifths of the time, because the first payments need a moment to reach the chain.
-    async fn usage(&self, fleet: &Fleet, lasts: Duration) -> Usage {
-        let look = || (self.arrivals.accepted(), fleet.cpu_time(), cpu_time("self"));
-        sleep_until((self.start + lasts / 5).into()).await;
+    async fn usage(&self) -> Usage {
+        let (start, lasts) = (self.meter.start, self.lasts);
+        let look = || (self.meter.arrivals.accepted().payments, self.fleet.cpu_time(), cpu_time("self"));
+        sleep_until((start + lasts / 5).into()).await;
         let (paid, signers, bench) = look();
-        sleep_until((self.start + lasts).into()).await;
+        sleep_until((start + lasts).into()).await;
         let (paid_then, signers_then, bench_then) = look();
         let seconds = (lasts * 4 / 5).as_secs_f64();
         let cores = |before: Duration, then: Duration| then.saturating_sub(before).as_secs_f64() / seconds;

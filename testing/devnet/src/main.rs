@@ -5,15 +5,16 @@ use std::{net::SocketAddr, path::PathBuf, process::ExitCode, sync::Arc, time::Du
 use anyhow::Context;
 use clap::{Args, Parser, Subcommand};
 use igra_devnet::{
-    Node, NodeOptions, SHORTEST_MEMORY,
+    Node, NodeOptions, Profile, SHORTEST_MEMORY, Testbed, TestbedOptions,
     attack::{self, Attack, AttackOptions},
-    bench::{self, BenchOptions},
+    bench::{self, BenchOptions, Plan},
     books,
     client::{self, ClientOptions},
     control::Control,
     prepare::{self, PrepareOptions},
     up::{self, UpOptions},
 };
+use igra_group::{SOMPI_PER_KAS, Sompi};
 use serde_json::json;
 use tokio::{
     signal::unix::{SignalKind, signal},
@@ -34,6 +35,15 @@ enum Command {
     Node(NodeCommand),
     /// Starts three signers and a node, pays one event and shows each step.
     Up(UpCommand),
+    /// Runs a node and a funded group with the production profile, and prints how to pay.
+    Production {
+        /// How many members must sign a payment.
+        #[arg(long, default_value_t = 3)]
+        threshold: u8,
+        /// How many members the group has.
+        #[arg(long, default_value_t = 4)]
+        members: u8,
+    },
     /// Measures the time from an event to its submitted transaction.
     Bench(BenchCommand),
     /// Measures how much following the feed slows payments, and the memory of a statement of all of them.
@@ -91,13 +101,9 @@ struct UpCommand {
 
 #[derive(Args)]
 struct BenchCommand {
-    /// How many members must sign a payment.
-    #[arg(long, default_value_t = 2)]
-    threshold: u8,
-    /// How many members the group has.
-    #[arg(long, default_value_t = 3)]
-    members: u8,
-    /// Number of events that come one after another.
+    #[command(flatten)]
+    plan: Plan,
+    /// Number of events that come one after another; 0 skips that measurement.
     #[arg(long, default_value_t = 50)]
     events: usize,
     /// Events a second for the runs under load that follow, for example 1,10,100. They come whether or not the group
@@ -105,7 +111,7 @@ struct BenchCommand {
     #[arg(long, value_delimiter = ',')]
     load: Vec<u32>,
     /// Seconds that each rate lasts.
-    #[arg(long, default_value_t = 5)]
+    #[arg(long, default_value_t = 90)]
     load_seconds: u32,
     /// How long an event waits for others to share its transaction, in milliseconds; the policy's `batch.waitMs`.
     #[arg(long, default_value_t = 0, value_name = "MS")]
@@ -180,19 +186,11 @@ async fn main() -> ExitCode {
             let UpCommand { keep, signer_bin, folder } = command;
             up::run(UpOptions { keep, signer_bin, folder }, stop_signal()).await
         }
+        Command::Production { threshold, members } => production((threshold, members)).await,
         Command::Bench(command) => {
-            let BenchCommand {
-                threshold,
-                members,
-                events,
-                load,
-                load_seconds,
-                batch_wait,
-                coins,
-                signer_bin,
-            } = command;
+            let BenchCommand { plan, events, load, load_seconds, batch_wait, coins, signer_bin } = command;
             let options = BenchOptions { events, load, load_seconds, batch_wait, coins, signer_bin };
-            bench::run_group((threshold, members), options, stop_signal()).await
+            bench::run_plan(plan, options, stop_signal()).await
         }
         Command::Books { load, load_seconds } => books::run(load, load_seconds, stop_signal()).await,
         Command::Attack(command) => {
@@ -252,6 +250,26 @@ async fn node(command: NodeCommand) -> anyhow::Result<()> {
     let node = last_owner(node).await.context("a request still holds the node")?;
     node.stop().await?;
     Ok(())
+}
+
+async fn production(size: (u8, u8)) -> anyhow::Result<()> {
+    let mut options = TestbedOptions::new(Profile::Production, Sompi(1_000_000 * SOMPI_PER_KAS));
+    options.size = size;
+    eprintln!("starting a node and a group, and depositing {}", options.funds);
+    let serve = async |testbed: &mut Testbed| {
+        let Testbed { fleet, node, recipient, .. } = &*testbed;
+        eprintln!(
+            "Ctrl-C stops everything. To pay:\n{:?}",
+            testbed.igra_pay()?.args([recipient, "10"]).as_std()
+        );
+        let urls: Vec<String> = fleet.signers.iter().map(|signer| signer.api.url()).collect();
+        println!(
+            "{}",
+            json!({"ready": true, "rpc": node.rpc_url(), "address": fleet.address(), "urls": urls, "folder": fleet.folder()})
+        );
+        std::future::pending::<anyhow::Result<()>>().await
+    };
+    Testbed::run(&options, stop_signal(), serve).await.map(drop)
 }
 
 async fn last_owner<T>(mut shared: Arc<T>) -> Option<T> {

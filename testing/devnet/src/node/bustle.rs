@@ -25,7 +25,7 @@ const CONTESTED: f64 = 0.4;
 
 /// The activity of others on the chain.
 pub(super) struct Bustle {
-    strangers: Faucet,
+    pub strangers: Faucet,
     /// Payments of strangers for each block that the node makes by itself.
     payments: AtomicUsize,
     miners_compete: AtomicBool,

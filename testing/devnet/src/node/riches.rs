@@ -1,6 +1,6 @@
-//! Pays many coins at once, for groups that need them.
+//! Pays many UTXOs at once, or a very large one.
 
-use anyhow::Context;
+use anyhow::{Context, ensure};
 use igra_group::Sompi;
 use kaspa_rpc_core::RpcTransaction;
 
@@ -19,12 +19,28 @@ const STORAGE_MASS: u64 = 1_000_000_000_000;
 const MAX_VALUE: u64 = MAX_INPUTS as u64 / 2 * SUBSIDY;
 
 impl Node {
+    /// Pays one UTXO, which may be larger than one payment of the faucet. The strangers collect it first, so they must not
+    /// have been admitted yet.
+    pub(crate) async fn deposit(&self, address: &str, amount: Sompi) -> anyhow::Result<()> {
+        let most = Sompi((MAX_INPUTS as u64 - 2) * MAX_VALUE);
+        ensure!(amount <= most, "the faucet cannot deposit {amount}, only {most}: choose a shorter run");
+        let (strangers, parts) = (&self.inner.bustle.strangers, amount.0.div_ceil(MAX_VALUE) as usize + 1);
+        self.fund_many(&strangers.address().to_string(), Sompi(MAX_VALUE), parts).await?;
+        let payment = strangers.payment(&*self.rpc().await?, address, amount).await?;
+        self.submit(&payment).await?;
+        strangers.handed_over(&payment);
+        self.mine(2).await
+    }
+
     /// Pays this many coins of `amount` each from the faucet, and makes the blocks that accept them.
     pub async fn fund_many(&self, address: &str, amount: Sompi, coins: usize) -> anyhow::Result<()> {
         let (_chain, rpc) = (self.inner.chain.lock().await, self.rpc().await?);
         let all = amount.0.checked_mul(coins as u64).context("nobody has that much")?;
         // The miner's coins are the faucet's, once they are ripe.
-        self.inner.mine_locked(rpc.as_ref(), all / SUBSIDY + self.inner.coinbase_maturity + 5).await?;
+        let held = rpc.get_balance_by_address(self.inner.faucet.address()).await?;
+        self.inner
+            .mine_locked(rpc.as_ref(), all.saturating_sub(held) / SUBSIDY + self.inner.coinbase_maturity + 5)
+            .await?;
         let by_mass = MAX_STORAGE_MASS / (STORAGE_MASS / amount.0.max(1)).max(1);
         let most = by_mass.min(MAX_VALUE / amount.0.max(1)).clamp(1, MAX_OUTPUTS) as usize;
         let mut left = coins;

@@ -1,0 +1,207 @@
+//! Starts a Kaspa node and a funded group with the settings of a profile.
+
+mod security;
+
+use std::{collections::BTreeMap, path::PathBuf, time::Duration};
+
+use anyhow::Context;
+use igra_config::{LogConfig, PolicyFile, TimingConfig};
+use igra_group::{Depths, Sompi};
+use serde::Serialize;
+use tokio::process::Command;
+
+use crate::{Fleet, FleetOptions, Node, NodeOptions, fleet::DEPTHS, signer_binary, up::fresh_address};
+
+const BLOCK_INTERVAL: Duration = Duration::from_millis(100);
+/// The node prunes after five minutes, so that it does so within a run.
+const PRUNING_DEPTH: u64 = 3_000;
+/// Transactions of strangers in each block.
+const STRANGERS: usize = 2;
+const PREPARED_UTXOS: usize = 600;
+const READY_WITHIN: Duration = Duration::from_secs(120);
+
+/// The settings of a chain, a wallet and a group. Each profile has ten blocks a second and signed requests.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, clap::ValueEnum)]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum Profile {
+    /// Mainnet's depths, one deposit, a pruning node with other traffic, TLS, tokens, and a policy signed by owners.
+    #[default]
+    Production,
+    /// The same with 600 UTXOs and change that is spendable after one block, so that no payment waits for change.
+    Prepared,
+    /// 600 UTXOs, finality after three seconds, a quiet chain, plain HTTP and no owners.
+    Quick,
+}
+
+/// How a [`Testbed`] is set up.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct TestbedOptions {
+    pub profile: Profile,
+    /// The threshold and the number of members.
+    pub size: (u8, u8),
+    pub funds: Sompi,
+    /// The policy's `batch.waitMs`.
+    pub batch_wait_ms: u64,
+    /// Whether the API's rate limit is 10 000 requests a second instead of the default.
+    pub raises_rate_limit: bool,
+    /// The node prunes deeper blocks, unless the profile is [`Profile::Quick`]. It mines more than these at its start.
+    pub pruning_depth: u64,
+    /// None: the `igra-signer` beside this program.
+    pub signer_bin: Option<PathBuf>,
+}
+
+/// A node and a group that is ready to pay.
+#[non_exhaustive]
+pub struct Testbed {
+    pub node: Node,
+    pub fleet: Fleet,
+    /// An address that has not been paid yet. The policy allows every address.
+    pub recipient: String,
+    profile: Profile,
+}
+
+impl TestbedOptions {
+    /// A 2-of-3 group with default limits.
+    pub fn new(profile: Profile, funds: Sompi) -> Self {
+        Self {
+            profile,
+            size: (2, 3),
+            funds,
+            batch_wait_ms: 0,
+            raises_rate_limit: false,
+            pruning_depth: PRUNING_DEPTH,
+            signer_bin: None,
+        }
+    }
+}
+
+impl Testbed {
+    /// Starts everything, does the work, and stops everything again, also after an error. Returns None if `stop` resolves
+    /// first.
+    pub async fn run<T>(
+        options: &TestbedOptions,
+        stop: impl Future<Output = ()>,
+        work: impl AsyncFnOnce(&mut Self) -> anyhow::Result<T>,
+    ) -> anyhow::Result<Option<T>> {
+        let profile = options.profile;
+        let rpc = igra_ports::free_port()?;
+        let fleet = Fleet::prepare(fleet_options(options, format!("grpc://{rpc}"))?).await?;
+        let memory = (profile != Profile::Quick).then_some(options.pruning_depth);
+        let node = NodeOptions {
+            rpc: Some(rpc),
+            block_interval: Some(BLOCK_INTERVAL),
+            memory,
+            ..NodeOptions::default()
+        };
+        let mut testbed = Self { node: Node::start(node).await?, fleet, recipient: fresh_address(), profile };
+        let whole = async {
+            testbed.start_signers(options.funds).await?;
+            testbed.fund(options.funds).await?;
+            work(&mut testbed).await
+        };
+        let outcome = tokio::select! {
+            outcome = whole => outcome.map(Some),
+            () = stop => Ok(None),
+        };
+        let stopped = testbed.fleet.stop().await;
+        testbed.node.stop().await?;
+        outcome.and_then(|result| stopped.map(|()| result))
+    }
+
+    /// Adds UTXOs of this amount, and waits until the group can spend them.
+    pub async fn add_utxos(&self, amount: Sompi, count: usize) -> anyhow::Result<()> {
+        if count == 0 {
+            return Ok(());
+        }
+        self.node.fund_many(&self.fleet.address(), amount, count).await?;
+        self.bury_deposits(count).await
+    }
+
+    /// `igra pay` with the group's URLs, policy and credentials. It runs in the fleet's folder.
+    pub fn igra_pay(&self) -> anyhow::Result<Command> {
+        let mut pay = Command::new(igra_binary()?);
+        pay.current_dir(self.fleet.folder()).env("SSL_CERT_FILE", security::CERTIFICATE).kill_on_drop(true);
+        pay.args(["pay", "--policy", "alpha/policy.yaml", "--access", "."]);
+        for signer in &self.fleet.signers {
+            pay.arg("--url").arg(signer.api.url());
+        }
+        Ok(pay)
+    }
+
+    async fn start_signers(&mut self, funds: Sompi) -> anyhow::Result<()> {
+        let (fleet, depths) = (&mut self.fleet, self.profile.depths());
+        for signer in &fleet.signers {
+            fleet.group = signer.change_config(|config| config.depths = depths)?.group()?;
+        }
+        fleet.require_approval()?;
+        fleet.change_policy(|policy| policy.destinations.anyone = true)?;
+        match self.profile {
+            Profile::Quick => fleet.start_signers()?,
+            Profile::Production | Profile::Prepared => security::start_secured(fleet, funds).await?,
+        }
+        fleet.await_ready(READY_WITHIN).await
+    }
+
+    async fn fund(&self, funds: Sompi) -> anyhow::Result<()> {
+        if self.profile == Profile::Production {
+            self.node.deposit(&self.fleet.address(), funds).await?;
+            self.bury_deposits(1).await?;
+        } else {
+            self.add_utxos(Sompi(funds.0 / PREPARED_UTXOS as u64), PREPARED_UTXOS).await?;
+        }
+        if self.profile != Profile::Quick {
+            self.node.admit_strangers(STRANGERS).await?;
+        }
+        Ok(())
+    }
+
+    async fn bury_deposits(&self, utxos: usize) -> anyhow::Result<()> {
+        // Members seldom read a wallet with many UTXOs, because that takes long.
+        let within = READY_WITHIN + Duration::from_millis(5) * utxos as u32;
+        self.fleet.await_coins(utxos, within).await?;
+        // In steps, so that the node prunes no block before the signers have read it.
+        for _ in 0..10 {
+            self.node.mine(self.profile.depths().deposit.div_ceil(10)).await?;
+            self.fleet.await_daa_score(self.node.state().await?.virtual_daa_score, within).await?;
+        }
+        Ok(())
+    }
+}
+
+impl Profile {
+    fn depths(self) -> Depths {
+        match self {
+            Self::Production => Depths::default(),
+            Self::Prepared => Depths { coin: 1, ..Depths::default() },
+            Self::Quick => DEPTHS,
+        }
+    }
+}
+
+pub(crate) fn igra_binary() -> anyhow::Result<PathBuf> {
+    let igra = Some(signer_binary(None)?.with_file_name("igra")).filter(|igra| igra.is_file());
+    igra.context("`igra` is not beside this program: build it with `cargo build --workspace`")
+}
+
+fn fleet_options(options: &TestbedOptions, kaspa_node: String) -> anyhow::Result<FleetOptions> {
+    let mut policy = PolicyFile::default();
+    policy.batch.wait_ms = Some(options.batch_wait_ms);
+    Ok(FleetOptions {
+        threshold: options.size.0,
+        members: options.size.1,
+        quorum: None,
+        kaspa_node,
+        own_nodes: BTreeMap::new(),
+        allow: Vec::new(),
+        policy,
+        folder: None,
+        signer_bin: signer_binary(options.signer_bin.clone())?,
+        environment: Vec::new(),
+        timing: TimingConfig::default(),
+        usual_limits: !options.raises_rate_limit,
+        log_level: LogConfig::default().level,
+        predecessor: None,
+    })
+}

@@ -1,0 +1,110 @@
+//! Secures a group as a careful user does: with TLS, a token, limits, and owners who sign the policy.
+
+use std::{
+    ffi::OsStr,
+    fs,
+    time::{Duration, Instant},
+};
+
+use anyhow::{Context, ensure};
+use igra_config::{Approver, Auth, PolicyFile, SIGNED_POLICY_FILE, SignedPolicy, TlsConfig, TokenHash};
+use igra_group::Sompi;
+use serde_json::json;
+use tokio::{process::Command, time::sleep};
+
+use super::{READY_WITHIN, igra_binary};
+use crate::{Fleet, fleet::keygen, signer_binary};
+
+pub(super) const CERTIFICATE: &str = "tls.crt";
+const OWNERS: [&str; 3] = ["anna", "bo", "cy"];
+
+/// Starts the signers of a prepared fleet. The files of clients and owners are in the fleet's folder.
+pub(super) async fn start_secured(fleet: &mut Fleet, daily_limit: Sompi) -> anyhow::Result<()> {
+    require_tls_and_token(fleet).await?;
+    let policy = sign_policy(fleet, daily_limit).await?;
+    for signer in &fleet.signers {
+        fs::copy(
+            fleet.folder().join(SIGNED_POLICY_FILE),
+            signer.config_file.with_file_name(SIGNED_POLICY_FILE),
+        )?;
+        signer.command(&["pin", &policy.binding().owners.to_string()]).await?;
+    }
+    fleet.start_signers()?;
+    let (hash, began) = (policy.hash().to_string(), Instant::now());
+    for signer in &fleet.signers {
+        while !signer.api.is_ready().await {
+            let confirmed = signer.command(&["policy", "confirm", "--reason", "a new group", &hash]).await;
+            if confirmed.is_ok() || began.elapsed() > READY_WITHIN {
+                confirmed?;
+                break;
+            }
+            sleep(Duration::from_millis(200)).await;
+        }
+    }
+    Ok(())
+}
+
+async fn require_tls_and_token(fleet: &mut Fleet) -> anyhow::Result<()> {
+    let request = format!(
+        "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout tls.key -out {CERTIFICATE} -days 365 \
+         -subj /CN=igra -addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=critical,CA:FALSE"
+    );
+    run(fleet, "openssl", &request).await?;
+    let (folder, token) = (fleet.folder().to_owned(), format!("{:032x}", rand::random::<u128>()));
+    let entry = json!({"name": "desk", "hash": TokenHash::of(token.as_bytes()).to_string(), "roles": ["submit", "read"]});
+    fs::write(folder.join("tokens.yaml"), json!({"tokens": [entry]}).to_string())?;
+    fs::write(folder.join("api.token"), &token)?;
+    let certificate = reqwest::Certificate::from_pem(&fs::read(folder.join(CERTIFICATE))?)?;
+    for signer in &mut fleet.signers {
+        signer.change_config(|config| {
+            config.api.tls = Some(TlsConfig {
+                certificate_file: folder.join(CERTIFICATE),
+                key_file: folder.join("tls.key"),
+            });
+            (config.api.auth, config.api.tokens_file) = (Auth::Tokens, Some(folder.join("tokens.yaml")));
+        })?;
+        signer.api = signer.api.secured(certificate.clone(), &token)?;
+    }
+    Ok(())
+}
+
+/// Adds a daily limit and an approval tier, and has two of three owners sign the policy with a timelock of a day.
+async fn sign_policy(fleet: &Fleet, daily_limit: Sompi) -> anyhow::Result<SignedPolicy> {
+    let mut keys: Vec<Approver> = Vec::new();
+    for name in OWNERS {
+        let key = keygen(&signer_binary(None)?, name, &fleet.folder().join(name)).await?.public_key;
+        keys.push(serde_json::from_value(json!({"name": name, "scheme": "schnorr", "publicKey": key}))?);
+    }
+    let owners = json!({"threshold": 2, "delay": "24h", "keys": keys});
+    fs::write(fleet.folder().join("owners.yaml"), owners.to_string())?;
+    let limits = PolicyFile {
+        volumes: serde_json::from_value(
+            json!([{"name": "day", "window": {"seconds": 86_400}, "limitSompi": daily_limit.0, "scope": "group"}]),
+        )?,
+        restrictions: serde_json::from_value(
+            json!({"above": [{"amount": "1000", "approvals": 2, "approvers": OWNERS}]}),
+        )?,
+        ..PolicyFile::default()
+    };
+    fleet.change_policy(|policy| {
+        policy.approvers.extend(keys.clone());
+        (policy.volumes, policy.restrictions) = (limits.volumes.clone(), limits.restrictions.clone());
+    })?;
+    let configs: String =
+        fleet.signers.iter().map(|signer| format!(" --config {}/config.yaml", signer.name)).collect();
+    let first = format!("alpha/policy.yaml --out {SIGNED_POLICY_FILE} --owners owners.yaml{configs}");
+    for (owner, file) in OWNERS.into_iter().zip([first.as_str(), SIGNED_POLICY_FILE]) {
+        run(fleet, igra_binary()?, &format!("policy sign {file} --yes --key {owner}/keys/signing.key"))
+            .await?;
+    }
+    Ok(SignedPolicy::load(&fleet.folder().join(SIGNED_POLICY_FILE))?)
+}
+
+async fn run(fleet: &Fleet, program: impl AsRef<OsStr>, arguments: &str) -> anyhow::Result<()> {
+    let name = program.as_ref().display();
+    let output =
+        Command::new(&program).args(arguments.split_whitespace()).current_dir(fleet.folder()).output().await;
+    let output = output.with_context(|| format!("could not run {name}"))?;
+    ensure!(output.status.success(), "{name} {arguments}: {}", String::from_utf8_lossy(&output.stderr));
+    Ok(())
+}
