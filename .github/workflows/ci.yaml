@@ -62,7 +62,7 @@ jobs:
       env:
         GH_TOKEN: ${{ github.token }}
       run: |
-        apt-get install --yes --no-install-recommends gh skopeo
+        apt-get install --yes --no-remove --no-install-recommends gh skopeo
         version="${GITHUB_REF_NAME#v}"
         skopeo login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
         for image in operator signer; do

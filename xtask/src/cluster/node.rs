@@ -88,6 +88,7 @@ fn write_configuration(plan: &Plan) -> Result<()> {
     places::write(&plan.at("Corefile"), dns_configuration(plan))
 }
 
+/// In the format of containerd 1.6, which containerd 2 converts when it starts.
 fn containerd_configuration(plan: &Plan) -> String {
     format!(
         r#"version = 2
@@ -103,6 +104,10 @@ disabled_plugins = [
 
 [grpc]
   address = "{socket}"
+
+# containerd 2 enables NRI, and would take over the socket of the machine's own containerd.
+[plugins."io.containerd.nri.v1.nri"]
+  disable = true
 
 [plugins."io.containerd.grpc.v1.cri"]
   sandbox_image = "{PAUSE}"

@@ -9,7 +9,7 @@ use anyhow::{Context, Result, bail};
 
 use super::packages;
 use crate::places::Places;
-use crate::programs::{command, on_path, output};
+use crate::programs::{command, output};
 use crate::progress::say;
 
 /// The oldest Go that compiles our modules.
@@ -36,9 +36,7 @@ impl Go {
 
 /// Finds a Go that is new enough, or downloads one.
 pub fn provide(places: &Places) -> Result<Go> {
-    if !on_path("go") {
-        packages::install(places, &["golang-go"])?;
-    }
+    packages::install(places, &["golang-go"])?;
     let version = version_of("go")?;
     if version >= NEEDED {
         return Ok(Go { program: "go".into(), toolchain: "local".into() });

@@ -1,9 +1,9 @@
-//! Finds the Debian packages that are missing, and installs them.
+//! Finds the Debian packages that are missing, and installs them. It never removes or replaces one.
 
 use std::collections::BTreeSet;
 use std::process::Command;
 
-use anyhow::{Result, bail};
+use anyhow::{Context, Result, bail};
 
 use super::Scope;
 use crate::places::Places;
@@ -28,7 +28,6 @@ const IMAGES: [&str; 5] = ["binutils", "buildah", "gcc", "libc6-dev", "mmdebstra
 
 /// Packages for testing the signers' web page in a real browser.
 const BROWSER: [&str; 2] = ["chromium", "chromium-driver"];
-const BROWSER_PROGRAMS: [&str; 2] = ["chromium", "chromedriver"];
 
 /// Packages for running the one-node cluster.
 const CLUSTER: [&str; 8] = [
@@ -42,43 +41,66 @@ const CLUSTER: [&str; 8] = [
     "util-linux",
 ];
 
-/// Programs to look for on a machine without a Debian package database.
-const BUILD_PROGRAMS: [&str; 4] = ["clang-14", "curl", "make", "protoc"];
-const IMAGES_PROGRAMS: [&str; 4] = ["buildah", "gcc", "mmdebstrap", "strip"];
-const CLUSTER_PROGRAMS: [&str; 7] =
-    ["conntrack", "containerd", "ip", "iptables", "nsenter", "openssl", "runc"];
+/// The packages of which we need only programs. Any other source of these programs will do, and may conflict with
+/// Debian's package: Docker's `containerd.io` has containerd and runc, and NodeSource's `nodejs` has npm.
+const PROGRAMS: &[(&str, &[&str])] = &[
+    ("binutils", &["strip"]),
+    ("buildah", &["buildah"]),
+    ("chromium", &["chromium"]),
+    ("chromium-driver", &["chromedriver"]),
+    ("clang-14", &["clang-14"]),
+    ("conntrack", &["conntrack"]),
+    ("containerd", &["containerd", "ctr"]),
+    ("curl", &["curl"]),
+    ("gcc", &["gcc"]),
+    ("golang-go", &["go"]),
+    ("iproute2", &["ip"]),
+    ("iptables", &["iptables"]),
+    ("make", &["make"]),
+    ("mmdebstrap", &["mmdebstrap"]),
+    ("nodejs", &["node"]),
+    ("npm", &["npm"]),
+    ("openssl", &["openssl"]),
+    ("protobuf-compiler", &["protoc"]),
+    ("runc", &["runc"]),
+    ("util-linux", &["nsenter"]),
+];
+
+/// With `--yes` alone, apt resolves a conflict by removing the user's package.
+const INSTALL: [&str; 5] = ["install", "--yes", "--no-remove", "--no-upgrade", "--no-install-recommends"];
 
 /// Installs the packages that `scope` needs and the machine lacks.
 pub fn provide(places: &Places, scope: Scope) -> Result<()> {
     if !on_path("dpkg-query") {
         return check_programs(scope);
     }
-    let missing = missing(&wanted(&[&BUILD, &IMAGES, &CLUSTER], scope));
-    if missing.is_empty() {
-        return Ok(());
-    }
-    install(places, &missing)
+    install(places, &missing(&wanted(scope)))
 }
 
 /// Installs a browser and its driver.
 pub fn provide_browser(places: &Places) -> Result<()> {
-    if BROWSER_PROGRAMS.iter().all(|program| on_path(program)) { Ok(()) } else { install(places, &BROWSER) }
+    install(places, &BROWSER)
 }
 
-/// Installs the named packages.
+/// Installs the named packages, except those whose programs the machine has.
 pub fn install(places: &Places, packages: &[&str]) -> Result<()> {
-    let line = format!("apt-get install --yes --no-install-recommends {}", packages.join(" "));
-    if !signals::is_root() {
-        bail!(
-            "packages are missing, and only root may install them. Run\n    sudo apt-get update && sudo {line}\nand start again"
-        );
+    let packages = needed(packages, on_path);
+    if packages.is_empty() {
+        return Ok(());
     }
-    say(format!("setup: installing {}", packages.join(" ")));
+    if !signals::is_root() {
+        bail!(advice(&packages));
+    }
+    let names = packages.join(" ");
+    say(format!("setup: installing {names}"));
     let log = places.logs()?.join("packages.log");
     logged(&mut apt(&["update"]), &log, "apt-get update")?;
-    let mut words = vec!["install", "--yes", "--no-install-recommends"];
-    words.extend(packages);
-    logged(&mut apt(&words), &log, "apt-get install")
+    logged(apt(&INSTALL).args(&packages), &log, "apt-get install").with_context(|| {
+        format!(
+            "could not install {names}. Setup never removes a package: if apt reports a conflict, install the \
+             missing programs from the source of the conflicting package, and start again"
+        )
+    })
 }
 
 /// An `apt-get` command that asks no questions.
@@ -89,12 +111,30 @@ pub fn apt(arguments: &[&str]) -> Command {
 }
 
 /// Each scope also needs everything that the smaller ones need.
-fn wanted(lists: &[&[&'static str]; 3], scope: Scope) -> Vec<&'static str> {
+fn wanted(scope: Scope) -> Vec<&'static str> {
+    let lists: [&[&'static str]; 3] = [&BUILD, &IMAGES, &CLUSTER];
     match scope {
         Scope::Build => lists[..1].concat(),
         Scope::Images => lists[..2].concat(),
         Scope::Cluster => lists.concat(),
     }
+}
+
+fn needed<'a>(packages: &[&'a str], has_program: impl Fn(&str) -> bool) -> Vec<&'a str> {
+    let has_all = |programs: &[&str]| programs.iter().copied().all(&has_program);
+    packages.iter().copied().filter(|package| !programs_of(package).is_some_and(has_all)).collect()
+}
+
+fn programs_of(package: &str) -> Option<&'static [&'static str]> {
+    PROGRAMS.iter().find(|(name, _)| *name == package).map(|(_, programs)| *programs)
+}
+
+fn advice(packages: &[&str]) -> String {
+    format!(
+        "packages are missing, and only root may install them. Run\n    sudo apt-get update && sudo apt-get {} {}\nand start again",
+        INSTALL.join(" "),
+        packages.join(" ")
+    )
 }
 
 fn missing(wanted: &[&'static str]) -> Vec<&'static str> {
@@ -108,8 +148,8 @@ fn missing(wanted: &[&'static str]) -> Vec<&'static str> {
 }
 
 fn check_programs(scope: Scope) -> Result<()> {
-    let programs = wanted(&[&BUILD_PROGRAMS, &IMAGES_PROGRAMS, &CLUSTER_PROGRAMS], scope);
-    let missing: Vec<_> = programs.into_iter().filter(|program| !on_path(program)).collect();
+    let programs = wanted(scope).into_iter().filter_map(programs_of).flatten().copied();
+    let missing: Vec<_> = programs.filter(|program| !on_path(program)).collect();
     if missing.is_empty() {
         return Ok(());
     }
@@ -117,7 +157,7 @@ fn check_programs(scope: Scope) -> Result<()> {
         "this machine has no Debian packages; please install these programs in its own way: {}. \
          On Debian the packages are: {}",
         missing.join(" "),
-        wanted(&[&BUILD, &IMAGES, &CLUSTER], scope).join(" ")
+        wanted(scope).join(" ")
     )
 }
 
@@ -130,5 +170,23 @@ mod tests {
         if on_path("dpkg-query") {
             assert_eq!(missing(&["dpkg", "igra-no-such-package"]), ["igra-no-such-package"]);
         }
+    }
+
+    #[test]
+    fn programs_of_docker_and_nodesource_are_used() {
+        let has = |program: &str| ["containerd", "ctr", "runc", "node", "npm"].contains(&program);
+        let packages = ["conntrack", "containerd", "libc6-dev", "nodejs", "npm", "runc"];
+
+        assert_eq!(needed(&packages, has), ["conntrack", "libc6-dev"]);
+    }
+
+    #[test]
+    fn a_package_is_needed_if_one_of_its_programs_is_missing() {
+        assert_eq!(needed(&["containerd"], |program| program != "ctr"), ["containerd"]);
+    }
+
+    #[test]
+    fn the_advised_command_removes_nothing() {
+        assert!(advice(&["runc"]).contains("apt-get install --yes --no-remove --no-upgrade"));
     }
 }

@@ -8,7 +8,7 @@ use anyhow::{Context, Result};
 
 use super::{finish, packages};
 use crate::places::{self, Places};
-use crate::programs::{command, logged, on_path, succeeds};
+use crate::programs::{command, logged, succeeds};
 use crate::progress::say;
 
 const LISTS: [&str; 3] = ["requirements.txt", "package.json", "package-lock.json"];
@@ -27,9 +27,7 @@ pub fn provide(places: &Places) -> Result<()> {
     if !succeeds(&mut command("python3", &["-m", "pip", "--version"])) {
         packages::install(places, &["python3-pip"])?;
     }
-    if !on_path("npm") {
-        packages::install(places, &["nodejs", "npm"])?;
-    }
+    packages::install(places, &["nodejs", "npm"])?;
     say("setup: installing the packages of testing/scripts");
     let (scratch, log) = (places.scratch("scripts")?, places.logs()?.join("scripts-install.log"));
     for list in LISTS {
