@@ -1,5 +1,10 @@
-# A Kaspa node for testnet-10, which signers reach at grpc://kaspad.kaspa:16210. Its first sync takes hours. For mainnet,
-# remove the arguments --testnet and --netsuffix, and change the port to 16110.
+# A Kaspa node for testnet-10, which signers reach at grpc://kaspad.kaspa:16210. Its first sync takes hours.
+#
+# For mainnet:
+# - Remove the arguments --testnet and --netsuffix, and change the port to 16110 everywhere.
+# - Request at least cpu: "8" and memory: 16Gi.
+# - Request storage: 2Ti. rusty-kaspa asks for at least 640 GB, but this node keeps seven days of blocks, which take
+#   1.6 TB if they are full. Set the size before you apply this file: a StatefulSet's volumeClaimTemplates cannot change.
 apiVersion: v1
 kind: Namespace
 metadata:
