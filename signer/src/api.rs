@@ -45,7 +45,7 @@ use tower_http::timeout::TimeoutLayer;
 
 use crate::{
     metrics::Metrics,
-    node::{ApiHandle, Health},
+    node::{ApiHandle, Health, Lane},
 };
 
 pub use answers::{EventAnswer, Identity};
@@ -145,6 +145,11 @@ impl Api {
             Self { access: Access::Socket, ..self }.routes().layer(middleware::from_fn(frame::frame));
         // The server goes on after errors of the listener, and never returns an error.
         let _ = axum::serve(listener, routes).with_graceful_shutdown(shutdown).await;
+    }
+
+    /// The API for the reads that are part of a more urgent request.
+    fn in_lane(&self, lane: Lane) -> Self {
+        Self { handle: self.handle.in_lane(lane), ..self.clone() }
     }
 
     fn routes(self) -> Router {

@@ -14,6 +14,7 @@ mod error;
 mod folder;
 mod health;
 mod intake;
+mod lanes;
 mod last_backup;
 mod last_error;
 mod log;
@@ -57,6 +58,7 @@ pub use error::{
     EXIT_CONFIG, EXIT_SOFTWARE, EXIT_STORAGE, EXIT_UNAVAILABLE, PolicyError, RunError, in_one_line,
 };
 pub use health::{Check, CheckStatus, DEAD_AFTER, Health, Heartbeat};
+pub(crate) use lanes::Lane;
 pub use log::WatchedLog;
 pub use notes::log as log_note;
 pub(crate) use owners::{check_pin, policy_file};

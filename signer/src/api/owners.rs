@@ -6,13 +6,16 @@ use igra_group::Digest;
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-use crate::api::{
-    Api,
-    answers::GroupAnswer,
-    auth::{AT_THE_SOCKET, IsBeside},
-    error::ApiError,
-    moving::read,
-    orders::with_caller,
+use crate::{
+    api::{
+        Api,
+        answers::GroupAnswer,
+        auth::{AT_THE_SOCKET, IsBeside},
+        error::ApiError,
+        moving::read,
+        orders::with_caller,
+    },
+    node::Lane,
 };
 
 /// The body of `POST /v1/policy/confirm`.
@@ -39,7 +42,7 @@ pub async fn confirm(
     {
         // Giving the same order twice is not an error.
         Ok(()) | Err(Ignored::Duplicate) => {
-            return Ok(Json(GroupAnswer::new(api.handle.group().await?, &api.identity)));
+            return Ok(Json(GroupAnswer::new(api.handle.in_lane(Lane::Order).group().await?, &api.identity)));
         }
         Err(why) => why,
     };

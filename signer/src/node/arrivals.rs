@@ -8,7 +8,7 @@ use tokio::{
     time::{Instant, sleep_until},
 };
 
-use super::{policy::Rules, request::Request};
+use super::{lanes::Lanes, policy::Rules, request::Request};
 
 /// The most items that one turn takes from one queue. Messages count by their weight.
 const SHARE: usize = 64;
@@ -36,12 +36,12 @@ pub(super) struct Arrivals {
     gossip: mpsc::Receiver<Input>,
     chain: mpsc::Receiver<Input>,
     outcomes: mpsc::Receiver<Input>,
-    requests: mpsc::Receiver<Request>,
+    requests: Lanes,
     rules: mpsc::Receiver<Rules>,
 }
 
 impl Arrivals {
-    pub(super) fn new(requests: mpsc::Receiver<Request>) -> (Senders, Self) {
+    pub(super) fn new(requests: Lanes) -> (Senders, Self) {
         let (gossip_door, gossip) = mpsc::channel(MESSAGES);
         let (chain_door, chain) = mpsc::channel(64);
         let (outcomes_door, outcomes) = mpsc::channel(64);
@@ -61,14 +61,14 @@ impl Arrivals {
         taken.extend(share(&mut self.outcomes).map(Arrival::Input));
         taken.extend(share(&mut self.chain).map(Arrival::Input));
         taken.extend(share(&mut self.rules).map(Arrival::Rules));
-        taken.extend(share(&mut self.requests).map(Arrival::Request));
+        taken.extend(self.requests.share().into_iter().map(Arrival::Request));
         taken.extend(share_by_weight(&mut self.gossip).map(Arrival::Input));
         taken
     }
 
     /// Requests that the loop has not taken yet.
     pub(super) fn waiting_requests(&self) -> usize {
-        self.requests.len()
+        self.requests.waiting()
     }
 
     async fn one(&mut self, deadline: Instant) -> Option<Arrival> {
@@ -76,7 +76,7 @@ impl Arrivals {
             Some(input) = self.outcomes.recv() => Some(Arrival::Input(input)),
             Some(input) = self.chain.recv() => Some(Arrival::Input(input)),
             Some(rules) = self.rules.recv() => Some(Arrival::Rules(rules)),
-            Some(request) = self.requests.recv() => Some(Arrival::Request(request)),
+            request = self.requests.one() => Some(Arrival::Request(request)),
             Some(input) = self.gossip.recv() => Some(Arrival::Input(input)),
             () = sleep_until(deadline) => None,
         }
@@ -113,7 +113,7 @@ mod tests {
     #[tokio::test]
     async fn a_turn_takes_fewer_messages_if_each_has_many_events() {
         for (kind, expected) in [(MessageKind::Status, SHARE), (MessageKind::Announces, 2)] {
-            let (senders, mut arrivals) = Arrivals::new(mpsc::channel(1).1);
+            let (senders, mut arrivals) = Arrivals::new(Lanes::new().1);
             (0..100).for_each(|_| senders.gossip.try_send(message(kind)).unwrap());
 
             let taken = arrivals.next(&mut [Input::Tick].into(), Instant::now()).await;

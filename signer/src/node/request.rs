@@ -16,18 +16,26 @@ use igra_group::Digest;
 use igra_keys::BackupSeal;
 use igra_tx::EventKey;
 use tokio::{
-    sync::{mpsc, oneshot},
+    sync::{Semaphore, mpsc, oneshot},
     time::timeout,
 };
 
-use super::pace::Pace;
+use super::{
+    lanes::{Entrances, Lane},
+    pace::Pace,
+};
 use crate::{
     audit::{Found, Search},
     books::Books,
 };
 
-/// The most requests in the queue. With more, callers hear that the signer is busy.
+/// The most requests of one kind in the queue: halts, other orders, payments or reads. With more, callers of that kind
+/// hear that the signer is busy.
 pub const QUEUE: usize = 256;
+
+/// The most payment requests without a response, including those that are being slowed down. Each may hold one of the
+/// API's connections, and some of those must remain for a halt.
+pub(super) const OPEN_PAYMENTS: usize = 384;
 
 /// How long a handle waits for the loop. Shorter than the API's `REQUEST_TIMEOUT`, so that the client hears `late`.
 pub const LOOP_TIMEOUT: Duration = Duration::from_secs(5);
@@ -218,17 +226,30 @@ pub enum NoAnswer {
 /// The callers' end of the queue to the loop.
 #[derive(Clone, Debug)]
 pub struct ApiHandle {
-    requests: mpsc::Sender<Request>,
+    entrances: Entrances,
+    /// The lane of this handle's reads.
+    reads: Lane,
+    open_payments: Arc<Semaphore>,
     pace: Pace,
     /// A handle must not keep the store open after the signer has stopped.
     books: Weak<Books>,
 }
 
 impl ApiHandle {
-    /// A handle, and the loop's end of its queue.
+    /// A handle, and the loop's end of its queue. All kinds of requests share this one queue.
     pub fn new() -> (Self, mpsc::Receiver<Request>) {
         let (requests, queue) = mpsc::channel(QUEUE);
-        (Self { requests, pace: Pace::default(), books: Weak::new() }, queue)
+        (Self::with_entrances(std::array::from_fn(|_| requests.clone())), queue)
+    }
+
+    pub(super) fn with_entrances(entrances: Entrances) -> Self {
+        let open_payments = Arc::new(Semaphore::new(OPEN_PAYMENTS));
+        Self { entrances, reads: Lane::Read, open_payments, pace: Pace::default(), books: Weak::new() }
+    }
+
+    /// A handle for the reads that are part of a more urgent request.
+    pub(crate) fn in_lane(&self, reads: Lane) -> Self {
+        Self { reads, ..self.clone() }
     }
 
     pub(crate) fn with_books(self, books: &Arc<Books>) -> Self {
@@ -246,6 +267,7 @@ impl ApiHandle {
 
     /// See [`Request::Submit`]. While there is more to pay than the group can pay, it takes a little longer.
     pub async fn submit(&self, event: ProvenEvent) -> Result<Submitted, NoAnswer> {
+        let _place = self.open_payments.try_acquire().map_err(|_| NoAnswer::Busy)?;
         self.pace.wait().await;
         self.ask(|answer| Request::Submit { event: Box::new(event), answer }).await?
     }
@@ -360,7 +382,14 @@ impl ApiHandle {
 
     async fn ask<T>(&self, request: impl FnOnce(oneshot::Sender<T>) -> Request) -> Result<T, NoAnswer> {
         let (answer, answered) = oneshot::channel();
-        self.requests.try_send(request(answer)).map_err(|error| match error {
+        let request = request(answer);
+        let lane = match &request {
+            Request::Order { input, .. } if matches!(**input, Input::Halt { .. }) => Lane::Halt,
+            Request::Order { .. } => Lane::Order,
+            Request::Submit { .. } => Lane::Payment,
+            _ => self.reads,
+        };
+        self.entrances[lane as usize].try_send(request).map_err(|error| match error {
             mpsc::error::TrySendError::Full(_) => NoAnswer::Busy,
             mpsc::error::TrySendError::Closed(_) => NoAnswer::Stopping,
         })?;

@@ -17,6 +17,7 @@ use super::{
     checks::Checks,
     clock::{Clock, utc_now},
     folder,
+    lanes::Lanes,
     last_backup::LastBackup,
     last_error, memory,
     owners::{Pinned, check_nodes},
@@ -144,8 +145,8 @@ async fn start_edges(
     };
     let mut tasks = Tasks::default();
     let books = Arc::new(Books::open(store.clone(), &group)?);
-    let (handle, requests) = ApiHandle::new();
-    let handle = handle.with_books(&books);
+    let (entrances, requests) = Lanes::new();
+    let handle = ApiHandle::with_entrances(entrances).with_books(&books);
     let (senders, arrivals) = Arrivals::new(requests);
 
     check_nodes(&config.kaspa_node.endpoints, &rules)?;
