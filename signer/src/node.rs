@@ -25,6 +25,7 @@ mod pace;
 mod perform;
 mod policy;
 mod process;
+mod readers;
 mod reading;
 mod request;
 mod reread;
@@ -63,6 +64,7 @@ pub use log::WatchedLog;
 pub use notes::log as log_note;
 pub(crate) use owners::{check_pin, policy_file};
 pub use process::{run_process, write_last_word};
+pub(crate) use readers::on_reader_thread;
 pub use reading::{policy_of, restored};
 pub use request::{ApiHandle, LOOP_TIMEOUT, NoAnswer, QUEUE, Request, RuleNames, Submitted};
 use {
@@ -325,8 +327,11 @@ impl Signer {
             }
             Request::Audit { search, answer } => {
                 let store = self.store.reader();
-                let page = move || answer.send(search.page(&store).map_err(|error| in_one_line(&error)));
-                drop(tokio::task::spawn_blocking(page));
+                tokio::spawn(on_reader_thread(move || {
+                    if !answer.is_closed() {
+                        let _ = answer.send(search.page(&store).map_err(|error| in_one_line(&error)));
+                    }
+                }));
             }
             Request::BackUp { folder, answer } => {
                 drop(tokio::spawn(back_up(self.store.clone(), folder, answer)))

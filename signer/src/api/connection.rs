@@ -4,7 +4,10 @@ use std::{
     convert::Infallible,
     net::SocketAddr,
     pin::Pin,
-    sync::{Arc, Mutex, MutexGuard},
+    sync::{
+        Arc, Mutex, MutexGuard,
+        atomic::{AtomicBool, Ordering::Relaxed},
+    },
     task::{Context, Poll},
     time::Duration,
 };
@@ -53,6 +56,8 @@ pub(super) struct Limits {
 pub(super) struct Activity {
     begun: Instant,
     doing: Mutex<Doing>,
+    /// Set while the port is full and no connection is idle. Each response then frees a place for another client.
+    is_crowded: Arc<AtomicBool>,
 }
 
 #[derive(Clone, Copy)]
@@ -144,7 +149,7 @@ async fn answer(
     let mut response = routes.oneshot(request).await?;
     // A client that asks too often may have sent hundreds of requests ahead. After closing, they need no answer.
     let asks_too_often = response.status() == StatusCode::TOO_MANY_REQUESTS;
-    if asks_too_often || activity.begun.elapsed() > limits.life / 2 {
+    if asks_too_often || activity.is_crowded.load(Relaxed) || activity.begun.elapsed() > limits.life / 2 {
         response.headers_mut().insert(CONNECTION, HeaderValue::from_static("close"));
     }
     activity.waits();
@@ -153,8 +158,8 @@ async fn answer(
 
 impl Activity {
     /// For a connection that was just made.
-    pub(super) fn new() -> Self {
-        Self { begun: Instant::now(), doing: Mutex::new(Doing::Begins) }
+    pub(super) fn new(is_crowded: Arc<AtomicBool>) -> Self {
+        Self { begun: Instant::now(), doing: Mutex::new(Doing::Begins), is_crowded }
     }
 
     /// Since when the connection waits for its client, if it does.

@@ -10,16 +10,13 @@ use axum::{
 use igra_core::UnixSeconds;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tokio::{
-    task::spawn_blocking,
-    time::{Instant, timeout_at},
-};
+use tokio::time::{Instant, timeout_at};
 
 use super::{Api, answers::sompi, auth::MayRead, cursor, error::ApiError};
 use crate::{
     books::{Books, BooksError, Excerpt, Item, Start, Wanted},
     date,
-    node::{NoAnswer, in_one_line},
+    node::{NoAnswer, in_one_line, on_reader_thread},
 };
 
 const DEFAULT_PAGE: usize = 100;
@@ -101,7 +98,7 @@ pub(crate) async fn in_books<T: Send + 'static>(
     read: impl FnOnce(&Books) -> Result<T, BooksError> + Send + 'static,
 ) -> Result<T, ApiError> {
     let books = books.clone();
-    let read = spawn_blocking(move || read(&books)).await.map_err(|_| NoAnswer::Stopping)?;
+    let read = on_reader_thread(move || read(&books)).await?;
     read.map_err(|error| ApiError::new(StatusCode::CONFLICT, "audit_unreadable", in_one_line(&error)))
 }
 

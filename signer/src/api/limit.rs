@@ -1,4 +1,5 @@
-//! Limits how often each client address may ask.
+//! Limits how often each client address may ask. Each lane is counted apart, so that a client's reads do not use up the
+//! limit of its payments.
 
 use std::{
     net::{IpAddr, SocketAddr},
@@ -9,7 +10,7 @@ use std::{
 use axum::{
     body::Body,
     extract::ConnectInfo,
-    http::{HeaderMap, Request, StatusCode, header::RETRY_AFTER},
+    http::{HeaderMap, Method, Request, StatusCode, header::RETRY_AFTER},
     response::{IntoResponse, Response},
 };
 use governor::middleware::NoOpMiddleware;
@@ -23,15 +24,19 @@ use tower_governor::{
 use crate::{
     api::{RateLimit, error::ApiError},
     metrics::{LimitedAt, Metrics},
+    node::Lane,
 };
 
 /// The limiter keeps every address that it saw until it is told to forget.
 const FORGET_EVERY: Duration = Duration::from_secs(60);
 
-type Limiter = SharedRateLimiter<IpAddr, NoOpMiddleware>;
+type Limiter = SharedRateLimiter<(IpAddr, Lane), NoOpMiddleware>;
 
 /// The layer, and the limiter behind it.
-pub fn layer(rate: RateLimit, metrics: Metrics) -> (Limiter, GovernorLayer<Client, NoOpMiddleware, Body>) {
+pub(super) fn layer(
+    rate: RateLimit,
+    metrics: Metrics,
+) -> (Limiter, GovernorLayer<Client, NoOpMiddleware, Body>) {
     let period = (Duration::from_secs(1) / rate.per_second.get()).max(Duration::from_nanos(1));
     let config = GovernorConfigBuilder::default()
         .period(period)
@@ -44,7 +49,7 @@ pub fn layer(rate: RateLimit, metrics: Metrics) -> (Limiter, GovernorLayer<Clien
 }
 
 /// Regularly forgets addresses that have not asked lately, for as long as the server runs.
-pub async fn forget_idle(limiter: Limiter) {
+pub(super) async fn forget_idle(limiter: Limiter) {
     let mut every = tokio::time::interval(FORGET_EVERY);
     loop {
         every.tick().await;
@@ -55,17 +60,17 @@ pub async fn forget_idle(limiter: Limiter) {
 
 /// Tells clients apart by their addresses.
 #[derive(Clone)]
-pub struct Client {
+pub(super) struct Client {
     proxies: Arc<[Cidr]>,
 }
 
 impl KeyExtractor for Client {
-    type Key = IpAddr;
+    type Key = (IpAddr, Lane);
 
-    fn extract<T>(&self, request: &Request<T>) -> Result<IpAddr, GovernorError> {
+    fn extract<T>(&self, request: &Request<T>) -> Result<Self::Key, GovernorError> {
         let peer = request.extensions().get::<ConnectInfo<SocketAddr>>();
         let ConnectInfo(peer) = peer.ok_or(GovernorError::UnableToExtractKey)?;
-        Ok(self.address(peer.ip().to_canonical(), request.headers()))
+        Ok((self.address(peer.ip().to_canonical(), request.headers()), lane(request)))
     }
 }
 
@@ -81,6 +86,19 @@ impl Client {
             client = before;
         }
         client
+    }
+}
+
+/// The limit applies before the body is read, so all of JSON-RPC counts as payments.
+fn lane<T>(request: &Request<T>) -> Lane {
+    if request.method() != Method::POST {
+        return Lane::Read;
+    }
+    match request.uri().path() {
+        "/v1/halt" => Lane::Halt,
+        "/v1/events" | "/v1/signed-requests" | "/rpc" => Lane::Payment,
+        "/v1/simulate" | "/v1/signed-requests/state" | "/v1/backups" | "/v1/backups/seal" => Lane::Read,
+        _ => Lane::Order,
     }
 }
 
@@ -130,5 +148,20 @@ mod tests {
             let found = client.address(peer.to_canonical(), &headers);
             assert_eq!(found, expected.parse::<IpAddr>().unwrap(), "{peer} {forwarded:?}");
         }
+    }
+
+    #[test]
+    fn reads_do_not_use_up_the_limit_of_payments_nor_payments_that_of_a_halt() {
+        let key = |method: &str, path: &str| {
+            let peer = ConnectInfo(SocketAddr::from(([192, 0, 2, 1], 4711)));
+            let request = Request::builder().method(method).uri(path).extension(peer).body(()).unwrap();
+            Client { proxies: Arc::new([]) }.extract(&request).unwrap()
+        };
+        let (read, payment) = (key("GET", "/v1/events"), key("POST", "/v1/events"));
+
+        assert_ne!(read, payment);
+        assert_eq!(key("POST", "/v1/simulate"), read);
+        assert_eq!(key("POST", "/rpc"), payment);
+        assert!(![read, payment, key("POST", "/v1/rulings")].contains(&key("POST", "/v1/halt")));
     }
 }

@@ -1,5 +1,5 @@
 //! Serves one port and limits its connections. No client can hold all of them: when the port is full, the connection
-//! that has waited longest for its client is closed.
+//! that has waited longest for its client is closed. If all are busy, the next response ends its connection.
 //!
 //! Axum's own server has no such limit, so clients that only connect could use up the process's file descriptors.
 
@@ -9,7 +9,10 @@ use std::{
     io,
     net::{IpAddr, SocketAddr},
     pin::pin,
-    sync::Arc,
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering::Relaxed},
+    },
     time::Duration,
 };
 
@@ -54,9 +57,11 @@ pub(super) async fn serve(
     shutdown: impl Future<Output = ()> + Send,
 ) {
     let (stop, stopped) = watch::channel(());
-    let mut connections = Connections { bounds, running: JoinSet::new(), open: HashMap::new() };
+    let mut connections =
+        Connections { bounds, running: JoinSet::new(), open: HashMap::new(), is_crowded: Arc::default() };
     let mut shutdown = pin!(shutdown);
     loop {
+        connections.is_crowded.store(connections.open.len() > connections.bounds.connections, Relaxed);
         tokio::select! {
             biased;
             () = &mut shutdown => break,
@@ -96,6 +101,7 @@ struct Connections {
     running: JoinSet<()>,
     /// The running connections that were not told to end.
     open: HashMap<Id, Connection>,
+    is_crowded: Arc<AtomicBool>,
 }
 
 struct Connection {
@@ -111,7 +117,7 @@ impl Connections {
     }
 
     fn take(&mut self, stream: TcpStream, peer: SocketAddr, routes: &Router, stopped: &watch::Receiver<()>) {
-        let (from, activity) = (peer.ip().to_canonical(), Arc::new(Activity::new()));
+        let (from, activity) = (peer.ip().to_canonical(), Arc::new(Activity::new(self.is_crowded.clone())));
         let (limits, opening) = (self.bounds.limits, tls::open(stream, peer, self.bounds.tls.clone()));
         let serving =
             connection::serve(opening, peer, routes.clone(), limits, activity.clone(), stopped.clone());
@@ -317,5 +323,19 @@ mod tests {
 
         timeout(LONG, next.read_exact(&mut part)).await.expect("it has its place").unwrap();
         assert_eq!(&part, b"HTTP/1.1");
+    }
+
+    #[tokio::test]
+    async fn at_a_full_port_a_response_ends_its_connection() {
+        let (address, _server) = served(bounds(1)).await;
+        let mut working = TcpStream::connect(address).await.unwrap();
+        working.write_all(b"GET /slow HTTP/1.1\r\nhost: x\r\n\r\n").await.unwrap();
+        let mut flooding = TcpStream::connect(address).await.unwrap();
+
+        flooding.write_all(ASK.repeat(3).as_bytes()).await.unwrap();
+
+        let mut answers = String::new();
+        flooding.read_to_string(&mut answers).await.unwrap();
+        assert!(answers.contains("connection: close") && answers.matches("here").count() == 1, "{answers}");
     }
 }
