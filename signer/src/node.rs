@@ -45,8 +45,7 @@ use std::{collections::VecDeque, path::PathBuf, pin::pin, sync::Arc, time::Durat
 
 use igra_config::Config;
 use igra_core::{
-    BudgetView, Coordinator, Effect, Explanation, GroupView, Ignored, Input, Millis, Note, Row, Step,
-    Trouble,
+    BudgetView, Coordinator, Effect, GroupView, Ignored, Input, Millis, Note, Row, Step, Trouble,
     messages::{MessageKind, claimed},
 };
 use igra_group::{Group, MemberIndex};
@@ -291,7 +290,7 @@ impl Signer {
             Request::Explain { key, answer } => {
                 let now = self.clock.now().utc;
                 let explained = self.coordinator.session(&key).map(|session| {
-                    let explanation = Explanation::of(&session, &self.coordinator.view(), now);
+                    let explanation = self.coordinator.explanation(&session, now);
                     (session, explanation)
                 });
                 turn.answer(answer, explained);
@@ -397,7 +396,7 @@ impl Signer {
 
     fn show_standing(&mut self, view: &GroupView) {
         self.troubles = view.members.iter().map(|member| member.trouble).collect();
-        self.standing.set(view, &self.rules.borrow().file_hash);
+        self.standing.set(view, &self.rules.borrow().file_hash, self.coordinator.high_fee_rate());
         self.metrics.group.show_standing(view);
         if self.suspected && view.quarantine.is_none() {
             self.suspected = false;

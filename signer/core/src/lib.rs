@@ -131,6 +131,7 @@ pub use reports::{
     books::{FinalCoins, StoredEnd, StoredTransaction},
     budgets::{BudgetOf, BudgetView, HeldBy},
     explain::case::{Explanation, Reason},
+    fee_rate::HighFeeRate,
     forecast::Forecast,
     group::{GroupView, MemberView},
     health::MemberHealth,

@@ -112,6 +112,11 @@ impl Checks {
         if let Some(freeze) = self.standing.freeze() {
             checks.push(Check::timed(FROZEN, async { (CheckStatus::Warn, freeze) }).await);
         }
+        if let Some(high) = self.standing.high_fee_rate() {
+            let check = Check::timed("fee-rate", async { (CheckStatus::Warn, high.to_string()) }).await;
+            let check = check.with("networkSompiPerGram", high.network_sompi_per_gram);
+            checks.push(check.with("maxSompiPerGram", high.max_sompi_per_gram));
+        }
         for (name, concern) in [("folder", &self.folder), ("certificate", &self.certificate)] {
             if let Some(verdict) = concern.get() {
                 checks.push(Check::timed(name, async { verdict }).await);

@@ -3,7 +3,8 @@
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use igra_core::{
-    Awaited, GroupView, Missing, PredecessorView, QuarantineView, SignedPolicyView, SuccessorView, Trouble,
+    Awaited, GroupView, HighFeeRate, Missing, PredecessorView, QuarantineView, SignedPolicyView,
+    SuccessorView, Trouble,
 };
 
 /// The loop writes, the checks read.
@@ -19,6 +20,7 @@ struct Known {
     lacks_history: bool,
     freeze: Option<String>,
     signed_policy: Option<SignedPolicyView>,
+    high_fee_rate: Option<HighFeeRate>,
     facts: Facts,
 }
 
@@ -33,7 +35,18 @@ pub(super) struct Facts {
 }
 
 impl Standing {
-    pub(super) fn set(&self, view: &GroupView, policy_hash: &str) {
+    pub(super) fn set(&self, view: &GroupView, policy_hash: &str, high_fee_rate: Option<HighFeeRate>) {
+        match (self.high_fee_rate(), high_fee_rate) {
+            (None, Some(high)) => tracing::warn!(
+                network_sompi_per_gram = high.network_sompi_per_gram,
+                max_sompi_per_gram = high.max_sompi_per_gram,
+                "the network's fee rate is above fee.maxSompiPerGram: transactions may wait until you raise that limit"
+            ),
+            (Some(_), None) if view.node_synced => {
+                tracing::info!("the network's fee rate is within fee.maxSompiPerGram again");
+            }
+            (_, _) => {}
+        }
         let halt = view.halt.as_ref().map(|halt| format!("halted ({}): {}", halt.cause.as_str(), halt.text));
         let predecessor = view.predecessor.as_ref().filter(|from| from.begun.is_none()).map(awaits);
         let quarantine = view.quarantine.as_ref().map(told);
@@ -45,8 +58,17 @@ impl Standing {
         let signed_policy = view.signed_policy.clone();
         let freeze =
             view.freezes().next().map(|stop| format!("{stop}; it ends when the policy lifts {}", stop.hash));
-        *self.known() =
-            Known { halt, quarantine, successor, predecessor, lacks_history, freeze, signed_policy, facts };
+        *self.known() = Known {
+            halt,
+            quarantine,
+            successor,
+            predecessor,
+            lacks_history,
+            freeze,
+            signed_policy,
+            high_fee_rate,
+            facts,
+        };
     }
 
     pub(super) fn facts(&self) -> Facts {
@@ -85,6 +107,10 @@ impl Standing {
 
     pub(super) fn signed_policy(&self) -> Option<SignedPolicyView> {
         self.known().signed_policy.clone()
+    }
+
+    pub(super) fn high_fee_rate(&self) -> Option<HighFeeRate> {
+        self.known().high_fee_rate
     }
 
     fn known(&self) -> MutexGuard<'_, Known> {

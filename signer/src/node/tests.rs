@@ -1,5 +1,6 @@
 //! Tests one signer alone, with real edges but without a Kaspa node.
 
+mod fee_rate;
 mod flood;
 mod metrics;
 mod room;

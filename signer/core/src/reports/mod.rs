@@ -4,6 +4,7 @@ pub(crate) mod audit_check;
 pub(crate) mod books;
 pub(crate) mod budgets;
 pub(crate) mod explain;
+pub(crate) mod fee_rate;
 pub(crate) mod forecast;
 pub(crate) mod group;
 pub(crate) mod health;

@@ -90,7 +90,7 @@ fn flood<F: Future>(send: impl Fn() -> F) {
     }
 }
 
-fn proven(signer: &Signer) -> ProvenEvent {
+pub(super) fn proven(signer: &Signer) -> ProvenEvent {
     let submission = Submission::parse(payment("a").to_string().as_bytes()).unwrap();
     signer.performer.verifier.verify_submission(submission, utc_now()).unwrap()
 }

@@ -100,7 +100,7 @@ async fn a_signer_whose_disk_is_nearly_full_is_not_counted_as_able() {
 }
 
 /// The first answers of a node that shows an empty wallet.
-fn synced_node() -> [Input; 2] {
+pub(super) fn synced_node() -> [Input; 2] {
     let chain = ChainUpdate {
         removed: Vec::new(),
         added: Vec::new(),
