@@ -8,6 +8,7 @@ use std::{
         Arc,
         atomic::{AtomicUsize, Ordering},
     },
+    time::Duration,
 };
 
 use futures::{Stream, StreamExt, future::ready};
@@ -34,6 +35,9 @@ use tonic::{
 /// More calls than an edge makes at once on one connection.
 const AT_ONCE: usize = 64;
 
+/// A little longer than an edge waits for a page at first.
+const SLOW: Duration = Duration::from_secs(16);
+
 /// The way in which the proxy treats answers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mischief {
@@ -41,6 +45,8 @@ pub enum Mischief {
     HoldCoins,
     RefuseCoins,
     HoldSubmissions,
+    /// Each page of the virtual chain takes [`SLOW`].
+    SlowChain,
 }
 
 /// A running proxy. It closes its connections when it is dropped.
@@ -131,6 +137,16 @@ impl Shared {
     async fn pass(&self, mut answer: KaspadResponse, connection: usize) -> KaspadResponse {
         let mischief = *self.mischief.borrow();
         match (&answer.payload, mischief) {
+            (
+                Some(
+                    Payload::GetVirtualChainFromBlockResponse(_)
+                    | Payload::GetVirtualChainFromBlockV2Response(_),
+                ),
+                Mischief::SlowChain,
+            ) => {
+                self.met.send_modify(|met| *met += 1);
+                tokio::time::sleep(SLOW).await;
+            }
             (Some(Payload::GetVirtualChainFromBlockV2Response(_)), _) => {
                 self.chain.send_if_modified(|connections| connections.insert(connection));
             }

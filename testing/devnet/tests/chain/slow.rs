@@ -1,6 +1,6 @@
 //! Tests with a node that holds back or refuses some answers.
 
-use igra_core::SubmitOutcome;
+use igra_core::{Input, SubmitOutcome};
 use igra_devnet::{Node, NodeOptions};
 
 use crate::{
@@ -58,6 +58,27 @@ async fn a_submission_without_an_answer_leaves_the_connection_of_the_chain_alone
     follows(&node, &mut edge).await;
     assert_eq!(proxy.connections_of_chain(), 1);
     assert!(!edge.was_down);
+    edge.chain.shutdown().await;
+    node.stop().await.unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_that_is_slower_than_the_timeout_is_followed_and_the_status_names_the_timeout() {
+    let (node, proxy, _, mut edge) = funded().await;
+    proxy.set(Mischief::SlowChain);
+    proxy.met(1).await;
+    node.mine(1).await.unwrap();
+    let sink = node.state().await.unwrap().sink;
+
+    edge.until(|input| matches!(input, Input::NodeDown)).await;
+    proxy.met(2).await;
+
+    let status = edge.chain.health().message();
+    assert!(status.contains("did not answer get_virtual_chain_from_block_v2 within 15000 ms"), "{status}");
+    edge.chain_update(|update| update.cursor.to_string() == sink).await;
+    proxy.set(Mischief::None);
+    edge.ready().await;
+    assert_eq!(edge.chain.health().get().error, None);
     edge.chain.shutdown().await;
     node.stop().await.unwrap();
 }
