@@ -22,6 +22,7 @@ mod metrics;
 mod pages;
 mod rpc;
 mod submit;
+mod timeouts;
 mod trial;
 mod wallet;
 mod watch;

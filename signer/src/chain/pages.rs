@@ -58,9 +58,11 @@ impl Pages {
         if cursor.blue_score >= self.short_until {
             match long_page(line, cursor, concern).await {
                 Ok(Some(advance)) if !advance.joined.is_empty() => {
-                    return Ok(Page { advance, is_last: false });
+                    // A slow node is always more than `REACH` ahead when the next round begins.
+                    let is_last = advance.joined.last().is_some_and(|last| last.daa_score >= virtual_daa);
+                    return Ok(Page { advance, is_last });
                 }
-                Err(error) if !needs_smaller_answers(&error) => return Err(error),
+                Err(error) if !is_unprintable(&error) => return Err(error),
                 Ok(_) | Err(_) => self.short_until = cursor.blue_score + BATCH,
             }
         }
@@ -86,7 +88,7 @@ async fn short_page(
 ) -> Result<Advance, NodeError> {
     let start = accepted::hash(&cursor.block);
     match accepted::in_one_call(line, start, least_confirmations, concern).await {
-        Err(error) if needs_smaller_answers(&error) => {
+        Err(error) if is_unprintable(&error) => {
             accepted::walk(line, start, least_confirmations, concern).await
         }
         read => read,
@@ -94,9 +96,9 @@ async fn short_page(
 }
 
 /// The one call fails if any accepted transaction has a script without an address. Any miner can add such a
-/// transaction, and must not stop the group with it. An answer may also be too large to come in time.
-fn needs_smaller_answers(error: &NodeError) -> bool {
-    error.refusal() == Some(Refusal::Unprintable) || matches!(error, NodeError::Silent { .. })
+/// transaction, and must not stop the group with it.
+fn is_unprintable(error: &NodeError) -> bool {
+    error.refusal() == Some(Refusal::Unprintable)
 }
 
 /// Reads as much of the node's batch as fits. None if that is no more than the shortest page.

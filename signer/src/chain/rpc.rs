@@ -17,10 +17,18 @@ use kaspa_rpc_core::{RpcResult, notify::mode::NotificationMode};
 use strum::{IntoStaticStr, VariantArray};
 use tokio::time::timeout;
 
-use super::{Breaker, BreakerSettings, ChainMetrics, NodeError, error::Refusal, metrics::CallOutcome};
+use super::{
+    Breaker, BreakerSettings, ChainMetrics, NodeError,
+    error::Refusal,
+    metrics::CallOutcome,
+    timeouts::{LONGEST, Timeouts},
+};
 
 /// The time limit of the client itself, in milliseconds. It is longer than any limit of ours.
-const CLIENT_LIMIT_MS: u64 = 120_000;
+const CLIENT_LIMIT_MS: u64 = 2 * LONGEST.as_millis() as u64;
+
+/// The longest wait for a connection, so that the return of a node is noticed soon.
+const CONNECTING: Duration = Duration::from_secs(60);
 
 /// How long a client that is given up may take to disconnect.
 const GOODBYE: Duration = Duration::from_secs(2);
@@ -74,6 +82,7 @@ struct Connection {
     client: Mutex<Option<GrpcClient>>,
     /// Calls in a row without an answer.
     failures: AtomicU32,
+    timeouts: Timeouts,
 }
 
 impl Node {
@@ -84,6 +93,7 @@ impl Node {
                 breaker: Breaker::new(breaker, url, purpose.as_str()),
                 client: Mutex::default(),
                 failures: AtomicU32::new(0),
+                timeouts: Timeouts::default(),
             };
             Arc::new(Endpoint {
                 url: url.clone(),
@@ -158,7 +168,7 @@ impl Line {
         Self { purpose, ..self.clone() }
     }
 
-    /// Makes one call through the breaker, within `limit`.
+    /// Makes one call through the breaker, within `limit`. A read gets longer if the node was too slow for it before.
     pub(super) async fn ask<T, F>(
         &self,
         method: &'static str,
@@ -176,6 +186,11 @@ impl Line {
             self.node.metrics.rejected(method);
             return Err(NodeError::Rejected);
         };
+        let limit = match self.purpose {
+            Purpose::Chain | Purpose::Coins => connection.timeouts.of(method, limit),
+            // A submission has its effect without a response, and others wait behind it.
+            Purpose::Submissions => limit,
+        };
         let start = Instant::now();
         let result = connection.within(&self.endpoint.url, method, limit, call).await;
         match &result {
@@ -190,6 +205,11 @@ impl Line {
             }
         }
         let took = start.elapsed();
+        match &result {
+            Ok(_) => connection.timeouts.answered(method, limit, took),
+            Err(NodeError::Silent { limit, .. }) => connection.timeouts.expired(method, *limit),
+            Err(_) => {}
+        }
         if self.purpose == Purpose::Chain {
             self.node.latency_ms.store(took.as_millis() as u64, Ordering::Relaxed);
         }
@@ -235,10 +255,14 @@ impl Connection {
         F: Future<Output = RpcResult<T>>,
     {
         let refused = |text: String| NodeError::Refused { method, refusal: Refusal::of_text(&text), text };
-        let silent = |_| NodeError::Silent { endpoint: url.to_owned(), method, limit };
+        let silent = |limit| NodeError::Silent { endpoint: url.to_owned(), method, limit };
         // Connecting takes several round trips, so it has the same time again.
-        let client = timeout(limit, self.client(url)).await.map_err(silent)??;
-        timeout(limit, call(client)).await.map_err(silent)?.map_err(|error| refused(error.to_string()))
+        let connecting = limit.min(CONNECTING);
+        let client = timeout(connecting, self.client(url)).await.map_err(|_| silent(connecting))??;
+        timeout(limit, call(client))
+            .await
+            .map_err(|_| silent(limit))?
+            .map_err(|error| refused(error.to_string()))
     }
 
     async fn client(&self, url: &str) -> Result<GrpcClient, NodeError> {

@@ -71,6 +71,8 @@ pub(super) struct Watch {
     /// The cursor, as a node showed it.
     place: Option<Place>,
     clock: ClockCheck,
+    /// The last timeout, until a page is read again. A slow node still says at once that it is synced.
+    timed_out: Option<NodeError>,
 }
 
 /// When the next round begins.
@@ -121,6 +123,7 @@ impl Watch {
             skipped: None,
             place: None,
             clock: ClockCheck::default(),
+            timed_out: None,
         }
     }
 
@@ -147,6 +150,10 @@ impl Watch {
                     // The loop does not trust its coins any more until it is told of them again.
                     self.coins.forget();
                     tracing::debug!(%error, "a round with the kaspa node failed");
+                    self.timed_out = matches!(error, NodeError::Silent { .. }).then(|| error.clone());
+                    if self.timed_out.is_some() {
+                        tracing::warn!(%error, "a call to the kaspa node timed out, so the next one may take longer");
+                    }
                     self.pause_after(&error, &mut patience)
                 }
             };
@@ -185,6 +192,7 @@ impl Watch {
             return Err(NodeError::NotReady("it runs without --utxoindex").into());
         }
         let next = self.follow(&line, &health).await?;
+        self.timed_out = None;
         // The loop is told of coins only when it knows the chain that led to them.
         if matches!(next, Next::Later)
             && let Some(update) = self.coins.next(&line, &health).await
@@ -201,7 +209,8 @@ impl Watch {
         let is_read = self.coins.are_known();
         let coins_error = self.coins.error().map(str::to_owned);
         let (last_block, latency_ms) = (self.place.map(|place| place.made), self.node.latency_ms());
-        let mut health = NodeHealth { is_read, coins_error, last_block, latency_ms, ..health.clone() };
+        let error = self.timed_out.clone();
+        let mut health = NodeHealth { is_read, error, coins_error, last_block, latency_ms, ..health.clone() };
         if let Some(last_block) = last_block.filter(|_| health.is_ready() && shows_time(self.network)) {
             health.clock_ahead = self.clock.compare(clock(), last_block, Instant::now());
         }

@@ -177,11 +177,16 @@ impl Checks {
     /// This shows the node's last known state, so the latency is that of the last call to it.
     async fn kaspa_node(&self) -> Check {
         let health = self.chain.get();
-        let status = match health.is_ready() && health.seen.elapsed() < NODE_SILENT_AFTER {
-            true => CheckStatus::Pass,
-            false => CheckStatus::Fail,
+        let silent = health.seen.elapsed();
+        let verdict = match (health.is_ready(), silent < NODE_SILENT_AFTER) {
+            (true, true) => (CheckStatus::Pass, self.chain.message()),
+            (true, false) => (
+                CheckStatus::Fail,
+                format!("{} has not answered for {} seconds", health.endpoint, silent.as_secs()),
+            ),
+            (false, _) => (CheckStatus::Fail, self.chain.message()),
         };
-        let check = Check::timed(KASPA_NODE, async { (status, self.chain.message()) }).await;
+        let check = Check::timed(KASPA_NODE, async { verdict }).await;
         let mut check = check.with("endpoint", health.endpoint).with("virtualDaa", health.virtual_daa);
         if let Some(made) = health.last_block.filter(|_| shows_time(self.group.network())) {
             let now = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();
