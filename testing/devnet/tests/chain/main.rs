@@ -7,6 +7,7 @@ mod edge;
 mod owners;
 mod proxy;
 mod slow;
+mod strangers;
 
 use igra_core::{AcceptedTransaction, BlockId, ChainUpdate, Input, SubmitOutcome, WalletUpdate};
 use igra_devnet::{Node, NodeOptions, SHORTEST_MEMORY};
