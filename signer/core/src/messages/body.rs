@@ -94,7 +94,7 @@ pub struct Hello {
     pub config: ConfigDigest,
     /// The sender's policy, so that people notice where members differ.
     pub policy: PolicyDigest,
-    /// The sender's software version, for people.
+    /// The sender's software version. It also shows whether the sender sees coins with a covenant.
     pub software: String,
     /// The sender's tag, if it is in quarantine.
     pub tag: Option<[u8; 32]>,

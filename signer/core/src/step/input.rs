@@ -2,7 +2,7 @@
 
 use borsh::{BorshDeserialize, BorshSerialize};
 use igra_group::MemberIndex;
-use igra_tx::{EventKey, Partial, ProposalId, Script, TransactionId};
+use igra_tx::{EventKey, Outpoint, Partial, ProposalId, Script, TransactionId};
 
 use crate::{
     messages::EndedEvent,
@@ -221,4 +221,6 @@ pub enum Input {
         /// The administrator's reason, which is never deleted.
         reason: String,
     },
+    /// The group's coins that are bound to a covenant. It comes before the [`Input::Wallet`] with which they change.
+    CovenantCoins(Vec<Outpoint>),
 }

@@ -50,7 +50,21 @@ impl<R: Rules> Facts<'_, R> {
         let refused = self.proposals.refused_coins.keys().copied();
         let refused = refused.filter(|o| shown.contains_key(o) && self.is_widely_refused(o));
         let held = keys_of_both(shown, &self.proposals.by_coin).into_iter().filter(held);
-        self.chain.leaving.iter().copied().chain(refused).chain(held).collect()
+        self.chain
+            .leaving
+            .iter()
+            .chain(self.hidden_from_quorum())
+            .copied()
+            .chain(refused)
+            .chain(held)
+            .collect()
+    }
+
+    /// Coins that too few members see. Their refusals would come too late, because the proposer's own approval already
+    /// anchors the event to such a coin.
+    fn hidden_from_quorum(&self) -> &[Outpoint] {
+        let seeing = 1 + self.peers.seeing_covenant_coins();
+        if seeing < self.setup.quorum() { self.chain.covenant_coins.as_slice() } else { &[] }
     }
 
     fn is_widely_refused(&self, outpoint: &Outpoint) -> bool {

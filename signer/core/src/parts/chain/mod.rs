@@ -57,6 +57,8 @@ pub(crate) struct Chain {
     /// The sum that can be spent now, and how much of it signed transactions spend. Computed on demand.
     available: Option<Sompi>,
     pub on_its_way: Option<Sompi>,
+    /// The group's coins that are bound to a covenant.
+    pub covenant_coins: Vec<Outpoint>,
     /// The predecessor's coins.
     pub predecessor: BTreeMap<Outpoint, Coin>,
     /// A reorganisation happened since the last wallet update.

@@ -69,6 +69,10 @@ impl Chain {
         self.available.unwrap_or_else(anew)
     }
 
+    pub(crate) fn set_covenant_coins(&mut self, coins: Vec<Outpoint>) {
+        self.covenant_coins = coins;
+    }
+
     pub(crate) fn set_on_its_way(&mut self, sum: Option<Sompi>) {
         self.on_its_way = sum;
     }

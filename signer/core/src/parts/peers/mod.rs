@@ -86,6 +86,12 @@ impl Peers {
         self.known.iter().all(|(member, peer)| is_unheard(peer) || self.ability(*member).is_some())
     }
 
+    /// How many connected members see coins that are bound to a covenant. Version 0.1 does not.
+    pub(crate) fn seeing_covenant_coins(&self) -> usize {
+        let hellos = self.known.values().filter(|peer| peer.up).filter_map(|peer| peer.hello.as_ref());
+        hellos.filter(|hello| !hello.software.starts_with("0.1.")).count()
+    }
+
     /// Whether a member may have lost records. It says that it is in quarantine, or it has not said hello yet.
     pub(crate) fn may_have_forgotten(&self, member: MemberIndex) -> bool {
         self.known.get(&member).and_then(|peer| peer.hello.as_ref()).is_none_or(|hello| hello.tag.is_some())
