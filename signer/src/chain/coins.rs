@@ -6,16 +6,16 @@ use std::{
     time::{Duration, Instant},
 };
 
-use igra_core::{AcceptedBlock, BlockId, WalletUpdate};
+use igra_core::{AcceptedBlock, BlockId, Input, WalletUpdate};
 use igra_group::{Group, Network};
-use igra_tx::Script;
+use igra_tx::{Outpoint, Script};
 use kaspa_addresses::Address;
 use tokio::{task::JoinSet, time::timeout};
 
 use super::{
     NodeError, NodeHealth,
     rpc::{Line, Purpose},
-    wallet,
+    wallet::{self, Utxos},
     watch::server_state,
 };
 
@@ -37,6 +37,8 @@ pub(super) struct Coins {
     /// Why and when the last try failed.
     failed: Option<Failure>,
     changed_by: Changes,
+    /// The coins with a covenant that the loop was last told of.
+    covenants: Vec<Outpoint>,
 }
 
 /// The last blocks that changed the group's coins.
@@ -61,11 +63,18 @@ struct Wallet {
 
 struct Reading {
     /// One task.
-    task: JoinSet<Result<(WalletUpdate, Duration), NodeError>>,
+    task: JoinSet<Result<Found, NodeError>>,
     since: Instant,
     /// The node's score when the read began.
     virtual_daa: u64,
     endpoint: String,
+}
+
+struct Found {
+    update: WalletUpdate,
+    covenants: Vec<Outpoint>,
+    /// How much longer the coins took than a short answer.
+    work: Duration,
 }
 
 struct Read {
@@ -90,7 +99,7 @@ impl Coins {
             script: Script::of_wallet(group.wallet()),
         };
         let changed_by = Changes { blocks: BTreeMap::new(), kept: group.depths().final_, undone: false };
-        Self { wallet, under_way: None, last: None, failed: None, changed_by }
+        Self { wallet, under_way: None, last: None, failed: None, changed_by, covenants: Vec::new() }
     }
 
     /// Whether any were read since [`Coins::forget`].
@@ -100,7 +109,7 @@ impl Coins {
 
     /// Asks the node whether it shows no coin at all.
     pub(super) async fn are_none(&self, line: &Line) -> Result<bool, NodeError> {
-        Ok(wallet::coins(&line.for_purpose(Purpose::Coins), &self.wallet.addresses).await?.is_empty())
+        Ok(wallet::utxos(&line.for_purpose(Purpose::Coins), &self.wallet.addresses).await?.coins.is_empty())
     }
 
     /// Why the last try failed, if it did.
@@ -129,8 +138,8 @@ impl Coins {
         }
     }
 
-    /// Returns the coins when a read has ended. Begins a new read when it is time.
-    pub(super) async fn next(&mut self, line: &Line, health: &NodeHealth) -> Option<WalletUpdate> {
+    /// Returns the inputs for the loop when a read has ended. Begins a new read when it is time.
+    pub(super) async fn next(&mut self, line: &Line, health: &NodeHealth) -> Option<Vec<Input>> {
         let is_elsewhere = |reading: &Reading| reading.endpoint != line.endpoint();
         if self.under_way.as_ref().is_some_and(is_elsewhere) {
             self.under_way = None;
@@ -144,13 +153,16 @@ impl Coins {
         let Reading { since, virtual_daa, .. } = self.under_way.take()?;
         let (at, took) = (Instant::now(), since.elapsed());
         match ended {
-            Ok(Ok((update, work))) => {
+            Ok(Ok(Found { update, covenants, work })) => {
                 self.last = Some(Read { virtual_daa, at, work });
                 self.changed_by.undone = false;
                 if self.failed.take().is_some() {
                     tracing::info!("the group's coins can be read again");
                 }
-                Some(WalletUpdate { synced: health.is_of_use(), ..update })
+                let changed = (covenants != self.covenants).then(|| Input::CovenantCoins(covenants.clone()));
+                self.covenants = covenants;
+                let wallet = Input::Wallet(WalletUpdate { synced: health.is_of_use(), ..update });
+                Some(changed.into_iter().chain([wallet]).collect())
             }
             Ok(Err(error)) => {
                 self.fail(Failure { error: error.to_string(), at, took });
@@ -187,20 +199,21 @@ impl Reading {
 }
 
 impl Wallet {
-    /// Returns the coins, and how much longer they took than a short answer.
-    async fn read(&self, line: &Line) -> Result<(WalletUpdate, Duration), NodeError> {
+    async fn read(&self, line: &Line) -> Result<Found, NodeError> {
         // This comes first, so that the time for connecting does not count.
         let fee_rate = wallet::fee_rate(line).await?;
         let asked = Instant::now();
-        let coins = wallet::coins(line, &self.addresses).await?;
-        let (coins, predecessor) = coins.into_iter().partition(|coin| coin.script == self.script);
+        let Utxos { mut coins, mut covenants } = wallet::utxos(line, &self.addresses).await?;
+        let predecessor = coins.extract_if(.., |coin| coin.script != self.script).collect();
+        covenants.retain(|outpoint| coins.binary_search_by_key(outpoint, |coin| coin.outpoint).is_ok());
         let answered = Instant::now();
         // The DAA score is read after the coins, so that it is never older than they are. Otherwise the core could
         // believe that it already knows the chain up to these coins.
         let state = server_state(line, self.network).await?;
         let (virtual_daa, synced) = (state.virtual_daa, state.is_of_use());
         let work = (answered - asked).saturating_sub(answered.elapsed());
-        Ok((WalletUpdate { virtual_daa, coins, predecessor, fee_rate, synced }, work))
+        let update = WalletUpdate { virtual_daa, coins, predecessor, fee_rate, synced };
+        Ok(Found { update, covenants, work })
     }
 }
 

@@ -67,7 +67,7 @@ async fn talk(node: &Node, group: &Group) -> Result<Trial, NodeError> {
     line.ask("get_virtual_chain_from_block_v2", LIMIT, chain).await?;
     let start = Instant::now();
     let coins = match info.has_utxo_index {
-        true => Some(wallet::coins(&line, &[group.wallet().address()]).await?.len()),
+        true => Some(wallet::utxos(&line, &[group.wallet().address()]).await?.coins.len()),
         false => None,
     };
     Ok(Trial {

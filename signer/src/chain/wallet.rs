@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use igra_tx::{Coin, FeeRate, MINIMUM_SOMPI_PER_GRAM, kaspa};
+use igra_tx::{Coin, FeeRate, MINIMUM_SOMPI_PER_GRAM, Outpoint, kaspa};
 use kaspa_addresses::Address;
 use kaspa_consensus_core::tx::{TransactionOutpoint, UtxoEntry};
 use kaspa_grpc_client::GrpcClient;
-use kaspa_rpc_core::{RpcFeeEstimate, RpcUtxosByAddressesEntry, api::rpc::RpcApi};
+use kaspa_rpc_core::{RpcFeeEstimate, api::rpc::RpcApi};
 
 use super::{NodeError, rpc::Line};
 
@@ -16,24 +16,32 @@ const LIMIT: Duration = Duration::from_secs(5);
 const COINS_LIMIT: Duration = Duration::from_secs(60);
 
 /// The coins at some addresses at one moment, in canonical order.
-pub(super) async fn coins(line: &Line, addresses: &[Address]) -> Result<Vec<Coin>, NodeError> {
+pub(super) struct Utxos {
+    pub coins: Vec<Coin>,
+    /// Those of them that are bound to a covenant.
+    pub covenants: Vec<Outpoint>,
+}
+
+pub(super) async fn utxos(line: &Line, addresses: &[Address]) -> Result<Utxos, NodeError> {
     let addresses = addresses.to_vec();
     let call = |client: GrpcClient| async move { client.get_utxos_by_addresses(addresses).await };
     let entries = line.ask("get_utxos_by_addresses", COINS_LIMIT, call).await?;
-    let mut coins: Vec<Coin> = entries.into_iter().filter_map(coin).collect();
-    coins.sort_by_key(|coin| coin.outpoint);
-    Ok(coins)
+    let (mut coins, mut covenants) = (Vec::with_capacity(entries.len()), Vec::new());
+    for entry in entries {
+        let (outpoint, entry) =
+            (TransactionOutpoint::from(entry.outpoint), UtxoEntry::from(entry.utxo_entry));
+        covenants.extend(entry.covenant_id.map(|_| kaspa::from_outpoint(outpoint)));
+        coins.extend(kaspa::coin(outpoint, &entry));
+    }
+    coins.sort_unstable_by_key(|coin: &Coin| coin.outpoint);
+    covenants.sort_unstable();
+    Ok(Utxos { coins, covenants })
 }
 
 /// The fee per gram with which a transaction is accepted within about a minute.
 pub(super) async fn fee_rate(line: &Line) -> Result<FeeRate, NodeError> {
     let call = |client: GrpcClient| async move { client.get_fee_estimate().await };
     Ok(normal_rate(&line.ask("get_fee_estimate", LIMIT, call).await?))
-}
-
-/// None for a coin under a covenant, because our transactions cannot spend it.
-fn coin(entry: RpcUtxosByAddressesEntry) -> Option<Coin> {
-    kaspa::coin(TransactionOutpoint::from(entry.outpoint), &UtxoEntry::from(entry.utxo_entry))
 }
 
 fn normal_rate(estimate: &RpcFeeEstimate) -> FeeRate {

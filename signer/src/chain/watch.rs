@@ -195,9 +195,11 @@ impl Watch {
         self.timed_out = None;
         // The loop is told of coins only when it knows the chain that led to them.
         if matches!(next, Next::Later)
-            && let Some(update) = self.coins.next(&line, &health).await
+            && let Some(inputs) = self.coins.next(&line, &health).await
         {
-            self.tell(Input::Wallet(update)).await?;
+            for input in inputs {
+                self.tell(input).await?;
+            }
         }
         self.show(&health);
         Ok(next)

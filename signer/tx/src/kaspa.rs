@@ -109,10 +109,12 @@ pub fn utxo_entry(coin: &Coin) -> UtxoEntry {
     UtxoEntry::new(coin.amount.0, script_public_key(&coin.script), coin.daa_score, coin.coinbase, None)
 }
 
-/// The coin that a node's entry stands for. None if the entry is bound to a covenant, because a transaction of version
-/// 0 cannot continue a covenant.
+/// The coin that a node's entry stands for. It is never None: the script alone says whose a coin is.
+///
+/// A covenant ends when the group spends its coin, and no signature covers it. It only changes the storage mass, which
+/// a node computes anew for a submitted transaction.
 pub fn coin(outpoint: TransactionOutpoint, entry: &UtxoEntry) -> Option<Coin> {
-    entry.covenant_id.is_none().then(|| Coin {
+    Some(Coin {
         outpoint: from_outpoint(outpoint),
         amount: Sompi(entry.amount),
         script: from_script_public_key(&entry.script_public_key),

@@ -6,7 +6,7 @@ use igra_core::{AcceptedTransaction, BlockId, ChainUpdate, Input, WalletUpdate};
 use igra_devnet::Node;
 use igra_group::Group;
 use igra_signer::chain::{Beginning, BreakerSettings, Chain, ChainMetrics};
-use igra_tx::SignedTransaction;
+use igra_tx::{Outpoint, SignedTransaction};
 use tokio::{sync::mpsc, time::timeout};
 
 use crate::owners::Owners;
@@ -22,6 +22,8 @@ pub struct Edge {
     pub told: Vec<AcceptedTransaction>,
     /// Whether the node ever counted as down.
     pub was_down: bool,
+    /// The coins with a covenant, as last reported.
+    pub covenants: Vec<Outpoint>,
 }
 
 impl Edge {
@@ -39,7 +41,7 @@ impl Edge {
         let breaker = BreakerSettings { open_for: Duration::from_millis(200), ..BreakerSettings::default() };
         let metrics = ChainMetrics::default();
         let chain = Chain::spawn_with(breaker, endpoints, group, beginning, sender, metrics);
-        Self { chain, inputs, cursor, told: vec![], was_down: false }
+        Self { chain, inputs, cursor, told: vec![], was_down: false, covenants: vec![] }
     }
 
     /// Takes inputs until one fits.
@@ -54,6 +56,9 @@ impl Edge {
             if let Input::Chain(update) = &input {
                 self.cursor = Some(update.cursor);
                 self.told.extend(update.added.iter().flat_map(|block| block.transactions.clone()));
+            }
+            if let Input::CovenantCoins(coins) = &input {
+                self.covenants.clone_from(coins);
             }
             self.was_down |= matches!(input, Input::NodeDown);
             if fits(&input) {
