@@ -430,6 +430,24 @@ tests:
           Deadlines and volumes depend on it.
         runbook: docs/runbook.md#a-clock-is-wrong
 
+# Strangers send dust.
+- interval: 1m
+  input_series:
+  - {series: 'igra_node_utxos{namespace="treasury", group="desk", member="alpha"}', values: 1000+0x9 122880+0x30}
+  - {series: 'igra_node_utxos_limit{namespace="treasury", group="desk", member="alpha"}', values: 204800+0x40}
+  alert_rule_test:
+  - {alertname: IgraTooManyUtxos, eval_time: 14m, exp_alerts: []}
+  - alertname: IgraTooManyUtxos
+    eval_time: 16m
+    exp_alerts:
+    - exp_labels: {namespace: treasury, group: desk, member: alpha, severity: warning}
+      exp_annotations:
+        summary: The wallet of group desk has very many UTXOs
+        description: >-
+          The wallet of treasury/desk has 60% of the UTXOs that fit into the memory of signer alpha. Beyond that
+          limit the signer approves nothing.
+        runbook: docs/runbook.md#the-wallet-has-too-many-utxos
+
 # A change of the policy has a mistake.
 - interval: 1m
   input_series:

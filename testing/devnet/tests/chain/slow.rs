@@ -83,6 +83,28 @@ async fn a_node_that_is_slower_than_the_timeout_is_followed_and_the_status_names
     node.stop().await.unwrap();
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn with_too_many_utxos_the_edge_says_so_and_follows_the_chain_until_the_limit_is_raised() {
+    // The first response is refused by its count, and the second already by its size.
+    for more in [1, 100] {
+        let (node, _proxy, owners, mut edge) = funded().await;
+        node.fund_many(&owners.address(), FUNDS, more).await.unwrap();
+        edge.wallet_of(1 + more).await;
+
+        edge.chain.node().limit_utxos(1);
+        edge.until(|input| matches!(input, Input::NodeDown)).await;
+        follows(&node, &mut edge).await;
+
+        let health = edge.chain.health().get();
+        assert!(!health.is_ready() && health.message().contains("more than 1 UTXOs"), "{health:?}");
+        edge.chain.node().limit_utxos(1 + more);
+        edge.wallet_of(1 + more).await;
+        edge.ready().await;
+        edge.chain.shutdown().await;
+        node.stop().await.unwrap();
+    }
+}
+
 /// A group with one coin, and an edge that knows of it. A proxy stands in front of the node.
 async fn funded() -> (Node, Proxy, Owners, Edge) {
     let node = Node::start(NodeOptions::default()).await.unwrap();
