@@ -7,7 +7,7 @@
 //! ```
 //! Everything it learns arrives at the loop as [`Input::Chain`], [`Input::CovenantCoins`], [`Input::Wallet`] and
 //! [`Input::NodeDown`]. If a round fails, the loop hears of it once, and the edge tries again after 100 ms to 5 s. Coins
-//! are read beside the rounds. If that fails, the loop keeps the coins that it has.
+//! are read beside the rounds. If that fails, the loop keeps the coins that it has, unless there are too many now.
 
 mod accepted;
 mod birthday;
@@ -24,6 +24,7 @@ mod rpc;
 mod submit;
 mod timeouts;
 mod trial;
+mod utxo_stream;
 mod wallet;
 mod watch;
 mod watched;

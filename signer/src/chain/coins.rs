@@ -1,5 +1,5 @@
 //! Reads the group's coins again and again, beside the chain, because reading many coins takes longer than the chain
-//! may wait. If a read fails, the coins of the last one stay.
+//! may wait. If a read fails, the coins of the last one stay, unless the wallet has outgrown the memory.
 
 use std::{
     collections::BTreeMap,
@@ -87,7 +87,8 @@ struct Read {
 struct Failure {
     error: String,
     at: Instant,
-    took: Duration,
+    /// How long the next try waits.
+    pause: Duration,
 }
 
 impl Coins {
@@ -109,7 +110,10 @@ impl Coins {
 
     /// Asks the node whether it shows no coin at all.
     pub(super) async fn are_none(&self, line: &Line) -> Result<bool, NodeError> {
-        Ok(wallet::utxos(&line.for_purpose(Purpose::Coins), &self.wallet.addresses).await?.coins.is_empty())
+        match wallet::utxos(&line.for_purpose(Purpose::Coins), &self.wallet.addresses).await {
+            Err(NodeError::TooManyUtxos { .. }) => Ok(false),
+            read => Ok(read?.coins.is_empty()),
+        }
     }
 
     /// Why the last try failed, if it did.
@@ -164,12 +168,17 @@ impl Coins {
                 let wallet = Input::Wallet(WalletUpdate { synced: health.is_of_use(), ..update });
                 Some(changed.into_iter().chain([wallet]).collect())
             }
+            // This lasts until an administrator acts, so the loop must stop trusting the coins that it has.
+            Ok(Err(error @ NodeError::TooManyUtxos { .. })) => {
+                self.fail(Failure { error: error.to_string(), at, pause: took * SHARE });
+                self.last.take().map(|_| vec![Input::NodeDown])
+            }
             Ok(Err(error)) => {
-                self.fail(Failure { error: error.to_string(), at, took });
+                self.fail(Failure { error: error.to_string(), at, pause: took });
                 None
             }
             Err(error) => {
-                self.fail(Failure { error: error.to_string(), at, took });
+                self.fail(Failure { error: error.to_string(), at, pause: took });
                 None
             }
         }
@@ -177,13 +186,13 @@ impl Coins {
 
     fn is_due(&self, virtual_daa: u64) -> bool {
         let waits =
-            self.failed.as_ref().is_some_and(|failure| failure.at.elapsed() < failure.took.max(AGAIN));
+            self.failed.as_ref().is_some_and(|failure| failure.at.elapsed() < failure.pause.max(AGAIN));
         !waits && !self.last.as_ref().is_some_and(|last| last.is_fresh(virtual_daa))
     }
 
     fn fail(&mut self, failure: Failure) {
         if self.failed.is_none() {
-            tracing::warn!(error = %failure.error, "the group's coins cannot be read; those that were read last still count");
+            tracing::warn!(error = %failure.error, "the group's coins cannot be read");
         }
         self.failed = Some(failure);
     }

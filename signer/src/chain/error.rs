@@ -53,6 +53,14 @@ pub enum NodeError {
         /// The time of the chain at which reading begins, as text in UTC.
         until: String,
     },
+    /// The wallet has more UTXOs than [`super::Node::limit_utxos`] allows.
+    #[error(
+        "the wallet has more than {most} UTXOs, which do not fit into this signer's memory: raise its memory limit"
+    )]
+    TooManyUtxos {
+        /// The limit.
+        most: usize,
+    },
 }
 
 /// A node's refusal, as far as it matters to us.
@@ -93,6 +101,7 @@ impl NodeError {
             Self::Incomplete { .. } => "incomplete",
             Self::NotReady(_) => "not_ready",
             Self::KeyFromFuture { .. } => "key_from_future",
+            Self::TooManyUtxos { .. } => "too_many_utxos",
         }
     }
 
@@ -102,9 +111,11 @@ impl NodeError {
             Self::Silent { method, .. } | Self::Refused { method, .. } | Self::Incomplete { method, .. } => {
                 Some(method)
             }
-            Self::Rejected | Self::Unreachable { .. } | Self::NotReady(_) | Self::KeyFromFuture { .. } => {
-                None
-            }
+            Self::Rejected
+            | Self::Unreachable { .. }
+            | Self::NotReady(_)
+            | Self::KeyFromFuture { .. }
+            | Self::TooManyUtxos { .. } => None,
         }
     }
 
@@ -119,7 +130,7 @@ impl NodeError {
             Self::Refused { refusal, .. } => {
                 matches!(refusal, Refusal::Starting | Refusal::Connection | Refusal::Full)
             }
-            Self::Incomplete { .. } => false,
+            Self::Incomplete { .. } | Self::TooManyUtxos { .. } => false,
         }
     }
 
@@ -128,7 +139,10 @@ impl NodeError {
         match self {
             Self::Rejected | Self::Unreachable { .. } | Self::Silent { .. } => false,
             Self::Refused { refusal, .. } => *refusal != Refusal::Connection,
-            Self::Incomplete { .. } | Self::NotReady(_) | Self::KeyFromFuture { .. } => true,
+            Self::Incomplete { .. }
+            | Self::NotReady(_)
+            | Self::KeyFromFuture { .. }
+            | Self::TooManyUtxos { .. } => true,
         }
     }
 
@@ -137,7 +151,10 @@ impl NodeError {
         match self {
             Self::Refused { refusal, .. } => Some(*refusal),
             Self::Rejected | Self::Unreachable { .. } | Self::Silent { .. } => None,
-            Self::Incomplete { .. } | Self::NotReady(_) | Self::KeyFromFuture { .. } => None,
+            Self::Incomplete { .. }
+            | Self::NotReady(_)
+            | Self::KeyFromFuture { .. }
+            | Self::TooManyUtxos { .. } => None,
         }
     }
 }

@@ -28,6 +28,8 @@ pub struct ChainMetrics {
     blocks: IntGauge,
     last_block: OptionalGauge,
     clock_error: OptionalGauge,
+    utxos: OptionalGauge,
+    utxos_limit: OptionalGauge,
 }
 
 /// How the Kaspa node is, as last seen.
@@ -108,6 +110,16 @@ impl ChainMetrics {
                 "igra_clock_error_seconds",
                 "How far this machine's clock is from the last block of the chain.",
             )?,
+            utxos: OptionalGauge::register(
+                registry,
+                "igra_node_utxos",
+                "UTXOs of the group and its predecessor at the last read.",
+            )?,
+            utxos_limit: OptionalGauge::register(
+                registry,
+                "igra_node_utxos_limit",
+                "The most UTXOs that fit into the signer's memory.",
+            )?,
         };
         registry.register(Box::new(metrics.requests.clone()))?;
         registry.register(Box::new(metrics.durations.clone()))?;
@@ -129,6 +141,11 @@ impl ChainMetrics {
 
     pub(super) fn breaker(&self, endpoint: &str, purpose: Purpose, state: BreakerState) {
         self.breakers.with_label_values(&[endpoint, purpose.as_str()]).set(state.as_gauge());
+    }
+
+    pub(super) fn utxos(&self, found: usize, most: usize) {
+        self.utxos.set(Some(found as u64));
+        self.utxos_limit.set(Some(most as u64));
     }
 
     pub(super) fn health(&self, health: &NodeHealth) {

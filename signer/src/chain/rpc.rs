@@ -7,13 +7,15 @@
 use std::{
     sync::{
         Arc, Mutex,
-        atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering},
+        atomic::{AtomicBool, AtomicU32, AtomicU64, AtomicUsize, Ordering},
     },
     time::{Duration, Instant},
 };
 
+use kaspa_addresses::Address;
 use kaspa_grpc_client::GrpcClient;
 use kaspa_rpc_core::{RpcResult, notify::mode::NotificationMode};
+use prost::bytes::Bytes;
 use strum::{IntoStaticStr, VariantArray};
 use tokio::time::timeout;
 
@@ -22,6 +24,7 @@ use super::{
     error::Refusal,
     metrics::CallOutcome,
     timeouts::{LONGEST, Timeouts},
+    utxo_stream::{self, UtxoStream},
 };
 
 /// The time limit of the client itself, in milliseconds. It is longer than any limit of ours.
@@ -33,6 +36,9 @@ const CONNECTING: Duration = Duration::from_secs(60);
 /// How long a client that is given up may take to disconnect.
 const GOODBYE: Duration = Duration::from_secs(2);
 
+/// The most UTXOs that are read unless [`Node::limit_utxos`] says otherwise. Their response has about 1 GiB.
+const MOST_UTXOS: usize = 4_000_000;
+
 /// The Kaspa nodes of a signer. Clones share connections and breakers.
 #[derive(Clone)]
 pub struct Node {
@@ -41,6 +47,7 @@ pub struct Node {
     clock: Arc<AtomicU64>,
     /// How long the last call over the chain's connection took.
     latency_ms: Arc<AtomicU64>,
+    most_utxos: Arc<AtomicUsize>,
     metrics: ChainMetrics,
 }
 
@@ -80,6 +87,8 @@ struct Endpoint {
 struct Connection {
     breaker: Breaker,
     client: Mutex<Option<GrpcClient>>,
+    /// Empty during a call, so that a call which is given up closes the stream.
+    utxos: Mutex<Option<UtxoStream>>,
     /// Calls in a row without an answer.
     failures: AtomicU32,
     timeouts: Timeouts,
@@ -92,6 +101,7 @@ impl Node {
             let connection = |purpose: Purpose| Connection {
                 breaker: Breaker::new(breaker, url, purpose.as_str()),
                 client: Mutex::default(),
+                utxos: Mutex::default(),
                 failures: AtomicU32::new(0),
                 timeouts: Timeouts::default(),
             };
@@ -111,6 +121,7 @@ impl Node {
             endpoints: Arc::new(urls.iter().map(endpoint).collect()),
             clock: Arc::new(AtomicU64::new(1)),
             latency_ms: Arc::default(),
+            most_utxos: Arc::new(AtomicUsize::new(MOST_UTXOS)),
             metrics,
         }
     }
@@ -120,6 +131,11 @@ impl Node {
         for endpoint in self.endpoints.iter() {
             endpoint.is_forbidden.store(!is_allowed(&endpoint.url), Ordering::Relaxed);
         }
+    }
+
+    /// Refuses to read more UTXOs than this, of the group and its predecessor together.
+    pub fn limit_utxos(&self, most: usize) {
+        self.most_utxos.store(most, Ordering::Relaxed);
     }
 
     /// The endpoints, the healthiest first.
@@ -141,6 +157,7 @@ impl Node {
     pub async fn close(&self) {
         let purposes = |endpoint| Purpose::ALL.map(|purpose| Endpoint::connection(endpoint, purpose));
         for connection in self.endpoints.iter().flat_map(|endpoint| purposes(endpoint.as_ref())) {
+            *connection.utxo_slot() = None;
             let client = connection.slot().take();
             if let Some(client) = client {
                 say_goodbye(client).await;
@@ -218,6 +235,26 @@ impl Line {
         result
     }
 
+    /// As [`Line::ask`], for the encoded UTXOs at some addresses.
+    pub(super) async fn ask_utxos(
+        &self,
+        method: &'static str,
+        limit: Duration,
+        addresses: &[Address],
+    ) -> Result<Vec<Bytes>, NodeError> {
+        let connection = self.endpoint.connection(self.purpose);
+        let most = self.node.most_utxos.load(Ordering::Relaxed);
+        let call = move |_: GrpcClient| async move {
+            let mut stream = connection.utxo_slot().take();
+            let entries = utxo_stream::request(&mut stream, self.endpoint(), addresses, most).await;
+            *connection.utxo_slot() = stream;
+            entries
+        };
+        let entries = self.ask(method, limit, call).await?;
+        self.node.metrics.utxos(entries.as_ref().map_or(most.saturating_add(1), Vec::len), most);
+        entries.ok_or(NodeError::TooManyUtxos { most })
+    }
+
     /// Notes whether the node can be used, for the next choice.
     pub(super) fn fits(&self, fits: bool) {
         let since = if fits { 0 } else { self.node.clock.fetch_add(1, Ordering::Relaxed) };
@@ -283,9 +320,14 @@ impl Connection {
     /// Drops the client, so that the next call makes a new one. That is more reliable than the client's own
     /// reconnecting, which shares one queue between the old and the new stream.
     fn give_up_client(&self) {
+        *self.utxo_slot() = None;
         if let Some(client) = self.slot().take() {
             tokio::spawn(say_goodbye(client));
         }
+    }
+
+    fn utxo_slot(&self) -> std::sync::MutexGuard<'_, Option<UtxoStream>> {
+        self.utxos.lock().expect("nobody panics while holding the stream's place")
     }
 
     fn slot(&self) -> std::sync::MutexGuard<'_, Option<GrpcClient>> {

@@ -4,11 +4,12 @@ use std::time::Duration;
 
 use igra_tx::{Coin, FeeRate, MINIMUM_SOMPI_PER_GRAM, Outpoint, kaspa};
 use kaspa_addresses::Address;
-use kaspa_consensus_core::tx::{TransactionOutpoint, UtxoEntry};
 use kaspa_grpc_client::GrpcClient;
 use kaspa_rpc_core::{RpcFeeEstimate, api::rpc::RpcApi};
 
-use super::{NodeError, rpc::Line};
+use super::{NodeError, rpc::Line, utxo_stream};
+
+const METHOD: &str = "get_utxos_by_addresses";
 
 const LIMIT: Duration = Duration::from_secs(5);
 
@@ -23,13 +24,11 @@ pub(super) struct Utxos {
 }
 
 pub(super) async fn utxos(line: &Line, addresses: &[Address]) -> Result<Utxos, NodeError> {
-    let addresses = addresses.to_vec();
-    let call = |client: GrpcClient| async move { client.get_utxos_by_addresses(addresses).await };
-    let entries = line.ask("get_utxos_by_addresses", COINS_LIMIT, call).await?;
+    let entries = line.ask_utxos(METHOD, COINS_LIMIT, addresses).await?;
     let (mut coins, mut covenants) = (Vec::with_capacity(entries.len()), Vec::new());
     for entry in entries {
-        let (outpoint, entry) =
-            (TransactionOutpoint::from(entry.outpoint), UtxoEntry::from(entry.utxo_entry));
+        let (outpoint, entry) = utxo_stream::decode(&entry)
+            .ok_or(NodeError::Incomplete { method: METHOD, field: "whole UTXO" })?;
         covenants.extend(entry.covenant_id.map(|_| kaspa::from_outpoint(outpoint)));
         coins.extend(kaspa::coin(outpoint, &entry));
     }

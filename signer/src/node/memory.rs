@@ -21,6 +21,19 @@ const BASE: u64 = 96 << 20;
 /// its memory limit is small.
 const LEAST: usize = 10 << 20;
 
+/// UTXOs get the quarter of the memory that open events leave. One needs about 650 bytes while the wallet is read: in
+/// the node's response, decoded, and in the core.
+const UTXOS_PER_MIB: usize = 400;
+
+/// How many UTXOs fit into the memory. None if it has no limit.
+pub(crate) fn room_for_utxos() -> Option<usize> {
+    Memory::read(Path::new(GROUP)).map(|memory| utxos_in(memory.limit))
+}
+
+fn utxos_in(limit_bytes: u64) -> usize {
+    ((limit_bytes >> 20) as usize).saturating_mul(UTXOS_PER_MIB)
+}
+
 /// How much memory open events may need, in bytes. If memory ran out, the kernel would end the signer, and it would find
 /// the same events at its next start.
 pub(super) fn room_for_events() -> usize {
@@ -138,6 +151,11 @@ mod tests {
     fn open_events_may_fill_most_of_the_memory_and_some_fit_under_any_limit() {
         let room = |limit_mib: u64| room_in(Some(Memory { used: 0, limit: limit_mib << 20 }));
         assert_eq!((room(512), room(64), room_in(None)), (288 << 20, 10 << 20, usize::MAX));
+    }
+
+    #[test]
+    fn the_limit_of_utxos_follows_the_memory() {
+        assert_eq!([512 << 20, 2 << 30].map(utxos_in), [204_800, 819_200]);
     }
 
     #[test]

@@ -1,0 +1,110 @@
+//! Requests UTXOs over a gRPC stream that bounds the size of the response.
+//!
+//! Anybody can add UTXOs to a wallet, and the node sends all of them in one message. Kaspa's client accepts 1 GiB, and
+//! holds the message in three forms at once.
+
+use std::fmt::Display;
+
+use futures::channel::mpsc::{UnboundedSender, unbounded};
+use kaspa_addresses::Address;
+use kaspa_consensus_core::tx::{TransactionOutpoint, UtxoEntry};
+use kaspa_grpc_core::protowire::{
+    self, GetUtxosByAddressesRequestMessage, KaspadRequest, kaspad_request::Payload,
+};
+use kaspa_rpc_core::{RpcError, RpcResult, RpcTransactionOutpoint, RpcUtxoEntry};
+use prost::{Message, bytes::Bytes};
+use tonic::{
+    Code, Request, Streaming,
+    client::Grpc,
+    codec::CompressionEncoding,
+    codegen::http::uri::PathAndQuery,
+    transport::{Channel, Uri},
+};
+use tonic_prost::ProstCodec;
+
+/// No entry of a wallet is longer, even with a covenant.
+const ENTRY_BYTES: usize = 320;
+/// Room for the rest of a response, which may be an error.
+const REST_BYTES: usize = 4_096;
+/// A stream keeps the buffer of its largest response, so it is closed after one with more entries.
+const KEPT_UP_TO: usize = 20_000;
+
+/// A stream with one request at a time. Dropping it closes the connection.
+pub(super) struct UtxoStream {
+    requests: UnboundedSender<KaspadRequest>,
+    responses: Streaming<Response>,
+    most: usize,
+}
+
+/// The part of `protowire::KaspadResponse` that is needed here.
+#[derive(Message)]
+struct Response {
+    #[prost(message, optional, tag = "1053")]
+    utxos: Option<Entries>,
+}
+
+/// `protowire::GetUtxosByAddressesResponseMessage`, with entries that stay in the buffer.
+#[derive(Message)]
+struct Entries {
+    #[prost(bytes = "bytes", repeated, tag = "1")]
+    entries: Vec<Bytes>,
+    #[prost(message, optional, tag = "1000")]
+    error: Option<protowire::RpcError>,
+}
+
+/// The encoded UTXOs at these addresses, or None if they are more than `most`. It uses the stream in `kept`, and leaves
+/// one there that can be used again.
+pub(super) async fn request(
+    kept: &mut Option<UtxoStream>,
+    url: &str,
+    addresses: &[Address],
+    most: usize,
+) -> RpcResult<Option<Vec<Bytes>>> {
+    let mut stream = match kept.take().filter(|stream| stream.most == most) {
+        Some(stream) => stream,
+        None => open(url, most).await?,
+    };
+    let addresses = addresses.iter().map(ToString::to_string).collect();
+    let payload = Some(Payload::GetUtxosByAddressesRequest(GetUtxosByAddressesRequestMessage { addresses }));
+    stream.requests.unbounded_send(KaspadRequest { id: 0, payload }).map_err(broken)?;
+    let response = match stream.responses.message().await {
+        // The message is too large, before or after it is decompressed.
+        Err(status) if matches!(status.code(), Code::OutOfRange | Code::ResourceExhausted) => {
+            return Ok(None);
+        }
+        response => response.map_err(broken)?,
+    };
+    let Entries { entries, error } =
+        response.and_then(|response| response.utxos).ok_or_else(|| broken("the node closed the stream"))?;
+    *kept = (entries.len() <= KEPT_UP_TO).then_some(stream);
+    match error {
+        Some(error) => Err(RpcError::General(error.message)),
+        None => Ok((entries.len() <= most).then_some(entries)),
+    }
+}
+
+/// Decodes one entry of a response.
+pub(super) fn decode(entry: &[u8]) -> Option<(TransactionOutpoint, UtxoEntry)> {
+    let entry = protowire::RpcUtxosByAddressesEntry::decode(entry).ok()?;
+    let outpoint = RpcTransactionOutpoint::try_from(entry.outpoint.as_ref()?).ok()?;
+    let utxo = RpcUtxoEntry::try_from(entry.utxo_entry.as_ref()?).ok()?;
+    Some((outpoint.into(), utxo.into()))
+}
+
+async fn open(url: &str, most: usize) -> RpcResult<UtxoStream> {
+    let endpoint = Channel::builder(url.parse::<Uri>().map_err(broken)?);
+    let mut grpc = Grpc::new(endpoint.connect().await.map_err(broken)?)
+        .accept_compressed(CompressionEncoding::Gzip)
+        .max_decoding_message_size(most.saturating_mul(ENTRY_BYTES).saturating_add(REST_BYTES));
+    grpc.ready().await.map_err(broken)?;
+    let (requests, outgoing) = unbounded::<KaspadRequest>();
+    let path = PathAndQuery::from_static("/protowire.RPC/MessageStream");
+    let codec = ProstCodec::<KaspadRequest, Response>::default();
+    let responses = grpc.streaming(Request::new(outgoing), path, codec).await.map_err(broken)?.into_inner();
+    Ok(UtxoStream { requests, responses, most })
+}
+
+/// A failed connection, in the words of Kaspa's client, which [`super::Refusal::of_text`] knows.
+fn broken(error: impl Display) -> RpcError {
+    RpcError::General(format!("GRPC client error: {error}"))
+}
