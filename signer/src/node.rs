@@ -60,6 +60,7 @@ pub use error::{
 pub use health::{Check, CheckStatus, DEAD_AFTER, Health, Heartbeat};
 pub(crate) use lanes::Lane;
 pub use log::WatchedLog;
+pub(crate) use memory::room_for_utxos;
 pub use notes::log as log_note;
 pub(crate) use owners::{check_pin, policy_file};
 pub use process::{run_process, write_last_word};

@@ -40,6 +40,10 @@ pub struct Trial {
 pub async fn try_node(url: &str, group: &Group) -> Result<Trial, NodeError> {
     let metrics = ChainMetrics::register(&Registry::new()).expect("a new registry has no names yet");
     let node = Node::new(&[url.to_owned()], BreakerSettings::default(), metrics);
+    // The test usually runs in the container of a signer.
+    if let Some(most) = crate::node::room_for_utxos() {
+        node.limit_utxos(most);
+    }
     let tried = talk(&node, group).await;
     node.close().await;
     tried

@@ -152,6 +152,9 @@ async fn start_edges(
     check_nodes(&config.kaspa_node.endpoints, &rules)?;
     let chain_metrics = ChainMetrics::register(metrics.registry())?;
     let node = Node::new(&config.kaspa_node.endpoints, BreakerSettings::default(), chain_metrics.clone());
+    if let Some(most) = memory::room_for_utxos() {
+        node.limit_utxos(most);
+    }
     let mut both = pinned.clone().map(|pinned| BothPolicies::new(pinned, node.clone()));
     both.iter_mut().for_each(|both| _ = both.follow(&rules, records.baseline()));
     let (watching, watched_coins) = watch::channel(Arc::new(records.watched()));
