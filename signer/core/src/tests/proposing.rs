@@ -221,7 +221,7 @@ fn a_coin_with_a_covenant_is_avoided_unless_a_quorum_sees_it() {
         let bound = coin(&signer.group, 1, 10);
         signer.take(Input::CovenantCoins(vec![bound.outpoint]));
         signer.wallet(vec![bound.clone()]);
-        let hello = crate::messages::Hello { software: software.to_owned(), ..signer.hello() };
+        let hello = Hello { software: software.to_owned(), ..signer.hello() };
         signer.hear(1, &Message::Hello(hello));
         signer.take(if is_up { Input::PeerUp(MemberIndex(1)) } else { Input::PeerDown(MemberIndex(1)) });
         signer.take(Input::PeerDown(MemberIndex(2)));

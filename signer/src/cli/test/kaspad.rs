@@ -7,7 +7,7 @@ use igra_group::Network;
 
 use super::{Candidate, Finding};
 use crate::{
-    chain::{CLOCK_TOLERANCE, Trial, shows_time, try_node},
+    chain::{CLOCK_TOLERANCE, NodeError, Trial, shows_time, try_node},
     cli::ask::wait_for,
     node::{CheckStatus, in_one_line, utc_now},
 };
@@ -23,6 +23,7 @@ pub fn test(candidate: &Candidate) -> anyhow::Result<Vec<Finding>> {
     let tried = wait_for(async { Ok(join_all(tried).await) })?;
     let findings = tried.into_iter().flat_map(|(url, trial)| match trial {
         Ok(trial) => look(candidate, url, &trial),
+        Err(error @ NodeError::TooManyUtxos { .. }) => vec![Finding::fail(url, "coins", error.to_string())],
         Err(error) => {
             let text = format!(
                 "{}: check that kaspad runs there with --rpclisten, and that the network lets this machine through",
