@@ -3,10 +3,12 @@
 
 mod address;
 mod amount;
+mod footer;
 mod head;
 pub mod table;
 #[cfg(test)]
 mod tests;
+mod units;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -16,10 +18,12 @@ use igra_group::{Network, Sompi, tagged_hash};
 pub use self::{
     address::address,
     amount::{Amount, DecimalMark},
+    head::id_and_amount,
 };
 use self::{
     head::{Columns, Head},
     table::Row,
+    units::Extra,
 };
 use crate::Request;
 
@@ -42,7 +46,7 @@ pub struct Options {
 /// All that a file has.
 #[derive(Debug, Default)]
 pub struct List {
-    /// The payments in the order of the file, including those with errors. A correct total at the end is left out.
+    /// The payments in the order of the file, including those with errors. A footer is left out.
     pub lines: Vec<Line>,
     /// The names of the columns that were not read.
     pub ignored: Vec<String>,
@@ -63,7 +67,9 @@ pub struct Line {
 #[derive(Debug, thiserror::Error)]
 pub enum ListError {
     /// The file begins like a ZIP archive, an old Excel workbook or UTF-32 text.
-    #[error("it is a workbook or another file that is not text: save it as \"CSV UTF-8\"")]
+    #[error(
+        "it is a workbook of an unknown kind or with a password, or another file that is not text: save it as \"CSV UTF-8\""
+    )]
     Encoding,
     /// No column has the addresses, or none has the amounts. The value is `address` or `amount`.
     #[error("it has no column {0:?}; {HEAD}")]
@@ -124,7 +130,7 @@ pub fn read_with(
     if text.lines().nth(MAX_LINES).is_some() {
         return Err(ListError::TooLong);
     }
-    let Head { columns, rows, ignored, titles } = head::find(&text)?;
+    let Head { columns, rows, extras, refused, titles } = head::find(&text, options.name.is_some())?;
     match (columns.id, &options.name) {
         (None, None) => return Err(ListError::NoIds),
         (Some(_), Some(_)) => return Err(ListError::NeedlessName),
@@ -133,15 +139,21 @@ pub fn read_with(
     if titles > 0 {
         notes.push(format!("the text above the names of the columns is ignored, up to line {titles}"));
     }
-    let mut reader = Reader::new(columns, source, network, options);
-    let (mut lines, mut last) = (Vec::new(), None);
+    let ignored = extras.iter().filter(|extra| !extra.is_unit()).map(|extra| extra.name.clone()).collect();
+    let mut reader = Reader::new(columns, extras, source, network, options);
+    let (mut lines, mut below) = (refused, Vec::new());
     for row in rows {
         let row = row?;
-        lines.push(Line { number: row.number, request: reader.request(&row) });
-        last = Some(row);
+        let (number, request) = (row.number, reader.request(&row));
+        if request.is_ok() || address::is_in(row.text) || below.len() == footer::MAX_ROWS {
+            below.clear();
+        } else {
+            below.push(row);
+        }
+        lines.push(Line { number, request });
     }
     reader.refuse_doubtful(&mut lines);
-    notes.extend(last.and_then(|row| reader.take_total(&row, &mut lines)));
+    notes.extend(footer::take(&below, &mut lines, columns, options.decimal_mark));
     refuse_repeated_ids(&mut lines);
     Ok(List { lines, ignored, notes })
 }
@@ -149,6 +161,7 @@ pub fn read_with(
 /// Turns rows into requests.
 struct Reader<'a> {
     columns: Columns,
+    extras: Vec<Extra>,
     source: &'a str,
     network: Network,
     options: &'a Options,
@@ -161,9 +174,15 @@ struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    fn new(columns: Columns, source: &'a str, network: Network, options: &'a Options) -> Self {
+    fn new(
+        columns: Columns,
+        extras: Vec<Extra>,
+        source: &'a str,
+        network: Network,
+        options: &'a Options,
+    ) -> Self {
         let (marks, doubtful, addresses) = Default::default();
-        Self { columns, source, network, options, marks, doubtful, addresses }
+        Self { columns, extras, source, network, options, marks, doubtful, addresses }
     }
 
     fn request(&mut self, row: &Row<'_>) -> Result<Request, String> {
@@ -177,6 +196,9 @@ impl<'a> Reader<'a> {
         let memo = self.columns.memo.map_or("", |memo| row.field(memo)).to_owned();
         let request = Request { source: self.source.to_owned(), id, recipient, amount, deadline: None, memo };
         request.check_all_but_recipient().map_err(|error| match error.field.as_deref() {
+            Some("id") if request.id.is_empty() => {
+                "the id is missing. If no line has one, add --name NAME".to_owned()
+            }
             Some("id") => format!("{} is not an id: {error}", quoted(&request.id)),
             Some("memo") => format!("{} is not a memo: {error}", quoted(&request.memo)),
             _ => error.message,
@@ -212,10 +234,8 @@ impl<'a> Reader<'a> {
 
     fn amount(&mut self, row: &Row<'_>) -> Result<Sompi, String> {
         let text = row.field(self.columns.amount);
-        if let Some(unit) = self.columns.unit.map(|unit| row.field(unit)).filter(|unit| !amount::is_kas(unit))
-        {
-            return Err(format!("its currency is {}, but amounts are KAS", quoted(unit)));
-        }
+        // A short row in a wide table costs only as much as its own fields.
+        self.extras.iter().zip(row.fields()).try_for_each(|(extra, _)| extra.check(row, self.network))?;
         if let Some(next) = self.torn_off(row) {
             return Err(format!(
                 "{text},{next} is ambiguous: one amount, or {text} KAS and another field. Write the amount with a \
@@ -268,30 +288,6 @@ impl<'a> Reader<'a> {
                 ));
             }
         }
-    }
-
-    /// Removes the last line if it is the sum of the others, and returns a note about it.
-    fn take_total(&self, row: &Row<'_>, lines: &mut Vec<Line>) -> Option<String> {
-        let is_label = |field: &str| {
-            ["total", "sum", "grand total"].iter().any(|word| field.to_lowercase().starts_with(word))
-        };
-        let (last, others) = lines.split_last_mut()?;
-        if last.request.is_ok() || address::is_in(row.text) || !row.fields().any(is_label) {
-            return None;
-        }
-        let amounts = others.iter().map(|line| Some(line.request.as_ref().ok()?.amount));
-        let sum = Sompi::checked_sum(amounts.collect::<Option<Vec<_>>>()?)?;
-        let text = row.field(self.columns.amount);
-        let is_sum = |mark| Amount::read(text, Some(mark)).is_ok_and(|total| total.sompi == sum);
-        if !self
-            .options
-            .decimal_mark
-            .map_or_else(|| is_sum(DecimalMark::Point) || is_sum(DecimalMark::Comma), is_sum)
-        {
-            last.request = Err(format!("the total is {}, but the lines add up to {sum}", quoted(text)));
-            return None;
-        }
-        lines.pop().map(|line| format!("line {} is the total of the others, and is not paid", line.number))
     }
 }
 

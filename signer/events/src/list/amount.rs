@@ -124,11 +124,6 @@ pub(super) fn without_unit(text: &str) -> &str {
     numbers.next().unwrap_or(text).trim_matches(is_blank)
 }
 
-/// Whether a field in the column of currencies agrees with KAS.
-pub(super) fn is_kas(unit: &str) -> bool {
-    ["", "kas", "tkas", "kaspa"].iter().any(|name| unit.eq_ignore_ascii_case(name))
-}
-
 pub(super) fn is_digits(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }

@@ -1,36 +1,44 @@
 //! Finds the line that names the columns of a list, and the meaning of each column.
 
 use super::{
-    ListError, address,
+    Line, ListError, address,
     table::{self, Row, Rows},
+    units::{self, Extra, is_among},
 };
 
-// The names of a column, in lower case and without blanks and punctuation. The first one goes before the others. "No."
-// is not an id, because the next list has the same numbers.
-const ID: &[&str] = &["id", "paymentid", "payoutid", "invoiceid", "invoice", "invoiceno", "invoicenumber"];
+// The names of a column, without blanks and punctuation, in ranks: a name counts only if no column has one of an earlier
+// rank. A list that was partly paid must keep its columns, so new names go into a last rank, and the memo gets none.
+// "No." and "reference" are not ids, because the next list may have the same ones.
+const ID: &[&str] = &[
+    "id",
+    "paymentid payoutid invoiceid invoice invoiceno invoicenumber",
+    "referenceid refid orderid orderno ordernumber withdrawalid transferid requestid externalid uniqueid idempotencykey",
+];
+/// The ranks of [`ID`] that count in a list with a name. The others do not replace the ids made from that name.
+const CERTAIN_IDS: usize = 2;
 const ADDRESS: &[&str] = &[
     "address",
-    "kaspaaddress",
-    "kasaddress",
-    "walletaddress",
-    "recipientaddress",
-    "payoutaddress",
-    "toaddress",
-    "wallet",
-    "recipient",
-    "destination",
-    "to",
+    "kaspaaddress kasaddress walletaddress recipientaddress payoutaddress toaddress wallet recipient destination to",
+    "receiveraddress receivingaddress destinationaddress payeeaddress beneficiaryaddress paymentaddress \
+     withdrawaladdress recipientwallet kaspawallet kaswallet addr adresse dirección direccion endereço",
+    "receiver payee beneficiary payto sendto account miner empfänger",
 ];
-const AMOUNT: &[&str] = &["amount", "amountkas", "amountinkas", "kasamount", "kas"];
-const MEMO: &[&str] = &["memo", "note", "notes", "description", "comment", "message", "purpose"];
-const UNIT: &[&str] = &["currency", "unit", "asset", "coin", "token"];
+// Beside a column "KAS", the column "amount" may have dollars, so they have one rank.
+const AMOUNT: &[&str] = &[
+    "amount amountkas amountinkas kasamount kas",
+    "value valuekas payout payoutkas payoutamount payoutamountkas paymentamount paymentamountkas amt reward rewardkas \
+     quantity qty sum sumkas total totalkas betrag betragkas montant importe monto valor",
+];
+const MEMO: &[&str] = &["memo", "note notes description comment message purpose"];
 
 /// The beginning of a list.
 pub(super) struct Head<'a> {
     pub columns: Columns,
     /// The payments.
     pub rows: Rows<'a>,
-    pub ignored: Vec<String>,
+    pub extras: Vec<Extra>,
+    /// The titles that name another unit.
+    pub refused: Vec<Line>,
     /// The last line with text above the names of the columns, or 0.
     pub titles: usize,
 }
@@ -42,31 +50,44 @@ pub(super) struct Columns {
     pub address: usize,
     pub amount: usize,
     pub memo: Option<usize>,
-    pub unit: Option<usize>,
+    /// Whether the name of the amounts' column states their unit.
+    pub says_kas: bool,
     /// The number of columns up to the last one with a name.
     pub width: usize,
 }
 
-pub(super) fn find(text: &str) -> Result<Head<'_>, ListError> {
+pub(super) fn find(text: &str, has_name: bool) -> Result<Head<'_>, ListError> {
     let Some((head, rows)) = table::find(text, |row| has(row, ADDRESS) && has(row, AMOUNT)) else {
         return without_names(text);
     };
-    let mut titles = 0;
+    let mut columns = columns(&head, if has_name { &ID[..CERTAIN_IDS] } else { ID })?;
+    // Some templates have a column "id" that stays empty for KAS.
+    columns.id = columns.id.filter(|id| {
+        let mut rows = Rows::new(text, head.delimiter).map_while(Result::ok);
+        !has_name || rows.any(|row| address::is_in(row.text) && !row.field(*id).is_empty())
+    });
+    let (mut titles, mut refused) = (0, Vec::new());
     for (line, number) in text.lines().zip(1..head.number) {
         if address::is_in(line) {
             return Err(ListError::AboveHead(number));
         }
         if line.contains(char::is_alphanumeric) && !line.starts_with("sep=") {
             titles = number;
+            let problem = units::check_text(line).err().filter(|_| !columns.says_kas);
+            refused.extend(problem.map(|problem| Line { number, request: Err(problem) }));
         }
     }
-    let columns = columns(&head)?;
-    let used = [columns.id, Some(columns.address), Some(columns.amount), columns.memo, columns.unit];
-    let unused = head.fields().take(columns.width).enumerate().filter(|(at, _)| !used.contains(&Some(*at)));
-    let name = |(at, name): (usize, &str)| {
-        if name.is_empty() { format!("number {}", at + 1) } else { name.to_owned() }
-    };
-    Ok(Head { columns, rows, ignored: unused.map(name).collect(), titles })
+    let used = [columns.id, Some(columns.address), Some(columns.amount), columns.memo];
+    let unused = (0..columns.width).filter(|at| !used.contains(&Some(*at)));
+    let extras = unused.map(|at| Extra::new(&head, at, columns.amount)).collect();
+    Ok(Head { columns, rows, extras, refused, titles })
+}
+
+/// The places of the id and the amount, if these fields name the columns of a list.
+pub fn id_and_amount(fields: &[String]) -> Option<(Option<usize>, usize)> {
+    let first = |ranks: &[&str]| places(fields.iter().map(String::as_str), ranks).first().copied();
+    first(ADDRESS)?;
+    Some((first(ID), first(AMOUNT)?))
 }
 
 /// Wallets take lists that have only an address and an amount in each line.
@@ -82,26 +103,29 @@ fn without_names(text: &str) -> Result<Head<'_>, ListError> {
         let has_address = table::find(text, |row| has(row, ADDRESS)).is_some();
         return Err(ListError::MissingColumn(if has_address { "amount" } else { "address" }));
     };
-    let columns = Columns { id: None, address: 0, amount: 1, memo: None, unit: None, width: 2 };
-    Ok(Head { columns, rows: Rows::new(text, row.delimiter), ignored: Vec::new(), titles: 0 })
+    let columns = Columns { id: None, address: 0, amount: 1, memo: None, says_kas: false, width: 2 };
+    Ok(Head {
+        columns,
+        rows: Rows::new(text, row.delimiter),
+        extras: Vec::new(),
+        refused: Vec::new(),
+        titles: 0,
+    })
 }
 
-fn columns(head: &Row<'_>) -> Result<Columns, ListError> {
-    let only = |places: Vec<usize>| match places[..] {
+fn columns(head: &Row<'_>, id: &[&str]) -> Result<Columns, ListError> {
+    let only = |ranks: &[&str]| match places(head.fields(), ranks)[..] {
+        [] => Ok(None),
+        [at] => Ok(Some(at)),
         [_, second, ..] => Err(ListError::StrangeColumn(head.field(second).to_owned())),
-        _ => Ok(places.first().copied()),
     };
-    let best = |names: &[&str]| match only(places(head, &names[..1]))? {
-        None => only(places(head, names)),
-        found => Ok(found),
-    };
+    let amount = only(AMOUNT)?.ok_or(ListError::MissingColumn("amount"))?;
     Ok(Columns {
-        id: best(ID)?,
-        address: best(ADDRESS)?.ok_or(ListError::MissingColumn("address"))?,
-        // Beside a column "KAS", the column "amount" may have dollars.
-        amount: only(places(head, AMOUNT))?.ok_or(ListError::MissingColumn("amount"))?,
-        memo: best(MEMO)?,
-        unit: best(UNIT)?,
+        id: only(id)?,
+        address: only(ADDRESS)?.ok_or(ListError::MissingColumn("address"))?,
+        amount,
+        memo: only(MEMO)?,
+        says_kas: units::says_kas(head.field(amount)),
         width: head
             .fields()
             .zip(1..)
@@ -111,13 +135,19 @@ fn columns(head: &Row<'_>) -> Result<Columns, ListError> {
     })
 }
 
-fn has(row: &Row<'_>, names: &[&str]) -> bool {
-    !places(row, names).is_empty()
+fn has(row: &Row<'_>, ranks: &[&str]) -> bool {
+    !places(row.fields(), ranks).is_empty()
 }
 
-/// "Amount ($)" keeps its sign, so it is not taken for KAS.
-fn places(row: &Row<'_>, names: &[&str]) -> Vec<usize> {
-    let is_filler = |letter: char| letter.is_whitespace() || "_-.:#*()[]\u{feff}".contains(letter);
-    let is_named = |field: &str| names.contains(&field.to_lowercase().replace(is_filler, "").as_str());
-    row.fields().enumerate().filter(|(_, field)| is_named(field)).map(|(at, _)| at).collect()
+/// The places of the fields with a name of the first rank that occurs.
+fn places<'a>(fields: impl Iterator<Item = &'a str>, ranks: &[&str]) -> Vec<usize> {
+    let names = Vec::from_iter(fields.map(plain));
+    let of_rank = |rank: &&str| Vec::from_iter((0..names.len()).filter(|at| is_among(&names[*at], rank)));
+    ranks.iter().map(of_rank).find(|places| !places.is_empty()).unwrap_or_default()
+}
+
+/// A name in lower case, without blanks and punctuation. "Amount ($)" keeps its sign, so it is not taken for KAS.
+pub(super) fn plain(name: &str) -> String {
+    name.to_lowercase()
+        .replace(|letter: char| letter.is_whitespace() || "_-.:#*()[]\u{feff}".contains(letter), "")
 }

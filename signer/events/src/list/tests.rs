@@ -94,10 +94,82 @@ fn an_ignored_column_hides_no_payment_and_no_currency() {
         ("id,address,amount,name\na,@,2,\"Mira\nb,@,3,Bo\"\n", "a quote"),
         ("id,address,amount,name\na,@,1,250\n", "ambiguous"),
         ("id,address,amount,currency\na,@,2,USD\n", "its currency is \"USD\""),
+        ("id,address,Amount ($),total\na,@,2,3\n", "may change the meaning"),
         ("id,address,amount\na,@,2\nTotal,,5\n", "add up to 2 KAS"),
     ] {
         assert!(matches!(&problems(text)[..], [(_, why)] if why.contains(words)), "{text}");
     }
+}
+
+#[test]
+fn a_column_that_may_change_the_meaning_of_an_amount_refuses_its_line() {
+    for (names, wrong, right) in [
+        ("ticker", "NACHO", "KAS"),
+        ("Currency Code", "USD", "Kaspa (KAS)"),
+        ("currency,token", "KAS,nacho", "KAS,"),
+        ("tokenAddress", "0xdac1", ""),
+        ("coinType", "nacho", "native"),
+        ("Währung", "€", "kas"),
+        ("network", "Kasplex", "simnet"),
+        ("decimals", "8", ""),
+        ("Exchange rate", "0.08", ""),
+        ("Total (KAS)", "18.75", ""),
+        ("what", "ZEAL", "PAID"),
+        ("community,in", "Rust,sompi", "Rust,May"),
+    ] {
+        let found = problems(&format!("id,address,amount,{names}\na,@,1.5,{wrong}\nb,@,2.5,{right}\n"));
+        assert!(matches!(&found[..], [(2, why)] if why.contains("the column")), "{names}: {found:?}");
+    }
+}
+
+#[test]
+fn amounts_that_are_named_kas_end_a_doubt_but_no_contradiction() {
+    let text = "In USD\nid,address,amount,rate,ticker\na,@,1.5,0.08,\nb,@,2.5,,NACHO\nAll in EUR\n";
+    let lines = |text: &str| Vec::from_iter(problems(text).into_iter().map(|(line, _)| line));
+    assert_eq!(lines(text), [1, 3, 4, 5]);
+    assert_eq!(lines(&text.replace("amount", "amount (KAS)")), [4]);
+}
+
+#[test]
+fn each_line_of_a_footer_is_named_and_left_out() {
+    for footer in [
+        "End of payout report",
+        "-----\nTotal,,5\nPage 1 of 1",
+        "Generated,2026-05-01",
+        "Total payments,,2",
+        "Total: 5 KAS",
+        "Gesamt,,5",
+        ",,5",
+    ] {
+        let text = format!("id,address,amount\na,@,2\nb,@,3\n\n{footer}\n");
+        let list = list(text.as_bytes(), &Options::default()).unwrap();
+        assert_eq!((list.lines.len(), list.notes.len()), (2, footer.lines().count()), "{footer}");
+    }
+}
+
+#[test]
+fn an_incomplete_payment_or_a_wrong_total_is_no_footer() {
+    for rest in ["c", "c,,4", "c,ask Bo,", "end,,4", ",,4", "Total: 6", "Count,,3", "Second part\nc,@,4"] {
+        let found = problems(&format!("id,address,amount\na,@,2\nb,@,3\n{rest}\n"));
+        assert!(matches!(&found[..], [(4, _)]), "{rest}: {found:?}");
+    }
+}
+
+#[test]
+fn synonyms_are_read_and_do_not_change_the_payments_of_a_named_list() {
+    let options = Options { name: Some("may".to_owned()), decimal_mark: None };
+    let first = |text: &str| list(text.as_bytes(), &options).unwrap().lines.remove(0).request.unwrap();
+    for text in [
+        "token_type,token_address,receiver,amount,id\nnative,,@,15,\n",
+        "Payee,Value\n@,15\n",
+        "Beneficiary,Receiving address,Payout (KAS)\nBo,@,15\n",
+        "Adresse;Betrag\n@;15\n",
+        "miner,hash rate,reward\n@,7,15\n",
+        "Order ID,payee,wallet,total,amount\n7,Bo,@,99,15\n",
+    ] {
+        assert_eq!(first(text), first("@,15\n"), "{text}");
+    }
+    assert_eq!(requests(b"Order ID,payee,amt\n7,@,15\n")[0].id, "7");
 }
 
 #[test]

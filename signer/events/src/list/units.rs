@@ -1,0 +1,134 @@
+//! Finds the columns and texts of a list which say that an amount may not be KAS.
+
+use igra_group::Network;
+
+use super::{head::plain, quoted, table::Row};
+
+/// A column names the unit if its name contains one of these.
+const UNIT_STEMS: &str = "currenc ticker token asset symbol denom decimals krc erc20 contractaddr multiplier währung \
+                          waehrung devise moneda moeda divisa valuta waluta валют 币 通貨";
+/// The same for whole words, because "community" is no unit.
+const UNIT_WORDS: &str = "unit units uom coin coins crypto ccy cur curr tick mint einheit unité unidad chain blockchain \
+                          network scale exponent precision";
+/// The names of columns with which an amount may have to be multiplied.
+const FACTORS: &str = "rate exchangerate conversionrate fx fxrate kasrate price kasprice unitprice quantity qty factor \
+                       percent percentage % kurs";
+/// Other units. Those that are also usual words or names are left out.
+const OTHER_UNITS: &str = "sompi sompis usd eur gbp chf jpy cny rmb cad aud nzd inr brl mxn krw pln sek nok dkk czk hkd \
+                           sgd aed zar ngn uah dollar dollars euro euros cents usdt usdc btc sats eth wkas ikas mkas \
+                           krc krc20 erc20 thousands millions";
+const SIGNS: [char; 7] = ['$', '€', '£', '¥', '₹', '₽', '₿'];
+/// Words in capitals that are no tickers.
+const STATES: &str = "true false yes new open due paid unpaid done ready";
+
+const SAY_KAS: &str = "If all amounts are KAS, name their column \"amount (KAS)\"";
+
+/// A column that is no part of the payment, but may change the meaning of its amount.
+pub(super) struct Extra {
+    pub name: String,
+    at: usize,
+    kind: Kind,
+}
+
+#[derive(PartialEq, Eq)]
+enum Kind {
+    Unit,
+    /// A rate or a second amount.
+    Factor,
+    /// Whatever its name is, a short word in capitals may be a ticker here.
+    BesideAmount,
+    Other,
+    /// The name of the amounts' column says KAS, and this column names no unit.
+    Harmless,
+}
+
+impl Extra {
+    pub fn new(head: &Row<'_>, at: usize, amount: usize) -> Self {
+        let (name, joined) = (head.field(at), plain(head.field(at)));
+        let is_factor = is_among(&joined, FACTORS);
+        let stem = ["code", "name", "type", "id"].iter().find_map(|end| joined.strip_suffix(*end));
+        let stem = stem.or_else(|| joined.strip_prefix("amount"));
+        let is_unit = UNIT_STEMS.split(' ').any(|stem| joined.contains(stem))
+            || words(name).chain(stem).any(|word| is_among(word, UNIT_WORDS));
+        // Beside "total (KAS)", "amount" may be dollars. Beside "amount ($)", "total" may be.
+        let is_rival = words(name).any(|word| is_among(word, "kas"))
+            || (plain(head.field(amount)) != "amount"
+                && (joined.contains("amount") || names_other_unit(name)));
+        let is_fee = words(name).any(|word| is_among(word, "fee fees"));
+        let kind = if is_unit && !is_factor && !is_fee {
+            Kind::Unit
+        } else if says_kas(head.field(amount)) {
+            Kind::Harmless
+        } else if is_factor || (is_rival && !is_fee) {
+            Kind::Factor
+        } else if at.abs_diff(amount) == 1 {
+            Kind::BesideAmount
+        } else {
+            Kind::Other
+        };
+        let name = if name.is_empty() { format!("number {}", at + 1) } else { name.to_owned() };
+        Self { name, at, kind }
+    }
+
+    pub fn is_unit(&self) -> bool {
+        self.kind == Kind::Unit
+    }
+
+    /// Fails if the row's field leaves a doubt that its amount is KAS.
+    pub fn check(&self, row: &Row<'_>, network: Network) -> Result<(), String> {
+        let field = row.field(self.at);
+        let is_other_unit = || !field.contains(' ') && names_other_unit(field);
+        let is_doubtful = match self.kind {
+            Kind::Unit | Kind::Factor => true,
+            Kind::BesideAmount => is_other_unit() || may_be_ticker(field),
+            Kind::Other => is_other_unit(),
+            Kind::Harmless => false,
+        };
+        let agrees = |word: &str| {
+            is_among(word, "kas tkas kaspa native") || word.eq_ignore_ascii_case(network.as_str())
+        };
+        if !is_doubtful || field.split([' ', '-', '(', ')']).filter(|word| !word.is_empty()).all(agrees) {
+            return Ok(());
+        }
+        let (field, name) = (quoted(field), quoted(&self.name));
+        Err(match self.is_unit() {
+            true => format!(
+                "by the column {name}, its currency is {field}, but amounts are KAS. Remove the line, or remove \
+                 the column if all amounts are KAS"
+            ),
+            false => format!("{field} in the column {name} may change the meaning of the amount. {SAY_KAS}"),
+        })
+    }
+}
+
+/// Fails if a title or a footer names another unit, as "All amounts in USD" does.
+pub(super) fn check_text(text: &str) -> Result<(), String> {
+    match names_other_unit(text) {
+        true => Err(format!("{} names another unit than KAS. {SAY_KAS}", quoted(text.trim()))),
+        false => Ok(()),
+    }
+}
+
+/// Whether the name of the amounts' column states their unit.
+pub(super) fn says_kas(name: &str) -> bool {
+    plain(name).contains("kas")
+}
+
+/// Whether a word, in any letter case, is one of those that blanks separate in `list`.
+pub(super) fn is_among(word: &str, list: &str) -> bool {
+    list.split(' ').any(|other| other.eq_ignore_ascii_case(word))
+}
+
+fn names_other_unit(text: &str) -> bool {
+    text.contains(SIGNS) || words(text).any(|word| is_among(word, OTHER_UNITS))
+}
+
+fn may_be_ticker(field: &str) -> bool {
+    (3..=6).contains(&field.len())
+        && field.bytes().all(|byte| byte.is_ascii_uppercase())
+        && !is_among(field, STATES)
+}
+
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|letter: char| !letter.is_alphanumeric())
+}
