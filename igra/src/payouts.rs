@@ -3,9 +3,11 @@
 
 mod batches;
 mod check;
+mod ids;
 mod known;
 mod list;
 mod lock;
+mod lookalikes;
 #[cfg(test)]
 mod released;
 mod repeats;
@@ -49,7 +51,7 @@ pub struct Options {
     /// Send a list although funds or volumes are not enough now. The rest waits until the source's deadline
     #[arg(long, conflicts_with = "address")]
     allow_waiting: bool,
-    /// Pay lines with new ids although they repeat payments that an earlier run has sent
+    /// Pay lines with new ids although they repeat payments that an earlier run has sent, or a spreadsheet has rounded their ids
     #[arg(long, conflicts_with = "address")]
     allow_repeats: bool,
     /// The name of a list that has no ids. Under one name, it is paid once
@@ -142,8 +144,11 @@ async fn check_and_show(
     known::find(payments, desk, &former_sources).await?;
     if !options.allow_repeats {
         list::refuse(repeats::in_results(payments, &results.left))?;
+        list::refuse(repeats::damaged(payments))?;
         list::refuse(repeats::in_group(payments, desk).await?)?;
         list::refuse(repeats::vanished(payments))?;
+        progress.doing("comparing the ids that a spreadsheet can change with the group's payments");
+        list::refuse(repeats::in_history(payments, &mut desk.signers).await?)?;
     }
     if !payments.iter().all(Payment::has_paid_id) {
         desk.check_not_moved().await?;

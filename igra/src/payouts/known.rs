@@ -111,7 +111,11 @@ async fn find_under(source: &str, payments: &mut [Payment], desk: &mut Desk) -> 
 }
 
 /// The silence of one member only leaves lines in doubt.
-async fn ask_if_there(member: &mut [Signer], asked: Vec<(EventKey, usize)>, known: impl FnMut(usize, Event)) {
+pub async fn ask_if_there(
+    member: &mut [Signer],
+    asked: Vec<(EventKey, usize)>,
+    known: impl FnMut(usize, Event),
+) {
     if let Err(error) = batches::look_up(member, asked, known).await {
         Progress::new().warn(format!("{error:#}"));
     }

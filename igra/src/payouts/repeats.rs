@@ -1,56 +1,69 @@
 //! Finds lines that were sent before under another id. A spreadsheet turns 001 into 1 and may-1 into a date, and the group
 //! would pay the new ids.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap, HashSet};
 
-use anyhow::Result;
+use anyhow::{Result, ensure};
 use igra_core::SessionState;
 use igra_events::{Request, event_key};
-use igra_group::Sompi;
 
 use super::{
-    batches,
+    batches, ids, known,
     list::{Payment, Problem, Recorded},
+    lookalikes::Lookalikes,
     results::Fate,
 };
-use crate::desk::Desk;
+use crate::{
+    desk::Desk,
+    follow::{Event, Page},
+    progress::Progress,
+    signer::Signer,
+};
 
 /// The group is asked about this many lines, spread over the whole list. One match is enough to stop the list.
 const PROBED_LINES: usize = 256;
-/// The most digits of such a spelling.
-const WIDEST: usize = 12;
+/// A list whose ids are all short numbers is compared with this many pages of the group's payments, so that the most
+/// usual ids stay fast in an old group. [`in_group`] finds their usual spellings in a history of any length.
+const PAGES_FOR_SHORT_NUMBERS: usize = 100;
 
 const MONTHS: [&str; 12] =
     ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
 
-/// A way to recognise a payment to an address after a spreadsheet has saved it.
-#[derive(PartialEq, Eq, Hash)]
-enum Trace<'a> {
-    /// The id without its leading zeros.
-    Id(&'a str),
-    /// The amount and the gist of the memo. Without a gist, any memo fits.
-    Content(Option<Sompi>, Option<String>),
-}
-
-/// The new lines that repeat one that has left the list.
+/// The new lines that repeat one that has left the list: by their id, or by their amount and the gist of their memo.
 pub fn in_results(payments: &[Payment], left: &[Fate]) -> Vec<Problem> {
-    let mut sent = HashMap::new();
+    let new = payments.iter().filter(|payment| !left.is_empty() && is_new(payment));
+    let (lookalikes, mut sent, mut repeats) = (Lookalikes::new(new.clone()), HashMap::new(), HashMap::new());
     for fate in left.iter().filter(|fate| fate.state() != Some(SessionState::Void)) {
-        for trace in
-            [Trace::Id(fate.id.trim_start_matches('0')), Trace::Content(fate.sompi(), gist(&fate.memo))]
-        {
-            sent.insert((fate.address.as_str(), trace), &fate.id);
-        }
+        sent.insert((fate.address.as_str(), fate.sompi(), gist(&fate.memo)), &fate.id);
+        repeats.extend(lookalikes.find(&fate.address, &fate.id).map(|payment| (payment.line, &fate.id)));
     }
-    let new = payments.iter().filter(|payment| !sent.is_empty() && is_new(payment));
-    let repeats = new.filter_map(|Payment { line, request, .. }| {
+    let problems = new.filter_map(|Payment { line, request, .. }| {
         let Request { id, recipient, amount, memo, .. } = request;
-        let content = |gist| Trace::Content(Some(*amount), gist);
-        let traces = [Trace::Id(id.trim_start_matches('0')), content(gist(memo)), content(None)];
-        let old = traces.into_iter().find_map(|trace| sent.get(&(recipient.as_str(), trace)).copied())?;
+        let with = |gist: Option<String>| sent.get(&(recipient.as_str(), Some(*amount), gist)).copied();
+        // Without a gist, any memo fits.
+        let old = repeats.get(line).copied().or_else(|| with(gist(memo))).or_else(|| with(None))?;
         Some((*line, problem(id, old)))
     });
-    repeats.collect()
+    problems.collect()
+}
+
+/// The lines whose ids a spreadsheet has visibly destroyed. A list that the group has begun to pay under such ids must
+/// keep them, so it passes.
+pub fn damaged(payments: &[Payment]) -> Vec<Problem> {
+    let damaged = payments.iter().filter(|payment| ids::is_damaged(&payment.request.id));
+    if damaged.clone().any(|payment| payment.state.is_some()) {
+        return Vec::new();
+    }
+    let problem = |Payment { line, request, .. }: &Payment| {
+        let problem = format!(
+            "the id {} is a number that a spreadsheet has rounded, or one of its error values, so the line may have \
+             been paid under its real id. Use the original file, or import its ids as text. If this is the real id, \
+             add --allow-repeats",
+            request.id
+        );
+        (*line, problem)
+    };
+    damaged.map(problem).collect()
 }
 
 /// The lines that were on their way at the last run, and that no member knows. A spreadsheet may have changed their ids
@@ -69,8 +82,8 @@ pub fn vanished(payments: &[Payment]) -> Vec<Problem> {
     vanished.map(problem).collect()
 }
 
-/// The lines that are new to the group, and that it has with more or fewer leading zeros, or under another source. This
-/// also works for a list that was saved under another name, and so has no results.
+/// The lines that are new to the group, and that it has in a usual spelling of their id, or under another source. This
+/// also works if the members know only the hashes of the ids, as after a recovery.
 pub async fn in_group(payments: &[Payment], desk: &mut Desk) -> Result<Vec<Problem>> {
     let new = Vec::from_iter(payments.iter().filter(|payment| payment.state.is_none()));
     let probed = new.iter().step_by(new.len().div_ceil(PROBED_LINES).max(1));
@@ -78,7 +91,7 @@ pub async fn in_group(payments: &[Payment], desk: &mut Desk) -> Result<Vec<Probl
     let twins = Vec::from_iter(probed.flat_map(|payment| {
         let Request { source, id, .. } = &payment.request;
         let elsewhere = sources.iter().filter(move |other| *other != source).map(|other| (other, id.clone()));
-        let twins = spellings(id).map(move |id| (source, id)).chain(elsewhere);
+        let twins = ids::spellings(id).into_iter().map(move |id| (source, id)).chain(elsewhere);
         twins.map(move |(source, id)| (*payment, source, id))
     }));
     let keys = twins.iter().map(|(_, source, id)| event_key(desk.wallet.network, source, id));
@@ -96,12 +109,78 @@ pub async fn in_group(payments: &[Payment], desk: &mut Desk) -> Result<Vec<Probl
     Ok(problems)
 }
 
-/// A number with more or fewer leading zeros.
-fn spellings(id: &str) -> impl Iterator<Item = String> {
-    let number = id.trim_start_matches('0');
-    let widths =
-        (number.len().max(1)..=WIDEST).filter(|width| *width != id.len() && id.parse::<u64>().is_ok());
-    widths.map(move |width| format!("{number:0>width$}"))
+/// The new lines whose address the group has paid under an id that a spreadsheet takes for the same value. This needs no
+/// results, so it works under any file name.
+pub async fn in_history(payments: &[Payment], signers: &mut [Signer]) -> Result<Vec<Problem>> {
+    let lookalikes = Lookalikes::new(payments.iter().filter(|payment| payment.state.is_none()));
+    if lookalikes.payments().next().is_none() {
+        return Ok(Vec::new());
+    }
+    let is_short = lookalikes.payments().all(|payment| ids::is_short_number(&payment.request.id));
+    let pages = if is_short { PAGES_FOR_SHORT_NUMBERS } else { usize::MAX };
+    let addresses: HashSet<_> = lookalikes.payments().map(|payment| &payment.request.recipient).collect();
+    let listed: HashSet<_> = payments.iter().map(|payment| &payment.request.id).collect();
+    let repeat = |event: &Event| -> Option<Problem> {
+        let old = event.id.as_ref().filter(|id| !listed.contains(*id))?;
+        let Payment { line, request, .. } = lookalikes.find(event.recipient.as_ref()?, old)?;
+        Some((*line, problem(&request.id, old)))
+    };
+    let (mut problems, mut nameless) = (Vec::new(), BTreeSet::new());
+    each_event(signers, pages, |event| {
+        problems.extend(repeat(event));
+        let may_be_ours = event.recipient.as_ref().is_none_or(|to| addresses.contains(to));
+        if !is_short && may_be_ours && event.id.is_none() && event.transaction.is_some() {
+            nameless.insert(event.event);
+        }
+    })
+    .await?;
+    // A member that was away knows a payment only from the chain, which has no ids.
+    for member in signers.chunks_mut(1) {
+        let asked = nameless.iter().map(|key| (*key, 0)).collect();
+        known::ask_if_there(member, asked, |_, event| {
+            if event.id.is_some() {
+                nameless.remove(&event.event);
+                problems.extend(repeat(&event));
+            }
+        })
+        .await;
+    }
+    if !nameless.is_empty() {
+        Progress::new().warn(format!(
+            "no member knows the ids of {} earlier payments, so the list's ids were not compared with them",
+            nameless.len()
+        ));
+    }
+    Ok(problems)
+}
+
+/// Shows the events that are not void, up to `pages` of each member. One member serves for those that are final, but it
+/// may have missed open ones.
+async fn each_event(signers: &mut [Signer], pages: usize, mut seen: impl FnMut(&Event)) -> Result<()> {
+    let mut has_final_ones = false;
+    'members: for signer in signers {
+        let mut after = String::new();
+        for _ in 0..pages {
+            let page =
+                match signer.get::<Page>(&format!("/v1/events?limit=500&open={has_final_ones}{after}")).await
+                {
+                    Ok(page) => page,
+                    Err(error) => {
+                        Progress::new().warn(format!("{error:#}"));
+                        continue 'members;
+                    }
+                };
+            page.events.iter().filter(|event| event.state != SessionState::Void).for_each(&mut seen);
+            let Some(next) = page.next else { break };
+            after = format!("&after={next}");
+        }
+        has_final_ones = true;
+    }
+    ensure!(
+        has_final_ones,
+        "nothing was sent, because no member showed its earlier payments: run the command again"
+    );
+    Ok(())
 }
 
 fn is_new(payment: &Payment) -> bool {
@@ -135,6 +214,19 @@ mod tests {
     use crate::payouts::results::tests::{paid, payment, resume};
 
     #[test]
+    fn rounded_ids_stop_a_list_unless_the_group_has_begun_to_pay_them() {
+        let ids =
+            ["1.7904123456789E+018", "1,79E+18", "#REF!", "####", "12e345", "#7", "1790412345678901234"];
+        let mut list = ids.map(|id| payment((id, "5", "")));
+        list[6].state = Some(SessionState::Settled);
+        assert_eq!(damaged(&list).len(), 4);
+
+        list[0].state = Some(SessionState::Settled);
+
+        assert!(damaged(&list).is_empty());
+    }
+
+    #[test]
     fn a_line_that_a_spreadsheet_has_changed_is_a_repeat_and_next_months_line_is_not() {
         for (before, after, is_repeat) in [
             (("001", "5", ""), ("1", "5", ""), true),
@@ -145,6 +237,7 @@ mod tests {
             (("a", "5", "-5 % discount"), ("b", "5", "#NAME?"), true),
             (("may-1", "5", "May 2026"), ("june-1", "5", "June 2026"), false),
             (("w12", "5", "week 12"), ("w13", "5", "week 13"), false),
+            (("may-1", "5.125", ""), ("1-May", "5.13", ""), true),
             (("a", "5", ""), ("b", "6", ""), false),
             (("a", "5", ""), ("a", "5", ""), false),
         ] {

@@ -56,6 +56,30 @@ async fn a_list_is_paid_once_after_a_spreadsheet_saved_it_and_after_its_source_w
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn ids_that_a_spreadsheet_changed_are_not_paid_again_under_another_file_name() {
+    let mut world = World::start(Plan::default()).await;
+    let list = |lines: &str| format!("id,address,amount\n{lines}\n");
+    world.fleet.signers[0].kill().await.unwrap();
+    let begun = list("1790412345678901234,@,2\nmay-1,@,3\n2.5E+018,@,4");
+    assert!(pay_list(&world, "first.csv", &begun, "").await.unwrap_err().contains("has rounded"));
+    pay_list(&world, "first.csv", &begun, "--allow-repeats").await.unwrap();
+    // This member knows the payments only from the chain.
+    world.fleet.signers[0].start().unwrap();
+    for id in ["1790412345678901234", "may-1", "2.5E+018"] {
+        world.paid_at(id, 0).await;
+    }
+
+    for line in ["1790412345678900000,@,2", "01.05.2026,@,3", "2500000000000000123,@,4"] {
+        let refusal = pay_list(&world, "copy.csv", &list(line), "").await.unwrap_err();
+        assert!(refusal.contains("repeats the payment"), "{refusal}");
+    }
+    pay_list(&world, "whole.csv", &format!("{begun}3.5E+018,@,5\n"), "").await.unwrap();
+
+    assert_eq!(received(&world).await, ["2", "3", "4", "5"]);
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_payment_is_not_made_again_under_a_second_name_of_its_source() {
     let mut world = World::prepare(World::node().await, Plan::default()).await;
     let twin = |policy: &mut PolicyFile| {
