@@ -45,7 +45,7 @@ pub struct Pay {
     /// How much, in KAS
     #[arg(value_name = "KAS")]
     amount: Option<String>,
-    /// Pay this list instead: a CSV file with the columns id, address, amount and memo
+    /// Pay this list instead: a CSV or .xlsx file with the columns id, address, amount and memo
     #[arg(long, value_name = "FILE", conflicts_with_all = ["address", "amount", "id", "memo"])]
     file: Option<PathBuf>,
     /// The payment's own name. Another payment of the same amount to the same address needs another one

@@ -13,6 +13,7 @@ mod released;
 mod repeats;
 mod report;
 mod results;
+mod workbook;
 
 use std::{
     collections::BTreeSet,

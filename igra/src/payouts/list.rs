@@ -12,6 +12,7 @@ use igra_events::{
 use igra_group::{Network, Sompi};
 use igra_tx::EventKey;
 
+use super::workbook;
 use crate::{
     desk::Desk,
     follow::{Event, Likeness, is_done},
@@ -152,12 +153,19 @@ pub fn refuse(mut problems: Vec<Problem>) -> Result<()> {
     }
 }
 
-/// A file that is too large is refused before it is read. A pipe does not tell its size.
+/// The list as CSV. A file that is too large is refused before it is read. A pipe does not tell its size.
 fn content(file: &Path) -> Result<Vec<u8>> {
     let opened = File::open(file)?;
     let size = opened.metadata()?.len();
     ensure!(size <= MAX_BYTES as u64, ListError::TooLong);
     let mut content = Vec::with_capacity(size as usize);
     opened.take(MAX_BYTES as u64 + 1).read_to_end(&mut content)?;
-    Ok(content)
+    if !workbook::is_one(&content) {
+        return Ok(content);
+    }
+    let (text, others) = workbook::read(&content)?;
+    if !others.is_empty() {
+        Progress::new().warn(format!("these sheets are ignored: {}", visible(&others.join(", "))));
+    }
+    Ok(text.into_bytes())
 }

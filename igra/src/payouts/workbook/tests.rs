@@ -1,0 +1,117 @@
+//! Tests with small workbooks. In their XML, `@` stands for a cell with an address.
+
+use std::io::Write;
+
+use igra_events::list::{self, DecimalMark, Options};
+use igra_group::Network;
+use zip::{ZipWriter, write::SimpleFileOptions};
+
+use super::*;
+
+const ADDRESS: &str = "kaspasim:qp4cdvnnlu60ecvadwqyal668at50tdya23z782fcq099hdhsad5kmcw4uhd7";
+const HEAD: &str = r#"<row><c t="s"><v>0</v></c><c t="s"><v>1</v></c><c t="s"><v>2</v></c></row>"#;
+const SEVEN: &str = "<c><v>7</v></c>";
+/// The styles 1 to 4 are a date, euros, KAS and the local currency.
+const STYLES: &str = r#"<styleSheet><numFmts><numFmt numFmtId="164" formatCode="0.00\ [$€-407]"/>
+<numFmt numFmtId="165" formatCode="0.00 &quot;KAS&quot;_);[Red]-0"/></numFmts><cellXfs><xf numFmtId="0"/>
+<xf numFmtId="14"/><xf numFmtId="164"/><xf numFmtId="165"/><xf numFmtId="7"/></cellXfs></styleSheet>"#;
+
+#[test]
+fn cells_give_exact_amounts_whatever_the_decimal_mark_is() {
+    for (id, amount, expected) in [
+        (SEVEN, "<c><v>1.125</v></c>", "7 1.125"),
+        (SEVEN, "<c><f>0.1+0.2</f><v>0.30000000000000004</v></c>", "7 0.3"),
+        (SEVEN, "<c><v>9999999.99999999</v></c>", "7 9999999.99999999"),
+        (r#"<c s="1"><v>46143</v></c>"#, r#"<c s="3"><v>1E-8</v></c>"#, "2026-05-01 0.00000001"),
+        (r#"<c t="inlineStr"><is><t>007</t></is></c>"#, r#"<c t="str"><v>2,5</v></c>"#, "007 2.5"),
+        ("<c><v>1790412345678901234</v></c>", SEVEN, "1.7904123456789E+18 7"),
+    ] {
+        let rows = format!(r#"{HEAD}<row hidden="1"/><row r="5">{id}@{amount}</row>"#);
+        assert_eq!(first_line(&rows, Some(DecimalMark::Comma)).unwrap(), format!("5: {expected}"));
+    }
+}
+
+#[test]
+fn a_cell_that_may_not_be_this_amount_of_kas_is_refused() {
+    for (amount, words) in [
+        (r#"<c s="1"><v>46143</v></c>"#, "not an amount"),
+        (r#"<c s="2"><v>5</v></c>"#, "formatted with \"€\""),
+        (r#"<c s="4"><v>5</v></c>"#, "formatted with \"$\""),
+        (r#"<c t="e"><v>#REF!</v></c>"#, "not an amount"),
+        (r#"<c t="b"><v>1</v></c>"#, "not an amount"),
+        (r#"<c t="str"><v>1.250</v></c>"#, "ambiguous"),
+        ("<c><v>0.123456789</v></c>", "more than 8 decimals"),
+        ("<c><v>123456789.12345678</v></c>", "15 digits"),
+        ("<c><f>1+1</f><v/></c>", "row 2 has a formula without a result"),
+    ] {
+        let error = first_line(&format!("{HEAD}<row>{SEVEN}@{amount}</row>"), None).unwrap_err();
+        assert!(format!("{error:#}").contains(words), "{amount}: {error:#}");
+    }
+}
+
+#[test]
+fn hidden_rows_distant_cells_and_formatted_ids_are_refused() {
+    for (row, words) in [
+        (r#"<row hidden="true">@</row>"#, "row 2 is hidden"),
+        (r#"<row><c r="XFD1048576"><v>1</v></c></row>"#, "256 columns"),
+        (r#"<row><c s="3"><v>1</v></c></row>"#, "its format adds"),
+    ] {
+        let error = first_line(&format!("{HEAD}{row}"), None).unwrap_err();
+        assert!(format!("{error:#}").contains(words), "{row}: {error:#}");
+    }
+}
+
+#[test]
+fn exactly_one_visible_sheet_has_the_list() {
+    let (notes, bare) = (r#"<row hidden="1">@</row>"#, format!("<row>@{SEVEN}</row>"));
+
+    let (text, others) =
+        read(&workbook(&[("visible", notes), ("hidden", HEAD), ("visible", &bare)])).unwrap();
+
+    assert_eq!(text, format!("\"{ADDRESS}\"\t\"7\"\n"));
+    assert_eq!(others, ["s0", "s1"]);
+    let error = read(&workbook(&[("visible", HEAD), ("visible", &bare)])).unwrap_err();
+    assert!(error.to_string().contains("both have a list"), "{error}");
+}
+
+#[test]
+fn a_small_file_that_would_fill_the_memory_is_refused() {
+    for rows in [" ".repeat(100_000), "<xf/>".repeat(100)] {
+        let error = archive::inspect(&workbook(&[("visible", &rows)]), 50_000).err().unwrap();
+        assert!(error.to_string().contains("when unpacked"), "{error}");
+    }
+}
+
+fn first_line(rows: &str, decimal_mark: Option<DecimalMark>) -> Result<String> {
+    let (text, _) = read(&workbook(&[("visible", rows)]))?;
+    let options = Options { name: None, decimal_mark };
+    let line = list::read_with(text.as_bytes(), "desk", Network::Simnet, &options)?.lines.remove(0);
+    let request = line.request.map_err(anyhow::Error::msg)?;
+    Ok(format!("{}: {} {}", line.number, request.id, request.amount.to_kas()))
+}
+
+/// A workbook from the state and the rows of each sheet.
+fn workbook(sheets: &[(&str, &str)]) -> Vec<u8> {
+    let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
+    let mut add = |path: &str, xml: &str| {
+        zip.start_file(path, SimpleFileOptions::default()).unwrap();
+        zip.write_all(xml.as_bytes()).unwrap();
+    };
+    let link = |id: &str, kind: &str| {
+        format!(r#"<Relationship Id="{id}" Type="/relationships/{kind}" Target="/xl/{id}.xml"/>"#)
+    };
+    let (mut names, mut links) = (String::new(), String::new());
+    for (at, (state, rows)) in sheets.iter().enumerate() {
+        let rows = rows.replace('@', r#"<c t="s"><v>3</v></c>"#);
+        add(&format!("xl/s{at}.xml"), &format!("<worksheet><sheetData>{rows}</sheetData></worksheet>"));
+        names += &format!(r#"<sheet name="s{at}" state="{state}" r:id="s{at}"/>"#);
+        links += &link(&format!("s{at}"), "worksheet");
+    }
+    let strings = ["id", "address", "amount", ADDRESS].map(|text| format!("<si><t>{text}</t></si>")).concat();
+    add("_rels/.rels", &format!("<Relationships>{}</Relationships>", link("workbook", "officeDocument")));
+    add("xl/_rels/workbook.xml.rels", &format!("<Relationships>{links}</Relationships>"));
+    add("xl/workbook.xml", &format!("<workbook><sheets>{names}</sheets></workbook>"));
+    add("xl/sharedStrings.xml", &format!("<sst>{strings}</sst>"));
+    add("xl/styles.xml", STYLES);
+    zip.finish().unwrap().into_inner()
+}
