@@ -15,8 +15,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
 spec:
   podSelector:
     matchLabels:
@@ -52,8 +52,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
 spec:
   maxUnavailable: 1
   unhealthyPodEvictionPolicy: AlwaysAllow
@@ -72,8 +72,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
 automountServiceAccountToken: false
 ---
 # Source: igra-operator/templates/crds/grouppolicies.igra.dev.yaml
@@ -3211,8 +3211,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
 - apiGroups: [igra.dev]
@@ -3228,8 +3228,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
 rules:
 - apiGroups: [igra.dev]
   resources: [signergroups]
@@ -3280,8 +3280,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -3301,8 +3301,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
 rules:
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
@@ -3322,8 +3322,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -3343,8 +3343,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
 spec:
   replicas: 2
   # Operators of two versions must not take turns, because each would restart the signers with its own settings.
@@ -3359,8 +3359,8 @@ spec:
         app.kubernetes.io/instance: igra
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: igra-operator
-        app.kubernetes.io/version: 0.1.0
-        helm.sh/chart: igra-operator-0.1.0
+        app.kubernetes.io/version: 0.2.0
+        helm.sh/chart: igra-operator-0.2.0
     spec:
       serviceAccountName: igra-operator
       automountServiceAccountToken: true
@@ -3370,7 +3370,7 @@ spec:
       - {"labelSelector":{"matchLabels":{"app.kubernetes.io/instance":"igra","app.kubernetes.io/name":"igra-operator"}},"maxSkew":1,"topologyKey":"kubernetes.io/hostname","whenUnsatisfiable":"ScheduleAnyway"}
       containers:
       - name: operator
-        image: "igra.dev/operator:0.1.0"
+        image: "igra.dev/operator:0.2.0"
         imagePullPolicy: Never
         resources:
           limits:
@@ -3383,7 +3383,7 @@ spec:
         - run
         - --refuse-unknown-fields
         - --lease=igra-system/igra-operator
-        - --signer-image=igra.dev/signer:0.1.0
+        - --signer-image=igra.dev/signer:0.2.0
         - --log-format=json
         - --log-level=info
         ports:
@@ -3409,8 +3409,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
 spec:
   matchConstraints:
     resourceRules:
@@ -3430,7 +3430,7 @@ spec:
       object.spec.replicas <= 1 && size(variables.pod.containers) == 1 && !has(variables.pod.initContainers)
   - message: the image must be signerImage or one of signerImages in the values of the operator's chart
     expression: >-
-      variables.signer.image in ["igra.dev/signer:0.1.0"]
+      variables.signer.image in ["igra.dev/signer:0.2.0"]
   - message: the container may run no other command than the signer
     expression: >-
       !has(variables.signer.command) && !has(variables.signer.lifecycle) &&
@@ -3479,8 +3479,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
 spec:
   matchConstraints:
     resourceRules:
@@ -3507,8 +3507,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
 spec:
   matchConstraints:
     resourceRules:
@@ -3535,8 +3535,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   matchConstraints:
@@ -3559,8 +3559,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   # With Fail, no namespace of the cluster could be deleted while the definition of SignerGroup is missing.
@@ -3591,8 +3591,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   # This one guards the namespace after its group is deleted.
@@ -3618,8 +3618,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   matchConstraints:
@@ -3647,8 +3647,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   matchConstraints:
@@ -3675,8 +3675,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   matchConstraints:
@@ -3708,8 +3708,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   matchConstraints:
@@ -3743,8 +3743,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
 spec:
   policyName: signer-pods.igra-operator.igra-system
   validationActions: [Deny]
@@ -3758,8 +3758,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
 spec:
   policyName: own-objects.igra-operator.igra-system
   validationActions: [Deny]
@@ -3773,8 +3773,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
 spec:
   policyName: own-claims.igra-operator.igra-system
   validationActions: [Deny]
@@ -3788,8 +3788,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: delete-group.igra-operator.igra-system
@@ -3804,8 +3804,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: delete-namespace.igra-operator.igra-system
@@ -3821,8 +3821,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: delete-volumes.igra-operator.igra-system
@@ -3838,8 +3838,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: delete-keys.igra-operator.igra-system
@@ -3854,8 +3854,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: delete-definition.igra-operator.igra-system
@@ -3870,8 +3870,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: older-definition.igra-operator.igra-system
@@ -3886,8 +3886,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: igra-operator-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: older-operator.igra-operator.igra-system

@@ -17,7 +17,7 @@ spec:
   containers:
   - name: restore
     # Any image that has tar. One under igra.dev/ must never be pulled, because that domain is not ours.
-    image: igra.dev/signer:0.1.0
+    image: igra.dev/signer:0.2.0
     imagePullPolicy: Never
     command: [sleep, 1h]
     securityContext:

@@ -9,7 +9,7 @@ image:
 imagePullSecrets: []
 
 # The signers' image, for groups that do not name one in spec.image.
-signerImage: igra.dev/signer:0.1.0
+signerImage: igra.dev/signer:0.2.0
 # Other images that groups may name in spec.image. Signers get the members' keys, so the operator runs no other image.
 signerImages: []
 

@@ -23,7 +23,7 @@ spec:
       containers:
       - name: relay
         # The signer's image has the command.
-        image: igra.dev/signer:0.1.0
+        image: igra.dev/signer:0.2.0
         imagePullPolicy: Never
         command: [igra, relay]
         args:
