@@ -94,7 +94,7 @@ pub struct Hello {
     pub config: ConfigDigest,
     /// The sender's policy, so that people notice where members differ.
     pub policy: PolicyDigest,
-    /// The sender's software version. It also shows whether the sender sees coins with a covenant.
+    /// The sender's software version. Proposers draft only what that version approves.
     pub software: String,
     /// The sender's tag, if it is in quarantine.
     pub tag: Option<[u8; 32]>,
@@ -343,6 +343,13 @@ pub enum Unread {
     /// A newer version wrote it. That is not a fault, because members of two versions work together.
     #[error("the body has more fields than are known here: a newer version wrote it")]
     Newer,
+}
+
+impl Hello {
+    /// The test of an upgrade builds that version as `0.0.0-was-0.1.0`.
+    pub(crate) fn is_version_0_1(&self) -> bool {
+        self.software.split('-').any(|part| part.starts_with("0.1."))
+    }
 }
 
 impl Message {

@@ -15,8 +15,6 @@ const PACED_TRANSACTIONS: usize = 100;
 /// UTXOs in the target for each transaction of a cycle. Splitting ends at half of the target, and pacing begins when half of
 /// the pool is in use, so four would leave no margin.
 const HEADROOM: usize = 5;
-/// Members of this version refuse to split change once the wallet has [`MAX_INPUTS`] UTXOs of that size.
-const SMALL_POOL_VERSION: &str = "0.1.0";
 
 impl<R: Rules> Facts<'_, R> {
     /// The payments of the last cycle, and those that wait only for a transaction or for change.
@@ -66,13 +64,8 @@ impl<R: Rules> Facts<'_, R> {
         if needed <= SMALLEST_POOL {
             return SMALLEST_POOL.min(unconsolidated);
         }
-        // Older members also consolidate whatever the demand is.
-        needed.min(if self.has_older_member() { MAX_INPUTS.min(unconsolidated) } else { MAX_POOL })
-    }
-
-    fn has_older_member(&self) -> bool {
-        let mut hellos = self.peers.known.values().filter_map(|peer| peer.hello.as_ref());
-        hellos.any(|hello| hello.software.split('-').any(|part| part == SMALL_POOL_VERSION))
+        // Version 0.1 refuses a larger pool, and consolidates whatever the demand is.
+        needed.min(if self.peers.has_version_0_1() { MAX_INPUTS.min(unconsolidated) } else { MAX_POOL })
     }
 
     /// The group's transactions whose change is not spendable yet.
