@@ -11,6 +11,7 @@ sys.dont_write_bytecode = True
 
 import cluster
 import names
+import owners
 import store
 from group import Group
 
@@ -47,6 +48,7 @@ def main():
                 source = checkout(args.release, scratch / "source")
                 copy_samples(source, out)
                 names.freeze(group, source, out / "names")
+                owners.freeze(programs, out)
         shutil.copytree(out, args.out)
     print(f"wrote {args.out}", file=sys.stderr)
 

@@ -10,7 +10,12 @@ use crate::request::Wallet;
 
 #[test]
 fn the_lines_that_a_release_settled_count_as_paid_with_their_transactions() {
-    let release = Path::new(env!("CARGO_MANIFEST_DIR")).join("../releases/ee1e423");
+    for release in ["ee1e423", "ba67056f"] {
+        resume(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../releases").join(release));
+    }
+}
+
+fn resume(release: &Path) {
     let read = |file| fs::read_to_string(release.join(file)).unwrap();
     let answers: serde_json::Value = serde_json::from_str(&read("answers.json")).unwrap();
     let group = answers["identity"]["group"].as_str().unwrap().parse().unwrap();

@@ -28,3 +28,31 @@ mod ha_deployment;
 #[path = "../../ee1e423/examples/signer/standalone_service.rs"]
 #[rustfmt::skip]
 mod standalone_service;
+
+#[path = "../../ba67056f/examples/core/basic_coordination.rs"]
+#[rustfmt::skip]
+mod basic_coordination_ba67056f;
+#[path = "../../ba67056f/examples/core/custom_transport.rs"]
+#[rustfmt::skip]
+mod custom_transport_ba67056f;
+#[path = "../../ba67056f/examples/core/monitoring_integration.rs"]
+#[rustfmt::skip]
+mod monitoring_integration_ba67056f;
+#[path = "../../ba67056f/examples/core/policy_enforcement.rs"]
+#[rustfmt::skip]
+mod policy_enforcement_ba67056f;
+#[path = "../../ba67056f/examples/core/storage_migration.rs"]
+#[rustfmt::skip]
+mod storage_migration_ba67056f;
+#[path = "../../ba67056f/examples/signer/custom_event_source.rs"]
+#[rustfmt::skip]
+mod custom_event_source_ba67056f;
+#[path = "../../ba67056f/examples/signer/embedded_coordinator.rs"]
+#[rustfmt::skip]
+mod embedded_coordinator_ba67056f;
+#[path = "../../ba67056f/examples/signer/ha_deployment.rs"]
+#[rustfmt::skip]
+mod ha_deployment_ba67056f;
+#[path = "../../ba67056f/examples/signer/standalone_service.rs"]
+#[rustfmt::skip]
+mod standalone_service_ba67056f;

@@ -1,6 +1,6 @@
 //! Tests that the key files and backups of each release give the same keys today.
 
-use igra_config::Config;
+use igra_config::{Config, PolicyFile, SignedPolicy};
 use igra_keys::{Backup, Entry, MemberSecrets, Secret, SigningKey, read_password};
 
 use crate::frozen;
@@ -48,5 +48,23 @@ fn backups_have_the_keys_of_their_printed_entries() {
             assert_eq!(keys.transport_id().to_string(), entry.transport_id);
             assert_eq!((backup.is_encrypted(), backup.member), (passphrase.is_some(), entry.name));
         }
+    }
+}
+
+#[test]
+fn a_pinned_key_accepts_the_policy_that_its_owners_signed() {
+    for release in frozen::having("owners") {
+        let config = Config::load(release.join("member/config.yaml")).unwrap();
+        let file = release.join("owners/signed-policy.yaml");
+
+        let (key, policy) = (
+            SigningKey::read(&release.join("owners/signing.key")).unwrap(),
+            SignedPolicy::load(&file).unwrap(),
+        );
+
+        assert_eq!(key.public_key().to_string(), config.own_member().unwrap().public_key);
+        policy.check_for(&config.group().unwrap(), key.owners().unwrap()).unwrap();
+        assert_eq!(policy.signed_by(), ["bo", "cy"]);
+        assert_eq!(policy.rules(&file).unwrap(), PolicyFile::load(&config.policy_file).unwrap());
     }
 }

@@ -1,0 +1,4 @@
+name: locked
+network: simnet
+publicKey: 5947d8734bc160b67f0c32bbe7846eb8cf11b4121e9a297ff336fd5c43608b4b
+transportId: cb0b67742ace725750135cce70ce35cba8118bc10c93062918e6347732cca4ae
