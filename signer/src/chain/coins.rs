@@ -29,6 +29,9 @@ const SHARE: u32 = 10;
 /// The chain waits this long for the coins, because most wallets are read quickly.
 const CHAIN_WAITS: Duration = Duration::from_millis(200);
 
+/// The chain is followed without a look at the wallet's size for this fraction of the UTXO limit.
+const UNCOUNTED_SHARE: usize = 8;
+
 /// The coins of a group, as they are read.
 pub(super) struct Coins {
     wallet: Wallet,
@@ -39,6 +42,8 @@ pub(super) struct Coins {
     changed_by: Changes,
     /// The coins with a covenant that the loop was last told of.
     covenants: Vec<Outpoint>,
+    /// How many outputs the chain has added since the wallet last fitted into memory.
+    uncounted: usize,
 }
 
 /// The last blocks that changed the group's coins.
@@ -100,7 +105,15 @@ impl Coins {
             script: Script::of_wallet(group.wallet()),
         };
         let changed_by = Changes { blocks: BTreeMap::new(), kept: group.depths().final_, undone: false };
-        Self { wallet, under_way: None, last: None, failed: None, changed_by, covenants: Vec::new() }
+        Self {
+            wallet,
+            under_way: None,
+            last: None,
+            failed: None,
+            changed_by,
+            covenants: Vec::new(),
+            uncounted: 0,
+        }
     }
 
     /// Whether any were read since [`Coins::forget`].
@@ -114,6 +127,17 @@ impl Coins {
             Err(NodeError::TooManyUtxos { .. }) => Ok(false),
             read => Ok(read?.coins.is_empty()),
         }
+    }
+
+    /// Fails if deposits keep coming although the wallet has too many UTXOs. The core keeps each deposit in memory too, so
+    /// the chain must not be followed further.
+    pub(super) async fn check_room(&mut self, line: &Line) -> Result<(), NodeError> {
+        if self.uncounted > line.most_utxos() / UNCOUNTED_SHARE {
+            self.under_way = None;
+            wallet::utxos(&line.for_purpose(Purpose::Coins), &self.wallet.addresses).await?;
+            self.uncounted = 0;
+        }
+        Ok(())
     }
 
     /// Why the last try failed, if it did.
@@ -132,6 +156,8 @@ impl Coins {
     /// A busy network replaces its last blocks all the time, and many coins take long to read. So other blocks do not
     /// matter, and a read begins again only once. The next read brings what this one may have missed.
     pub(super) fn chain_moved(&mut self, removed: &[BlockId], added: &[AcceptedBlock], daa_score: u64) {
+        let transactions = added.iter().flat_map(|block| &block.transactions);
+        self.uncounted += transactions.map(|transaction| transaction.pays.len().max(1)).sum::<usize>();
         let changes = &mut self.changed_by;
         let undid = removed.iter().filter(|block| changes.blocks.remove(block).is_some()).count() > 0;
         changes.blocks.extend(added.iter().map(|block| (block.block, block.daa_score)));
@@ -159,7 +185,7 @@ impl Coins {
         match ended {
             Ok(Ok(Found { update, covenants, work })) => {
                 self.last = Some(Read { virtual_daa, at, work });
-                self.changed_by.undone = false;
+                (self.changed_by.undone, self.uncounted) = (false, 0);
                 if self.failed.take().is_some() {
                     tracing::info!("the group's coins can be read again");
                 }

@@ -235,6 +235,10 @@ impl Line {
         result
     }
 
+    pub(super) fn most_utxos(&self) -> usize {
+        self.node.most_utxos.load(Ordering::Relaxed)
+    }
+
     /// As [`Line::ask`], for the encoded UTXOs at some addresses.
     pub(super) async fn ask_utxos(
         &self,
@@ -243,7 +247,7 @@ impl Line {
         addresses: &[Address],
     ) -> Result<Vec<Bytes>, NodeError> {
         let connection = self.endpoint.connection(self.purpose);
-        let most = self.node.most_utxos.load(Ordering::Relaxed);
+        let most = self.most_utxos();
         let call = move |_: GrpcClient| async move {
             let mut stream = connection.utxo_slot().take();
             let entries = utxo_stream::request(&mut stream, self.endpoint(), addresses, most).await;

@@ -191,6 +191,7 @@ impl Watch {
         if !health.utxo_index {
             return Err(NodeError::NotReady("it runs without --utxoindex").into());
         }
+        self.coins.check_room(&line).await?;
         let next = self.follow(&line, &health).await?;
         self.timed_out = None;
         // The loop is told of coins only when it knows the chain that led to them.

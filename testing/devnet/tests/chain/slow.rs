@@ -1,5 +1,7 @@
 //! Tests with a node that holds back or refuses some answers.
 
+use std::time::Duration;
+
 use igra_core::{Input, SubmitOutcome};
 use igra_devnet::{Node, NodeOptions};
 
@@ -79,6 +81,34 @@ async fn a_node_that_is_slower_than_the_timeout_is_followed_and_the_status_names
     proxy.set(Mischief::None);
     edge.ready().await;
     assert_eq!(edge.chain.health().get().error, None);
+    edge.chain.shutdown().await;
+    node.stop().await.unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn deposits_far_beyond_the_limit_reach_the_core_only_when_the_limit_is_raised() {
+    let (node, _proxy, owners, mut edge) = funded().await;
+    edge.chain.node().limit_utxos(8);
+    node.fund_many(&owners.address(), FUNDS, 20).await.unwrap();
+    while !edge
+        .chain
+        .health()
+        .get()
+        .error
+        .is_some_and(|error| error.to_string().contains("more than 8 UTXOs"))
+    {
+        edge.until(|_| true).await;
+        tokio::time::sleep(Duration::from_millis(100)).await;
+    }
+
+    let late = node.fund(&owners.address(), FUNDS).await.unwrap();
+
+    let followed = tokio::time::timeout(Duration::from_secs(7), edge.until(|_| false)).await;
+    let is_told = |edge: &Edge| edge.told.iter().any(|accepted| accepted.id.to_string() == late);
+    assert!(followed.is_err() && !is_told(&edge));
+    edge.chain.node().limit_utxos(100);
+    edge.wallet_of(22).await;
+    assert!(is_told(&edge));
     edge.chain.shutdown().await;
     node.stop().await.unwrap();
 }
