@@ -16,6 +16,7 @@ mod owners;
 mod payment;
 mod pinned;
 mod pool;
+mod production;
 mod programs;
 mod repeated;
 mod request_state;
