@@ -7,6 +7,9 @@ use crate::{
     prelude::*,
 };
 
+/// Refusals that say nothing against the events of a proposal, unless they name some.
+const ABOUT_INPUTS: [RefusalCode; 3] = [RefusalCode::Check, RefusalCode::Reserved, RefusalCode::Anchor];
+
 impl<R: Rules> Facts<'_, R> {
     /// Checks the transaction itself: form, coins, outputs, fee and mass. Its signatures must not serve another purpose
     /// too.
@@ -79,7 +82,7 @@ impl<R: Rules> Facts<'_, R> {
                 tracked.id != id
                     && (is_fresh(&tracked) || tracked.is_asked)
                     && matters(&tracked)
-                    && apart(&tracked)
+                    && (apart(&tracked) || self.would_strand(proposal, &tracked))
                     && tracked.is_live()
                     && !self.is_outspent(&tracked)
                     && !self.lacks_quorum(&tracked)
@@ -91,6 +94,23 @@ impl<R: Rules> Facts<'_, R> {
         }
         let refusal = Refusal::new(RefusalCode::Reserved, "a coin of it is promised to another transaction");
         Err(Refusal { outpoints: reserved, ..refusal })
+    }
+
+    /// Whether a payment takes only some events from an earlier batch, although nothing speaks against that batch.
+    fn would_strand(&self, proposal: &Proposal, batch: &Tracked) -> bool {
+        let is_undisputed = |event: &EventKey| {
+            self.events.waiting.contains(event)
+                && self.proposals.round(event).is_some_and(|round| {
+                    round.refused_by_name.is_empty()
+                        && round.refusals.values().all(|(code, _)| ABOUT_INPUTS.contains(code))
+                })
+                && !self.is_contested(event)
+                && self.verdict_on(event) == Some(Verdict::Allow)
+        };
+        proposal.kind == ProposalKind::Pay
+            && batch.is(ProposalKind::Pay)
+            && !batch.events().iter().all(|event| proposal.events.contains(event))
+            && batch.events().iter().all(is_undisputed)
     }
 }
 

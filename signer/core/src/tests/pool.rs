@@ -68,13 +68,43 @@ fn consolidation_waits_until_the_demand_is_over() {
 
 #[test]
 fn a_small_wallet_pays_out_nearly_all_that_it_has() {
-    let mut trio = funded(&policy(), &[1_005 * SOMPI_PER_KAS]);
+    for (per_second, seconds, down) in [(5, 40, None), (5, 40, Some(2)), (25, 12, Some(0)), (1, 8, None)] {
+        let mut trio = funded(&policy(), &[(per_second * seconds + 1) * 5 * SOMPI_PER_KAS]);
+        down.into_iter().for_each(|member| trio.kill(member));
 
-    let asked = pay(&mut trio, 5, 40);
+        let asked = pay(&mut trio, per_second, seconds);
 
-    trio.run(30_000);
-    assert!(longest_wait_ms(&mut trio, &asked) <= 22_000);
-    assert!(trio.coins.len() <= 16, "{}", trio.coins.len());
+        trio.run(40_000);
+        assert!(longest_wait_ms(&mut trio, &asked) <= 33_000, "three cycles");
+        assert!(trio.coins.len() <= 16, "{}", trio.coins.len());
+    }
+}
+
+#[test]
+fn waiting_for_change_ends_no_view() {
+    let mut trio = funded(&policy(), &[DEPOSIT]);
+
+    pay(&mut trio, 25, 25);
+
+    assert!(trio.members.iter().all(|member| member.coordinator.view().view == 0));
+}
+
+#[test]
+fn the_utxo_of_a_batch_is_reserved_against_a_payment_that_leaves_some_of_its_events_out() {
+    for (second, refusals) in
+        [(&[2, 3][..], &[RefusalCode::Reserved][..]), (&[1], &[RefusalCode::Reserved]), (&[1, 2, 3], &[])]
+    {
+        let mut signer = Signer::new(2, Q2);
+        (1..=3).for_each(|id| drop(signer.take(Input::Event(event(id)))));
+        let [first, second] = [&[1, 2], second].map(|ids| {
+            let payments = Vec::from_iter(ids.iter().map(|id| event(*id).payment));
+            draft(&signer.group, &view_of(100, [coin(&signer.group, 30, 30)]), &payments).unwrap()
+        });
+        signer.hear(0, &propose(0, &first));
+        signer.after(1_000);
+
+        assert_eq!(signer.hear(1, &propose(1, &second)).refusals(), refusals);
+    }
 }
 
 #[test]

@@ -34,6 +34,8 @@ fn a_fee_is_raised_once_the_node_has_asked_for_more_for_long_enough() {
     fee_rate(&mut signer, 500);
     let mut high = raised(&signer.after(9_999), &low);
     assert_eq!(high, None);
+    signer.after(1);
+    fee_rate(&mut signer, 500);
     for _ in 0..6 {
         high = high.or(raised(&signer.after(8_000), &low));
     }

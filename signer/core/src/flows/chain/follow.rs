@@ -40,6 +40,7 @@ impl<R: Rules> Coordinator<R> {
         self.chain.note_missing(self.proposals.by_coin.keys());
         self.judge_unseen();
         self.turns.try_coins_again();
+        self.turns.recheck_awaiting_change();
         self.outbox.note_fee_rate(self.chain.view.fee_rate, self.setup.now.monotonic);
         self.proposals.keep_refusals_of(&self.chain.view.coins);
         self.turns.recheck_all();

@@ -27,8 +27,8 @@ impl<R: Rules> Coordinator<R> {
         let (fresh, bound): (Vec<EventKey>, Vec<EventKey>) =
             open.into_iter().partition(|event| self.facts().is_fresh(event));
         for event in bound {
-            // The exit that was mined for an earlier event may pay this one too.
-            if self.facts().exit_form(&event).is_some() && self.facts().proposed_now(&event).is_some() {
+            // The proposal for an earlier event may name this one too.
+            if self.facts().proposed_now(&event).is_some() {
                 continue;
             }
             let chosen = self.facts().choose(&event).map(|draft| self.facts().mined(draft));

@@ -83,7 +83,7 @@ impl<R: Rules> Coordinator<R> {
         let verdict = self.facts().verdict_on(event);
         self.events.set_verdict(*event, verdict, &mut self.out);
         self.turns.set_needs_merge(*event, false);
-        self.turns.set_awaits_change(*event, false);
+        self.turns.set_awaits_change(*event, None);
         let Some(session) = self.events.sessions.get(event) else { return false };
         let spare = self.setup.spare();
         let allowed = session.verdict == Some(Verdict::Allow);
@@ -131,7 +131,8 @@ impl<R: Rules> Coordinator<R> {
         let (funds, amount) = (self.chain.funds(&self.setup.group), self.events.amount_of(event));
         let shortage = shortage(&funds, amount, available, || self.turns.failed_merge.as_ref()?.1.clone());
         let is_enough = shortage.is_none();
-        self.turns.set_awaits_change(*event, shortage == Some(Shortage::UnderWay));
+        let awaits_change = shortage == Some(Shortage::UnderWay);
+        self.turns.set_awaits_change(*event, awaits_change.then(|| self.facts().batch_ready_at(event)));
         self.events.set_shortage(event, shortage);
         let needs_merge =
             amount <= funds.rewards.most_without && funds.at_once.is_some_and(|at_once| amount > at_once.now);

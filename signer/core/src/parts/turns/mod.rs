@@ -6,7 +6,7 @@ pub(crate) mod views;
 
 use self::{
     peak::Peak,
-    recheck::{FEW, Times, ToRecheck},
+    recheck::{FEW, SLICE, Times, ToRecheck},
     views::Views,
 };
 use crate::prelude::*;
@@ -33,7 +33,7 @@ pub(crate) struct Turns {
     pub peak: Peak,
     /// The allowed events that waited for the group's own change when they were last looked at.
     #[readonly]
-    pub awaiting_change: BTreeSet<EventKey>,
+    pub awaiting_change: Times,
     #[readonly]
     pub to_recheck: ToRecheck,
     /// The fresh events that are in no proposal of this view, by the time when they have waited long enough for company.
@@ -83,7 +83,7 @@ impl Turns {
     /// Forgets an event that was accepted, ended or closed.
     pub(crate) fn forget(&mut self, event: EventKey) {
         self.set_needs_merge(event, false);
-        self.set_awaits_change(event, false);
+        self.set_awaits_change(event, None);
         self.set_wanted(event, None);
         self.set_unproposed(event, None);
     }
@@ -104,12 +104,14 @@ impl Turns {
         };
     }
 
-    pub(crate) fn set_awaits_change(&mut self, event: EventKey, awaits: bool) {
-        if awaits {
-            self.awaiting_change.insert(event)
-        } else {
-            self.awaiting_change.remove(&event)
-        };
+    pub(crate) fn set_awaits_change(&mut self, event: EventKey, since: Option<Millis>) {
+        self.awaiting_change.set(event, since);
+    }
+
+    /// Puts the events that have waited longest for change before the pass over all events, which has the order of their keys.
+    /// So the first UTXO that becomes spendable pays a full batch of the oldest ones.
+    pub(crate) fn recheck_awaiting_change(&mut self) {
+        self.awaiting_change.in_order().take(SLICE).for_each(|event| self.to_recheck.one(event));
     }
 
     /// How many events wait only for a transaction, or for the group's own change.
@@ -124,7 +126,7 @@ impl Turns {
     /// Starts or stops the timeout of the view, after a look at the events.
     pub(crate) fn end_review(&mut self, wants_internal: bool, now: Millis) {
         self.internal_since = wants_internal.then(|| self.internal_since.unwrap_or(now));
-        self.views.wait_since(self.wanted.first().into_iter().chain(self.internal_since).min());
+        self.views.wait_since(self.wanted.first().into_iter().chain(self.internal_since).min(), now);
         self.ripening = self.unproposed.after(now);
     }
 

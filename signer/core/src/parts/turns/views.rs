@@ -16,6 +16,10 @@ pub(crate) struct Views {
     reported: BTreeMap<MemberIndex, u64>,
     /// Since when the oldest event that could be approved waits.
     pub waiting: Option<Millis>,
+    /// When that event became the oldest one.
+    oldest_since: Millis,
+    /// Since when there has always been such an event.
+    busy_since: Millis,
 }
 
 impl Views {
@@ -43,7 +47,10 @@ impl Views {
 
     /// When the present view ends. None if no event waits, or if the others have to catch up first.
     pub(crate) fn deadline(&self, group: &Group, timing: &Timing) -> Option<Millis> {
-        let start = self.waiting.filter(|_| !self.is_far_ahead(group))?.max(self.since);
+        let start = self.waiting.filter(|_| !self.is_far_ahead(group))?.max(self.since).max(self.busy_since);
+        // A proposer that works through a queue keeps its turn, because two proposers would compete for UTXOs. The cap
+        // limits the harm of one that is slow on purpose.
+        let start = self.oldest_since.clamp(start, start.plus(timing.view_timeout_cap));
         Some(Millis(start.0.saturating_add(self.timeout(group, timing).0)))
     }
 
@@ -111,8 +118,13 @@ impl Views {
         self.since = now;
     }
 
-    pub(super) fn wait_since(&mut self, since: Option<Millis>) {
-        self.waiting = since;
+    pub(super) fn wait_since(&mut self, since: Option<Millis>, now: Millis) {
+        if self.waiting.is_none() {
+            self.busy_since = now;
+        }
+        if self.waiting != since {
+            (self.waiting, self.oldest_since) = (since, now);
+        }
     }
 
     #[cfg(test)]
@@ -135,6 +147,19 @@ mod tests {
 
     fn waiting() -> Views {
         Views { waiting: Some(NOW), ..Views::default() }
+    }
+
+    #[test]
+    fn a_proposer_keeps_its_turn_while_it_serves_the_oldest_event_but_not_beyond_the_cap() {
+        let (group, mut views) = (group(3, 2, None), Views::default());
+        let mut deadline = |oldest, now| {
+            views.wait_since(Some(Millis(oldest)), Millis(now));
+            views.deadline(&group, &TIMING).unwrap().0
+        };
+        assert_eq!(deadline(1, 20_000), 21_000, "the time without funds does not count");
+        assert_eq!(deadline(1, 20_500), 21_000);
+        assert_eq!(deadline(2, 20_900), 21_900);
+        assert_eq!(deadline(3, 28_900), 29_000);
     }
 
     #[test]
