@@ -94,7 +94,8 @@ impl<R: Rules> Coordinator<R> {
     fn join_parts(&mut self, records: &mut Records) {
         let Self { events, chain, archive, out, .. } = self;
         events.recent.recall_ended(chain.latest_final().flat_map(events_of), archive);
-        events.unloaded = UnloadedEvents::restore(take(&mut records.accepted), self.setup.me);
+        events.unloaded =
+            UnloadedEvents::restore(take(&mut records.accepted), &chain.accepted, self.setup.me);
         chain.open.union(&chain.unseen).for_each(|(daa_score, id)| events.unloaded.plan(*daa_score, *id));
         for event in Vec::from_iter(events.sessions.keys().copied()) {
             self.proposals.open_round(event);

@@ -152,8 +152,9 @@ impl Unloaded {
         }
     }
 
-    pub(crate) fn known_count(&self) -> usize {
-        self.is_known.iter().filter(|is_known| **is_known).count()
+    /// Those of the transaction's events whose evidence this signer has.
+    pub(crate) fn known(&self, events: &[EventKey]) -> impl Iterator<Item = EventKey> {
+        events.iter().zip(&self.is_known).filter(|(_, is_known)| **is_known).map(|(event, _)| *event)
     }
 }
 

@@ -3,10 +3,7 @@
 //! A busy group has millions of such events until they are final. Their keys are in the transactions' records already, so
 //! the index holds only the first bytes of each key and id. Every match is compared with the whole key.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    ops::{Bound, RangeBounds},
-};
+use std::collections::{BTreeMap, BTreeSet};
 
 use igra_tx::{EventKey, TransactionId};
 
@@ -53,23 +50,12 @@ impl EventIndex {
         self.mentions(prefix(event.as_bytes()), accepted).filter(move |mention| mention.event == event)
     }
 
-    /// The mentions of all events in a range, in the order of their keys.
-    pub(crate) fn range(
-        &self,
-        keys: (Bound<EventKey>, Bound<EventKey>),
-        accepted: &Accepted,
-    ) -> impl Iterator<Item = Mention> {
-        let of = |bound: Bound<EventKey>| match bound {
-            Bound::Included(key) | Bound::Excluded(key) => Some(prefix(key.as_bytes())),
-            Bound::Unbounded => None,
-        };
-        let (first, last) = (of(keys.0).unwrap_or(0), of(keys.1).unwrap_or(u32::MAX));
-        let mut previous = None;
-        let prefixes = self.0.range((first, 0)..).map(|pair| pair.0).take_while(move |event| *event <= last);
-        prefixes
-            .filter(move |event| previous.replace(*event) != Some(*event))
-            .flat_map(|event| BTreeSet::from_iter(self.mentions(event, accepted)))
-            .filter(move |mention| keys.contains(&mention.event))
+    /// The mentions of all events of a [`bucket`], in the order of their keys.
+    pub(crate) fn in_bucket(&self, bucket: u16, accepted: &Accepted) -> impl Iterator<Item = Mention> {
+        let first = u32::from(bucket) << 16;
+        let pairs = self.0.range((first, 0)..=(first | 0xffff, u32::MAX));
+        let prefixes = BTreeSet::from_iter(pairs.map(|(event, _)| *event));
+        prefixes.into_iter().flat_map(|event| BTreeSet::from_iter(self.mentions(event, accepted)))
     }
 
     fn mentions(&self, wanted: u32, accepted: &Accepted) -> impl Iterator<Item = Mention> {
@@ -80,6 +66,11 @@ impl EventIndex {
             matches.map(|(position, event)| Mention { event: *event, transaction: *id, position })
         })
     }
+}
+
+/// The first two bytes of an event key.
+pub(crate) fn bucket(event: &EventKey) -> u16 {
+    (prefix(event.as_bytes()) >> 16) as u16
 }
 
 fn pairs(id: &TransactionId, record: &ChainRecord) -> impl Iterator<Item = (u32, u32)> {
@@ -110,8 +101,7 @@ mod tests {
         #[test]
         fn the_index_is_exact_although_prefixes_collide(
             changes in collection::vec((0u8..9, collection::btree_set(0u8..9, 0..5)), 1..30),
-            from in 0u8..9,
-            to in 0u8..9,
+            wanted in 0u8..9,
         ) {
             let (mut index, mut accepted) = (EventIndex::default(), Accepted::new());
             for (id, events) in changes {
@@ -127,17 +117,16 @@ mod tests {
                 let events = keys_of(record).iter().enumerate();
                 all.extend(events.map(|(position, event)| Mention { event: *event, transaction: *id, position }));
             }
-            let [from, to] = [from, to].map(bytes).map(EventKey::from_bytes);
-            let range = (Bound::Excluded(from), Bound::Included(to));
-            prop_assert!(index.find(to, &accepted).eq(all.iter().copied().filter(|one| one.event == to)));
-            prop_assert!(index.range(range, &accepted).eq(all.into_iter().filter(|one| range.contains(&one.event))));
+            let wanted = EventKey::from_bytes(bytes(wanted));
+            prop_assert!(index.find(wanted, &accepted).eq(all.iter().copied().filter(|one| one.event == wanted)));
+            prop_assert!((0..2).flat_map(|bucket| index.in_bucket(bucket, &accepted)).eq(all));
         }
     }
 
-    /// Three numbers in a row have the same prefix.
+    /// Three numbers in a row have the same prefix, and six the same bucket.
     fn bytes(number: u8) -> [u8; 32] {
         let mut bytes = [number; 32];
-        bytes[..4].fill(number / 3);
+        bytes[..4].copy_from_slice(&[0, number / 6, 0, number / 3]);
         bytes
     }
 

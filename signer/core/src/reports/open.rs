@@ -11,6 +11,8 @@ const STUCK_AFTER: u64 = 600;
 const LOADED: usize = 10 << 10;
 const ACCEPTED: usize = 64;
 const TRANSACTION: usize = 1_536;
+// One of at most 65 536 counters of unloaded events.
+const BUCKET: usize = 24;
 
 /// The reason why an event is still open.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -114,7 +116,9 @@ impl<R: Rules> Coordinator<R> {
 
     /// How much memory the open events need at most, in bytes, with everything that belongs to them.
     pub fn memory_of_events(&self) -> usize {
-        let events = self.events.sessions.len() * LOADED + self.chain.linked.len() * ACCEPTED;
+        let events = self.events.sessions.len() * LOADED
+            + self.chain.linked.len() * ACCEPTED
+            + self.events.unloaded.buckets.len() * BUCKET;
         events
             + self.chain.accepted.len() * TRANSACTION
             + self.policy.volumes.memory(self.events.unloaded.count)

@@ -327,7 +327,7 @@ fn the_memory_that_events_take_is_estimated_and_an_accepted_one_takes_little() {
 }
 
 #[test]
-fn an_accepted_payment_of_a_full_batch_takes_under_a_hundred_bytes_also_after_a_restart() {
+fn an_accepted_payment_of_a_full_batch_takes_under_128_bytes_also_after_a_restart() {
     let (mut signer, signed) = busy(20, 64);
     let rules = signer.coordinator.policy.rules.clone();
 
@@ -335,7 +335,7 @@ fn an_accepted_payment_of_a_full_batch_takes_under_a_hundred_bytes_also_after_a_
 
     let before = taken(&signer);
     restart_indexed(&mut signer, &rules);
-    assert!(before.max(taken(&signer)) < 100 * 20 * 64, "{before} and {}", taken(&signer));
+    assert!(before.max(taken(&signer)) < 128 * 20 * 64, "{before} and {}", taken(&signer));
 }
 
 #[test]

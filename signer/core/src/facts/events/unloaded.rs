@@ -1,6 +1,6 @@
 //! Reads accepted events that are only on disk.
 
-use std::ops::Bound;
+use std::ops::{Bound, RangeBounds};
 
 use crate::{
     facts::{Facts, tracked::Tracked},
@@ -33,8 +33,15 @@ impl<'a, R: Rules> Facts<'a, R> {
         &self,
         range: (Bound<EventKey>, Bound<EventKey>),
     ) -> impl Iterator<Item = EventKey> {
-        let unloaded = self.chain.links_in(range).filter(|mention| self.events.unloaded.contains(mention));
-        unloaded.map(|mention| mention.event).take(self.events.unloaded.count)
+        let of = |bound: Bound<EventKey>| match bound {
+            Bound::Included(key) | Bound::Excluded(key) => Bound::Included(bucket(&key)),
+            Bound::Unbounded => Bound::Unbounded,
+        };
+        let buckets = self.events.unloaded.buckets.range((of(range.0), of(range.1)));
+        buckets
+            .flat_map(|(bucket, _)| self.chain.linked.in_bucket(*bucket, &self.chain.accepted))
+            .filter(move |mention| range.contains(&mention.event) && self.events.unloaded.contains(mention))
+            .map(|mention| mention.event)
     }
 
     /// Reads an event that is only on disk.

@@ -54,16 +54,18 @@ impl<R: Rules> Coordinator<R> {
             self.drop_proposal(&proposal);
         }
         self.chain.set_on_its_way(None);
-        self.events.unloaded.add(*id, unloaded);
+        self.events.unloaded.add(*id, &events, unloaded);
     }
 
     /// Loads the events of a transaction again if they are only on disk. Returns the proposals that this signer
     /// approved for them.
     pub(crate) fn reload(&mut self, transaction: &TransactionId) -> Vec<ProposalId> {
         let Some(record) = self.chain.accepted.get(transaction) else { return Vec::new() };
-        let Some(unloaded) = self.events.unloaded.take(transaction) else { return Vec::new() };
+        let Some(unloaded) = self.events.unloaded.take(transaction, keys_of(record)) else {
+            return Vec::new();
+        };
         self.policy.reload_spent(keys_of(record), record.daa_score, &self.archive);
-        for (&event, _) in keys_of(record).iter().zip(unloaded.is_known).filter(|(_, is_known)| *is_known) {
+        for event in unloaded.known(keys_of(record)) {
             let session = Session::new(self.archive.read_event(&event), self.setup.now.monotonic);
             self.events.open(Session { proof_round: unloaded.proof_round, ..session });
             self.proposals.open_round(event);

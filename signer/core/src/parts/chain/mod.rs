@@ -3,8 +3,6 @@
 pub(crate) mod reread;
 pub(crate) mod wallet;
 
-use std::ops::Bound;
-
 use igra_tx::{ChainView, Funds};
 
 use crate::prelude::*;
@@ -211,14 +209,6 @@ impl Chain {
     /// The accepted transactions that name an event. There may be several, because not all of them may stay in the chain.
     pub(crate) fn links(&self, event: &EventKey) -> impl Iterator<Item = Mention> {
         self.linked.find(*event, &self.accepted)
-    }
-
-    /// The same for a range of events, in the order of their keys.
-    pub(crate) fn links_in(
-        &self,
-        range: (Bound<EventKey>, Bound<EventKey>),
-    ) -> impl Iterator<Item = Mention> {
-        self.linked.range(range, &self.accepted)
     }
 
     /// The events of transactions whose end the node did not show.

@@ -8,6 +8,9 @@ use crate::prelude::*;
 pub(crate) struct UnloadedEvents {
     /// The number of those whose evidence this signer has.
     pub count: usize,
+    /// That number for each [`bucket`] that has some. A member that was away knows few of the accepted events, and must not
+    /// search all of them for the next one that it knows.
+    pub buckets: BTreeMap<u16, usize>,
     pub transactions: BTreeMap<TransactionId, Unloaded>,
     /// Accepted transactions whose events leave memory once they are deep enough, by DAA score.
     due: BTreeSet<(u64, TransactionId)>,
@@ -15,16 +18,18 @@ pub(crate) struct UnloadedEvents {
 
 impl UnloadedEvents {
     /// Takes over the events that a start left on disk. Of the promises for them, it knows only this signer's.
-    pub(crate) fn restore(accepted: AcceptedEvents, me: MemberIndex) -> Self {
+    pub(crate) fn restore(
+        accepted: AcceptedEvents,
+        chain: &BTreeMap<TransactionId, ChainRecord>,
+        me: MemberIndex,
+    ) -> Self {
         let mut transactions = accepted.transactions;
         for known in transactions.values_mut().filter_map(|unloaded| unloaded.proposal.as_mut()) {
             (known.approvals, known.partials) = (known.approvals * bit(me), known.partials * bit(me));
         }
-        Self {
-            count: transactions.values().map(Unloaded::known_count).sum(),
-            transactions,
-            due: BTreeSet::new(),
-        }
+        let mut restored = Self::default();
+        transactions.into_iter().for_each(|(id, unloaded)| restored.add(id, keys_of(&chain[&id]), unloaded));
+        restored
     }
 
     /// The events of a transaction may leave memory once it is deep enough.
@@ -44,12 +49,22 @@ impl UnloadedEvents {
             .is_some_and(|unloaded| unloaded.is_known[mention.position])
     }
 
-    pub(crate) fn add(&mut self, id: TransactionId, unloaded: Unloaded) {
-        self.count += unloaded.known_count();
+    /// `events` are all that the transaction names.
+    pub(crate) fn add(&mut self, id: TransactionId, events: &[EventKey], unloaded: Unloaded) {
+        for event in unloaded.known(events) {
+            self.count += 1;
+            *self.buckets.entry(bucket(&event)).or_default() += 1;
+        }
         self.transactions.insert(id, unloaded);
     }
 
-    pub(crate) fn take(&mut self, id: &TransactionId) -> Option<Unloaded> {
-        self.transactions.remove(id).inspect(|unloaded| self.count -= unloaded.known_count())
+    pub(crate) fn take(&mut self, id: &TransactionId, events: &[EventKey]) -> Option<Unloaded> {
+        let unloaded = self.transactions.remove(id)?;
+        for bucket in unloaded.known(events).map(|event| bucket(&event)) {
+            self.count -= 1;
+            let others = self.buckets.remove(&bucket).filter(|count| *count > 1);
+            self.buckets.extend(others.map(|count| (bucket, count - 1)));
+        }
+        Some(unloaded)
     }
 }
