@@ -53,18 +53,17 @@ impl<R: Rules> Facts<'_, R> {
         self.chain
             .leaving
             .iter()
-            .chain(self.hidden_from_quorum())
+            .chain(self.hidden_from_older_members())
             .copied()
             .chain(refused)
             .chain(held)
             .collect()
     }
 
-    /// Coins that too few members see. Their refusals would come too late, because the proposer's own approval already
+    /// UTXOs that version 0.1 does not see. Its refusal would come too late, because the proposer's own approval already
     /// anchors the event to such a coin.
-    fn hidden_from_quorum(&self) -> &[Outpoint] {
-        let seeing = 1 + self.peers.seeing_covenant_coins();
-        if seeing < self.setup.quorum() { self.chain.covenant_coins.as_slice() } else { &[] }
+    fn hidden_from_older_members(&self) -> &[Outpoint] {
+        if self.peers.has_version_0_1() { self.chain.covenant_coins.as_slice() } else { &[] }
     }
 
     fn is_widely_refused(&self, outpoint: &Outpoint) -> bool {

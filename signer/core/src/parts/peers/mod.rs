@@ -86,12 +86,6 @@ impl Peers {
         self.known.iter().all(|(member, peer)| is_unheard(peer) || self.ability(*member).is_some())
     }
 
-    /// How many connected members see coins that are bound to a covenant. Version 0.1 does not.
-    pub(crate) fn seeing_covenant_coins(&self) -> usize {
-        let hellos = self.known.values().filter(|peer| peer.up).filter_map(|peer| peer.hello.as_ref());
-        hellos.filter(|hello| !hello.is_version_0_1()).count()
-    }
-
     /// Whether a member ran version 0.1 when it was last heard.
     pub(crate) fn has_version_0_1(&self) -> bool {
         self.known.values().filter_map(|peer| peer.hello.as_ref()).any(Hello::is_version_0_1)
