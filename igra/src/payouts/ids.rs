@@ -51,10 +51,13 @@ pub struct Date {
     /// Without the century.
     year: Option<u32>,
     seconds: Option<u32>,
-    /// The first separator, and which parts are long numbers. Dates of one layout have their parts in one order.
-    layout: (Option<char>, [Option<bool>; 3]),
+    /// The first separator, and the shape of each part. Dates of one layout have their parts in one order.
+    layout: (Option<char>, [Option<Shape>; 3]),
     order: &'static str,
 }
+
+/// Whether a part of a date is long, and whether it is a number.
+type Shape = (bool, bool);
 
 /// All readings of an id. A text that spreadsheets leave alone has none.
 pub fn values(id: &str) -> Vec<Value> {
@@ -73,10 +76,6 @@ pub fn values(id: &str) -> Vec<Value> {
 pub fn is_damaged(id: &str) -> bool {
     let is_error = id.starts_with('#') && (id.ends_with(['!', '?']) || id == "#N/A" || id.starts_with("###"));
     is_error || ((id.contains("E+") || id.contains("e+")) && !values(id).is_empty())
-}
-
-pub fn is_short_number(id: &str) -> bool {
-    id.len() < WIDEST && is_digits(id)
 }
 
 /// The usual other spellings of a whole number: with leading zeros, decimals or separators of thousands.
@@ -159,8 +158,8 @@ fn dates(id: &str) -> Vec<Date> {
         .split(SEPARATORS)
         .flat_map(|part| part.as_bytes().chunk_by(|a, b| a.is_ascii_digit() == b.is_ascii_digit()));
     let parts = Vec::from_iter(runs.filter_map(|run| std::str::from_utf8(run).ok()));
-    let long = [0_usize, 1, 2].map(|at| parts.get(at).map(|part| part.len() > 2 && is_digits(part)));
-    let layout = (id.chars().find(|letter| SEPARATORS.contains(letter)), long);
+    let shapes = [0_usize, 1, 2].map(|at| parts.get(at).map(|part| (part.len() > 2, is_digits(part))));
+    let layout = (id.chars().find(|letter| SEPARATORS.contains(letter)), shapes);
     let read = |order: &'static str| {
         let mut date = Date { month: 0, day: None, year: None, seconds, layout, order };
         for (role, part) in order.chars().zip(&parts) {

@@ -22,9 +22,6 @@ use crate::{
 
 /// The group is asked about this many lines, spread over the whole list. One match is enough to stop the list.
 const PROBED_LINES: usize = 256;
-/// A list whose ids are all short numbers is compared with this many pages of the group's payments, so that the most
-/// usual ids stay fast in an old group. [`in_group`] finds their usual spellings in a history of any length.
-const PAGES_FOR_SHORT_NUMBERS: usize = 100;
 
 const MONTHS: [&str; 12] =
     ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
@@ -116,8 +113,6 @@ pub async fn in_history(payments: &[Payment], signers: &mut [Signer]) -> Result<
     if lookalikes.payments().next().is_none() {
         return Ok(Vec::new());
     }
-    let is_short = lookalikes.payments().all(|payment| ids::is_short_number(&payment.request.id));
-    let pages = if is_short { PAGES_FOR_SHORT_NUMBERS } else { usize::MAX };
     let addresses: HashSet<_> = lookalikes.payments().map(|payment| &payment.request.recipient).collect();
     let listed: HashSet<_> = payments.iter().map(|payment| &payment.request.id).collect();
     let repeat = |event: &Event| -> Option<Problem> {
@@ -126,10 +121,10 @@ pub async fn in_history(payments: &[Payment], signers: &mut [Signer]) -> Result<
         Some((*line, problem(&request.id, old)))
     };
     let (mut problems, mut nameless) = (Vec::new(), BTreeSet::new());
-    each_event(signers, pages, |event| {
+    each_event(signers, |event| {
         problems.extend(repeat(event));
         let may_be_ours = event.recipient.as_ref().is_none_or(|to| addresses.contains(to));
-        if !is_short && may_be_ours && event.id.is_none() && event.transaction.is_some() {
+        if may_be_ours && event.id.is_none() && event.transaction.is_some() {
             nameless.insert(event.event);
         }
     })
@@ -154,13 +149,13 @@ pub async fn in_history(payments: &[Payment], signers: &mut [Signer]) -> Result<
     Ok(problems)
 }
 
-/// Shows the events that are not void, up to `pages` of each member. One member serves for those that are final, but it
+/// Shows the events that are not void. One member serves for those that are final, but it
 /// may have missed open ones.
-async fn each_event(signers: &mut [Signer], pages: usize, mut seen: impl FnMut(&Event)) -> Result<()> {
+async fn each_event(signers: &mut [Signer], mut seen: impl FnMut(&Event)) -> Result<()> {
     let mut has_final_ones = false;
     'members: for signer in signers {
         let mut after = String::new();
-        for _ in 0..pages {
+        loop {
             let page =
                 match signer.get::<Page>(&format!("/v1/events?limit=500&open={has_final_ones}{after}")).await
                 {

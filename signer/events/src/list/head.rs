@@ -7,15 +7,9 @@ use super::{
 };
 
 // The names of a column, without blanks and punctuation, in ranks: a name counts only if no column has one of an earlier
-// rank. A list that was partly paid must keep its columns, so new names go into a last rank, and the memo gets none.
+// rank. A list that was partly paid must keep its columns, so new names go into a last rank, and id and memo get none.
 // "No." and "reference" are not ids, because the next list may have the same ones.
-const ID: &[&str] = &[
-    "id",
-    "paymentid payoutid invoiceid invoice invoiceno invoicenumber",
-    "referenceid refid orderid orderno ordernumber withdrawalid transferid requestid externalid uniqueid idempotencykey",
-];
-/// The ranks of [`ID`] that count in a list with a name. The others do not replace the ids made from that name.
-const CERTAIN_IDS: usize = 2;
+const ID: &[&str] = &["id", "paymentid payoutid invoiceid invoice invoiceno invoicenumber"];
 const ADDRESS: &[&str] = &[
     "address",
     "kaspaaddress kasaddress walletaddress recipientaddress payoutaddress toaddress wallet recipient destination to",
@@ -60,7 +54,7 @@ pub(super) fn find(text: &str, has_name: bool) -> Result<Head<'_>, ListError> {
     let Some((head, rows)) = table::find(text, |row| has(row, ADDRESS) && has(row, AMOUNT)) else {
         return without_names(text);
     };
-    let mut columns = columns(&head, if has_name { &ID[..CERTAIN_IDS] } else { ID })?;
+    let mut columns = columns(&head)?;
     // Some templates have a column "id" that stays empty for KAS.
     columns.id = columns.id.filter(|id| {
         let mut rows = Rows::new(text, head.delimiter).map_while(Result::ok);
@@ -90,6 +84,11 @@ pub fn id_and_amount(fields: &[String]) -> Option<(Option<usize>, usize)> {
     Some((first(ID), first(AMOUNT)?))
 }
 
+/// Whether a column's name leaves no doubt that it has the amounts to pay.
+pub(super) fn is_plain_amount(name: &str) -> bool {
+    is_among(&plain(name), AMOUNT[0])
+}
+
 /// Wallets take lists that have only an address and an amount in each line.
 fn without_names(text: &str) -> Result<Head<'_>, ListError> {
     let first = Rows::new(text, b',').next().ok_or(ListError::Empty)??.number;
@@ -113,7 +112,7 @@ fn without_names(text: &str) -> Result<Head<'_>, ListError> {
     })
 }
 
-fn columns(head: &Row<'_>, id: &[&str]) -> Result<Columns, ListError> {
+fn columns(head: &Row<'_>) -> Result<Columns, ListError> {
     let only = |ranks: &[&str]| match places(head.fields(), ranks)[..] {
         [] => Ok(None),
         [at] => Ok(Some(at)),
@@ -121,7 +120,7 @@ fn columns(head: &Row<'_>, id: &[&str]) -> Result<Columns, ListError> {
     };
     let amount = only(AMOUNT)?.ok_or(ListError::MissingColumn("amount"))?;
     Ok(Columns {
-        id: only(id)?,
+        id: only(ID)?,
         address: only(ADDRESS)?.ok_or(ListError::MissingColumn("address"))?,
         amount,
         memo: only(MEMO)?,

@@ -114,6 +114,7 @@ fn a_column_that_may_change_the_meaning_of_an_amount_refuses_its_line() {
         ("decimals", "8", ""),
         ("Exchange rate", "0.08", ""),
         ("Total (KAS)", "18.75", ""),
+        ("memo,type", "rent,NACHO", "rent,KAS"),
         ("what", "ZEAL", "PAID"),
         ("community,in", "Rust,sompi", "Rust,May"),
     ] {
@@ -164,12 +165,21 @@ fn synonyms_are_read_and_do_not_change_the_payments_of_a_named_list() {
         "Payee,Value\n@,15\n",
         "Beneficiary,Receiving address,Payout (KAS)\nBo,@,15\n",
         "Adresse;Betrag\n@;15\n",
-        "miner,hash rate,reward\n@,7,15\n",
+        "miner,hash rate,reward (KAS)\n@,7,15\n",
         "Order ID,payee,wallet,total,amount\n7,Bo,@,99,15\n",
     ] {
         assert_eq!(first(text), first("@,15\n"), "{text}");
     }
-    assert_eq!(requests(b"Order ID,payee,amt\n7,@,15\n")[0].id, "7");
+    let unnamed = list(b"Order ID,payee,amount\n7,@,15\n", &Options::default());
+    assert!(matches!(unnamed, Err(ListError::NoIds)), "with other ids it would be paid again");
+}
+
+#[test]
+fn a_synonym_of_amount_is_not_trusted_beside_another_number() {
+    for names in ["NACHO,value", "due,total", "balance,payout"] {
+        let found = problems(&format!("id,address,{names}\na,@,1.5,2.5\n"));
+        assert!(matches!(&found[..], [(2, why)] if why.contains("amount (KAS)")), "{names}: {found:?}");
+    }
 }
 
 #[test]

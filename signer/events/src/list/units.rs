@@ -2,7 +2,11 @@
 
 use igra_group::Network;
 
-use super::{head::plain, quoted, table::Row};
+use super::{
+    head::{is_plain_amount, plain},
+    quoted,
+    table::Row,
+};
 
 /// A column names the unit if its name contains one of these.
 const UNIT_STEMS: &str = "currenc ticker token asset symbol denom decimals krc erc20 contractaddr multiplier währung \
@@ -35,8 +39,8 @@ enum Kind {
     Unit,
     /// A rate or a second amount.
     Factor,
-    /// Whatever its name is, a short word in capitals may be a ticker here.
-    BesideAmount,
+    /// The amounts' column has a name such as "value" or "total", so a number here may be the amount that was meant.
+    BesideSynonym,
     Other,
     /// The name of the amounts' column says KAS, and this column names no unit.
     Harmless,
@@ -61,8 +65,8 @@ impl Extra {
             Kind::Harmless
         } else if is_factor || (is_rival && !is_fee) {
             Kind::Factor
-        } else if at.abs_diff(amount) == 1 {
-            Kind::BesideAmount
+        } else if !is_plain_amount(head.field(amount)) && !is_fee {
+            Kind::BesideSynonym
         } else {
             Kind::Other
         };
@@ -80,8 +84,8 @@ impl Extra {
         let is_other_unit = || !field.contains(' ') && names_other_unit(field);
         let is_doubtful = match self.kind {
             Kind::Unit | Kind::Factor => true,
-            Kind::BesideAmount => is_other_unit() || may_be_ticker(field),
-            Kind::Other => is_other_unit(),
+            Kind::BesideSynonym if field.starts_with(|first: char| first.is_ascii_digit()) => true,
+            Kind::BesideSynonym | Kind::Other => is_other_unit() || may_be_ticker(field),
             Kind::Harmless => false,
         };
         let agrees = |word: &str| {
