@@ -45,7 +45,7 @@ use tower_http::timeout::TimeoutLayer;
 
 use crate::{
     metrics::Metrics,
-    node::{ApiHandle, Health, Lane},
+    node::{ApiHandle, Health, Priority},
 };
 
 pub use answers::{EventAnswer, Identity};
@@ -148,8 +148,8 @@ impl Api {
     }
 
     /// The API for the reads that are part of a more urgent request.
-    fn in_lane(&self, lane: Lane) -> Self {
-        Self { handle: self.handle.in_lane(lane), ..self.clone() }
+    fn with_priority(&self, priority: Priority) -> Self {
+        Self { handle: self.handle.with_priority(priority), ..self.clone() }
     }
 
     fn routes(self) -> Router {

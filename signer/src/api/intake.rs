@@ -12,7 +12,7 @@ use super::{
 };
 use crate::{
     metrics::EventOutcome,
-    node::{Lane, NoAnswer, Submitted, utc_now},
+    node::{NoAnswer, Priority, Submitted, utc_now},
 };
 
 impl Api {
@@ -30,7 +30,7 @@ impl Api {
         let submitted = self.handle.submit(event).await;
         if matches!(submitted, Err(NoAnswer::Moved)) {
             return Err(ApiError::moved(
-                &self.handle.in_lane(Lane::Payment).group().await?,
+                &self.handle.with_priority(Priority::Payment).group().await?,
                 "send the request there, with the same id",
             ));
         }

@@ -1,4 +1,4 @@
-//! Limits how often each client address may ask. Each lane is counted apart, so that a client's reads do not use up the
+//! Limits how often each client address may ask. Each priority is counted apart, so that a client's reads do not use up the
 //! limit of its payments.
 
 use std::{
@@ -24,13 +24,13 @@ use tower_governor::{
 use crate::{
     api::{RateLimit, error::ApiError},
     metrics::{LimitedAt, Metrics},
-    node::Lane,
+    node::Priority,
 };
 
 /// The limiter keeps every address that it saw until it is told to forget.
 const FORGET_EVERY: Duration = Duration::from_secs(60);
 
-type Limiter = SharedRateLimiter<(IpAddr, Lane), NoOpMiddleware>;
+type Limiter = SharedRateLimiter<(IpAddr, Priority), NoOpMiddleware>;
 
 /// The layer, and the limiter behind it.
 pub(super) fn layer(
@@ -65,12 +65,12 @@ pub(super) struct Client {
 }
 
 impl KeyExtractor for Client {
-    type Key = (IpAddr, Lane);
+    type Key = (IpAddr, Priority);
 
     fn extract<T>(&self, request: &Request<T>) -> Result<Self::Key, GovernorError> {
         let peer = request.extensions().get::<ConnectInfo<SocketAddr>>();
         let ConnectInfo(peer) = peer.ok_or(GovernorError::UnableToExtractKey)?;
-        Ok((self.address(peer.ip().to_canonical(), request.headers()), lane(request)))
+        Ok((self.address(peer.ip().to_canonical(), request.headers()), priority(request)))
     }
 }
 
@@ -90,15 +90,15 @@ impl Client {
 }
 
 /// The limit applies before the body is read, so all of JSON-RPC counts as payments.
-fn lane<T>(request: &Request<T>) -> Lane {
+fn priority<T>(request: &Request<T>) -> Priority {
     if request.method() != Method::POST {
-        return Lane::Read;
+        return Priority::Read;
     }
     match request.uri().path() {
-        "/v1/halt" => Lane::Halt,
-        "/v1/events" | "/v1/signed-requests" | "/rpc" => Lane::Payment,
-        "/v1/simulate" | "/v1/signed-requests/state" | "/v1/backups" | "/v1/backups/seal" => Lane::Read,
-        _ => Lane::Order,
+        "/v1/halt" => Priority::Halt,
+        "/v1/events" | "/v1/signed-requests" | "/rpc" => Priority::Payment,
+        "/v1/simulate" | "/v1/signed-requests/state" | "/v1/backups" | "/v1/backups/seal" => Priority::Read,
+        _ => Priority::Order,
     }
 }
 

@@ -20,7 +20,7 @@ use crate::{
         error::ApiError,
         handlers::{self, event_key, unknown_event},
     },
-    node::Lane,
+    node::Priority,
 };
 
 /// Longest reason, in bytes.
@@ -55,7 +55,7 @@ pub async fn halt(
         Ok(()) | Err(Ignored::Stopped) => {}
         Err(why) => return Err(nothing_to_do(&why)),
     }
-    let halt = api.handle.in_lane(Lane::Halt).group().await?.halt;
+    let halt = api.handle.with_priority(Priority::Halt).group().await?.halt;
     Ok(Json(HaltAnswer { member: api.identity.member.clone(), halt }))
 }
 
@@ -143,7 +143,7 @@ pub async fn release_predecessor(
 
 pub(super) async fn obey(api: &Api, input: Input) -> Result<Json<GroupAnswer>, ApiError> {
     api.handle.order(input).await?.map_err(|why| nothing_to_do(&why))?;
-    Ok(Json(GroupAnswer::new(api.handle.in_lane(Lane::Order).group().await?, &api.identity)))
+    Ok(Json(GroupAnswer::new(api.handle.with_priority(Priority::Order).group().await?, &api.identity)))
 }
 
 /// Reads an order about one event: the event, which has to be known here, and the reason.
@@ -155,13 +155,13 @@ async fn order_for(
 ) -> Result<(EventKey, String), ApiError> {
     let event = event_key(key, "key")?;
     let reason = with_caller(caller, &reason(body)?)?;
-    api.handle.in_lane(Lane::Order).session(event).await?.ok_or_else(unknown_event)?;
+    api.handle.with_priority(Priority::Order).session(event).await?.ok_or_else(unknown_event)?;
     Ok((event, reason))
 }
 
 async fn obey_for(api: &Api, event: EventKey, input: Input) -> Result<Json<EventAnswer>, ApiError> {
     api.handle.order(input).await?.map_err(|why| nothing_to_do(&why))?;
-    handlers::explained(&api.in_lane(Lane::Order), event).await
+    handlers::explained(&api.with_priority(Priority::Order), event).await
 }
 
 async fn object(api: &Api, event: EventKey, input: Input) -> Result<Json<EventAnswer>, ApiError> {
@@ -171,7 +171,7 @@ async fn object(api: &Api, event: EventKey, input: Input) -> Result<Json<EventAn
 
 /// The successor may have got the history already, so an objection here does not keep it from paying.
 pub(super) async fn refuse_if_moved(api: &Api) -> Result<(), ApiError> {
-    let group = api.handle.in_lane(Lane::Order).group().await?;
+    let group = api.handle.with_priority(Priority::Order).group().await?;
     if group.history.moved {
         Err(ApiError::moved(&group, "only a stop or a cancel there keeps that group from paying"))
     } else {

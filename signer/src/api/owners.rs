@@ -15,7 +15,7 @@ use crate::{
         moving::read,
         orders::with_caller,
     },
-    node::Lane,
+    node::Priority,
 };
 
 /// The body of `POST /v1/policy/confirm`.
@@ -42,7 +42,10 @@ pub async fn confirm(
     {
         // Giving the same order twice is not an error.
         Ok(()) | Err(Ignored::Duplicate) => {
-            return Ok(Json(GroupAnswer::new(api.handle.in_lane(Lane::Order).group().await?, &api.identity)));
+            return Ok(Json(GroupAnswer::new(
+                api.handle.with_priority(Priority::Order).group().await?,
+                &api.identity,
+            )));
         }
         Err(why) => why,
     };

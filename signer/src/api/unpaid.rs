@@ -13,7 +13,7 @@ use super::{
     error::ApiError,
     orders::{nothing_to_do, with_caller},
 };
-use crate::node::Lane;
+use crate::node::Priority;
 
 /// The body of the order.
 #[derive(Deserialize, JsonSchema)]
@@ -41,7 +41,7 @@ pub async fn take(
             format!("name at least one id; each has 1 to {ID_BYTES} visible ASCII characters, no blanks");
         return Err(ApiError::bad_request("invalid_id", "ids", message));
     }
-    let api = api.in_lane(Lane::Order);
+    let api = api.with_priority(Priority::Order);
     let known = api.handle.group().await?.known_sources;
     if let Some(source) = source.as_ref().filter(|source| known.iter().all(|name| name.0 != **source)) {
         let message =

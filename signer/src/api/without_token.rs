@@ -5,7 +5,7 @@ use axum::{Json, body::Bytes, extract::State, http::StatusCode};
 use igra_events::{RequestJson, Submission};
 
 use super::{Api, answers::EventAnswer, error::ApiError, handlers::explained};
-use crate::node::Lane;
+use crate::node::Priority;
 
 pub async fn submit(State(api): State<Api>, body: Bytes) -> Result<Json<EventAnswer>, ApiError> {
     let json = RequestJson::parse(&body)?;
@@ -25,5 +25,5 @@ pub async fn submit(State(api): State<Api>, body: Bytes) -> Result<Json<EventAns
             return Err(refusal);
         }
     }
-    explained(&api.in_lane(Lane::Payment), key).await
+    explained(&api.with_priority(Priority::Payment), key).await
 }

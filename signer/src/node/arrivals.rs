@@ -8,7 +8,7 @@ use tokio::{
     time::{Instant, sleep_until},
 };
 
-use super::{lanes::Lanes, policy::Rules, request::Request};
+use super::{policy::Rules, queues::Queues, request::Request};
 
 /// The most items that one turn takes from one queue. Messages count by their weight.
 const SHARE: usize = 64;
@@ -36,12 +36,12 @@ pub(super) struct Arrivals {
     gossip: mpsc::Receiver<Input>,
     chain: mpsc::Receiver<Input>,
     outcomes: mpsc::Receiver<Input>,
-    requests: Lanes,
+    requests: Queues,
     rules: mpsc::Receiver<Rules>,
 }
 
 impl Arrivals {
-    pub(super) fn new(requests: Lanes) -> (Senders, Self) {
+    pub(super) fn new(requests: Queues) -> (Senders, Self) {
         let (gossip_door, gossip) = mpsc::channel(MESSAGES);
         let (chain_door, chain) = mpsc::channel(64);
         let (outcomes_door, outcomes) = mpsc::channel(64);
@@ -113,7 +113,7 @@ mod tests {
     #[tokio::test]
     async fn a_turn_takes_fewer_messages_if_each_has_many_events() {
         for (kind, expected) in [(MessageKind::Status, SHARE), (MessageKind::Announces, 2)] {
-            let (senders, mut arrivals) = Arrivals::new(Lanes::new().1);
+            let (senders, mut arrivals) = Arrivals::new(Queues::new().1);
             (0..100).for_each(|_| senders.gossip.try_send(message(kind)).unwrap());
 
             let taken = arrivals.next(&mut [Input::Tick].into(), Instant::now()).await;

@@ -21,8 +21,8 @@ use tokio::{
 };
 
 use super::{
-    lanes::{Entrances, Lane},
     pace::Pace,
+    queues::{Priority, Senders},
 };
 use crate::{
     audit::{Found, Search},
@@ -226,9 +226,9 @@ pub enum NoAnswer {
 /// The callers' end of the queue to the loop.
 #[derive(Clone, Debug)]
 pub struct ApiHandle {
-    entrances: Entrances,
-    /// The lane of this handle's reads.
-    reads: Lane,
+    senders: Senders,
+    /// The priority of this handle's reads.
+    reads: Priority,
     open_payments: Arc<Semaphore>,
     pace: Pace,
     /// A handle must not keep the store open after the signer has stopped.
@@ -239,16 +239,16 @@ impl ApiHandle {
     /// A handle, and the loop's end of its queue. All kinds of requests share this one queue.
     pub fn new() -> (Self, mpsc::Receiver<Request>) {
         let (requests, queue) = mpsc::channel(QUEUE);
-        (Self::with_entrances(std::array::from_fn(|_| requests.clone())), queue)
+        (Self::with_senders(std::array::from_fn(|_| requests.clone())), queue)
     }
 
-    pub(super) fn with_entrances(entrances: Entrances) -> Self {
+    pub(super) fn with_senders(senders: Senders) -> Self {
         let open_payments = Arc::new(Semaphore::new(OPEN_PAYMENTS));
-        Self { entrances, reads: Lane::Read, open_payments, pace: Pace::default(), books: Weak::new() }
+        Self { senders, reads: Priority::Read, open_payments, pace: Pace::default(), books: Weak::new() }
     }
 
     /// A handle for the reads that are part of a more urgent request.
-    pub(crate) fn in_lane(&self, reads: Lane) -> Self {
+    pub(crate) fn with_priority(&self, reads: Priority) -> Self {
         Self { reads, ..self.clone() }
     }
 
@@ -383,13 +383,13 @@ impl ApiHandle {
     async fn ask<T>(&self, request: impl FnOnce(oneshot::Sender<T>) -> Request) -> Result<T, NoAnswer> {
         let (answer, answered) = oneshot::channel();
         let request = request(answer);
-        let lane = match &request {
-            Request::Order { input, .. } if matches!(**input, Input::Halt { .. }) => Lane::Halt,
-            Request::Order { .. } => Lane::Order,
-            Request::Submit { .. } => Lane::Payment,
+        let priority = match &request {
+            Request::Order { input, .. } if matches!(**input, Input::Halt { .. }) => Priority::Halt,
+            Request::Order { .. } => Priority::Order,
+            Request::Submit { .. } => Priority::Payment,
             _ => self.reads,
         };
-        self.entrances[lane as usize].try_send(request).map_err(|error| match error {
+        self.senders[priority as usize].try_send(request).map_err(|error| match error {
             mpsc::error::TrySendError::Full(_) => NoAnswer::Busy,
             mpsc::error::TrySendError::Closed(_) => NoAnswer::Stopping,
         })?;

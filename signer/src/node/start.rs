@@ -17,13 +17,13 @@ use super::{
     checks::Checks,
     clock::{Clock, utc_now},
     folder,
-    lanes::Lanes,
     last_backup::LastBackup,
     last_error, memory,
     owners::{Pinned, check_nodes},
     pace::Pace,
     perform::Performer,
     policy::{self, Rules, Setting, is_for_play},
+    queues::Queues,
     reread::{Concern, Reread},
     resources,
     serving::{self, Serving},
@@ -145,8 +145,8 @@ async fn start_edges(
     };
     let mut tasks = Tasks::default();
     let books = Arc::new(Books::open(store.clone(), &group)?);
-    let (entrances, requests) = Lanes::new();
-    let handle = ApiHandle::with_entrances(entrances).with_books(&books);
+    let (senders, requests) = Queues::new();
+    let handle = ApiHandle::with_senders(senders).with_books(&books);
     let (senders, arrivals) = Arrivals::new(requests);
 
     check_nodes(&config.kaspa_node.endpoints, &rules)?;

@@ -56,14 +56,14 @@ async fn a_turn_takes_a_halt_first_then_payments_and_still_some_reads() {
     let taken = started.arrivals.next(&mut VecDeque::new(), Instant::now()).await;
 
     let kinds = taken.iter().filter_map(|arrival| match arrival {
-        Arrival::Request(Request::Order { .. }) => Some(Lane::Halt),
-        Arrival::Request(Request::Submit { .. }) => Some(Lane::Payment),
-        Arrival::Request(_) => Some(Lane::Read),
+        Arrival::Request(Request::Order { .. }) => Some(Priority::Halt),
+        Arrival::Request(Request::Submit { .. }) => Some(Priority::Payment),
+        Arrival::Request(_) => Some(Priority::Read),
         Arrival::Input(_) | Arrival::Rules(_) => None,
     });
-    let mut kinds: Vec<Lane> = kinds.collect();
+    let mut kinds: Vec<Priority> = kinds.collect();
     kinds.dedup();
-    assert_eq!(kinds, [Lane::Halt, Lane::Payment, Lane::Read]);
+    assert_eq!(kinds, [Priority::Halt, Priority::Payment, Priority::Read]);
     started.shutdown().await;
 }
 

@@ -1,5 +1,5 @@
-//! Queues requests for the loop by urgency. Each lane has its own places and its own share of every turn, so a flood in
-//! one lane cannot starve another.
+//! Queues requests for the loop by urgency. Each priority has its own places and its own share of every turn, so a flood in
+//! one priority cannot starve another.
 
 use std::{future::poll_fn, iter, task::Poll};
 
@@ -7,32 +7,32 @@ use tokio::sync::mpsc;
 
 use super::request::{QUEUE, Request};
 
-/// The most requests that one turn takes from one lane.
+/// The most requests that one turn takes from one priority.
 const SHARE: usize = 64;
 /// The share of reads in a turn that has more urgent requests, whose responses wait for the end of the turn.
 const READS_BESIDE_OTHERS: usize = 16;
 
 /// The kinds of requests, the most urgent one first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(crate) enum Lane {
+pub(crate) enum Priority {
     Halt,
-    /// Other admin commands, and rulings. Anybody may send a ruling, so a halt does not share this lane.
+    /// Other admin commands, and rulings. Anybody may send a ruling, so a halt does not share this priority.
     Order,
     Payment,
     Read,
 }
 
-/// The callers' ends of the queues, in the order of [`Lane`].
-pub(super) type Entrances = [mpsc::Sender<Request>; 4];
+/// The callers' ends of the queues, in the order of [`Priority`].
+pub(super) type Senders = [mpsc::Sender<Request>; 4];
 
 /// The loop's ends of the queues, in the same order.
-pub(super) struct Lanes([mpsc::Receiver<Request>; 4]);
+pub(super) struct Queues([mpsc::Receiver<Request>; 4]);
 
-impl Lanes {
-    pub(super) fn new() -> (Entrances, Self) {
+impl Queues {
+    pub(super) fn new() -> (Senders, Self) {
         let channels = [(); 4].map(|()| mpsc::channel::<Request>(QUEUE));
-        let entrances = channels.each_ref().map(|(entrance, _)| entrance.clone());
-        (entrances, Self(channels.map(|(_, queue)| queue)))
+        let senders = channels.each_ref().map(|(sender, _)| sender.clone());
+        (senders, Self(channels.map(|(_, queue)| queue)))
     }
 
     /// Waits for a request, and takes the most urgent one.
