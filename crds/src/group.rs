@@ -320,7 +320,8 @@ pub struct ApiSpec {
     /// With `none`, everyone who can reach the port may call the API. Set either this or `tokensSecretRef`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub auth: Option<ApiAuth>,
-    /// How many requests each member answers from one client address. By default 10 a second, and 20 at once.
+    /// How many requests each member answers from one client address. Halts, other admin commands, payment requests and
+    /// reads count separately. By default 10 a second, and 20 at once.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rate_limit: Option<RateLimitSpec>,
     /// Networks of the proxies in front of the API, for example `10.0.0.0/8`. For requests from these networks, the

@@ -1,7 +1,7 @@
 //! Decides which events are paid together in one transaction.
 //!
-//! Fresh events, for which nobody has approved anything, share a transaction. They wait for company at most as long as
-//! the policy says. While this signer's last proposal still needs approvals, new events are collected for the next one. So
+//! Fresh events, for which nobody has approved anything, share a transaction. They wait for `batch.waitMs`, and for the
+//! pause of `pool.rs`. While this signer's last proposal still needs approvals, new events are collected for the next one. So
 //! a transaction pays more events when there is more to pay, and a single payment does not wait.
 //!
 //! If members refuse an event by name, it is proposed alone for a while, so that it does not hold back others. If live

@@ -15,6 +15,8 @@ const PACED_TRANSACTIONS: usize = 100;
 /// UTXOs in the target for each transaction of a cycle. Splitting ends at half of the target, and pacing begins when half of
 /// the pool is in use, so four would leave no margin.
 const HEADROOM: usize = 5;
+/// Members of version 0.1 refuse to split change in a wallet with so many UTXOs of that size.
+const MAX_POOL_0_1: usize = 64;
 
 impl<R: Rules> Facts<'_, R> {
     /// The payments of the last cycle, and those that wait only for a transaction or for change.
@@ -27,7 +29,7 @@ impl<R: Rules> Facts<'_, R> {
         divide_change(&self.setup.group, &self.chain.view, draft, &self.policy.fee, self.pool_target())
     }
 
-    /// Adds an input to a new payment if the pool is too large. UTXOs that fit into one transaction do no harm.
+    /// Adds an input to a new payment if the pool is too large. It leaves as many UTXOs as one transaction can spend.
     pub(crate) fn shrink_pool(&self, payment: Proposal, avoid: &BTreeSet<Outpoint>) -> Proposal {
         let keep = self.pool_target().max(MAX_INPUTS);
         absorb_surplus(&self.setup.group, &self.chain.view, payment, &self.policy.fee, avoid, keep)
@@ -64,8 +66,8 @@ impl<R: Rules> Facts<'_, R> {
         if needed <= SMALLEST_POOL {
             return SMALLEST_POOL.min(unconsolidated);
         }
-        // Version 0.1 refuses a larger pool, and consolidates whatever the demand is.
-        needed.min(if self.peers.has_version_0_1() { MAX_INPUTS.min(unconsolidated) } else { MAX_POOL })
+        // Version 0.1 also consolidates whatever the demand is.
+        needed.min(if self.peers.has_version_0_1() { MAX_POOL_0_1.min(unconsolidated) } else { MAX_POOL })
     }
 
     /// The group's transactions whose change is not spendable yet.
