@@ -7,9 +7,6 @@ use crate::{
     prelude::*,
 };
 
-/// Refusals that say nothing against the events of a proposal, unless they name some.
-const ABOUT_INPUTS: [RefusalCode; 3] = [RefusalCode::Check, RefusalCode::Reserved, RefusalCode::Anchor];
-
 impl<R: Rules> Facts<'_, R> {
     /// Checks the transaction itself: form, coins, outputs, fee and mass. Its signatures must not serve another purpose
     /// too.
@@ -98,19 +95,10 @@ impl<R: Rules> Facts<'_, R> {
 
     /// Whether a payment takes only some events from an earlier batch, although nothing speaks against that batch.
     fn would_strand(&self, proposal: &Proposal, batch: &Tracked) -> bool {
-        let is_undisputed = |event: &EventKey| {
-            self.events.waiting.contains(event)
-                && self.proposals.round(event).is_some_and(|round| {
-                    round.refused_by_name.is_empty()
-                        && round.refusals.values().all(|(code, _)| ABOUT_INPUTS.contains(code))
-                })
-                && !self.is_contested(event)
-                && self.verdict_on(event) == Some(Verdict::Allow)
-        };
         proposal.kind == ProposalKind::Pay
             && batch.is(ProposalKind::Pay)
             && !batch.events().iter().all(|event| proposal.events.contains(event))
-            && batch.events().iter().all(is_undisputed)
+            && batch.events().iter().all(|event| self.is_undisputed(event))
     }
 }
 

@@ -121,6 +121,64 @@ fn beside_a_member_of_version_0_1_the_pool_stays_as_small_as_that_member_allows(
     assert!(longest_wait_ms(&mut trio, &asked[600..]) <= 1_000);
 }
 
+#[test]
+fn a_proposer_has_at_most_four_full_batches_waiting_for_signatures() {
+    let mut signer = with_queue(0);
+
+    let first = proposals_within(&mut signer, 100);
+
+    assert_eq!(first.iter().filter(|proposal| proposal.events.len() == 64).count(), 4);
+    let step = signer.hear(1, &approve(&signer, 1, 1, &first[3]));
+    assert_eq!(step.proposals().len() + proposals_within(&mut signer, 100).len(), 1);
+}
+
+#[test]
+fn a_new_proposer_with_a_queue_waits_until_a_quorum_has_joined_its_view() {
+    let mut signer = with_queue(1);
+
+    assert_eq!(proposals_within(&mut signer, 1_600), []);
+
+    assert_eq!(signer.coordinator.view().view, 1);
+    let step = signer.hear(2, &Message::Status(crate::messages::Status { view: 1 }));
+    assert_ne!([step.proposals(), proposals_within(&mut signer, 200)].concat(), []);
+}
+
+#[test]
+fn a_batch_that_lost_its_utxo_stays_together() {
+    let mut signer = Signer::new(1, Q2);
+    let payments = Vec::from_iter((1..=3).map(|id| event(id).payment));
+    (1..=3).for_each(|id| drop(signer.take(Input::Event(event(id)))));
+    let lost = draft(&signer.group, &view_of(100, [coin(&signer.group, 20, 20)]), &payments).unwrap();
+    signer.take(Input::PeerUp(MemberIndex(2)));
+    signer.accept(1, 100, 101, &[&proposal_from(&signer, &event(4), 20)]);
+    signer.wallet(vec![coin(&signer.group, 30, 30)]);
+    signer.hear(0, &propose(0, &lost));
+    signer.hear(0, &approve(&signer, 0, 1, &lost));
+
+    let proposed = proposals_within(&mut signer, 1_100);
+
+    assert_eq!(Vec::from_iter(proposed.iter().map(|proposal| &proposal.events)), [&lost.events]);
+}
+
+/// A member with ten batches of requests. Its node is about to show UTXOs for all of them.
+fn with_queue(member: u8) -> Signer {
+    let mut signer = Signer::new(member, Q2);
+    signer.wallet(Vec::new());
+    (0..640).for_each(|id| drop(signer.take(Input::Event(event(id)))));
+    signer
+}
+
+/// The proposals of this time, in which the node shows twenty large UTXOs unless it shows others.
+fn proposals_within(signer: &mut Signer, ms: u64) -> Vec<Proposal> {
+    let mut proposed = Vec::new();
+    if signer.coordinator.chain.view.coins.is_empty() {
+        proposed =
+            signer.wallet((1..=20).map(|number| coin(&signer.group, number, 1_000)).collect()).proposals();
+    }
+    proposed.extend((0..ms).flat_map(|_| signer.after(1).proposals()));
+    proposed
+}
+
 fn funded(policy: &Policy, wallet: &[u64]) -> Trio {
     Trio::with_depths(Depths::default(), &Policy { fee: Default::default(), ..policy.clone() }, wallet)
 }

@@ -7,25 +7,51 @@
 //! If members refuse an event by name, it is proposed alone for a while, so that it does not hold back others. If live
 //! approvals bind several events to the same coin, one transaction is made for all of them.
 
-use crate::{facts::Facts, parts::turns::UnderWay, prelude::*};
+use crate::{
+    facts::Facts,
+    parts::turns::{UnderWay, WINDOW},
+    prelude::*,
+};
 
 impl<R: Rules> Facts<'_, R> {
     /// The latest time until which fresh events wait. None if the last payment needs no more signatures, and the pause
     /// after it is over.
     pub(crate) fn waits_behind_until(&self) -> Option<Millis> {
         let UnderWay { proposal, until, paced_until } = self.turns.under_way?;
-        let tracked = self.tracked(&proposal)?;
-        let open =
-            tracked.view == Some(self.turns.views.view) && tracked.is_live() && tracked.assembled.is_none();
-        let refused = tracked.refusals.len() > self.can_spare();
-        Some(if open && !refused { until } else { paced_until }).filter(|end| *end > self.setup.now.monotonic)
+        Some(if self.awaits_signatures(&proposal) { until } else { paced_until })
+            .filter(|end| *end > self.setup.now.monotonic)
+    }
+
+    /// Whether so many payments wait for signatures that even a full batch has to wait.
+    pub(crate) fn is_window_full(&self) -> bool {
+        let recent = self.turns.latest.iter().filter(|payment| payment.until > self.setup.now.monotonic);
+        let unsigned = recent
+            .filter_map(|payment| self.tracked(&payment.proposal))
+            .filter(|tracked| tracked.assembled.is_none());
+        unsigned.map(|tracked| tracked.events().len()).sum::<usize>() >= WINDOW * igra_tx::MAX_PAYMENTS
+    }
+
+    fn awaits_signatures(&self, proposal: &ProposalId) -> bool {
+        self.tracked(proposal).is_some_and(|tracked| {
+            let open = tracked.view == Some(self.turns.views.view)
+                && tracked.is_live()
+                && tracked.assembled.is_none();
+            open && tracked.refusals.len() <= self.can_spare()
+        })
+    }
+
+    /// Whether a new proposer with a long queue has to wait. Its batches would compete with those of the last proposer, and
+    /// each member that approves the loser is bound until the winner is final.
+    pub(crate) fn awaits_handover(&self) -> bool {
+        let Setup { group, timing, now, .. } = self.setup;
+        self.turns.queue_exceeds(1) && !self.turns.views.is_established(group, timing, now.monotonic)
     }
 
     /// A cheap test that saves calls of [`Self::batches`], which has the rule. It must hold whenever that gives a batch of
     /// fresh events.
     pub(crate) fn may_fill_batch(&self) -> bool {
         let most = usize::from(self.policy.rules.batch.most);
-        self.waits_behind_until().is_none() || self.turns.unproposed.len() >= most
+        self.waits_behind_until().is_none() || self.turns.unproposed.len() >= most && !self.is_window_full()
     }
 
     /// Whether this signer knows of no live approval for the event.
@@ -151,6 +177,41 @@ impl<R: Rules> Facts<'_, R> {
             }
         }
         (events, bound)
+    }
+
+    /// The event, and the undisputed ones that have exactly the same live approvals. A draft that members can approve for
+    /// one of them can pay them all.
+    pub(crate) fn batch_mates(&self, event: &EventKey) -> Vec<EventKey> {
+        let approved = |event: &EventKey| {
+            BTreeSet::from_iter(
+                self.naming(event).filter(|tracked| tracked.has_approvals()).map(|tracked| tracked.id),
+            )
+        };
+        let same = approved(event);
+        let batch = same.first().and_then(|id| self.tracked(id)).filter(|_| self.is_undisputed(event));
+        let is_mate = |other: &&EventKey| {
+            *other != event
+                && self.proposed_now(other).is_none()
+                && approved(other) == same
+                && self.is_undisputed(other)
+        };
+        let mates = batch.iter().flat_map(|batch| batch.events()).filter(is_mate);
+        let most = usize::from(self.policy.rules.batch.most);
+        self.allowed_together(&Vec::from_iter([event].into_iter().chain(mates).copied().take(most)))
+    }
+
+    /// Whether an event waits and is allowed, and no member is known to object to it.
+    pub(crate) fn is_undisputed(&self, event: &EventKey) -> bool {
+        const ABOUT_INPUTS: [RefusalCode; 4] =
+            [RefusalCode::Check, RefusalCode::Spent, RefusalCode::Reserved, RefusalCode::Anchor];
+        let is_unrefused = self.proposals.round(event).is_some_and(|round| {
+            round.refused_by_name.is_empty()
+                && round.refusals.values().all(|(code, _)| ABOUT_INPUTS.contains(code))
+        });
+        is_unrefused
+            && self.events.waiting.contains(event)
+            && !self.is_contested(event)
+            && self.verdict_on(event) == Some(Verdict::Allow)
     }
 
     fn engaged_on_coins_of(&self, body: &Proposal) -> BTreeSet<EventKey> {

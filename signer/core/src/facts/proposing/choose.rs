@@ -113,9 +113,23 @@ impl<R: Rules> Facts<'_, R> {
                 // An event that cannot be paid now must not hold back the others.
                 let joined =
                     joined.filter(|proposal| !self.is_refused(proposal) && self.would_approve(proposal));
-                joined.map_or_else(|| self.draft_payments(&[*event], avoid, &bound), Ok)
+                joined.map_or_else(|| self.draft_with_mates(event, avoid, &bound), Ok)
             }
         }
+    }
+
+    /// Keeps the rest of the event's batch together if that is possible, and pays the event alone otherwise.
+    fn draft_with_mates(
+        &self,
+        event: &EventKey,
+        avoid: &BTreeSet<Outpoint>,
+        bound: &[&Proposal],
+    ) -> Result<Proposal, DraftError> {
+        let alone = self.draft_payments(&[*event], avoid, bound)?;
+        let mates = Some(self.batch_mates(event))
+            .filter(|mates| mates.len() > 1 && mates.contains(event) && !self.is_stuck());
+        let together = mates.and_then(|mates| self.draft_payments(&mates, avoid, bound).ok());
+        Ok(together.filter(|proposal| !self.is_refused(proposal)).unwrap_or(alone))
     }
 
     /// Whether more members refuse it than the group can spare.
@@ -141,7 +155,7 @@ impl<R: Rules> Facts<'_, R> {
                 ProposalKind::Pay
                 | ProposalKind::Consolidate
                 | ProposalKind::Sweep
-                | ProposalKind::Migrate => self.draft_payments(&[*event], avoid, &bound).ok(),
+                | ProposalKind::Migrate => self.draft_with_mates(event, avoid, &bound).ok(),
             }
         };
         let (quorum, others) = (self.setup.quorum(), self.least_bound_first(event));

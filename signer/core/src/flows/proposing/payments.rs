@@ -24,6 +24,10 @@ impl<R: Rules> Coordinator<R> {
 
     /// Makes proposals for these events: one for each event that has approvals, and batches for the fresh ones.
     pub(crate) fn propose_all(&mut self, open: Vec<EventKey>) {
+        if self.facts().awaits_handover() {
+            self.turns.stop_waiting_behind();
+            return self.turns.wait_for_coins(self.setup.now.monotonic);
+        }
         let (fresh, bound): (Vec<EventKey>, Vec<EventKey>) =
             open.into_iter().partition(|event| self.facts().is_fresh(event));
         for event in bound {
@@ -50,6 +54,9 @@ impl<R: Rules> Coordinator<R> {
         // The coins only get fewer here. So if they do not cover one payment, no draft is needed for one as large.
         let mut lack: Option<DraftError> = None;
         for mut batch in batches {
+            if self.facts().is_window_full() {
+                break;
+            }
             let yields = !to_sweep.is_empty() && self.facts().exit_form_of_all(&batch).is_some();
             loop {
                 batch.retain(|event| {

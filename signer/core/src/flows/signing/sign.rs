@@ -136,7 +136,7 @@ impl<R: Rules> Coordinator<R> {
         let (events, name, first) =
             (proposal.events.clone(), transaction.id(), self.facts().first_submission(tracked.view));
         match proposal.kind.names_events() {
-            true => self.turns.views.progress(),
+            true => self.turns.note_signed(self.setup.now.monotonic),
             false => self.turns.recheck_all(),
         }
         let record = OutboxRecord { proposal: id, transaction };

@@ -14,8 +14,10 @@ use crate::prelude::*;
 // If payments under way hold the group's coins, a draft for fresh events fails. It is tried again after this time, and
 // not with each new event.
 const COINS_AGAIN: Millis = Millis(100);
+/// The most batches that wait for signatures at a time. With more, the other members fall behind the proposer.
+pub(crate) const WINDOW: usize = 4;
 
-/// The payment that this signer proposed last.
+/// A payment that this signer has proposed.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct UnderWay {
     pub proposal: ProposalId,
@@ -49,6 +51,9 @@ pub(crate) struct Turns {
     /// The payment behind which fresh events wait.
     #[readonly]
     pub under_way: Option<UnderWay>,
+    /// The payments that this signer has proposed within the last half of a timeout.
+    #[readonly]
+    pub latest: Vec<UnderWay>,
     /// The events that needed a merge of coins, or the result of one, when they were last looked at.
     #[readonly]
     pub to_merge_for: BTreeSet<EventKey>,
@@ -136,6 +141,22 @@ impl Turns {
         // proposal for them before it ends.
         let until = setup.after(Millis(setup.timing.view_timeout.0 / 2));
         self.under_way = Some(UnderWay { proposal, until, paced_until: setup.after(pause).min(until) });
+        self.latest.retain(|earlier| earlier.until > setup.now.monotonic);
+        self.latest.extend(self.under_way);
+    }
+
+    /// Whether more events could be approved now than fit into so many batches.
+    pub(crate) fn queue_exceeds(&self, batches: usize) -> bool {
+        self.wanted.len() > batches * SLICE
+    }
+
+    /// Notes that a payment or void is signed. In a long queue that also restarts the timeout, because members do not agree
+    /// on which event is the oldest.
+    pub(crate) fn note_signed(&mut self, now: Millis) {
+        self.views.progress();
+        if self.queue_exceeds(WINDOW) {
+            self.views.note_served(now);
+        }
     }
 
     pub(crate) fn stop_waiting_behind(&mut self) {

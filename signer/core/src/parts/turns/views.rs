@@ -16,8 +16,8 @@ pub(crate) struct Views {
     reported: BTreeMap<MemberIndex, u64>,
     /// Since when the oldest event that could be approved waits.
     pub waiting: Option<Millis>,
-    /// When that event became the oldest one.
-    oldest_since: Millis,
+    /// When the queue of such events last moved.
+    served_at: Millis,
     /// Since when there has always been such an event.
     busy_since: Millis,
 }
@@ -50,7 +50,7 @@ impl Views {
         let start = self.waiting.filter(|_| !self.is_far_ahead(group))?.max(self.since).max(self.busy_since);
         // A proposer that works through a queue keeps its turn, because two proposers would compete for UTXOs. The cap
         // limits the harm of one that is slow on purpose.
-        let start = self.oldest_since.clamp(start, start.plus(timing.view_timeout_cap));
+        let start = self.served_at.clamp(start, start.plus(timing.view_timeout_cap));
         Some(Millis(start.0.saturating_add(self.timeout(group, timing).0)))
     }
 
@@ -74,10 +74,19 @@ impl Views {
     /// waits alone for an event would otherwise run away from the members that it needs later. The slowest of q honest
     /// members is never held back.
     fn is_far_ahead(&self, group: &Group) -> bool {
+        self.view > self.reached_by_quorum(group).saturating_add(u64::from(group.threshold().members()))
+    }
+
+    /// Whether a quorum has joined this view, and the last proposals of the view before have had time to arrive.
+    pub(crate) fn is_established(&self, group: &Group, timing: &Timing, now: Millis) -> bool {
+        let is_old = self.view == 0 || self.since.plus(Millis(timing.view_timeout.0 / 4)) <= now;
+        is_old && self.reached_by_quorum(group) >= self.view
+    }
+
+    fn reached_by_quorum(&self, group: &Group) -> u64 {
         let mut views: Vec<u64> = self.reported.values().copied().chain([self.view]).collect();
         views.sort_unstable_by(|a, b| b.cmp(a));
-        let reached = views.get(usize::from(group.quorum().get()) - 1).copied().unwrap_or(0);
-        self.view > reached.saturating_add(u64::from(group.threshold().members()))
+        views.get(usize::from(group.quorum().get()) - 1).copied().unwrap_or(0)
     }
 
     /// The highest view that f + 1 members have reached, as they report. At least one of them does not lie.
@@ -123,8 +132,12 @@ impl Views {
             self.busy_since = now;
         }
         if self.waiting != since {
-            (self.waiting, self.oldest_since) = (since, now);
+            (self.waiting, self.served_at) = (since, now);
         }
+    }
+
+    pub(super) fn note_served(&mut self, now: Millis) {
+        self.served_at = now;
     }
 
     #[cfg(test)]
