@@ -411,6 +411,17 @@ groups:
         {{ humanizePercentage $value }} of its memory limit. At the limit it is killed and restarted.
       runbook: docs/runbook.md#memory-or-disk-run-out
 
+  - alert: IgraTooManyUtxos
+    expr: igra_node_utxos / igra_node_utxos_limit > 0.5
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: The wallet of group {{ $labels.group }} has very many UTXOs
+      description: >-
+        The wallet of {{ $labels.namespace }}/{{ $labels.group }} has {{ humanizePercentage $value }} of the UTXOs that
+        fit into the memory of signer {{ $labels.member }}. Beyond that limit the signer approves nothing.
+      runbook: docs/runbook.md#the-wallet-has-too-many-utxos
+
   - alert: IgraDiskNearlyFull
     expr: igra_disk_free_bytes / igra_disk_size_bytes < 0.15
     for: 10m

@@ -89,7 +89,9 @@ spec:
                     - message: 9090 is the port of health and metrics
                       rule: self != 9090
                   rateLimit:
-                    description: How many requests each member answers from one client address. By default 10 a second, and 20 at once.
+                    description: |-
+                      How many requests each member answers from one client address. Halts, other admin commands, payment requests and
+                      reads count separately. By default 10 a second, and 20 at once.
                     properties:
                       burst:
                         description: Requests at once.
