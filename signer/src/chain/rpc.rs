@@ -314,11 +314,13 @@ impl Connection {
         self.give_up_client();
         let unreachable = |text| NodeError::Unreachable { endpoint: url.to_owned(), text };
         let client = connect(url).await.map_err(|error| unreachable(error.to_string()))?;
-        let other = self.slot().replace(client.clone());
-        if let Some(other) = other {
-            tokio::spawn(say_goodbye(other));
+        let mut slot = self.slot();
+        // Another call may have connected meanwhile. Closing its client would leave that call without a response.
+        if let Some(first) = slot.clone() {
+            tokio::spawn(say_goodbye(client));
+            return Ok(first);
         }
-        Ok(client)
+        Ok(slot.insert(client).clone())
     }
 
     /// Drops the client, so that the next call makes a new one. That is more reliable than the client's own

@@ -135,6 +135,18 @@ async fn with_too_many_utxos_the_edge_says_so_and_follows_the_chain_until_the_li
     }
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn submissions_that_connect_at_the_same_time_all_get_a_response() {
+    let (node, _proxy, owners, mut edge) = funded().await;
+    let (submitter, payment) = (edge.chain.submitter(), signed(&owners.pay(&edge.wallet_with_coins().await)));
+
+    let outcomes = futures::future::join_all((0..8).map(|_| submitter.submit(&payment))).await;
+
+    assert_eq!(outcomes, vec![SubmitOutcome::InMempool; 8]);
+    edge.chain.shutdown().await;
+    node.stop().await.unwrap();
+}
+
 /// A group with one coin, and an edge that knows of it. A proxy stands in front of the node.
 async fn funded() -> (Node, Proxy, Owners, Edge) {
     let node = Node::start(NodeOptions::default()).await.unwrap();
