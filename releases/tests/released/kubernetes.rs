@@ -33,8 +33,10 @@ fn the_definitions_have_every_field() {
 #[test]
 fn sample_resources_are_read_without_losing_a_field() {
     for release in frozen::having("resources") {
-        let samples: Vec<Value> =
-            files(&release.join("resources")).iter().map(|file| frozen::value(file)).collect();
+        let all =
+            files(&release.join("resources")).into_iter().flat_map(|file| documents(&frozen::text(&file)));
+        let is_ours = |sample: &Value| sample["apiVersion"].as_str().unwrap().starts_with("igra.dev/");
+        let samples: Vec<Value> = all.filter(is_ours).collect();
         assert!(samples.len() >= 2);
         for sample in samples {
             let read = match sample["kind"].as_str().unwrap() {
