@@ -144,6 +144,16 @@ fn a_new_proposer_with_a_queue_waits_until_a_quorum_has_joined_its_view() {
 }
 
 #[test]
+fn after_a_round_without_progress_a_proposer_waits_for_no_quorum() {
+    let mut signer = with_queue(1);
+    assert_eq!(proposals_within(&mut signer, 1_600), []);
+
+    signer.coordinator.turns.views.fail(3);
+
+    assert_ne!(proposals_within(&mut signer, 200), []);
+}
+
+#[test]
 fn a_batch_that_lost_its_utxo_stays_together() {
     let mut signer = Signer::new(1, Q2);
     let payments = Vec::from_iter((1..=3).map(|id| event(id).payment));

@@ -44,7 +44,10 @@ impl<R: Rules> Facts<'_, R> {
     /// each member that approves the loser is bound until the winner is final.
     pub(crate) fn awaits_handover(&self) -> bool {
         let Setup { group, timing, now, .. } = self.setup;
-        self.turns.queue_exceeds(1) && !self.turns.views.is_established(group, timing, now.monotonic)
+        // A proposer that is ahead of members that it needs may never see them in its view. They keep its early proposals.
+        self.turns.queue_exceeds(1)
+            && !self.is_stuck()
+            && !self.turns.views.is_established(group, timing, now.monotonic)
     }
 
     /// A cheap test that saves calls of [`Self::batches`], which has the rule. It must hold whenever that gives a batch of
