@@ -62,6 +62,9 @@ pub struct Plan {
     /// Pay a list of so many lines with `igra pay --file`, under the default rate limit.
     #[arg(long, value_name = "LINES", value_parser = clap::value_parser!(u32).range(1..))]
     pub list: Option<u32>,
+    /// Make payments final at this depth instead of the profile's, so that a short run passes finality.
+    #[arg(long, value_name = "BLOCKS", value_parser = clap::value_parser!(u64).range(1_000..))]
+    pub final_depth: Option<u64>,
 }
 
 /// The same as [`run_group`] for a 2-of-3 group.
@@ -75,8 +78,9 @@ pub async fn run_group(
     options: BenchOptions,
     stop: impl Future<Output = ()>,
 ) -> anyhow::Result<()> {
-    run_plan(Plan { threshold, members, profile: Profile::Quick, compare: false, list: None }, options, stop)
-        .await
+    let plan =
+        Plan { threshold, members, profile: Profile::Quick, compare: false, list: None, final_depth: None };
+    run_plan(plan, options, stop).await
 }
 
 /// Prints progress and results to standard error and JSON to standard output, and stops the programs that it started.
@@ -104,6 +108,7 @@ pub async fn run_plan(
             size: (plan.threshold, plan.members),
             batch_wait_ms: options.batch_wait,
             raises_rate_limit: true,
+            final_depth: plan.final_depth,
             signer_bin: options.signer_bin.clone(),
             ..TestbedOptions::new(profile, funds_for(payments))
         }
@@ -160,6 +165,7 @@ pub async fn run_plan(
     result["load"] = json!(runs);
     result["preparedLoad"] = json!(floors);
     result["settings"] = json!(plan.profile);
+    result["finalDepth"] = json!(plan.final_depth);
     result["profile"] = json!(if cfg!(debug_assertions) { "debug" } else { "release" });
     println!("{result}");
     Ok(())

@@ -48,6 +48,8 @@ pub struct TestbedOptions {
     pub raises_rate_limit: bool,
     /// The node prunes deeper blocks, unless the profile is [`Profile::Quick`]. It mines more than these at its start.
     pub pruning_depth: u64,
+    /// None: that of the profile.
+    pub final_depth: Option<u64>,
     /// None: the `igra-signer` beside this program.
     pub signer_bin: Option<PathBuf>,
 }
@@ -72,6 +74,7 @@ impl TestbedOptions {
             batch_wait_ms: 0,
             raises_rate_limit: false,
             pruning_depth: PRUNING_DEPTH,
+            final_depth: None,
             signer_bin: None,
         }
     }
@@ -97,7 +100,7 @@ impl Testbed {
         };
         let mut testbed = Self { node: Node::start(node).await?, fleet, recipient: fresh_address(), profile };
         let whole = async {
-            testbed.start_signers(options.funds).await?;
+            testbed.start_signers(options).await?;
             testbed.fund(options.funds).await?;
             work(&mut testbed).await
         };
@@ -130,8 +133,9 @@ impl Testbed {
         Ok(pay)
     }
 
-    async fn start_signers(&mut self, funds: Sompi) -> anyhow::Result<()> {
-        let (fleet, depths) = (&mut self.fleet, self.profile.depths());
+    async fn start_signers(&mut self, options: &TestbedOptions) -> anyhow::Result<()> {
+        let (fleet, mut depths) = (&mut self.fleet, self.profile.depths());
+        depths.final_ = options.final_depth.unwrap_or(depths.final_);
         for signer in &fleet.signers {
             fleet.group = signer.change_config(|config| config.depths = depths)?.group()?;
         }
@@ -139,7 +143,7 @@ impl Testbed {
         fleet.change_policy(|policy| policy.destinations.anyone = true)?;
         match self.profile {
             Profile::Quick => fleet.start_signers()?,
-            Profile::Production | Profile::Prepared => security::start_secured(fleet, funds).await?,
+            Profile::Production | Profile::Prepared => security::start_secured(fleet, options.funds).await?,
         }
         fleet.await_ready(READY_WITHIN).await
     }
