@@ -18,12 +18,13 @@ fn came_back() -> (Signer, VerifiedEvent, Proposal) {
         restarted: true,
         ..tip_at(90_000)
     }));
+    signer.wallet_at(90_000, Vec::new());
     say_hello(&mut signer, None);
     (signer, event, proposal)
 }
 
 /// Both other members say hello. With a `tag`, the disk of the second one may have gone back in time.
-fn say_hello(signer: &mut Signer, tag: Option<[u8; 32]>) {
+pub(super) fn say_hello(signer: &mut Signer, tag: Option<[u8; 32]>) {
     for (member, tag) in [(0, None), (2, tag)] {
         let hello = Hello {
             promise: 0,
@@ -39,11 +40,11 @@ fn say_hello(signer: &mut Signer, tag: Option<[u8; 32]>) {
     }
 }
 
-fn claim(event: &VerifiedEvent, transaction: TransactionId, ended: Ended) -> Message {
+pub(super) fn claim(event: &VerifiedEvent, transaction: TransactionId, ended: Ended) -> Message {
     Message::Final(FinalClaim { event: key(event), transaction, ended: Some(ended) })
 }
 
-fn paid(proposal: &Proposal) -> Ended {
+pub(super) fn paid(proposal: &Proposal) -> Ended {
     let spends = proposal.outpoints().into_iter().collect();
     Ended { kind: Some(ProposalKind::Pay), daa_score: 40_000, spends }
 }
@@ -64,6 +65,7 @@ fn invariant_11_what_f_and_one_members_state_of_a_gap_is_final_and_stays_so() {
     signer.hear(0, &said);
     assert!(!is_paid(&signer, &event), "one member alone may lie");
     signer.restart();
+    signer.wallet_at(90_000, Vec::new());
     say_hello(&mut signer, None);
     let step = signer.hear(2, &said);
     assert!(is_paid(&signer, &event), "what the first one said was kept");

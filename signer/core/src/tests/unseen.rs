@@ -99,6 +99,41 @@ fn a_payment_accepted_before_all_members_stood_still_is_final_once_the_node_show
 }
 
 #[test]
+fn a_peer_that_reads_the_chain_faster_leaves_no_change_unexplained() {
+    for (was_accepted, restarts) in [(false, false), (false, true), (true, false), (true, true)] {
+        let (mut signer, event, payment) = assembled();
+        if was_accepted {
+            signer.accept(1, 40_000, 40_005, &[&payment]);
+        }
+        over_the_weekend(&mut signer);
+        statements::say_hello(&mut signer, None);
+        signer.hear(0, &statements::claim(&event, payment.transaction_id(), statements::paid(&payment)));
+        if restarts {
+            signer.restart();
+        }
+
+        let left = [coins(&signer, &[20, 30]), vec![change(&signer, &payment, 40_000)]].concat();
+        shows(&mut signer, &left);
+
+        assert_eq!(state(&signer, &event), SessionState::Paid);
+        assert!(!signer.coordinator.facts().awaits_history(), "{was_accepted} {restarts}");
+    }
+}
+
+#[test]
+fn a_statement_that_came_before_the_wallet_counts_without_being_repeated() {
+    let (mut signer, payment) = signed_without_change(&[whole(1)]);
+    over_the_weekend(&mut signer);
+    statements::say_hello(&mut signer, None);
+    signer.hear(0, &statements::claim(&whole(1), payment.transaction_id(), statements::paid(&payment)));
+
+    let left = coins(&signer, &[20, 30]);
+    shows(&mut signer, &left);
+
+    assert_eq!(state(&signer, &whole(1)), SessionState::Paid);
+}
+
+#[test]
 fn a_payment_is_final_once_a_final_transaction_spends_its_change() {
     let (mut signer, event, payment) = assembled();
     signer.accept(1, 200, 205, &[&payment]);

@@ -297,7 +297,11 @@ impl World {
     fn logs(&self) -> String {
         let tail = |file: &Path| {
             let text = std::fs::read_to_string(file).unwrap_or_default();
-            let lines: Vec<&str> = text.lines().collect();
+            // A test that waits fills the log with its own requests.
+            let lines: Vec<&str> = text
+                .lines()
+                .filter(|line| !(line.contains("DEBUG") && line.contains(" answered ")))
+                .collect();
             lines[lines.len().saturating_sub(60)..].join("\n")
         };
         let signers = self.fleet.signers.iter();

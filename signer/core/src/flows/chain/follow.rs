@@ -36,6 +36,7 @@ impl<R: Rules> Coordinator<R> {
     }
 
     pub(crate) fn on_wallet(&mut self, update: WalletUpdate) {
+        let follows_gap = self.gaps.is_unsearched;
         self.chain.take_wallet(update);
         self.chain.note_missing(self.proposals.by_coin.keys());
         self.judge_unseen();
@@ -46,6 +47,9 @@ impl<R: Rules> Coordinator<R> {
         self.turns.recheck_all();
         self.decide_birth();
         self.compare_wallet();
+        if follows_gap {
+            self.weigh_early_statements();
+        }
         self.leave_due();
         self.begin_due();
     }

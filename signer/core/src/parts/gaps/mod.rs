@@ -28,7 +28,8 @@ pub(crate) struct Gaps {
     /// The answers of other members about the events that ended in the first open gap.
     pub histories: Histories,
     /// Since there is a gap, or since this process started, the coins were not compared with all known proposals.
-    is_unsearched: bool,
+    #[readonly]
+    pub is_unsearched: bool,
 }
 
 impl Gaps {
