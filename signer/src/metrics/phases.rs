@@ -72,7 +72,14 @@ impl Phases {
                 self.submission.observe(now.saturating_duration_since(assembled).as_secs_f64());
                 self.reached(Phase::Submitted, &events, now);
             }
-            Note::Accepted { events, .. } => self.reached(Phase::Accepted, events, now),
+            Note::Accepted { events, transaction, .. } => {
+                self.reached(Phase::Accepted, events, now);
+                self.transactions.remove(transaction);
+                // Finality takes an hour. Only a sample waits for it, so that new events are still timed.
+                if self.taken.len() > MAX_EVENTS / 2 {
+                    events.iter().for_each(|event| self.forget(event));
+                }
+            }
             Note::Settled { events, .. } => self.reached(Phase::Settled, events, now),
             Note::Final { events, transaction } => {
                 self.reached(Phase::Final, events, now);
@@ -179,6 +186,30 @@ mod tests {
         assert_eq!((sum("assembled"), sum("submitted"), sum("final")), (2.0, 3.0, 60.0));
         assert_eq!((phases.submission.get_sample_sum(), phases.finalization.get_sample_sum()), (1.0, 60.0));
         assert!(phases.taken.is_empty() && phases.transactions.is_empty());
+    }
+
+    #[test]
+    fn new_events_are_timed_while_many_wait_for_finality() {
+        let (mut phases, now) = (Phases::new(&Registry::new()), Instant::now());
+        for number in 0..2 * MAX_EVENTS as u64 {
+            let id: [u8; 32] = number.to_be_bytes().repeat(4).try_into().unwrap();
+            let (events, transaction) = (vec![EventKey::from_bytes(id)], TransactionId::from_bytes(id));
+            phases.start(events[0], now);
+            phases.note(
+                &Note::Assembled {
+                    events: events.clone(),
+                    proposal: ProposalId::from_bytes(id),
+                    transaction,
+                },
+                now,
+            );
+            phases.note(&Note::Accepted { events, transaction, daa_score: number }, now);
+        }
+        assert_eq!(
+            phases.durations.with_label_values(&["accepted"]).get_sample_count(),
+            2 * MAX_EVENTS as u64
+        );
+        assert_eq!((phases.taken.len(), phases.transactions.len()), (MAX_EVENTS / 2, 0));
     }
 
     #[test]
