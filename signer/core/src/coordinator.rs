@@ -111,7 +111,7 @@ impl<R: Rules> Coordinator<R> {
     /// If many events wait, only a tick goes on with the pass over all of them. The loop sends one after each batch of
     /// inputs, so the pass costs the same however many inputs come.
     pub(crate) fn advance(&mut self, is_tick: bool) {
-        if is_tick {
+        if is_tick && self.events.announce_by.is_some_and(|by| by <= self.setup.now.monotonic) {
             self.announce_rest();
         }
         self.end_delay_due();
@@ -142,7 +142,7 @@ impl<R: Rules> Coordinator<R> {
         let has_finals = self.chain.to_judge || self.chain.next_final(self.setup.final_depth()).is_some();
         let deadlines = [
             (has_finals || !self.turns.to_recheck.is_idle()).then_some(now),
-            (!self.events.unannounced.is_empty()).then_some(now),
+            self.events.announce_by,
             self.facts().has_to_catch_up().then_some(self.peers.catch_up.next),
             self.turns.views.deadline(&self.setup.group, &self.setup.timing),
             self.facts().batch_deadline(),

@@ -43,6 +43,17 @@ fn events_that_come_while_many_wait_share_the_message_of_the_next_tick() {
 }
 
 #[test]
+fn a_steady_stream_of_events_shares_messages_although_each_comes_alone() {
+    let mut signer = busy(1, &[0, 2]);
+    (200..300).for_each(|id| drop(signer.take(Input::Event(event(id)))));
+    signer.after(20);
+
+    let steps = (1..=30).flat_map(|id| [signer.take(Input::Event(event(id))), signer.after(2)]);
+
+    assert_eq!(Vec::from_iter(steps.flat_map(|step| told(&step)).map(|events| events.len())), [10; 3]);
+}
+
+#[test]
 fn each_event_has_a_message_of_its_own_while_a_member_of_an_earlier_version_is_up() {
     let mut signer = busy(1, &[0]);
     assert_eq!(signer.take(Input::Event(event(1))).sent_kinds(), [MessageKind::Announce]);
@@ -91,7 +102,7 @@ fn every_event_is_announced_once_in_messages_that_are_not_too_large() {
         events.iter_mut().for_each(|event| event.evidence.bytes.resize(length, 0));
         let mut steps: Vec<Step> =
             events.iter().map(|event| signer.take(Input::Event(event.clone()))).collect();
-        steps.push(signer.after(0));
+        steps.push(signer.after(20));
 
         let messages: Vec<Vec<EventKey>> = steps.iter().flat_map(told).collect();
         assert!(messages.iter().all(|events| events.len() <= MAX_ANNOUNCES));

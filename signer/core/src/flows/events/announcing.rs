@@ -4,12 +4,15 @@ use crate::{coordinator::Coordinator, parts::events::Stage, prelude::*};
 
 /// If more events wait than these, new ones share a message.
 const SHARE_ABOVE: usize = 8;
+/// If more events wait than fit into one message, new ones are collected for this long.
+const COLLECT_FOR: Millis = Millis(20);
 
 impl<R: Rules> Coordinator<R> {
     /// Tells all members of an event from a client. Each message must be signed and verified. So while many events
-    /// wait, new ones share a message, which the next tick or proposal sends.
+    /// wait, new ones share a message, which a tick or the next proposal sends.
     pub(crate) fn announce_new(&mut self, event: EventKey) {
-        self.events.announce_later(event);
+        let delay = if self.events.waiting.len() > MAX_ANNOUNCES { COLLECT_FOR } else { Millis(0) };
+        self.events.announce_later(event, self.setup.after(delay));
         let is_busy = self.events.waiting.len() > SHARE_ABOVE && self.peers.all_read_announces();
         if !is_busy || self.events.unannounced.len() == MAX_ANNOUNCES {
             self.announce_rest();

@@ -38,6 +38,9 @@ pub(crate) struct Events {
     /// Events from clients that the other members were not told yet.
     #[readonly]
     pub unannounced: Vec<EventKey>,
+    /// When they are told at the latest.
+    #[readonly]
+    pub announce_by: Option<Millis>,
     pub unloaded: UnloadedEvents,
     pub verifying: Verifying,
     pub proofs: Proofs,
@@ -164,11 +167,13 @@ impl Events {
         Some(Denial::new(DenialCode::Disputed, "history", by, "an event that nobody says has ended"))
     }
 
-    pub(crate) fn announce_later(&mut self, event: EventKey) {
+    pub(crate) fn announce_later(&mut self, event: EventKey, by: Millis) {
+        self.announce_by.get_or_insert(by);
         self.unannounced.push(event);
     }
 
     pub(crate) fn take_unannounced(&mut self) -> Vec<EventKey> {
+        self.announce_by = None;
         std::mem::take(&mut self.unannounced)
     }
 
