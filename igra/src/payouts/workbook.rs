@@ -2,6 +2,7 @@
 
 mod archive;
 mod cells;
+mod format;
 #[cfg(test)]
 mod tests;
 
@@ -9,7 +10,7 @@ use std::io::Cursor;
 
 use anyhow::{Context, Result, bail, ensure};
 use calamine::{DataRef, Reader, SheetType, SheetVisible, Xlsx};
-use igra_events::list::{ListError, MAX_BYTES, MAX_LINES, id_and_amount};
+use igra_events::list::{ListError, MAX_BYTES, MAX_LINES, check_title, id_and_amount};
 
 use self::archive::Unseen;
 
@@ -24,6 +25,8 @@ struct Table {
     rows: usize,
     /// The places of the id and the amount, from the row on that shows the sheet to be a list.
     columns: Option<(Option<usize>, usize)>,
+    /// The name of the amounts' column, if it has one.
+    amount_name: String,
 }
 
 pub fn is_one(content: &[u8]) -> bool {
@@ -104,6 +107,7 @@ fn list_in(workbook: &mut Xlsx<Cursor<&[u8]>>, name: &str, unseen: &Unseen) -> R
         return Ok(None);
     }
     unseen.check()?;
+    check_title(name, &table.amount_name).map_err(anyhow::Error::msg)?;
     Ok(Some(table.text))
 }
 
@@ -112,6 +116,7 @@ impl Table {
     fn add(&mut self, fields: &[String]) {
         if self.columns.is_none() && !fields.is_empty() {
             self.columns = id_and_amount(fields);
+            self.amount_name = self.columns.map(|(_, amount)| fields[amount].clone()).unwrap_or_default();
         }
         let quoted = |field: &String| match field.is_empty() {
             true => String::new(),

@@ -19,6 +19,7 @@ pub use self::{
     address::address,
     amount::{Amount, DecimalMark},
     head::id_and_amount,
+    units::check_title,
 };
 use self::{
     head::{Columns, Head},

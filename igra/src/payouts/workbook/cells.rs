@@ -3,15 +3,21 @@
 use anyhow::{Result, ensure};
 use calamine::{DataRef, NumberFormat};
 
+use super::format::{Formatted, formatted};
 use crate::payouts::ids::PRECISION;
 
 /// A number gets an exponent instead of a decimal mark, so that `--decimal-mark` cannot change it.
 pub fn amount(value: &DataRef<'_>, format: Option<&NumberFormat>) -> Result<String> {
     let DataRef::Float(number) = *value else { return Ok(text(value)) };
-    let unit = format.map(literals).unwrap_or_default().replace(['-', '(', ')'], "");
+    let Formatted { added, is_scaled } = format.map(formatted).unwrap_or_default();
+    let unit = added.replace("kas", "").replace(['-', '(', ')'], "");
     ensure!(
-        unit.is_empty() || unit == "kas",
+        unit.is_empty(),
         "the amount is formatted with {unit:?}, but amounts are KAS. If it is KAS, format it as a plain number"
+    );
+    ensure!(
+        !is_scaled,
+        "the amount is {number}, but its format shows it in thousands: format it as a plain number"
     );
     // Below ten million, the digits that a spreadsheet does not show are less than a sompi.
     ensure!(
@@ -19,14 +25,18 @@ pub fn amount(value: &DataRef<'_>, format: Option<&NumberFormat>) -> Result<Stri
         "the amount {number} has more than the {PRECISION} digits that a spreadsheet keeps: enter it as text"
     );
     let digits = shown(number).to_string();
-    let Some((whole, decimals)) = digits.split_once('.') else { return Ok(digits) };
+    // With too many decimals it is refused, and the error should quote what the cell shows.
+    let parts = digits.split_once('.').filter(|(_, decimals)| decimals.len() <= 8);
+    let Some((whole, decimals)) = parts else { return Ok(digits) };
     Ok(format!("{whole}{decimals}e-{}", decimals.len()))
 }
 
 /// Fails for a 7 that is shown as INV-7, because the same sheet would have other ids as CSV.
 pub fn id(value: &DataRef<'_>, format: Option<&NumberFormat>) -> Result<String> {
-    let added = format.filter(|_| matches!(value, DataRef::Float(_))).map(literals).unwrap_or_default();
+    let format = format.filter(|_| matches!(value, DataRef::Float(_)));
+    let Formatted { added, is_scaled } = format.map(formatted).unwrap_or_default();
     ensure!(added.is_empty(), "the id is a number to which its format adds {added:?}: enter it as text");
+    ensure!(!is_scaled, "the id is a number that its format shows in thousands: enter it as text");
     Ok(text(value))
 }
 
@@ -59,28 +69,4 @@ pub fn is_number(value: &DataRef<'_>) -> bool {
 /// The number without the error of binary arithmetic: 0.1 + 0.2 is 0.3.
 fn shown(number: f64) -> f64 {
     format!("{:.*e}", PRECISION - 1, number).parse().unwrap_or(number)
-}
-
-/// The text that a format adds to a positive number, in lower case.
-fn literals(format: &NumberFormat) -> String {
-    // These built-in formats show the currency of the user's country.
-    if matches!(format.format_id, Some(5..=8)) && format.format_code == "General" {
-        return "$".to_owned();
-    }
-    let code = format.format_code.to_lowercase().replace("general", "").replace("e+", "");
-    let (mut letters, mut found) = (code.chars().take_while(|letter| *letter != ';'), String::new());
-    while let Some(letter) = letters.next() {
-        match letter {
-            // The next character is only padding.
-            '_' | '*' => _ = letters.next(),
-            // A colour, a condition, or a currency as in [$€-407].
-            '[' => {
-                let inner = String::from_iter(letters.by_ref().take_while(|letter| *letter != ']'));
-                found.extend(inner.strip_prefix('$').and_then(|rest| rest.split('-').next()));
-            }
-            _ if letter.is_whitespace() || "0#?.,@\"\\".contains(letter) => {}
-            _ => found.push(letter),
-        }
-    }
-    found
 }

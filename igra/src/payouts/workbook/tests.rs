@@ -40,13 +40,51 @@ fn a_cell_that_may_not_be_this_amount_of_kas_is_refused() {
         (r#"<c t="e"><v>#REF!</v></c>"#, "not an amount"),
         (r#"<c t="b"><v>1</v></c>"#, "not an amount"),
         (r#"<c t="str"><v>1.250</v></c>"#, "ambiguous"),
-        ("<c><v>0.123456789</v></c>", "more than 8 decimals"),
+        ("<c><v>0.123456789</v></c>", "\"0.123456789\" has more than 8 decimals"),
         ("<c><v>123456789.12345678</v></c>", "15 digits"),
         ("<c><f>1+1</f><v/></c>", "row 2 has a formula without a result"),
     ] {
         let error = first_line(&format!("{HEAD}<row>{SEVEN}@{amount}</row>"), None).unwrap_err();
         assert!(format!("{error:#}").contains(words), "{amount}: {error:#}");
     }
+}
+
+#[test]
+fn an_amount_is_refused_if_its_format_shows_another_number() {
+    let is_read = |code: &str| {
+        let styles = STYLES.replace("0.00\\ [$€-407]", &code.replace('"', "&quot;").replace('<', "&lt;"));
+        let rows = format!(r#"{HEAD}<row>{SEVEN}@<c s="2"><v>15000</v></c></row>"#);
+        read(&workbook_with(&[("visible", &rows)], "s", &styles)).is_ok()
+    };
+    for code in [
+        "0.00,",
+        "#,##0,,",
+        "0,.0",
+        "0.0,\\ \"KAS\"",
+        "[<1000]0;0.0,",
+        "0\"000\"",
+        "0\\.00",
+        "0\",\"00",
+        "0%",
+    ] {
+        assert!(!is_read(code), "{code}");
+    }
+    for code in [
+        "General",
+        "#,##0.00",
+        "#\\ ##0.0;-0,",
+        "0.00E+00",
+        "_(* #,##0_);_(* \\(0\\)",
+        "[>1]0\" KAS\";0.00\" KAS\"",
+    ] {
+        assert!(is_read(code), "{code}");
+    }
+}
+
+#[test]
+fn the_name_of_the_sheet_counts_as_a_title() {
+    let error = read(&workbook_with(&[("visible", HEAD)], "NACHO ", STYLES)).unwrap_err();
+    assert!(format!("{error:#}").contains("may name another unit"), "{error:#}");
 }
 
 #[test]
@@ -92,6 +130,11 @@ fn first_line(rows: &str, decimal_mark: Option<DecimalMark>) -> Result<String> {
 
 /// A workbook from the state and the rows of each sheet.
 fn workbook(sheets: &[(&str, &str)]) -> Vec<u8> {
+    workbook_with(sheets, "s", STYLES)
+}
+
+/// Each sheet has this name and a number.
+fn workbook_with(sheets: &[(&str, &str)], name: &str, styles: &str) -> Vec<u8> {
     let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
     let mut add = |path: &str, xml: &str| {
         zip.start_file(path, SimpleFileOptions::default()).unwrap();
@@ -104,7 +147,7 @@ fn workbook(sheets: &[(&str, &str)]) -> Vec<u8> {
     for (at, (state, rows)) in sheets.iter().enumerate() {
         let rows = rows.replace('@', r#"<c t="s"><v>3</v></c>"#);
         add(&format!("xl/s{at}.xml"), &format!("<worksheet><sheetData>{rows}</sheetData></worksheet>"));
-        names += &format!(r#"<sheet name="s{at}" state="{state}" r:id="s{at}"/>"#);
+        names += &format!(r#"<sheet name="{name}{at}" state="{state}" r:id="s{at}"/>"#);
         links += &link(&format!("s{at}"), "worksheet");
     }
     let strings = ["id", "address", "amount", ADDRESS].map(|text| format!("<si><t>{text}</t></si>")).concat();
@@ -112,6 +155,6 @@ fn workbook(sheets: &[(&str, &str)]) -> Vec<u8> {
     add("xl/_rels/workbook.xml.rels", &format!("<Relationships>{links}</Relationships>"));
     add("xl/workbook.xml", &format!("<workbook><sheets>{names}</sheets></workbook>"));
     add("xl/sharedStrings.xml", &format!("<sst>{strings}</sst>"));
-    add("xl/styles.xml", STYLES);
+    add("xl/styles.xml", styles);
     zip.finish().unwrap().into_inner()
 }

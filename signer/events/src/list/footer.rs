@@ -58,9 +58,10 @@ impl Footer {
     fn meaning(&self, row: &Row<'_>) -> Result<Option<String>, String> {
         let fields = Vec::from_iter(row.fields().filter(|field| !field.is_empty()));
         let text = fields.join(" ");
-        if !self.columns.says_kas {
-            units::check_text(&text)?;
-        }
+        let left_out = |meaning: String| match self.columns.says_kas {
+            true => Ok(Some(meaning)),
+            false => units::check_text(&text).map(|()| Some(meaning)),
+        };
         let amount = row.field(self.columns.amount);
         let number = match amount {
             "" => text.trim_start_matches(|letter: char| !letter.is_ascii_digit()),
@@ -71,7 +72,7 @@ impl Footer {
         let is_label = |field: &str| TOTALS.split(' ').any(|word| field.to_lowercase().starts_with(word));
         let is_total = !is_count && !number.is_empty() && row.fields().any(is_label);
         if (is_total || (text == amount && self.count > 1)) && self.is_sum(number) {
-            return Ok(Some("the total of the others, and is not paid".to_owned()));
+            return left_out("the total of the others, and is not paid".to_owned());
         }
         if let Some(sum) = self.sum.filter(|_| is_total) {
             return Err(format!("the total is {}, but the lines add up to {sum}", quoted(number)));
@@ -81,7 +82,7 @@ impl Footer {
         let is_remark = words().next().is_some_and(|word| is_among(word, REMARKS))
             && !amount.contains(|letter: char| letter.is_ascii_digit());
         let is_footer = is_count || is_prose || is_remark || !text.contains(char::is_alphanumeric);
-        Ok(is_footer.then(|| format!("a footer, and is left out: {}", quoted(&text))))
+        if is_footer { left_out(format!("a footer, and is left out: {}", quoted(&text))) } else { Ok(None) }
     }
 
     fn is_sum(&self, text: &str) -> bool {

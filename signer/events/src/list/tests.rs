@@ -132,6 +132,29 @@ fn amounts_that_are_named_kas_end_a_doubt_but_no_contradiction() {
 }
 
 #[test]
+fn a_title_or_footer_that_may_name_a_token_is_refused() {
+    let lines = |text: &str| Vec::from_iter(problems(text).into_iter().map(|(line, _)| line));
+    for (text, refused) in [
+        ("All amounts in NACHO", true),
+        ("NACHO airdrop", true),
+        ("Nacho rewards for May", true),
+        ("May payouts (PPKAS)", true),
+        ("all values are in wolfy", true),
+        ("Token: wolfy", true),
+        ("Community airdrop", true),
+        ("WOLFY rewards for KAS holders", true),
+        ("Payouts in May 2026", false),
+        ("PAYOUT REPORT, MAY", false),
+        ("All amounts in KAS", false),
+        ("KAS airdrop, week 12", false),
+    ] {
+        let found = lines(&format!("\"{text}\"\nid,address,amount\na,@,2\n\"{text}\"\n"));
+        assert_eq!(found, if refused { vec![1, 4] } else { Vec::new() }, "{text}");
+    }
+    assert_eq!(lines("id,address,amount\na,@,2\nTOTAL,WOLFY,2\n"), [3]);
+}
+
+#[test]
 fn each_line_of_a_footer_is_named_and_left_out() {
     for footer in [
         "End of payout report",

@@ -24,6 +24,17 @@ const OTHER_UNITS: &str = "sompi sompis usd eur gbp chf jpy cny rmb cad aud nzd 
 const SIGNS: [char; 7] = ['$', '€', '£', '¥', '₹', '₽', '₿'];
 /// Words in capitals that are no tickers.
 const STATES: &str = "true false yes new open due paid unpaid done ready";
+/// The same in titles and footers.
+const HEADINGS: &str = "kas tkas kaspa total totals sum grand count rows lines end eof page report list payout pay batch \
+                        all are and for the amount week month date draft final bonus salary wages prizes utc gmt cet cest \
+                        est pst csv xlsx ltd llc inc gmbh jan feb mar march apr april may jun june jul july aug august \
+                        sep sept oct nov dec";
+/// KRC-20 tokens, which are paid to the same addresses as KAS. Some are also people's names, so only titles and footers count.
+const TOKENS: &str = "nacho kasper kaspy kango krex ghoad burt kasbot keiro konan zeal";
+/// A title or footer with one of these words is about a token, unless it also names KAS.
+const TOKEN_WORDS: &str = "airdrop airdrops token tokens ticker currency denominated";
+/// In "amounts are in X", X is the unit.
+const AMOUNT_WORDS: &str = "amount amounts value values figures prices sums";
 
 const SAY_KAS: &str = "If all amounts are KAS, name their column \"amount (KAS)\"";
 
@@ -105,12 +116,27 @@ impl Extra {
     }
 }
 
-/// Fails if a title or a footer names another unit, as "All amounts in USD" does.
+/// Fails if a title or a footer may name another unit, as "All amounts in USD" and "NACHO airdrop" do.
 pub(super) fn check_text(text: &str) -> Result<(), String> {
-    match names_other_unit(text) {
-        true => Err(format!("{} names another unit than KAS. {SAY_KAS}", quoted(text.trim()))),
+    let words = Vec::from_iter(words(text).filter(|word| !word.is_empty()));
+    let is_kas = |word: &&str| is_among(word, "kas tkas kaspa");
+    let has = |list: &str| words.iter().any(|word| is_among(word, list));
+    let mut after_amounts = words.iter().skip_while(|word| !is_among(word, AMOUNT_WORDS));
+    let states_unit = after_amounts.any(|word| is_among(word, "in"));
+    let is_doubtful = names_other_unit(text)
+        || has(TOKENS)
+        || words.iter().any(|word| may_be_ticker(word) && !is_among(word, HEADINGS))
+        || ((states_unit || has(TOKEN_WORDS)) && !words.iter().any(is_kas));
+    match is_doubtful {
+        true => Err(format!("{} may name another unit than KAS. {SAY_KAS}", quoted(text.trim()))),
         false => Ok(()),
     }
+}
+
+/// Fails if a title outside of the file's text, such as the name of a sheet, leaves a doubt that the amounts in the column
+/// of this name are KAS.
+pub fn check_title(title: &str, amount_column: &str) -> Result<(), String> {
+    if says_kas(amount_column) { Ok(()) } else { check_text(title) }
 }
 
 /// Whether the name of the amounts' column states their unit.
