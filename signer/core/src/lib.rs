@@ -23,8 +23,8 @@
 //! pays nobody.
 //!
 //! The [anchor rule](anchor_rule) prevents a second payment: a member approves another transaction for an event only if
-//! it shares a coin with each live one that the member approved before. Any two quorums share a member, so the chain can
-//! accept only one. `docs/threat-model.md` says what this assumes.
+//! it, or a transaction that it builds on, shares a coin with each live one that the member approved before. Any two quorums
+//! share a member, so the chain can accept only one. `docs/threat-model.md` says what this assumes.
 //!
 //! # The folders
 //!
@@ -119,6 +119,8 @@ pub use facts::{
     predecessor::Awaited,
     recovery::quarantine::Missing,
 };
+#[doc(hidden)]
+pub use gate::anchor::anchor_rule_with_parents;
 pub use gate::anchor::{AnchorConflict, Earlier, anchor_rule};
 pub use messages::{EndedEvent, MessageKind};
 #[allow(deprecated, reason = "the old names are exported")]

@@ -4,7 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use igra_core::{
-    Earlier, FinalCoin, Move, Moves, Parents, Scan, anchor_rule, killer, may_leave, may_sweep, unswept,
+    Earlier, FinalCoin, Move, Moves, Parents, Scan, anchor_rule_with_parents, killer, may_leave, may_sweep,
+    unswept,
 };
 use igra_tx::{EventKey, Outpoint, Proposal, Tag};
 
@@ -184,7 +185,8 @@ impl<'a> Rules<'a> {
             let id = self.universe.transactions[*y].proposal_id;
             Earlier { id, proposal, dead: dead.has(*y) }
         });
-        anchor_rule(&self.as_anchor_sees(x), earlier.collect::<Vec<_>>()).is_ok()
+        let parents = self.universe.parents(x);
+        anchor_rule_with_parents(&self.as_anchor_sees(x), earlier, |id| parents.get(id).cloned()).is_ok()
     }
 
     fn as_anchor_sees(&self, x: usize) -> Proposal {

@@ -290,6 +290,23 @@ impl Chain {
         false
     }
 
+    /// Whether no chain can have both transactions, because two different ones among them and those that they build on
+    /// spend the same coin.
+    pub fn are_exclusive(&self, one: &Proposal, other: &Proposal) -> bool {
+        let (mut spenders, mut looked) = (BTreeMap::new(), BTreeSet::new());
+        let mut open =
+            Vec::from([one, other].map(|proposal| (proposal.transaction_id(), proposal.outpoints())));
+        while let Some((id, outpoints)) = open.pop() {
+            for outpoint in outpoints {
+                if *spenders.entry(outpoint).or_insert(id) != id {
+                    return true;
+                }
+                open.extend(self.parent(&outpoint).filter(|(parent, _)| looked.insert(*parent)));
+            }
+        }
+        false
+    }
+
     /// Whether each coin that a transaction needs existed once, also those of the transactions that it builds on. Coins
     /// that a transaction in `but` made do not count.
     pub fn was_possible(&self, proposal: &Proposal, but: &BTreeSet<TransactionId>) -> bool {

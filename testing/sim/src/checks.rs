@@ -253,7 +253,7 @@ impl Checks {
         let mut rivals = others.filter(|other| other.events.iter().any(|event| body.events.contains(event)));
         let twice = rivals.find(|other| {
             let same = other.transaction_id() == body.transaction_id();
-            !same && !other.shares_input_with(body) && !dead(other) && !dead(body)
+            !same && !chain.are_exclusive(other, body) && !dead(other) && !dead(body)
         });
         if let Some(other) = twice {
             let pair = (other.id(), id);

@@ -89,7 +89,7 @@ impl Promised {
         let same_event = |other: &&Proposal| other.events.iter().any(|event| proposal.events.contains(event));
         let free = |other: &&Proposal| {
             let same = other.transaction_id() == proposal.transaction_id();
-            !same && !other.shares_input_with(proposal) && self.is_open(chain, other)
+            !same && !chain.are_exclusive(other, proposal) && self.is_open(chain, other)
         };
         earlier.filter(same_event).find(free).map(Proposal::id)
     }

@@ -116,6 +116,15 @@ impl<'a, R: Rules> Facts<'a, R> {
         self.each(self.proposals.by_event.get(event).into_iter().flatten())
     }
 
+    /// The proposals whose body names one of these events, each once.
+    pub(crate) fn naming_any(
+        &self,
+        events: &[EventKey],
+    ) -> impl Iterator<Item = Tracked<'a>> + use<'a, '_, R> {
+        let ids = events.iter().filter_map(|event| self.proposals.by_event.get(event)).flatten();
+        self.each(BTreeSet::from_iter(ids).into_iter())
+    }
+
     /// The proposals in the round of an event, or of [`INTERNAL`].
     pub(crate) fn listed(&self, key: &EventKey) -> impl Iterator<Item = Tracked<'a>> + use<'a, '_, R> {
         self.each(self.proposals.round(key).into_iter().flat_map(|round| &round.known))

@@ -2,6 +2,7 @@
 
 use crate::{
     facts::{Facts, tracked::Tracked},
+    parts::promises::parents::creators,
     prelude::*,
 };
 
@@ -30,12 +31,22 @@ impl<R: Rules> Facts<'_, R> {
         if !R::holds(Rule::Anchor) {
             return Ok(());
         }
-        proposal.events.iter().try_for_each(|event| {
-            let earlier = self.naming(event).filter(Tracked::binds).filter_map(|tracked| {
-                Some(Earlier { id: tracked.id, proposal: tracked.body()?, dead: !tracked.is_live() })
-            });
-            anchor_rule(proposal, earlier)
-        })
+        let binding = self.naming_any(&proposal.events).filter(Tracked::binds);
+        let earlier = binding.filter_map(|tracked| {
+            Some(Earlier { id: tracked.id, proposal: tracked.body()?, dead: !tracked.is_live() })
+        });
+        anchor_rule_with_parents(proposal, earlier, |id| self.inputs_of(id))
+    }
+
+    /// Whether the chain can never accept both proposals, as the anchor rule sees it.
+    pub(crate) fn excludes(&self, proposal: &Proposal, earlier: &Proposal) -> bool {
+        excludes(proposal, earlier, |id| self.inputs_of(id))
+    }
+
+    /// The inputs of a transaction that is accepted, or was before a reorganisation. Its id commits to them.
+    fn inputs_of(&self, id: &TransactionId) -> Option<Vec<Outpoint>> {
+        let accepted = self.chain.accepted.get(id).map(|record| record.spends.as_slice());
+        accepted.or_else(|| self.promises.parents.spends(id)).map(<[Outpoint]>::to_vec)
     }
 }
 
@@ -48,13 +59,46 @@ pub fn anchor_rule<'a>(
     proposal: &Proposal,
     earlier: impl IntoIterator<Item = Earlier<'a>>,
 ) -> Result<(), AnchorConflict> {
+    anchor_rule_with_parents(proposal, earlier, |_| None)
+}
+
+/// The whole rule. Unlike [`anchor_rule`], it also allows a proposal that builds on a transaction which has taken an input
+/// of the earlier one. `inputs_of` knows the inputs of such parents.
+#[doc(hidden)]
+pub fn anchor_rule_with_parents<'a>(
+    proposal: &Proposal,
+    earlier: impl IntoIterator<Item = Earlier<'a>>,
+    inputs_of: impl Fn(&TransactionId) -> Option<Vec<Outpoint>>,
+) -> Result<(), AnchorConflict> {
     let bound = |earlier: &Earlier| {
-        !earlier.dead && earlier.proposal != proposal && !proposal.shares_input_with(earlier.proposal)
+        !earlier.dead && earlier.proposal != proposal && !excludes(proposal, earlier.proposal, &inputs_of)
     };
     match earlier.into_iter().find(bound) {
         Some(conflict) => Err(AnchorConflict { with: conflict.id }),
         None => Ok(()),
     }
+}
+
+/// A chain with the proposal has all its parents. So it cannot have `earlier` if one of them spends the same coin, however
+/// deep or shallow that parent is.
+fn excludes(
+    proposal: &Proposal,
+    earlier: &Proposal,
+    inputs_of: impl Fn(&TransactionId) -> Option<Vec<Outpoint>>,
+) -> bool {
+    if proposal.shares_input_with(earlier) {
+        return true;
+    }
+    let (mut open, mut seen) = (creators(proposal.outpoints().iter()), BTreeSet::new());
+    while let Some(parent) = open.pop() {
+        let Some(inputs) = seen.insert(parent).then(|| inputs_of(&parent)).flatten() else { continue };
+        // A proposal that builds on the earlier transaction itself would pay a second time.
+        if spends_any(earlier, &inputs) && parent != earlier.transaction_id() {
+            return true;
+        }
+        open.extend(creators(inputs.iter()));
+    }
+    false
 }
 
 #[cfg(test)]
@@ -114,6 +158,30 @@ mod tests {
     #[test]
     fn a_dead_proposal_does_not_bind_any_more() {
         assert_eq!(anchor_rule(&spending(&[2]), [earlier(&spending(&[1]), true)]), Ok(()));
+    }
+
+    #[test]
+    fn a_proposal_may_build_on_the_transaction_that_took_the_input_of_an_earlier_one() {
+        let (lost, winner, other) = (spending(&[1]), spending(&[1, 2]), spending(&[3]));
+        let (child, stranger) = (child_of(&winner), child_of(&other));
+        let known = [&lost, &winner, &other, &child];
+        let allows = |proposal: &Proposal, known: &[&Proposal]| {
+            let inputs_of = |id: &TransactionId| {
+                let parent = known.iter().find(|parent| parent.transaction_id() == *id)?;
+                Some(Vec::from_iter(parent.outpoints()))
+            };
+            anchor_rule_with_parents(proposal, [earlier(&lost, false)], inputs_of).is_ok()
+        };
+        assert!(allows(&child, &known) && allows(&child_of(&child), &known));
+        assert!(!allows(&stranger, &known));
+        assert!(!allows(&child_of(&lost), &known), "both would be paid");
+        assert!(!allows(&child_of(&child), &known[..3]), "a parent is unknown");
+    }
+
+    fn child_of(parent: &Proposal) -> Proposal {
+        let mut child = spending(&[9]);
+        child.inputs[0].outpoint.transaction = parent.transaction_id();
+        child
     }
 
     proptest! {

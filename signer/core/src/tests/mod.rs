@@ -35,6 +35,7 @@ mod lost;
 mod merging;
 mod moving;
 mod open;
+mod outspent;
 mod overview;
 mod own_messages;
 mod owners;

@@ -19,17 +19,6 @@ impl<R: Rules> Facts<'_, R> {
         bound.is_empty() || self.is_quorum_in_reach(|member| !bound.contains(member))
     }
 
-    /// The members with a live approval for the event whose coins accepted transactions have all spent. The anchor rule
-    /// lets them approve nothing for it until one of these transactions is final.
-    pub(crate) fn bound_to_spent_coins(&self, event: &EventKey) -> BTreeSet<MemberIndex> {
-        let is_spent = |tracked: &Tracked| {
-            let mut inputs = tracked.body.iter().flat_map(|body| &body.inputs).peekable();
-            inputs.peek().is_some() && inputs.all(|coin| self.chain.spent.contains_key(&coin.outpoint))
-        };
-        let approved = self.naming(event).filter(|tracked| tracked.has_approvals());
-        approved.filter(is_spent).flat_map(|tracked| tracked.approvers()).collect()
-    }
-
     pub(crate) fn is_quorum_in_reach(&self, is_able: impl Fn(&MemberIndex) -> bool) -> bool {
         let is_in_reach = |member: &MemberIndex| *member == self.setup.me || self.peers.is_up(member);
         self.setup.group.indices().filter(is_in_reach).filter(is_able).count() >= self.setup.quorum()

@@ -41,7 +41,7 @@ impl<R: Rules> Facts<'_, R> {
     }
 
     /// Whether a new proposer with a long queue has to wait. Its batches would compete with those of the last proposer, and
-    /// each member that approves the loser is bound until the winner is final.
+    /// each member that approves the loser has to wait for the winner's change.
     pub(crate) fn awaits_handover(&self) -> bool {
         let Setup { group, timing, now, .. } = self.setup;
         // A proposer that is ahead of members that it needs may never see them in its view. They keep its early proposals.

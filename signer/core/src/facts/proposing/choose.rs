@@ -82,12 +82,10 @@ impl<R: Rules> Facts<'_, R> {
         tracked.refusals.iter().filter(|(_, view)| self.is_recent(**view)).map(|(member, _)| *member)
     }
 
-    /// Members with a live approval for one of its events that shares no input with this proposal.
+    /// Members with a live approval for one of its events that this proposal does not exclude.
     fn tied_elsewhere(&self, body: &Proposal) -> BTreeSet<MemberIndex> {
-        let all_tracked = body.events.iter().flat_map(|event| self.naming(event));
-        let engaged = all_tracked.filter(|tracked| tracked.has_approvals());
-        let apart =
-            engaged.filter(|tracked| tracked.body().is_some_and(|other| !other.shares_input_with(body)));
+        let engaged = self.naming_any(&body.events).filter(|tracked| tracked.has_approvals());
+        let apart = engaged.filter(|tracked| tracked.body().is_some_and(|other| !self.excludes(body, other)));
         apart.flat_map(|tracked| tracked.approvers()).collect()
     }
 

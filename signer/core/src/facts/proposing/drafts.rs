@@ -44,6 +44,8 @@ impl<R: Rules> Facts<'_, R> {
         must_share: &[&Proposal],
     ) -> Result<Proposal, DraftError> {
         let tags = self.readiness.served_tags();
+        let anchored = Vec::from_iter(must_share.iter().map(|approved| self.with_anchors(approved)));
+        let must_share = &Vec::from_iter(anchored.iter().map(|approved| &**approved));
         let order = Draft { purpose, tags: &tags, limits: &self.policy.fee, avoid, must_share };
         let drafted = draft(&self.setup.group, &self.chain.view, &order)?;
         let is_new_payment = matches!(purpose, Purpose::Pay(_)) && must_share.is_empty();

@@ -12,8 +12,14 @@ impl<R: Rules> Facts<'_, R> {
     pub(crate) fn coins_of_others(&self, events: &BTreeSet<EventKey>) -> BTreeSet<Outpoint> {
         let may_lie = self.setup.may_lie();
         let stuck = self.is_stuck();
+        // A member without which there is no quorum can stop the group anyway, so its approval alone counts.
+        let is_needed = |tracked: &Tracked| {
+            tracked.has_approvals()
+                && !self.is_quorum_in_reach(|member| !tracked.approvals.contains_key(member))
+        };
         let holds = |tracked: &Tracked| {
-            (tracked.is_backed(may_lie) || self.is_proposed_now(tracked)) && !self.lacks_quorum(tracked)
+            (tracked.is_backed(may_lie) || self.is_proposed_now(tracked) || is_needed(tracked))
+                && !self.lacks_quorum(tracked)
         };
         self.coins_to_avoid(events, |tracked| holds(tracked) && (!stuck || self.may_be_taken(tracked)))
     }

@@ -8,6 +8,7 @@ pub(crate) mod exits;
 pub(crate) mod held_coins;
 pub(crate) mod internal;
 pub(crate) mod merge;
+pub(crate) mod outspent;
 pub(crate) mod pool;
 pub(crate) mod shortage;
 pub(crate) mod turns;

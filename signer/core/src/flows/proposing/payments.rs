@@ -32,12 +32,15 @@ impl<R: Rules> Coordinator<R> {
             open.into_iter().partition(|event| self.facts().is_fresh(event));
         for event in bound {
             // The proposal for an earlier event may name this one too.
-            if self.facts().proposed_now(&event).is_some() {
+            if self.facts().proposed_now(&event).is_some() || self.turns.to_recheck.is_judged(&event) {
                 continue;
             }
             let chosen = self.facts().choose(&event).map(|draft| self.facts().mined(draft));
-            // If the other transaction takes the coin, each member that approved this one is bound until that is final.
-            if chosen.as_ref().is_ok_and(|proposal| self.facts().refuse_reserved(proposal).is_err()) {
+            // If the other transaction takes the coin, each member that approved this one has to wait for its change.
+            if let Ok(proposal) = &chosen
+                && self.facts().refuse_reserved(proposal).is_err()
+            {
+                self.turns.note_judged(&proposal.events);
                 continue;
             }
             self.propose_or_say_why(&[event], chosen);
@@ -143,8 +146,10 @@ impl<R: Rules> Coordinator<R> {
 
     fn cannot_draft(&mut self, event: &EventKey, error: &DraftError) {
         self.events.set_blocked(event, Some(&with_remedy(error)));
-        // The amounts in the text change with each attempt, so each kind of error is reported only once.
-        if self.events.note_fault(event, error.code()) {
+        // Waiting for change is normal under load. The amounts in the text change with each attempt, so each other kind of
+        // error is reported only once.
+        let waits_for_coins = matches!(error, DraftError::NotEnoughFunds { .. });
+        if !waits_for_coins && self.events.note_fault(event, error.code()) {
             self.out.note(Note::DraftFailed { event: *event, reason: error.to_string() });
         }
     }

@@ -48,6 +48,7 @@ impl<R: Rules> Coordinator<R> {
                 && !self.facts().needs_void(&event);
             self.turns.set_unproposed(event, since.filter(|_| fresh));
             match proposed {
+                _ if self.turns.to_recheck.is_judged(&event) => {}
                 // This signer may agree to a void that it would not propose itself.
                 Some(id) if wanted || self.facts().void_reason(&event).is_some() => {
                     // One proposal may pay many of these events.
@@ -60,6 +61,7 @@ impl<R: Rules> Coordinator<R> {
             }
         }
         for id in proposed_ids {
+            self.turns.note_judged(self.proposals.by_id.get(&id).map_or(&[], |heard| heard.events()));
             self.answer(id, self.turns.views.view);
         }
         if self.facts().is_my_turn() {
@@ -115,8 +117,8 @@ impl<R: Rules> Coordinator<R> {
         }
         if !self.facts().has_quorum_in_reach(event, ProposalKind::Pay) {
             let why = (!self.facts().bound_to_spent_coins(event).is_empty()).then_some(
-                "members that are needed approved a transaction for it whose coins another one has spent: it goes on \
-                 when that one is final, or when enough other members can be reached",
+                "another transaction spent the UTXOs of a payment that members had approved: the payment continues when \
+                 that transaction's change is spendable, or at the latest when it is final",
             );
             self.events.set_blocked(event, why);
             self.events.set_shortage(event, None);

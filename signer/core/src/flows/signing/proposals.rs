@@ -24,6 +24,12 @@ impl<R: Rules> Coordinator<R> {
         let (id, events, here) = (proposal.id(), &proposal.events, self.turns.views.view);
         if view < here {
             self.out.send(To::Member(from), &Message::Status(Status { view: here }));
+            // Its proposer has approved it. Without the body, a draft here would compete for its events and coins.
+            let is_open =
+                !events.is_empty() && events.iter().all(|event| self.events.waiting.contains(event));
+            if is_open && self.make_room(id, events).is_ok() {
+                self.know(id, proposal, view);
+            }
             return Err(Ignored::StaleView);
         }
         if events.iter().any(|event| self.archive.has_ended(event)) {

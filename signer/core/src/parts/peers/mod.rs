@@ -91,6 +91,11 @@ impl Peers {
         self.known.values().filter_map(|peer| peer.hello.as_ref()).any(Hello::is_version_0_1)
     }
 
+    /// The same for one member.
+    pub(crate) fn is_version_0_1(&self, member: &MemberIndex) -> bool {
+        self.known.get(member).and_then(|peer| peer.hello.as_ref()).is_some_and(Hello::is_version_0_1)
+    }
+
     /// Whether a member may have lost records. It says that it is in quarantine, or it has not said hello yet.
     pub(crate) fn may_have_forgotten(&self, member: MemberIndex) -> bool {
         self.known.get(&member).and_then(|peer| peer.hello.as_ref()).is_none_or(|hello| hello.tag.is_some())

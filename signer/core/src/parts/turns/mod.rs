@@ -85,6 +85,11 @@ impl Turns {
         slice.into_iter().filter(|event| waiting.contains(event)).collect()
     }
 
+    /// Spares the rest of the pass another answer or draft for these events.
+    pub(crate) fn note_judged(&mut self, batch: &[EventKey]) {
+        self.to_recheck.note_judged(batch);
+    }
+
     /// Forgets an event that was accepted, ended or closed.
     pub(crate) fn forget(&mut self, event: EventKey) {
         self.set_needs_merge(event, false);

@@ -20,6 +20,8 @@ pub(crate) struct ToRecheck {
     /// The next event of the pass over all waiting events, if one is running.
     pass: Option<EventKey>,
     again: bool,
+    /// Events whose batch this pass has judged already. Judging it again for each of its events would cost 64 times as much.
+    judged: BTreeSet<EventKey>,
 }
 
 /// A time for each event, sorted so that the earliest is found quickly.
@@ -32,7 +34,7 @@ pub(crate) struct Times {
 impl Default for ToRecheck {
     /// After a start, all waiting events have to be looked at.
     fn default() -> Self {
-        Self { events: BTreeSet::new(), pass: Some(FIRST_EVENT), again: false }
+        Self { events: BTreeSet::new(), pass: Some(FIRST_EVENT), again: false, judged: BTreeSet::new() }
     }
 }
 
@@ -62,6 +64,9 @@ impl ToRecheck {
             slice.insert(event);
         }
         let Some(from) = self.pass.filter(|_| goes_on) else { return slice };
+        if from == FIRST_EVENT {
+            self.judged.clear();
+        }
         let most = if waiting.len() > FEW { slice.len() + PASS_SLICE } else { SLICE };
         let mut rest = waiting.range(from..);
         while slice.len() < most
@@ -76,7 +81,16 @@ impl ToRecheck {
         slice
     }
 
+    pub(crate) fn is_judged(&self, event: &EventKey) -> bool {
+        self.judged.contains(event)
+    }
+
+    pub(super) fn note_judged(&mut self, batch: &[EventKey]) {
+        self.judged.extend(batch.iter().filter(|event| !self.events.contains(event)));
+    }
+
     pub(super) fn one(&mut self, event: EventKey) {
+        self.judged.remove(&event);
         self.events.insert(event);
     }
 }

@@ -5,7 +5,7 @@ use igra_tx::verify_partial;
 use serde::Serialize;
 
 use crate::{
-    gate::anchor::{Earlier, anchor_rule},
+    gate::anchor::{Earlier, anchor_rule_with_parents},
     prelude::*,
 };
 
@@ -204,22 +204,35 @@ impl Check<'_> {
     /// The promises for each open event follow the anchor rule.
     fn contradictions(&mut self) {
         for (event, proposals) in std::mem::take(&mut self.open) {
-            let distinct: BTreeSet<ProposalId> = proposals.iter().copied().collect();
-            if distinct.len() < 2 {
+            if proposals.len() < 2 {
                 continue;
             }
+            // They are in the order of their first approvals.
+            let mut seen = BTreeSet::new();
+            let distinct = proposals.iter().filter(|id| seen.insert(**id));
             let known: Vec<(ProposalId, Proposal, bool)> =
-                distinct.iter().filter_map(|id| self.proposal(id)).collect();
-            for (id, body, dead) in known.iter().filter(|(_, body, _)| body.kind.names_events()) {
-                let others = known.iter().filter(|(other, _, _)| other != id);
-                let earlier = others.map(|(id, proposal, dead)| Earlier { id: *id, proposal, dead: *dead });
-                if !dead && let Err(conflict) = anchor_rule(body, earlier) {
+                distinct.filter_map(|id| self.proposal(id)).collect();
+            for (place, (id, body, dead)) in known.iter().enumerate() {
+                let earlier = known[..place].iter().map(|(id, proposal, dead)| Earlier {
+                    id: *id,
+                    proposal,
+                    dead: *dead,
+                });
+                if !dead
+                    && let Err(conflict) = anchor_rule_with_parents(body, earlier, |id| self.inputs_of(id))
+                {
                     let text =
                         format!("for event {event} it stands beside {}, and both may be paid", conflict.with);
                     self.fault(Family::Proposal, id.as_bytes(), text);
                 }
             }
         }
+    }
+
+    /// The inputs of a transaction that an approval builds on, until it is final.
+    fn inputs_of(&self, id: &TransactionId) -> Option<Vec<Outpoint>> {
+        let parent: ParentRecord = read_row(self.journal, Family::Proposal, &parent_key(id)).ok()??;
+        Some(parent.spends)
     }
 
     fn proposal(&self, id: &ProposalId) -> Option<(ProposalId, Proposal, bool)> {

@@ -1,6 +1,6 @@
-//! Three signers that talk to each other, with a chain of ten blocks a second. Nothing is lost, and time is virtual.
+//! Signers that talk to each other, usually three, with a chain of ten blocks a second. Nothing is lost, and time is virtual.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet};
 
 use igra_group::{Depths, Group, MemberIndex, Sompi};
 use igra_tx::{Coin, EventKey, Outpoint, Proposal, ProposalKind, Script, TransactionId};
@@ -24,8 +24,10 @@ pub(crate) struct Trio {
     pub elapsed_ms: u64,
     down: BTreeSet<u8>,
     pub coins: BTreeMap<Outpoint, Coin>,
-    /// Sender, receiver and message.
-    on_the_wire: VecDeque<(u8, u8, Message)>,
+    /// How much later than [`HOP_MS`] a member gets a message that is sent at some time.
+    pub lag_ms: Box<dyn Fn(u8, u64) -> u64>,
+    /// Time of arrival, sender, receiver and message.
+    on_the_wire: Vec<(u64, u8, u8, Message)>,
     mempool: Vec<Proposal>,
     proven: BTreeMap<Evidence, VerifiedEvent>,
 }
@@ -37,26 +39,35 @@ impl Trio {
     }
 
     pub(crate) fn with_depths(depths: Depths, policy: &Policy, amounts: &[u64]) -> Self {
-        let shallow = group(3, 2, None);
+        Self::of_size(3, depths, policy, amounts)
+    }
+
+    /// A group in which all members but one must sign.
+    pub(crate) fn of_size(size: u8, depths: Depths, policy: &Policy, amounts: &[u64]) -> Self {
+        let shallow = group(size, size - 1, None);
         let (network, scheme, keys) = (shallow.network(), shallow.wallet().scheme(), shallow.members());
-        let group = Group::new(network, scheme, 2, None, keys.to_vec(), depths, shallow.dust()).unwrap();
+        let group =
+            Group::new(network, scheme, size - 1, None, keys.to_vec(), depths, shallow.dust()).unwrap();
         let coins = (0..).zip(amounts).map(|(index, amount)| {
             let outpoint = Outpoint { transaction: TransactionId::from_bytes([7; 32]), index };
             let script = Script::of_wallet(group.wallet());
             (outpoint, Coin { outpoint, amount: Sompi(*amount), script, daa_score: 1, coinbase: true })
         });
         let mut trio = Self {
-            members: (0..3).map(|me| Signer::of(group.clone(), me, policy.clone())).collect(),
+            members: (0..size).map(|me| Signer::of(group.clone(), me, policy.clone())).collect(),
             accepted: Vec::new(),
             elapsed_ms: 0,
             down: BTreeSet::new(),
             coins: coins.collect(),
-            on_the_wire: VecDeque::new(),
+            lag_ms: Box::new(|_, _| 0),
+            on_the_wire: Vec::new(),
             mempool: Vec::new(),
             proven: BTreeMap::new(),
         };
-        for (member, peer) in [(0, 1), (0, 2), (1, 0), (1, 2), (2, 0), (2, 1)] {
-            trio.give(member, Input::PeerUp(MemberIndex(peer)));
+        for member in 0..size {
+            for peer in (0..size).filter(|peer| *peer != member) {
+                trio.give(member, Input::PeerUp(MemberIndex(peer)));
+            }
         }
         trio.run(BLOCK_MS);
         trio
@@ -70,18 +81,18 @@ impl Trio {
 
     /// A client sends an event to every member.
     pub(crate) fn tell_all(&mut self, event: &VerifiedEvent) {
-        (0..3).for_each(|member| self.tell(member, event));
+        self.indices().for_each(|member| self.tell(member, event));
     }
 
     pub(crate) fn kill(&mut self, member: u8) {
         self.down.insert(member);
-        (0..3).for_each(|other| self.give(other, Input::PeerDown(MemberIndex(member))));
+        self.indices().for_each(|other| self.give(other, Input::PeerDown(MemberIndex(member))));
     }
 
     /// The member goes on with all that it had.
     pub(crate) fn revive(&mut self, member: u8) {
         self.down.remove(&member);
-        for other in (0..3).filter(|other| *other != member) {
+        for other in self.indices().filter(|other| *other != member) {
             self.give(other, Input::PeerUp(MemberIndex(member)));
             self.give(member, Input::PeerUp(MemberIndex(other)));
         }
@@ -102,14 +113,17 @@ impl Trio {
                 signer.now.monotonic.0 += HOP_MS;
                 signer.now.utc.0 += u64::from(self.elapsed_ms.is_multiple_of(1_000));
             }
-            for (from, to, message) in std::mem::take(&mut self.on_the_wire) {
+            let now = self.elapsed_ms;
+            for (_, from, to, message) in
+                Vec::from_iter(self.on_the_wire.extract_if(.., |sent| sent.0 <= now))
+            {
                 let envelope = self.members[usize::from(to)].envelope(from, &message);
                 self.give(to, Input::Received(envelope));
             }
             if self.elapsed_ms.is_multiple_of(BLOCK_MS) {
                 self.mine();
             }
-            (0..3).for_each(|member| self.tick(member));
+            self.indices().for_each(|member| self.tick(member));
         }
     }
 
@@ -134,6 +148,10 @@ impl Trio {
         )
     }
 
+    fn indices(&self) -> std::ops::Range<u8> {
+        0..self.members.len() as u8
+    }
+
     fn mine(&mut self) {
         let daa = FIRST_DAA + self.elapsed_ms / BLOCK_MS;
         let mut taken = Vec::new();
@@ -146,7 +164,7 @@ impl Trio {
             }
         }
         let down = self.down.clone();
-        for member in (0..3).filter(|member| !down.contains(member)) {
+        for member in self.indices().filter(|member| !down.contains(member)) {
             let signer = &mut self.members[usize::from(member)];
             let mut step = match taken.is_empty() {
                 true => signer.take(Input::Chain(tip_at(daa))),
@@ -181,7 +199,10 @@ impl Trio {
         for (to, message) in step.sent() {
             let hears =
                 |peer: &u8| *peer != member && (to == To::All || to == To::Member(MemberIndex(*peer)));
-            self.on_the_wire.extend((0..3).filter(hears).map(|peer| (member, peer, message.clone())));
+            for peer in self.indices().filter(hears) {
+                let arrival = self.elapsed_ms + HOP_MS + (self.lag_ms)(peer, self.elapsed_ms);
+                self.on_the_wire.push((arrival, member, peer, message.clone()));
+            }
         }
         for effect in step.effects {
             let answer = match effect {

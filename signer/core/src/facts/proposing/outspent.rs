@@ -1,0 +1,65 @@
+//! Finds new anchors for approved proposals whose inputs other transactions have spent.
+//!
+//! Such a proposal is dead only after final depth, an hour on mainnet. Until then the anchor rule allows a proposal that
+//! spends the winner's change, or the change of a transaction that builds on it.
+
+use std::borrow::Cow;
+
+use crate::{facts::Facts, prelude::*};
+
+impl<R: Rules> Facts<'_, R> {
+    /// The members that can approve nothing for the event now, because they approved a proposal that has lost all its inputs.
+    /// Version 0.1 accepts no change as an anchor.
+    pub(crate) fn bound_to_spent_coins(&self, event: &EventKey) -> BTreeSet<MemberIndex> {
+        let mut bound = BTreeSet::new();
+        for tracked in self.naming(event).filter(|tracked| tracked.has_approvals()) {
+            let Some(lost) = tracked.body().filter(|body| self.has_lost_inputs(body)) else { continue };
+            let has_anchor = self.winners_change(lost).next().is_some();
+            let approvers = tracked.approvers().into_iter();
+            bound.extend(approvers.filter(|member| !has_anchor || self.peers.is_version_0_1(member)));
+        }
+        bound
+    }
+
+    /// The proposal with the coins as its inputs of which a draft must spend one to exclude it.
+    pub(crate) fn with_anchors<'p>(&self, approved: &'p Proposal) -> Cow<'p, Proposal> {
+        if !self.has_lost_inputs(approved) {
+            return Cow::Borrowed(approved);
+        }
+        let inputs = Vec::from_iter(self.winners_change(approved).cloned());
+        if inputs.is_empty() {
+            Cow::Borrowed(approved)
+        } else {
+            Cow::Owned(Proposal { inputs, ..approved.clone() })
+        }
+    }
+
+    fn has_lost_inputs(&self, proposal: &Proposal) -> bool {
+        let is_spent = |coin: &Coin| self.chain.spent.contains_key(&coin.outpoint);
+        !proposal.inputs.is_empty() && proposal.inputs.iter().all(is_spent)
+    }
+
+    /// The spendable coins that descend from the transactions which took the proposal's inputs, and that no proposal for
+    /// other events holds.
+    fn winners_change(&self, lost: &Proposal) -> impl Iterator<Item = &Coin> {
+        let spenders = lost.inputs.iter().filter_map(|coin| self.chain.spent.get(&coin.outpoint));
+        let (mut open, mut seen) = (Vec::from_iter(spenders), BTreeSet::new());
+        // If the proposal itself was accepted, it has no rival.
+        open.retain(|id| self.chain.accepted.get(id).is_some_and(|record| keys_of(record) != lost.events));
+        let descendants = std::iter::from_fn(move || {
+            let id = std::iter::from_fn(|| open.pop()).find(|id| seen.insert(**id))?;
+            open.extend(self.chain.spent.range(outputs_of(id)).map(|(_, child)| child));
+            Some(id)
+        });
+        let coins =
+            descendants.flat_map(|id| self.chain.view.coins.range(outputs_of(id))).map(|(_, coin)| coin);
+        self.chain.view.spendable_among(&self.setup.group, coins).filter(|coin| self.is_free_for(lost, coin))
+    }
+
+    fn is_free_for(&self, lost: &Proposal, coin: &Coin) -> bool {
+        let mut holders =
+            self.spending(&coin.outpoint).filter(|other| other.binds() || other.has_approvals());
+        !self.chain.spent.contains_key(&coin.outpoint)
+            && holders.all(|other| other.events().iter().any(|event| lost.events.contains(event)))
+    }
+}
