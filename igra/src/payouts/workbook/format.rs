@@ -16,7 +16,12 @@ pub fn formatted(format: &NumberFormat) -> Formatted {
     if matches!(format.format_id, Some(5..=8)) && format.format_code == "General" {
         return Formatted { added: "$".to_owned(), is_scaled: false };
     }
-    let code = format.format_code.to_lowercase().replace("general", "#").replace("e+", "");
+    let mut code = format.format_code.to_lowercase().replace("general", "#").replace("e+", "");
+    // Indian digit grouping needs escaped commas, as in ##\,##\,##0.
+    code = code.replace("\\,##0", ",##0");
+    while code.contains("\\,##,") {
+        code = code.replace("\\,##,", ",##,");
+    }
     // Only the first section is for positive numbers, unless conditions choose among the sections.
     let has_conditions = ["[<", "[>", "[="].iter().any(|condition| code.contains(condition));
     let (mut letters, mut found) = (code.chars().peekable(), Formatted::default());

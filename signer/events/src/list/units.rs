@@ -26,9 +26,10 @@ const SIGNS: [char; 7] = ['$', '€', '£', '¥', '₹', '₽', '₿'];
 const STATES: &str = "true false yes new open due paid unpaid done ready";
 /// The same in titles and footers.
 const HEADINGS: &str = "kas tkas kaspa total totals sum grand count rows lines end eof page report list payout pay batch \
-                        all are and for the amount week month date draft final bonus salary wages prizes utc gmt cet cest \
-                        est pst csv xlsx ltd llc inc gmbh jan feb mar march apr april may jun june jul july aug august \
-                        sep sept oct nov dec";
+                        all are and for the amount week weekly daily month date draft final bonus salary wages prizes \
+                        data export sheet utc gmt cet cest est pst csv xlsx ltd llc inc gmbh";
+const MONTHS: &str = "jan feb mar apr may jun jul aug sep sept oct nov dec january february march april june july august \
+                      september october november december";
 /// KRC-20 tokens, which are paid to the same addresses as KAS. Some are also people's names, so only titles and footers count.
 const TOKENS: &str = "nacho kasper kaspy kango krex ghoad burt kasbot keiro konan zeal";
 /// A title or footer with one of these words is about a token, unless it also names KAS.
@@ -119,13 +120,15 @@ impl Extra {
 /// Fails if a title or a footer may name another unit, as "All amounts in USD" and "NACHO airdrop" do.
 pub(super) fn check_text(text: &str) -> Result<(), String> {
     let words = Vec::from_iter(words(text).filter(|word| !word.is_empty()));
-    let is_kas = |word: &&str| is_among(word, "kas tkas kaspa");
+    let is_kas = |word: &&str| is_among(word, "kas tkas");
     let has = |list: &str| words.iter().any(|word| is_among(word, list));
     let mut after_amounts = words.iter().skip_while(|word| !is_among(word, AMOUNT_WORDS));
-    let states_unit = after_amounts.any(|word| is_among(word, "in"));
+    let unit = after_amounts.by_ref().find(|word| is_among(word, "in")).and_then(|_| after_amounts.next());
+    let is_usual = |word: &str| is_among(word, HEADINGS) || is_among(word, MONTHS);
+    let states_unit = unit.is_some_and(|word| !is_usual(word) && word.starts_with(char::is_alphabetic));
     let is_doubtful = names_other_unit(text)
         || has(TOKENS)
-        || words.iter().any(|word| may_be_ticker(word) && !is_among(word, HEADINGS))
+        || words.iter().any(|word| may_be_ticker(word) && !is_usual(word))
         || ((states_unit || has(TOKEN_WORDS)) && !words.iter().any(is_kas));
     match is_doubtful {
         true => Err(format!("{} may name another unit than KAS. {SAY_KAS}", quoted(text.trim()))),
