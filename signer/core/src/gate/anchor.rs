@@ -1,10 +1,15 @@
 //! The anchor rule decides whether a signer may approve another proposal for the same event.
 
+use std::collections::VecDeque;
+
 use crate::{
     facts::{Facts, tracked::Tracked},
     parts::promises::parents::creators,
     prelude::*,
 };
+
+/// The most parents that are searched for a conflict, the nearest first. A busy wallet has tens of thousands.
+const MAX_PARENTS: usize = 1_024;
 
 /// A proposal that this signer approved for the same event, or is about to approve.
 #[derive(Clone, Copy, Debug)]
@@ -62,8 +67,8 @@ pub fn anchor_rule<'a>(
     anchor_rule_with_parents(proposal, earlier, |_| None)
 }
 
-/// The whole rule. Unlike [`anchor_rule`], it also allows a proposal that builds on a transaction which has taken an input
-/// of the earlier one. `inputs_of` knows the inputs of such parents.
+/// The whole rule. Unlike [`anchor_rule`], it also allows two proposals of which one builds on a transaction that has taken an
+/// input of the other. `inputs_of` knows the inputs of such parents.
 #[doc(hidden)]
 pub fn anchor_rule_with_parents<'a>(
     proposal: &Proposal,
@@ -79,21 +84,28 @@ pub fn anchor_rule_with_parents<'a>(
     }
 }
 
-/// A chain with the proposal has all its parents. So it cannot have `earlier` if one of them spends the same coin, however
-/// deep or shallow that parent is.
 fn excludes(
-    proposal: &Proposal,
-    earlier: &Proposal,
+    one: &Proposal,
+    other: &Proposal,
     inputs_of: impl Fn(&TransactionId) -> Option<Vec<Outpoint>>,
 ) -> bool {
-    if proposal.shares_input_with(earlier) {
-        return true;
-    }
-    let (mut open, mut seen) = (creators(proposal.outpoints().iter()), BTreeSet::new());
-    while let Some(parent) = open.pop() {
+    one.shares_input_with(other)
+        || builds_on_rival(one, other, &inputs_of)
+        || builds_on_rival(other, one, &inputs_of)
+}
+
+/// A chain with the proposal has all its parents. So it cannot have `other` if one of them spends the same coin, however
+/// deep or shallow that parent is.
+fn builds_on_rival(
+    proposal: &Proposal,
+    other: &Proposal,
+    inputs_of: impl Fn(&TransactionId) -> Option<Vec<Outpoint>>,
+) -> bool {
+    let (mut open, mut seen) = (VecDeque::from(creators(proposal.outpoints().iter())), BTreeSet::new());
+    while let Some(parent) = open.pop_front().filter(|_| seen.len() < MAX_PARENTS) {
         let Some(inputs) = seen.insert(parent).then(|| inputs_of(&parent)).flatten() else { continue };
-        // A proposal that builds on the earlier transaction itself would pay a second time.
-        if spends_any(earlier, &inputs) && parent != earlier.transaction_id() {
+        // A proposal that builds on the other transaction itself would pay a second time.
+        if spends_any(other, &inputs) && parent != other.transaction_id() {
             return true;
         }
         open.extend(creators(inputs.iter()));
@@ -176,6 +188,13 @@ mod tests {
         assert!(!allows(&stranger, &known));
         assert!(!allows(&child_of(&lost), &known), "both would be paid");
         assert!(!allows(&child_of(&child), &known[..3]), "a parent is unknown");
+        let inputs_of =
+            |id: &TransactionId| (*id == winner.transaction_id()).then(|| Vec::from_iter(winner.outpoints()));
+        assert_eq!(
+            anchor_rule_with_parents(&lost, [earlier(&child, false)], inputs_of),
+            Ok(()),
+            "after a reorganisation"
+        );
     }
 
     fn child_of(parent: &Proposal) -> Proposal {

@@ -63,8 +63,8 @@ impl<R: Rules> Facts<'_, R> {
     }
 
     /// Refuses coins that this signer promised to a transaction for other events, for one round of views. The chain
-    /// accepts only one of two signed transactions that share a coin, and the events of the other one then wait until
-    /// it is dead. With a longer reservation, a promise that comes to nothing could hold up everything else.
+    /// accepts only one of two signed transactions that share a coin, and the events of the other one then wait for
+    /// the winner's change. With a longer reservation, a promise that comes to nothing could hold up everything else.
     pub(crate) fn refuse_reserved(&self, proposal: &Proposal) -> Result<(), Refusal> {
         let is_fresh = |tracked: &Tracked| tracked.own.is_some_and(|own| self.is_recent(own.approval.view));
         let apart = |tracked: &Tracked| !tracked.events().iter().any(|event| proposal.events.contains(event));

@@ -21,10 +21,10 @@ impl<R: Rules> Facts<'_, R> {
 
     /// Tries these in order:
     /// 1. an existing proposal for all contending events that every member is free to approve
-    /// 2. a new draft that shares an input with each live approval, for all contending events, which ends the split
+    /// 2. a new draft that conflicts with each live approval, for all contending events, which ends the split
     /// 3. an existing proposal that q members are free to approve
-    /// 4. a new draft that shares an input with each live approval of some q members
-    /// 5. a new draft that shares an input with each live approval of this member
+    /// 4. a new draft that conflicts with each live approval of some q members
+    /// 5. a new draft that conflicts with each live approval of this member
     fn choose_for(&self, event: &EventKey, kind: ProposalKind) -> Result<Proposal, DraftError> {
         let members = self.setup.members();
         let (contending, bound) = self.contenders(event);

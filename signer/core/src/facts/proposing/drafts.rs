@@ -5,7 +5,7 @@ use igra_tx::{Draft, FeeRate, draft, fee_rate, raise_fee};
 use crate::{facts::Facts, prelude::*};
 
 impl<R: Rules> Facts<'_, R> {
-    /// A new payment of these events that shares an input with each of the given proposals.
+    /// A new payment of these events that conflicts with each of the given proposals.
     pub(crate) fn draft_payments(
         &self,
         events: &[EventKey],

@@ -10,18 +10,18 @@ impl<R: Rules> Facts<'_, R> {
     /// reservations are only advice. After a whole round of views without success, only signed transactions keep their
     /// coins.
     pub(crate) fn coins_of_others(&self, events: &BTreeSet<EventKey>) -> BTreeSet<Outpoint> {
-        let may_lie = self.setup.may_lie();
-        let stuck = self.is_stuck();
+        self.coins_to_avoid(events, |tracked| self.holds_its_coins(tracked))
+    }
+
+    pub(crate) fn holds_its_coins(&self, tracked: &Tracked) -> bool {
         // A member without which there is no quorum can stop the group anyway, so its approval alone counts.
-        let is_needed = |tracked: &Tracked| {
+        let is_needed = || {
             tracked.has_approvals()
                 && !self.is_quorum_in_reach(|member| !tracked.approvals.contains_key(member))
         };
-        let holds = |tracked: &Tracked| {
-            (tracked.is_backed(may_lie) || self.is_proposed_now(tracked) || is_needed(tracked))
-                && !self.lacks_quorum(tracked)
-        };
-        self.coins_to_avoid(events, |tracked| holds(tracked) && (!stuck || self.may_be_taken(tracked)))
+        (tracked.is_backed(self.setup.may_lie()) || self.is_proposed_now(tracked) || is_needed())
+            && !self.lacks_quorum(tracked)
+            && (!self.is_stuck() || self.may_be_taken(tracked))
     }
 
     /// Whether the proposal is signed and this member's node shows each of its coins. If a coin is missing, for example

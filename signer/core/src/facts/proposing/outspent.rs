@@ -7,6 +7,9 @@ use std::borrow::Cow;
 
 use crate::{facts::Facts, prelude::*};
 
+/// The most transactions that are searched for change. Without a find, the proposal binds its approvers until it is dead.
+const MAX_DESCENDANTS: usize = 256;
+
 impl<R: Rules> Facts<'_, R> {
     /// The members that can approve nothing for the event now, because they approved a proposal that has lost all its inputs.
     /// Version 0.1 accepts no change as an anchor.
@@ -51,14 +54,16 @@ impl<R: Rules> Facts<'_, R> {
             open.extend(self.chain.spent.range(outputs_of(id)).map(|(_, child)| child));
             Some(id)
         });
-        let coins =
-            descendants.flat_map(|id| self.chain.view.coins.range(outputs_of(id))).map(|(_, coin)| coin);
+        let coins = descendants
+            .take(MAX_DESCENDANTS)
+            .flat_map(|id| self.chain.view.coins.range(outputs_of(id)))
+            .map(|(_, coin)| coin);
         self.chain.view.spendable_among(&self.setup.group, coins).filter(|coin| self.is_free_for(lost, coin))
     }
 
     fn is_free_for(&self, lost: &Proposal, coin: &Coin) -> bool {
         let mut holders =
-            self.spending(&coin.outpoint).filter(|other| other.binds() || other.has_approvals());
+            self.spending(&coin.outpoint).filter(|other| other.is_asked || self.holds_its_coins(other));
         !self.chain.spent.contains_key(&coin.outpoint)
             && holders.all(|other| other.events().iter().any(|event| lost.events.contains(event)))
     }

@@ -42,7 +42,8 @@ pub(crate) fn with_remedy(error: &igra_tx::DraftError) -> String {
             "the payment or its change is too small for the coins that are free, so it goes on when the group has another one"
         }
         E::AnchorGone(_) | E::TooManyAnchors => {
-            "it goes on when the transactions that took the coins of its approvals are final"
+            "other transactions spent the UTXOs of its approvals, so it continues when their change is spendable, or at the \
+             latest when they are final"
         }
         E::MassOverLimit { .. }
         | E::Payments(_)

@@ -236,7 +236,11 @@ impl Check<'_> {
     }
 
     fn proposal(&self, id: &ProposalId) -> Option<(ProposalId, Proposal, bool)> {
-        let body = read_row(self.journal, Family::Proposal, id.as_bytes()).ok()??;
-        Some((*id, body, self.journal.get(Family::Chain, &dead_key(id)).is_some()))
+        let body: Proposal = read_row(self.journal, Family::Proposal, id.as_bytes()).ok()??;
+        // A signer records the death of a proposal only while it has that proposal in memory.
+        let spender = |coin: &Coin| read_row(self.journal, Family::Spend, &spend_key(&coin.outpoint)).ok()?;
+        let is_outspent =
+            body.inputs.iter().filter_map(spender).any(|by: TransactionId| by != body.transaction_id());
+        Some((*id, body, is_outspent || self.journal.get(Family::Chain, &dead_key(id)).is_some()))
     }
 }
