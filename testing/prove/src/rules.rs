@@ -84,6 +84,8 @@ pub enum OmittedRule {
 pub struct Rules<'a> {
     pub(crate) universe: &'a Universe,
     omitted_rule: Option<OmittedRule>,
+    /// The transactions whose inputs the anchor rule knows.
+    known: Parents,
     dead: Memo<Mask, Mask>,
     bound: Memo<(usize, Mask, Mask), bool>,
     forgotten: Memo<(Mask, Mask), Mask>,
@@ -96,12 +98,21 @@ impl<'a> Rules<'a> {
         Self {
             universe,
             omitted_rule,
+            known: Parents::new(),
             dead: Memo::default(),
             bound: Memo::default(),
             forgotten: Memo::default(),
             sweeps: Memo::default(),
             leaves: Memo::default(),
         }
+    }
+
+    /// Lets the anchor rule find conflicts through any parent. That matters only if parents can be accepted and not final,
+    /// because a final one has made its rivals dead.
+    pub(crate) fn with_parents(self) -> Self {
+        let all = 0..self.universe.len();
+        let known = all.map(|x| (self.universe.transactions[x].id, self.universe.spends(x))).collect();
+        Self { known, ..self }
     }
 
     pub fn omits(&self, omitted_rule: OmittedRule) -> bool {
@@ -185,8 +196,7 @@ impl<'a> Rules<'a> {
             let id = self.universe.transactions[*y].proposal_id;
             Earlier { id, proposal, dead: dead.has(*y) }
         });
-        let parents = self.universe.parents(x);
-        anchor_rule_with_parents(&self.as_anchor_sees(x), earlier, |id| parents.get(id).cloned()).is_ok()
+        anchor_rule_with_parents(&self.as_anchor_sees(x), earlier, |id| self.known.get(id).cloned()).is_ok()
     }
 
     fn as_anchor_sees(&self, x: usize) -> Proposal {
