@@ -119,6 +119,8 @@ async fn with_too_many_utxos_the_edge_says_so_and_follows_the_chain_until_the_li
     for more in [1, 100] {
         let (node, _proxy, owners, mut edge) = funded().await;
         node.fund_many(&owners.address(), FUNDS, more).await.unwrap();
+        // A wallet may show deposits before the chain does. Deposits reported after the last wallet would stop the chain.
+        follows(&node, &mut edge).await;
         edge.wallet_of(1 + more).await;
 
         edge.chain.node().limit_utxos(1);
