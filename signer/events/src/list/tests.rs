@@ -117,6 +117,14 @@ fn a_column_that_may_change_the_meaning_of_an_amount_refuses_its_line() {
         ("memo,type", "rent,NACHO", "rent,KAS"),
         ("what", "ZEAL", "PAID"),
         ("community,in", "Rust,sompi", "Rust,May"),
+        ("original", "1500 NACHO", "1500 KAS"),
+        ("original", "1500 USD", "INV 1500"),
+        ("original", "EUR 15.20", "12 DEC 2026"),
+        ("original", "1 500 €", "2026-12-01 10:00 UTC"),
+        ("original", "1500nacho", "x15ABC"),
+        ("original", "nacho 1500", "Nacho Libre"),
+        ("original", "(1'500\u{a0}WOLFY)", "Flat 15 ABC House"),
+        ("original", "US$ 15", "2026-12-01 10:00"),
     ] {
         let found = problems(&format!("id,address,amount,{names}\na,@,1.5,{wrong}\nb,@,2.5,{right}\n"));
         assert!(matches!(&found[..], [(2, why)] if why.contains("the column")), "{names}: {found:?}");

@@ -30,7 +30,8 @@ const HEADINGS: &str = "kas tkas kaspa total totals sum grand count rows lines e
                         data export sheet utc gmt cet cest est pst csv xlsx ltd llc inc gmbh";
 const MONTHS: &str = "jan feb mar apr may jun jul aug sep sept oct nov dec january february march april june july august \
                       september october november december";
-/// KRC-20 tokens, which are paid to the same addresses as KAS. Some are also people's names, so only titles and footers count.
+/// KRC-20 tokens, which are paid to the same addresses as KAS. Some are also people's names, so they count only in
+/// titles and footers, and beside a number.
 const TOKENS: &str = "nacho kasper kaspy kango krex ghoad burt kasbot keiro konan zeal";
 /// A title or footer with one of these words is about a token, unless it also names KAS.
 const TOKEN_WORDS: &str = "airdrop airdrops token tokens ticker currency denominated";
@@ -97,7 +98,9 @@ impl Extra {
         let is_doubtful = match self.kind {
             Kind::Unit | Kind::Factor => true,
             Kind::BesideSynonym if field.starts_with(|first: char| first.is_ascii_digit()) => true,
-            Kind::BesideSynonym | Kind::Other => is_other_unit() || may_be_ticker(field),
+            Kind::BesideSynonym | Kind::Other => {
+                is_other_unit() || may_be_ticker(field) || is_other_amount(field)
+            }
             Kind::Harmless => false,
         };
         let agrees = |word: &str| {
@@ -124,7 +127,6 @@ pub(super) fn check_text(text: &str) -> Result<(), String> {
     let has = |list: &str| words.iter().any(|word| is_among(word, list));
     let mut after_amounts = words.iter().skip_while(|word| !is_among(word, AMOUNT_WORDS));
     let unit = after_amounts.by_ref().find(|word| is_among(word, "in")).and_then(|_| after_amounts.next());
-    let is_usual = |word: &str| is_among(word, HEADINGS) || is_among(word, MONTHS);
     let states_unit = unit.is_some_and(|word| !is_usual(word) && word.starts_with(char::is_alphabetic));
     let is_doubtful = names_other_unit(text)
         || has(TOKENS)
@@ -154,6 +156,25 @@ pub(super) fn is_among(word: &str, list: &str) -> bool {
 
 fn names_other_unit(text: &str) -> bool {
     text.contains(SIGNS) || words(text).any(|word| is_among(word, OTHER_UNITS))
+}
+
+/// Whether a field is a number with another unit, such as "1 500 NACHO" or "USD 15.20".
+///
+/// An unknown ticker counts only after the number and a blank, because "INV 1500" and "15ABC" are usual references.
+fn is_other_amount(field: &str) -> bool {
+    let unit = field.trim_matches(|letter: char| !letter.is_alphabetic() && !SIGNS.contains(&letter));
+    let has_digit = |text: &str| text.contains(|letter: char| letter.is_ascii_digit());
+    let follows_number = field
+        .split_once(unit)
+        .is_some_and(|(before, _)| has_digit(before) && before.ends_with(char::is_whitespace));
+    let is_known = names_other_unit(unit) || is_among(unit, TOKENS);
+    has_digit(field)
+        && !unit.contains(char::is_whitespace)
+        && (is_known || (follows_number && may_be_ticker(unit) && !is_usual(unit)))
+}
+
+fn is_usual(word: &str) -> bool {
+    is_among(word, HEADINGS) || is_among(word, MONTHS)
 }
 
 fn may_be_ticker(field: &str) -> bool {
