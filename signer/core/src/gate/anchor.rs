@@ -60,6 +60,9 @@ impl<R: Rules> Facts<'_, R> {
 ///
 /// The chain accepts only one of two transactions that share an input, and it never accepts a dead one. So at most one
 /// of the proposals that a signer approved for an event can become final, no matter which partials exist.
+///
+/// Signers also allow a proposal that builds on a transaction which has taken an input of the earlier one. This function does
+/// not know such parents, so it refuses more than they do.
 pub fn anchor_rule<'a>(
     proposal: &Proposal,
     earlier: impl IntoIterator<Item = Earlier<'a>>,
@@ -67,8 +70,8 @@ pub fn anchor_rule<'a>(
     anchor_rule_with_parents(proposal, earlier, |_| None)
 }
 
-/// The whole rule. Unlike [`anchor_rule`], it also allows two proposals of which one builds on a transaction that has taken an
-/// input of the other. `inputs_of` knows the inputs of such parents.
+/// The rule that signers use. Unlike [`anchor_rule`], it also allows two proposals of which one builds on a transaction that has
+/// taken an input of the other. `inputs_of` knows the inputs of such parents.
 #[doc(hidden)]
 pub fn anchor_rule_with_parents<'a>(
     proposal: &Proposal,
