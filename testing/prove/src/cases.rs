@@ -198,7 +198,12 @@ fn promised_once() -> Vec<Case> {
         twice("two-tags-322", "two rollbacks, two tags", G322, TWO_TAGS).rollbacks(2).full(),
         twice("two-tags-323", "two rollbacks, two tags", G323, TWO_TAGS).rollbacks(2),
         twice("two-tags-423", "two rollbacks, two tags", G423, TWO_TAGS).rollbacks(2).full(),
-        twice("sweep-all-steps-322", "one rollback, stepwise", G322, ONE_TAG).rollbacks(1).stepwise().full(),
+        // With approvals of coins that do not exist yet, this case has too many states.
+        twice("sweep-all-steps-322", "one rollback, stepwise", G322, ONE_TAG)
+            .rollbacks(1)
+            .stepwise()
+            .with(|world| world.sees_coins = true)
+            .full(),
         twice("three-tags-322", "three rollbacks, three tags", G322, THREE_TAGS).rollbacks(3).full(),
         twice("three-tags-423", "three rollbacks, three tags", G423, THREE_TAGS).rollbacks(3).full(),
         twice("two-tags-steps-322", "two rollbacks, stepwise", G322, TWO_TAGS_SMALL)

@@ -27,7 +27,7 @@ impl Model<'_> {
             let (transaction, successor) = (&self.universe.transactions[x], &state.successor);
             let known = successor.promised.has(x) || !(successor.tombstones & transaction.events).is_empty();
             let may = successor.begun && !known && self.can_be(state, x);
-            if may && self.rules.is_free(x, successor.promised, dead) {
+            if may && self.rules.is_free_on(state.chain(), x, successor.promised, dead) {
                 let mut next = *state;
                 next.successor.promised = successor.promised | Mask::one(x);
                 next.successor.signed = successor.signed | Mask::one(x);

@@ -141,9 +141,7 @@ impl<'a> Model<'a> {
         let tagged = (0..universe.len()).filter(|x| !universe.transactions[*x].tags.is_empty());
         let ordered = Mask::of(tagged) | universe.deposits | universe.migrations;
         let ordered = if world.stepwise { !Mask::NONE } else { ordered };
-        let rules = Rules::new(universe, omitted_rule);
-        let rules = if world.stepwise { rules.with_parents() } else { rules };
-        Self { universe, shape, world, rules, classes, ordered }
+        Self { universe, shape, world, rules: Rules::new(universe, omitted_rule), classes, ordered }
     }
 
     /// The number of honest members. The search follows them one by one.

@@ -61,7 +61,7 @@ impl Model<'_> {
         if self.rules.omits(OmittedRule::ReservationVeto) && self.is_reserved(member.promised & !dead, x) {
             return false;
         }
-        self.rules.is_free(x, member.promised, dead)
+        self.rules.is_free_on(state.chain(), x, member.promised, dead)
     }
 
     /// Whether a transaction exists and could still become final.

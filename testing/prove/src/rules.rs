@@ -84,10 +84,8 @@ pub enum OmittedRule {
 pub struct Rules<'a> {
     pub(crate) universe: &'a Universe,
     omitted_rule: Option<OmittedRule>,
-    /// The transactions whose inputs the anchor rule knows.
-    known: Parents,
     dead: Memo<Mask, Mask>,
-    bound: Memo<(usize, Mask, Mask), bool>,
+    bound: Memo<(usize, Mask, Mask, Mask), bool>,
     forgotten: Memo<(Mask, Mask), Mask>,
     sweeps: Memo<(usize, Mask), bool>,
     leaves: Memo<(u8, Mask, [Mask; DEPOSITS], Mask), bool>,
@@ -98,21 +96,12 @@ impl<'a> Rules<'a> {
         Self {
             universe,
             omitted_rule,
-            known: Parents::new(),
             dead: Memo::default(),
             bound: Memo::default(),
             forgotten: Memo::default(),
             sweeps: Memo::default(),
             leaves: Memo::default(),
         }
-    }
-
-    /// Lets the anchor rule find conflicts through any parent. That matters only if parents can be accepted and not final,
-    /// because a final one has made its rivals dead.
-    pub(crate) fn with_parents(self) -> Self {
-        let all = 0..self.universe.len();
-        let known = all.map(|x| (self.universe.transactions[x].id, self.universe.spends(x))).collect();
-        Self { known, ..self }
     }
 
     pub fn omits(&self, omitted_rule: OmittedRule) -> bool {
@@ -173,30 +162,41 @@ impl<'a> Rules<'a> {
         kept
     }
 
-    /// Whether the anchor rule lets a member approve `x` after all that it promised.
+    /// Whether the anchor rule lets a member approve `x` after all that it promised, if it knows no parents.
     pub fn is_free(&mut self, x: usize, promised: Mask, dead: Mask) -> bool {
+        self.is_free_on(Mask::NONE, x, promised, dead)
+    }
+
+    /// The same for a member whose node has shown it the inputs of the transactions in `chain`.
+    pub(crate) fn is_free_on(&mut self, chain: Mask, x: usize, promised: Mask, dead: Mask) -> bool {
         if self.omits(OmittedRule::NoAnchor) {
             return true;
         }
         let events = self.recorded_under(x);
         let asked = Mask::of(promised.each().filter(|y| !(self.recorded_under(*y) & events).is_empty()));
-        let key = (x, asked, dead & asked);
+        let parents =
+            chain & asked.each().fold(self.universe.above[x], |sum, y| sum | self.universe.above[y]);
+        let key = (x, asked, dead & asked, parents);
         if let Some(known) = self.bound.get(&key) {
             return *known;
         }
-        let free = events.each().all(|event| self.ask_anchor(x, event, asked, dead));
+        let free = events.each().all(|event| self.ask_anchor(x, event, asked, dead, parents));
         self.bound.insert(key, free);
         free
     }
 
-    fn ask_anchor(&self, x: usize, event: usize, promised: Mask, dead: Mask) -> bool {
+    fn ask_anchor(&self, x: usize, event: usize, promised: Mask, dead: Mask, parents: Mask) -> bool {
         let named: Vec<usize> = promised.each().filter(|y| self.recorded_under(*y).has(event)).collect();
         let bodies: Vec<Proposal> = named.iter().map(|y| self.as_anchor_sees(*y)).collect();
         let earlier = named.iter().zip(&bodies).map(|(y, proposal)| {
             let id = self.universe.transactions[*y].proposal_id;
             Earlier { id, proposal, dead: dead.has(*y) }
         });
-        anchor_rule_with_parents(&self.as_anchor_sees(x), earlier, |id| self.known.get(id).cloned()).is_ok()
+        let inputs_of = |id: &_| {
+            let parent = parents.each().find(|y| self.universe.transactions[*y].id == *id);
+            parent.map(|y| self.universe.spends(y))
+        };
+        anchor_rule_with_parents(&self.as_anchor_sees(x), earlier, inputs_of).is_ok()
     }
 
     fn as_anchor_sees(&self, x: usize) -> Proposal {
