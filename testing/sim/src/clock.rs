@@ -9,6 +9,8 @@ use crate::world::START_UTC;
 pub struct Clock {
     /// Seconds ahead of true time.
     skew: i64,
+    /// The largest skew that it ever had.
+    most_ahead: u64,
     stands_at: Option<UnixSeconds>,
 }
 
@@ -21,6 +23,16 @@ impl Clock {
     /// Somebody sets the clock forwards or back.
     pub fn step(&mut self, seconds: i64) {
         self.skew += seconds;
+        self.most_ahead = self.most_ahead.max(self.skew.try_into().unwrap_or(0));
+    }
+
+    /// Sets the clock to true time.
+    pub(crate) fn correct(&mut self) {
+        (self.skew, self.stands_at) = (0, None);
+    }
+
+    pub(crate) fn most_ahead_ms(&self) -> u64 {
+        self.most_ahead * 1_000
     }
 
     pub fn stop(&mut self, time_ms: u64) {

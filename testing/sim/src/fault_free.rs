@@ -9,7 +9,6 @@ use igra_tx::EventKey;
 use rand::seq::SliceRandom;
 
 use crate::{
-    clock::Clock,
     keys::name,
     miners::BLOCK_MS,
     scenario::NO_DEADLINE,
@@ -46,7 +45,7 @@ impl<R: Rules> World<R> {
             self.usual(member);
             let signer = self.signer(member);
             (signer.node_up, signer.stale_until, signer.false_until) = (true, 0, 0);
-            signer.clock = Clock::default();
+            signer.clock.correct();
             self.start_signer(member);
             self.deposit(100 + place as u64, Sompi(20_000_000_000));
         }
@@ -101,7 +100,7 @@ impl<R: Rules> World<R> {
         if fault_free > VOLUME_LIMIT_MS && self.waits_for_volume(&open) {
             return true;
         }
-        if fault_free > FAULT_FREE_LIMIT_MS
+        if fault_free > FAULT_FREE_LIMIT_MS + self.longer_in_window_ms()
             && !self.waits_for_deadline(&sound, &open)
             && let Some((member, view)) = open.first()
         {
@@ -110,6 +109,13 @@ impl<R: Rules> World<R> {
             self.checks.fail(format!("{name} sees no end of an allowed event: {view:?}"));
         }
         open.is_empty() && fault_free > 2_000
+    }
+
+    /// How much longer the volume may hold events. A payment that was accepted while a member's clock was ahead stays in that
+    /// member's window for as much longer.
+    fn longer_in_window_ms(&self) -> u64 {
+        let ahead = self.signers.values().map(|signer| signer.clock.most_ahead_ms());
+        ahead.max().filter(|_| self.scenario.volume > 0).unwrap_or(0)
     }
 
     /// Whether the open events wait for a deadline. If a clock was ahead when its member first saw an event, the

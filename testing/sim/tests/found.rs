@@ -72,6 +72,21 @@ fn an_event_that_has_no_room_in_the_volume_does_not_hold_back_others() {
     ends(&scenario, 12);
 }
 
+/// Seed 375. The deadline is too far away to end the run, so two events that hold each other's volume would fail it. These
+/// three seeds have no such pair.
+#[test]
+fn a_volume_has_room_again_although_clocks_were_ahead_when_it_was_spent() {
+    let scenario = Scenario {
+        events: 4,
+        volume: 2_500_000_000,
+        deadline_seconds: 900_000,
+        chaos_ms: 6_000,
+        chances: [(Fault::ClockMinutes, 100)].into(),
+        ..Scenario::quiet(shape(3, 2, 3))
+    };
+    ends(&scenario, 3);
+}
+
 /// Seed 246: without a deadline they wait for each other for ever.
 #[test]
 fn two_events_that_are_too_much_together_end_by_their_deadlines() {
