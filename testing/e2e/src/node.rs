@@ -82,7 +82,13 @@ impl Node {
         })
         .await;
         self.child = Some(child);
-        answers.map(drop)
+        answers?;
+        // The first search for a transaction reads the whole chain. On a long one that takes longer than a request may.
+        let search = format!("transaction?id={}", "0".repeat(64));
+        until("the Kaspa node has read its chain", 180, async || {
+            Ok(self.get(&search).await.map(drop).map_err(|error| format!("{error:#}")))
+        })
+        .await
     }
 
     /// Sends coins of the miner to an address. Returns the transaction id.
