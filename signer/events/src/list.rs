@@ -5,6 +5,7 @@ mod address;
 mod amount;
 mod footer;
 mod head;
+mod quantities;
 pub mod table;
 #[cfg(test)]
 mod tests;
@@ -140,7 +141,7 @@ pub fn read_with(
     if titles > 0 {
         notes.push(format!("the text above the names of the columns is ignored, up to line {titles}"));
     }
-    let ignored = extras.iter().filter(|extra| !extra.is_unit()).map(|extra| extra.name.clone()).collect();
+    let ignored = extras.iter().filter(|extra| extra.is_ignored()).map(|extra| extra.name.clone()).collect();
     let mut reader = Reader::new(columns, extras, source, network, options);
     let (mut lines, mut below) = (refused, Vec::new());
     for row in rows {

@@ -73,7 +73,8 @@ pub(super) fn find(text: &str, has_name: bool) -> Result<Head<'_>, ListError> {
     }
     let used = [columns.id, Some(columns.address), Some(columns.amount), columns.memo];
     let unused = (0..columns.width).filter(|at| !used.contains(&Some(*at)));
-    let extras = unused.map(|at| Extra::new(&head, at, columns.amount)).collect();
+    let memo = columns.memo.filter(|_| !columns.says_kas).map(|at| Extra::memo(&head, at, columns.amount));
+    let extras = memo.into_iter().chain(unused.map(|at| Extra::new(&head, at, columns.amount))).collect();
     Ok(Head { columns, rows, extras, refused, titles })
 }
 

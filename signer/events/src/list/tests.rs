@@ -125,9 +125,36 @@ fn a_column_that_may_change_the_meaning_of_an_amount_refuses_its_line() {
         ("original", "nacho 1500", "Nacho Libre"),
         ("original", "(1'500\u{a0}WOLFY)", "Flat 15 ABC House"),
         ("original", "US$ 15", "2026-12-01 10:00"),
+        ("original", "1500 NACHO tokens", "1500 KAS coins"),
+        ("original", "900 wolfy tokens for May", "900 hours in May"),
+        ("original", "reward of 900 nacho for May", "thanks to Nacho for 900 hours"),
+        ("original", "was 15 € before", "15 Main Street"),
+        ("original", "1.5 wolfy", "2.5 kas"),
+        ("original", "1.50wolfy", "25 hours"),
+        ("original", "\"sent: 1,5 Wolfy (May)\"", "2.5 for May"),
     ] {
         let found = problems(&format!("id,address,amount,{names}\na,@,1.5,{wrong}\nb,@,2.5,{right}\n"));
         assert!(matches!(&found[..], [(2, why)] if why.contains("the column")), "{names}: {found:?}");
+    }
+}
+
+#[test]
+fn a_memo_that_gives_the_amount_another_unit_refuses_its_line() {
+    for (memo, refused) in [
+        ("1500 NACHO", true),
+        ("1 500.00 WOLFY for May", true),
+        ("$1500", true),
+        ("usd 1500", true),
+        ("1500 wolfy tokens", true),
+        ("refund of 120 USD", false),
+        ("1500 KAS", false),
+        ("1500 hours", false),
+        ("INV 1500", false),
+        ("NACHO", false),
+    ] {
+        let text = format!("id,address,memo,amount\na,@,{memo},1500\n");
+        assert_eq!(problems(&text).len(), usize::from(refused), "{memo}");
+        assert_eq!(problems(&text.replace("amount", "amount (KAS)")), [], "{memo}");
     }
 }
 
@@ -153,6 +180,14 @@ fn a_title_or_footer_that_may_name_a_token_is_refused() {
         ("WOLFY rewards for KAS holders", true),
         ("Kaspa token airdrop", true),
         ("Amounts in wolfy, sent on Kaspa", true),
+        ("Amounts paid in October in wolfy", true),
+        ("Amounts in wolfy, fees in KAS", true),
+        ("Fees in KAS, rewards in wolfy", true),
+        ("Payable in the wolfy currency of KAS holders", true),
+        ("Wolfy coin, week 12", true),
+        ("Total: 2 wolfy", true),
+        ("Total: 2 KAS", false),
+        ("Paid in Q4, in week 12", false),
         ("Amounts paid in October", false),
         ("Amounts in Kaspa", false),
         ("WEEKLY PAYOUTS", false),

@@ -4,6 +4,7 @@ use igra_group::Network;
 
 use super::{
     head::{is_plain_amount, plain},
+    quantities::{self, Quantity},
     quoted,
     table::Row,
 };
@@ -27,23 +28,24 @@ const STATES: &str = "true false yes new open due paid unpaid done ready";
 /// The same in titles and footers.
 const HEADINGS: &str = "kas tkas kaspa total totals sum grand count rows lines end eof page report list payout pay batch \
                         all are and for the amount week weekly daily month date draft final bonus salary wages prizes \
-                        data export sheet utc gmt cet cest est pst csv xlsx ltd llc inc gmbh";
+                        data export sheet payments payouts recipients entries records in of on at to from by per \
+                        utc gmt cet cest est pst csv xlsx ltd llc inc gmbh";
 const MONTHS: &str = "jan feb mar apr may jun jul aug sep sept oct nov dec january february march april june july august \
                       september october november december";
 /// KRC-20 tokens, which are paid to the same addresses as KAS. Some are also people's names, so they count only in
 /// titles and footers, and beside a number.
 const TOKENS: &str = "nacho kasper kaspy kango krex ghoad burt kasbot keiro konan zeal";
 /// A title or footer with one of these words is about a token, unless it also names KAS.
-const TOKEN_WORDS: &str = "airdrop airdrops token tokens ticker currency denominated";
-/// In "amounts are in X", X is the unit.
-const AMOUNT_WORDS: &str = "amount amounts value values figures prices sums";
+const TOKEN_WORDS: &str = "airdrop airdrops token tokens coin coins ticker currency denominated";
 
 const SAY_KAS: &str = "If all amounts are KAS, name their column \"amount (KAS)\"";
 
-/// A column that is no part of the payment, but may change the meaning of its amount.
+/// A column that may change the meaning of a payment's amount.
 pub(super) struct Extra {
     pub name: String,
     at: usize,
+    /// The place of the amounts' column.
+    amount: usize,
     kind: Kind,
 }
 
@@ -55,6 +57,8 @@ enum Kind {
     /// The amounts' column has a name such as "value" or "total", so a number here may be the amount that was meant.
     BesideSynonym,
     Other,
+    /// A memo often names what is paid for, so it counts only if it repeats the amount.
+    Memo,
     /// The name of the amounts' column says KAS, and this column names no unit.
     Harmless,
 }
@@ -84,23 +88,31 @@ impl Extra {
             Kind::Other
         };
         let name = if name.is_empty() { format!("number {}", at + 1) } else { name.to_owned() };
-        Self { name, at, kind }
+        Self { name, at, amount, kind }
     }
 
-    pub fn is_unit(&self) -> bool {
-        self.kind == Kind::Unit
+    pub fn memo(head: &Row<'_>, at: usize, amount: usize) -> Self {
+        Self { name: head.field(at).to_owned(), at, amount, kind: Kind::Memo }
+    }
+
+    pub fn is_ignored(&self) -> bool {
+        !matches!(self.kind, Kind::Unit | Kind::Memo)
     }
 
     /// Fails if the row's field leaves a doubt that its amount is KAS.
     pub fn check(&self, row: &Row<'_>, network: Network) -> Result<(), String> {
-        let field = row.field(self.at);
+        let (field, amount) = (row.field(self.at), row.field(self.amount));
+        let has = |test: fn(&Quantity<'_>, &str) -> bool| {
+            quantities::find(field).iter().any(|found| test(found, amount))
+        };
         let is_other_unit = || !field.contains(' ') && names_other_unit(field);
         let is_doubtful = match self.kind {
             Kind::Unit | Kind::Factor => true,
             Kind::BesideSynonym if field.starts_with(|first: char| first.is_ascii_digit()) => true,
             Kind::BesideSynonym | Kind::Other => {
-                is_other_unit() || may_be_ticker(field) || is_other_amount(field)
+                is_other_unit() || may_be_ticker(field) || has(is_other_amount)
             }
+            Kind::Memo => has(repeats_amount_in_other_unit),
             Kind::Harmless => false,
         };
         let agrees = |word: &str| {
@@ -110,7 +122,7 @@ impl Extra {
             return Ok(());
         }
         let (field, name) = (quoted(field), quoted(&self.name));
-        Err(match self.is_unit() {
+        Err(match self.kind == Kind::Unit {
             true => format!(
                 "by the column {name}, its currency is {field}, but amounts are KAS. Remove the line, or remove \
                  the column if all amounts are KAS"
@@ -125,13 +137,19 @@ pub(super) fn check_text(text: &str) -> Result<(), String> {
     let words = Vec::from_iter(words(text).filter(|word| !word.is_empty()));
     let is_kas = |word: &&str| is_among(word, "kas tkas");
     let has = |list: &str| words.iter().any(|word| is_among(word, list));
-    let mut after_amounts = words.iter().skip_while(|word| !is_among(word, AMOUNT_WORDS));
-    let unit = after_amounts.by_ref().find(|word| is_among(word, "in")).and_then(|_| after_amounts.next());
-    let states_unit = unit.is_some_and(|word| !is_usual(word) && word.starts_with(char::is_alphabetic));
+    let is_strange = |word: &str| word.chars().all(char::is_alphabetic) && !is_usual(word);
+    let is_total = has("total totals sum");
+    // As in "paid in wolfy", "in the wolfy currency" and "total: 2 wolfy".
+    let states_unit =
+        Vec::from_iter(words.iter().filter(|word| !is_among(word, "the"))).windows(2).any(|pair| {
+            let is_number = pair[0].bytes().all(|byte| byte.is_ascii_digit());
+            (is_among(pair[0], "in") || (is_total && is_number)) && is_strange(pair[1])
+        });
     let is_doubtful = names_other_unit(text)
         || has(TOKENS)
         || words.iter().any(|word| may_be_ticker(word) && !is_usual(word))
-        || ((states_unit || has(TOKEN_WORDS)) && !words.iter().any(is_kas));
+        || states_unit
+        || (has(TOKEN_WORDS) && !words.iter().any(is_kas));
     match is_doubtful {
         true => Err(format!("{} may name another unit than KAS. {SAY_KAS}", quoted(text.trim()))),
         false => Ok(()),
@@ -158,19 +176,31 @@ fn names_other_unit(text: &str) -> bool {
     text.contains(SIGNS) || words(text).any(|word| is_among(word, OTHER_UNITS))
 }
 
-/// Whether a field is a number with another unit, such as "1 500 NACHO" or "USD 15.20".
+/// Whether a quantity in an ignored column may be the payment in another unit.
 ///
-/// An unknown ticker counts only after the number and a blank, because "INV 1500" and "15ABC" are usual references.
-fn is_other_amount(field: &str) -> bool {
-    let unit = field.trim_matches(|letter: char| !letter.is_alphabetic() && !SIGNS.contains(&letter));
-    let has_digit = |text: &str| text.contains(|letter: char| letter.is_ascii_digit());
-    let follows_number = field
-        .split_once(unit)
-        .is_some_and(|(before, _)| has_digit(before) && before.ends_with(char::is_whitespace));
-    let is_known = names_other_unit(unit) || is_among(unit, TOKENS);
-    has_digit(field)
-        && !unit.contains(char::is_whitespace)
-        && (is_known || (follows_number && may_be_ticker(unit) && !is_usual(unit)))
+/// Any word counts after the line's own amount. After another number, an unknown ticker counts only at the end of the
+/// field, because "Flat 15 ABC House" is no amount.
+fn is_other_amount(quantity: &Quantity<'_>, amount: &str) -> bool {
+    let [unit, next] = quantity.after;
+    has_known_unit(quantity)
+        || (has_ticker(quantity) && next.is_empty())
+        || (unit.starts_with(char::is_alphabetic) && !is_usual(unit) && quantity.may_equal(amount))
+}
+
+fn repeats_amount_in_other_unit(quantity: &Quantity<'_>, amount: &str) -> bool {
+    (has_known_unit(quantity) || has_ticker(quantity)) && quantity.may_equal(amount)
+}
+
+/// As in "USD 15.20", "1500 nacho" and "1500 wolfy tokens".
+fn has_known_unit(quantity: &Quantity<'_>) -> bool {
+    let [unit, next] = quantity.after;
+    [quantity.before, unit].iter().any(|word| names_other_unit(word) || is_among(word, TOKENS))
+        || (is_among(next, TOKEN_WORDS) && !is_usual(unit))
+}
+
+/// A ticker counts only after the number and a blank, because "INV 1500" and "15ABC" are usual references.
+fn has_ticker(quantity: &Quantity<'_>) -> bool {
+    quantity.stands_apart && may_be_ticker(quantity.after[0]) && !is_usual(quantity.after[0])
 }
 
 fn is_usual(word: &str) -> bool {
