@@ -114,6 +114,14 @@ fn a_column_that_may_change_the_meaning_of_an_amount_refuses_its_line() {
         ("decimals", "8", ""),
         ("Exchange rate", "0.08", ""),
         ("Total (KAS)", "18.75", ""),
+        ("amount (NACHO)", "1.5", ""),
+        ("Amount in wolfy", "1500", ""),
+        ("NACHO", "1500", ""),
+        ("USD", "1.5", ""),
+        ("Paid in", "wolfy", "KAS"),
+        ("what", "nacho", "Nacho"),
+        ("what", "Nacho token", "Nacho Libre"),
+        ("what", "May rewards (NACHO)", "MAY REWARDS"),
         ("memo,type", "rent,NACHO", "rent,KAS"),
         ("what", "ZEAL", "PAID"),
         ("community,in", "Rust,sompi", "Rust,May"),
@@ -139,7 +147,7 @@ fn a_column_that_may_change_the_meaning_of_an_amount_refuses_its_line() {
 }
 
 #[test]
-fn a_memo_that_gives_the_amount_another_unit_refuses_its_line() {
+fn a_memo_that_names_a_token_or_gives_the_amount_another_unit_refuses_its_line() {
     for (memo, refused) in [
         ("1500 NACHO", true),
         ("1 500.00 WOLFY for May", true),
@@ -150,7 +158,9 @@ fn a_memo_that_gives_the_amount_another_unit_refuses_its_line() {
         ("1500 KAS", false),
         ("1500 hours", false),
         ("INV 1500", false),
-        ("NACHO", false),
+        ("NACHO airdrop", true),
+        ("900 NACHO", true),
+        ("thanks to Nacho", false),
     ] {
         let text = format!("id,address,memo,amount\na,@,{memo},1500\n");
         assert_eq!(problems(&text).len(), usize::from(refused), "{memo}");

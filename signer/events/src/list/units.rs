@@ -10,8 +10,8 @@ use super::{
 };
 
 /// A column names the unit if its name contains one of these.
-const UNIT_STEMS: &str = "currenc ticker token asset symbol denom decimals krc erc20 contractaddr multiplier währung \
-                          waehrung devise moneda moeda divisa valuta waluta валют 币 通貨";
+const UNIT_STEMS: &str = "currenc ticker token asset symbol denom decimals krc erc20 contractaddr multiplier paidin \
+                          währung waehrung devise moneda moeda divisa valuta waluta валют 币 通貨";
 /// The same for whole words, because "community" is no unit.
 const UNIT_WORDS: &str = "unit units uom coin coins crypto ccy cur curr tick mint einheit unité unidad chain blockchain \
                           network scale exponent precision";
@@ -32,8 +32,7 @@ const HEADINGS: &str = "kas tkas kaspa total totals sum grand count rows lines e
                         utc gmt cet cest est pst csv xlsx ltd llc inc gmbh";
 const MONTHS: &str = "jan feb mar apr may jun jul aug sep sept oct nov dec january february march april june july august \
                       september october november december";
-/// KRC-20 tokens, which are paid to the same addresses as KAS. Some are also people's names, so they count only in
-/// titles and footers, and beside a number.
+/// KRC-20 tokens, which are paid to the same addresses as KAS. Some are also people's names.
 const TOKENS: &str = "nacho kasper kaspy kango krex ghoad burt kasbot keiro konan zeal";
 /// A title or footer with one of these words is about a token, unless it also names KAS.
 const TOKEN_WORDS: &str = "airdrop airdrops token tokens coin coins ticker currency denominated";
@@ -57,7 +56,7 @@ enum Kind {
     /// The amounts' column has a name such as "value" or "total", so a number here may be the amount that was meant.
     BesideSynonym,
     Other,
-    /// A memo often names what is paid for, so it counts only if it repeats the amount.
+    /// A memo often names what is paid for, so another unit counts only if it is a token, or follows the amount.
     Memo,
     /// The name of the amounts' column says KAS, and this column names no unit.
     Harmless,
@@ -71,10 +70,10 @@ impl Extra {
         let stem = stem.or_else(|| joined.strip_prefix("amount"));
         let is_unit = UNIT_STEMS.split(' ').any(|stem| joined.contains(stem))
             || words(name).chain(stem).any(|word| is_among(word, UNIT_WORDS));
-        // Beside "total (KAS)", "amount" may be dollars. Beside "amount ($)", "total" may be.
-        let is_rival = words(name).any(|word| is_among(word, "kas"))
-            || (plain(head.field(amount)) != "amount"
-                && (joined.contains("amount") || names_other_unit(name)));
+        // Beside a second amount, it is not clear which of the two is KAS.
+        let is_rival = joined.contains("amount")
+            || names_other_unit(name)
+            || words(name).any(|word| is_among(word, "kas") || is_among(word, TOKENS));
         let is_fee = words(name).any(|word| is_among(word, "fee fees"));
         let kind = if is_unit && !is_factor && !is_fee {
             Kind::Unit
@@ -110,9 +109,9 @@ impl Extra {
             Kind::Unit | Kind::Factor => true,
             Kind::BesideSynonym if field.starts_with(|first: char| first.is_ascii_digit()) => true,
             Kind::BesideSynonym | Kind::Other => {
-                is_other_unit() || may_be_ticker(field) || has(is_other_amount)
+                is_other_unit() || may_be_ticker(field) || names_token(field) || has(is_other_amount)
             }
-            Kind::Memo => has(repeats_amount_in_other_unit),
+            Kind::Memo => names_token(field) || has(repeats_amount_in_other_unit),
             Kind::Harmless => false,
         };
         let agrees = |word: &str| {
@@ -174,6 +173,15 @@ pub(super) fn is_among(word: &str, list: &str) -> bool {
 
 fn names_other_unit(text: &str) -> bool {
     text.contains(SIGNS) || words(text).any(|word| is_among(word, OTHER_UNITS))
+}
+
+/// Whether a field names a well-known token. "Nacho" alone may be a person, but not "NACHO", "nacho" or "Nacho token".
+fn names_token(field: &str) -> bool {
+    let is_capitals = |word: &str| !word.contains(char::is_lowercase);
+    let is_alone = field.chars().all(char::is_lowercase);
+    words(field)
+        .filter(|word| is_among(word, TOKENS))
+        .any(|token| is_capitals(token) || is_alone || words(field).any(|word| is_among(word, TOKEN_WORDS)))
 }
 
 /// Whether a quantity in an ignored column may be the payment in another unit.
