@@ -130,11 +130,12 @@ impl Watch {
     /// Makes one round after the other until the loop has ended.
     pub(super) async fn run(mut self) {
         let mut patience = retry_policy();
-        let mut down = false;
+        // Why the last round failed, if it did.
+        let mut down: Option<NodeError> = None;
         loop {
             let pause = match self.round().await {
                 Ok(next) => {
-                    down = false;
+                    down = None;
                     patience.reset();
                     match next {
                         Next::Now => continue,
@@ -143,17 +144,19 @@ impl Watch {
                 }
                 Err(Stop::LoopGone) => return,
                 Err(Stop::Node(error)) => {
-                    if !down && self.inputs.send(Input::NodeDown).await.is_err() {
+                    if down.is_none() && self.inputs.send(Input::NodeDown).await.is_err() {
                         return;
                     }
-                    down = true;
                     // The loop does not trust its coins any more until it is told of them again.
                     self.coins.forget();
                     tracing::debug!(%error, "a round with the kaspa node failed");
-                    self.timed_out = matches!(error, NodeError::Silent { .. }).then(|| error.clone());
-                    if self.timed_out.is_some() {
+                    if matches!(error, NodeError::Silent { .. }) {
                         tracing::warn!(%error, "a call to the kaspa node timed out, so the next one may take longer");
                     }
+                    // An open breaker is no cause, so the status keeps the failure that opened it.
+                    let error = down.take().filter(|_| error == NodeError::Rejected).unwrap_or(error);
+                    down = Some(error.clone());
+                    self.timed_out = matches!(error, NodeError::Silent { .. }).then(|| error.clone());
                     self.pause_after(&error, &mut patience)
                 }
             };

@@ -1,9 +1,10 @@
 //! Tests with a node that holds back or refuses some answers.
 
-use std::time::Duration;
+use std::{collections::BTreeSet, time::Duration};
 
 use igra_core::{Input, SubmitOutcome};
 use igra_devnet::{Node, NodeOptions};
+use igra_signer::chain::{Beginning, BreakerSettings, Chain, ChainMetrics};
 
 use crate::{
     FUNDS,
@@ -83,6 +84,27 @@ async fn a_node_that_is_slower_than_the_timeout_is_followed_and_the_status_names
     assert_eq!(edge.chain.health().get().error, None);
     edge.chain.shutdown().await;
     node.stop().await.unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_status_names_an_unreachable_node_also_while_its_breaker_is_open() {
+    let url = format!("grpc://{}", igra_ports::free_port().unwrap());
+    let (group, metrics) = (Owners::new().group, ChainMetrics::default());
+    let breaker = BreakerSettings { opens_after: 1, open_for: Duration::from_secs(3_600), closes_after: 1 };
+    let (sender, mut inputs) = tokio::sync::mpsc::channel(64);
+    let endpoints = std::slice::from_ref(&url);
+    let chain = Chain::spawn_with(breaker, endpoints, &group, Beginning::at(None), sender, metrics);
+    while !matches!(inputs.recv().await.unwrap(), Input::NodeDown) {}
+
+    let mut rounds = BTreeSet::new();
+    while rounds.len() < 4 {
+        rounds.insert(chain.health().get().seen);
+        tokio::time::sleep(Duration::from_millis(20)).await;
+    }
+
+    let status = chain.health().message();
+    assert!(status.starts_with(&format!("could not reach kaspa node {url}")), "{status}");
+    chain.shutdown().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
