@@ -27,14 +27,15 @@ impl<R: Rules> Coordinator<R> {
             .then_some(HighFeeRate { network_sompi_per_gram, max_sompi_per_gram })
     }
 
-    /// [`Explanation::of`], with both rates if a high fee rate may delay the payment's transaction, or the transactions
-    /// whose change it needs.
+    /// [`Explanation::of`], with both rates if a high fee rate may prevent or delay the payment's transaction, or
+    /// delay the transactions whose change it needs.
     pub fn explanation(&self, event: &SessionView, now: UnixSeconds) -> Explanation {
         let mut explanation = Explanation::of(event, &self.view(), now);
         let awaits_change = explanation.reason == Reason::FundsUnderWay
             && !matches!(event.shortage, Some(Shortage::Young { .. }));
-        let awaits_block = matches!(explanation.reason, Reason::Submitted | Reason::NotSubmitted);
-        if let Some(high) = self.high_fee_rate().filter(|_| awaits_change || awaits_block) {
+        let needs_fee =
+            matches!(explanation.reason, Reason::NoTransaction | Reason::Submitted | Reason::NotSubmitted);
+        if let Some(high) = self.high_fee_rate().filter(|_| awaits_change || needs_fee) {
             explanation.text = format!("{}; {high}.", explanation.text.trim_end_matches('.'));
         }
         explanation

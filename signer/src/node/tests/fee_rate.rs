@@ -43,10 +43,14 @@ async fn a_payment_that_no_block_has_accepted_is_explained_with_both_rates() {
 
     show_rate(signer, 4_321);
 
-    for (state, expected) in
-        [(SessionState::Assembled, true), (SessionState::Submitted, true), (SessionState::Accepted, false)]
-    {
-        let session = SessionView { state, ..signer.coordinator.session(&key).unwrap() };
+    for (state, expected) in [
+        (SessionState::Verified, true),
+        (SessionState::Assembled, true),
+        (SessionState::Submitted, true),
+        (SessionState::Accepted, false),
+    ] {
+        let (blocked, shortage) = (Some("the fee would be too high".to_owned()), None);
+        let session = SessionView { state, blocked, shortage, ..signer.coordinator.session(&key).unwrap() };
         let text = signer.coordinator.explanation(&session, utc_now()).text;
         assert_eq!(text.contains(BOTH), expected, "{text}");
     }
