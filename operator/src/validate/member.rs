@@ -209,6 +209,9 @@ fn endpoints(node: &KaspaNodeSpec, field: &str, problems: &mut Problems) -> Opti
     Some(node.endpoints.clone())
 }
 
+/// Kubernetes reads a quantity without a unit as bytes. No pod starts with such a limit, and its events do not say why.
+const LEAST_MEMORY: &str = "8Mi";
+
 fn resources(given: &ResourcesSpec, field: &str, problems: &mut Problems) -> Option<Resources> {
     let ResourcesSpec { requests, limits } = given;
     let mut amounts = |given: &Option<ResourceAmounts>, part: &str| {
@@ -226,7 +229,16 @@ fn resources(given: &ResourcesSpec, field: &str, problems: &mut Problems) -> Opt
         }
         canonical
     };
-    Some(filled(Resources { requests: amounts(requests, "requests"), limits: amounts(limits, "limits") }))
+    let given = Resources { requests: amounts(requests, "requests"), limits: amounts(limits, "limits") };
+    if given
+        .limits
+        .iter()
+        .any(|(name, amount)| *name == "memory" && quantity::is_larger(LEAST_MEMORY, amount))
+    {
+        let what = format!("a signer cannot start with less than {LEAST_MEMORY}: give a unit, as in 512Mi");
+        problems.spec(format!("{field}.limits.memory"), what);
+    }
+    Some(filled(given))
 }
 
 /// Adds the defaults for what is left out. Without a limit for memory, nothing would warn before the machine is full.

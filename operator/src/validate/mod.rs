@@ -558,6 +558,17 @@ mod tests {
     }
 
     #[test]
+    fn a_memory_limit_without_a_unit_is_refused() {
+        for (memory, refused) in
+            [("512", true), ("512m", true), ("512Ki", true), ("64Mi", false), ("1G", false)]
+        {
+            let found = problems(|group| group["spec"]["resources"] = json!({"limits": {"memory": memory}}));
+            let fields = Vec::from_iter(found.iter().map(|problem| problem.field.as_str()));
+            assert_eq!(fields, Vec::from_iter(refused.then_some("spec.resources.limits.memory")), "{memory}");
+        }
+    }
+
+    #[test]
     fn a_members_own_settings_override_those_of_the_group() {
         let group = samples::group(|group| {
             group["spec"]["storage"]["storageClassName"] = json!("fast");
