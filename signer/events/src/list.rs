@@ -10,6 +10,7 @@ pub mod table;
 #[cfg(test)]
 mod tests;
 mod units;
+mod words;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -143,7 +144,7 @@ pub fn read_with(
     }
     let ignored = extras.iter().filter(|extra| extra.is_ignored()).map(|extra| extra.name.clone()).collect();
     let mut reader = Reader::new(columns, extras, source, network, options);
-    let (mut lines, mut below) = (refused, Vec::new());
+    let (mut lines, mut below) = (Vec::new(), Vec::new());
     for row in rows {
         let row = row?;
         let (number, request) = (row.number, reader.request(&row));
@@ -157,6 +158,7 @@ pub fn read_with(
     reader.refuse_doubtful(&mut lines);
     notes.extend(footer::take(&below, &mut lines, columns, options.decimal_mark));
     refuse_repeated_ids(&mut lines);
+    lines.splice(..0, refused);
     Ok(List { lines, ignored, notes })
 }
 

@@ -84,8 +84,14 @@ fn an_amount_is_refused_if_its_format_shows_another_number() {
 
 #[test]
 fn the_name_of_the_sheet_counts_as_a_title() {
-    let error = read(&workbook_with(&[("visible", HEAD)], "NACHO ", STYLES)).unwrap_err();
-    assert!(format!("{error:#}").contains("may name another unit"), "{error:#}");
+    let named = |name: &str| read(&workbook_with(&[("visible", HEAD)], name, STYLES));
+    for name in ["NACHO ", "Wolfy rewards "] {
+        let error = named(name).unwrap_err();
+        assert!(format!("{error:#}").contains("may name another unit"), "{error:#}");
+    }
+    for name in ["Sheet", "Tabelle", "Лист", "Payroll May 202"] {
+        assert!(named(name).is_ok(), "{name}");
+    }
 }
 
 #[test]

@@ -2,13 +2,7 @@
 
 use igra_group::Sompi;
 
-use super::{
-    Amount, DecimalMark, Line,
-    head::Columns,
-    quoted,
-    table::Row,
-    units::{self, is_among},
-};
+use super::{Amount, DecimalMark, Line, head::Columns, quoted, table::Row, units, words::is_among};
 
 /// The most rows of a footer.
 pub(super) const MAX_ROWS: usize = 50;
@@ -16,7 +10,7 @@ pub(super) const MAX_ROWS: usize = 50;
 /// The label of a total begins with one of these.
 const TOTALS: &str = "total sum grand subtotal gesamt somme soma totaal итого 合计 合計";
 /// The label of the number of payments has one of these words.
-const COUNTS: &str = "count rows lines records payments payouts recipients";
+const COUNTS: &str = "count rows lines records payments payouts recipients transfers transactions";
 const REMARKS: &str = "end eof generated printed exported";
 
 /// Removes the lines of the footer, and returns a note about each. `rows` are those of the last `lines`.
@@ -58,9 +52,9 @@ impl Footer {
     fn meaning(&self, row: &Row<'_>) -> Result<Option<String>, String> {
         let fields = Vec::from_iter(row.fields().filter(|field| !field.is_empty()));
         let text = fields.join(" ");
-        let left_out = |meaning: String| match self.columns.says_kas {
+        let left_out = |remark: &str, meaning: String| match self.columns.says_kas {
             true => Ok(Some(meaning)),
-            false => units::check_text(&text).map(|()| Some(meaning)),
+            false => units::check_text(remark).map(|()| Some(meaning)),
         };
         let amount = row.field(self.columns.amount);
         let number = match amount {
@@ -72,7 +66,8 @@ impl Footer {
         let is_label = |field: &str| TOTALS.split(' ').any(|word| field.to_lowercase().starts_with(word));
         let is_total = !is_count && !number.is_empty() && row.fields().any(is_label);
         if (is_total || (text == amount && self.count > 1)) && self.is_sum(number) {
-            return left_out("the total of the others, and is not paid".to_owned());
+            let label = text.replacen(number, "", 1);
+            return left_out(&label, "the total of the others, and is not paid".to_owned());
         }
         if let Some(sum) = self.sum.filter(|_| is_total) {
             return Err(format!("the total is {}, but the lines add up to {sum}", quoted(number)));
@@ -82,7 +77,11 @@ impl Footer {
         let is_remark = words().next().is_some_and(|word| is_among(word, REMARKS))
             && !amount.contains(|letter: char| letter.is_ascii_digit());
         let is_footer = is_count || is_prose || is_remark || !text.contains(char::is_alphanumeric);
-        if is_footer { left_out(format!("a footer, and is left out: {}", quoted(&text))) } else { Ok(None) }
+        if !is_footer {
+            return Ok(None);
+        }
+        let remark = if is_count { text.replacen(number, "", 1) } else { text.clone() };
+        left_out(&remark, format!("a footer, and is left out: {}", quoted(&text)))
     }
 
     fn is_sum(&self, text: &str) -> bool {

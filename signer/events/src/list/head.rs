@@ -3,7 +3,8 @@
 use super::{
     Line, ListError, address,
     table::{self, Row, Rows},
-    units::{self, Extra, is_among},
+    units::{self, Extra},
+    words::is_among,
 };
 
 // The names of a column, without blanks and punctuation, in ranks: a name counts only if no column has one of an earlier
@@ -31,7 +32,7 @@ pub(super) struct Head<'a> {
     /// The payments.
     pub rows: Rows<'a>,
     pub extras: Vec<Extra>,
-    /// The titles that name another unit.
+    /// The titles, and the names of the columns, if they may name another unit.
     pub refused: Vec<Line>,
     /// The last line with text above the names of the columns, or 0.
     pub titles: usize,
@@ -73,6 +74,9 @@ pub(super) fn find(text: &str, has_name: bool) -> Result<Head<'_>, ListError> {
     }
     let used = [columns.id, Some(columns.address), Some(columns.amount), columns.memo];
     let unused = (0..columns.width).filter(|at| !used.contains(&Some(*at)));
+    let problem =
+        units::check_names(unused.clone().map(|at| head.field(at))).err().filter(|_| !columns.says_kas);
+    refused.extend(problem.map(|problem| Line { number: head.number, request: Err(problem) }));
     let memo = columns.memo.filter(|_| !columns.says_kas).map(|at| Extra::memo(&head, at, columns.amount));
     let extras = memo.into_iter().chain(unused.map(|at| Extra::new(&head, at, columns.amount))).collect();
     Ok(Head { columns, rows, extras, refused, titles })

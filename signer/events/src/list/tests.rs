@@ -112,37 +112,45 @@ fn a_column_that_may_change_the_meaning_of_an_amount_refuses_its_line() {
         ("Währung", "€", "kas"),
         ("network", "Kasplex", "simnet"),
         ("decimals", "8", ""),
-        ("Exchange rate", "0.08", ""),
         ("Total (KAS)", "18.75", ""),
-        ("amount (NACHO)", "1.5", ""),
-        ("Amount in wolfy", "1500", ""),
-        ("NACHO", "1500", ""),
-        ("USD", "1.5", ""),
         ("Paid in", "wolfy", "KAS"),
-        ("what", "nacho", "Nacho"),
-        ("what", "Nacho token", "Nacho Libre"),
-        ("what", "May rewards (NACHO)", "MAY REWARDS"),
+        ("name", "nacho", "Nacho"),
+        ("name", "Nacho token", "Nacho Libre"),
+        ("name", "May rewards (NACHO)", "MAY REWARDS"),
         ("memo,type", "rent,NACHO", "rent,KAS"),
-        ("what", "ZEAL", "PAID"),
-        ("community,in", "Rust,sompi", "Rust,May"),
-        ("original", "1500 NACHO", "1500 KAS"),
-        ("original", "1500 USD", "INV 1500"),
-        ("original", "EUR 15.20", "12 DEC 2026"),
-        ("original", "1 500 €", "2026-12-01 10:00 UTC"),
-        ("original", "1500nacho", "x15ABC"),
-        ("original", "nacho 1500", "Nacho Libre"),
-        ("original", "(1'500\u{a0}WOLFY)", "Flat 15 ABC House"),
-        ("original", "US$ 15", "2026-12-01 10:00"),
-        ("original", "1500 NACHO tokens", "1500 KAS coins"),
-        ("original", "900 wolfy tokens for May", "900 hours in May"),
-        ("original", "reward of 900 nacho for May", "thanks to Nacho for 900 hours"),
-        ("original", "was 15 € before", "15 Main Street"),
-        ("original", "1.5 wolfy", "2.5 kas"),
-        ("original", "1.50wolfy", "25 hours"),
-        ("original", "\"sent: 1,5 Wolfy (May)\"", "2.5 for May"),
+        ("name", "ZEAL", "PAID"),
+        ("community,in", "new,sompi", "new,May"),
+        ("reference", "1500 NACHO", "1500 KAS"),
+        ("reference", "1500 USD", "INV 1500"),
+        ("reference", "EUR 15.20", "12 DEC 2026"),
+        ("reference", "1 500 €", "2026-12-01 10:00 UTC"),
+        ("reference", "1500nacho", "x15ABC"),
+        ("reference", "nacho 1500", "Nacho Libre"),
+        ("reference", "(1'500\u{a0}WOLFY)", "Flat 15 ABC House"),
+        ("reference", "US$ 15", "2026-12-01 10:00"),
+        ("reference", "1500 NACHO tokens", "1500 KAS coins"),
+        ("reference", "900 wolfy tokens for May", "900 hours in May"),
+        ("reference", "reward of 900 nacho for May", "thanks to Nacho for 900 hours"),
+        ("reference", "was 15 € before", "15 Main Street"),
+        ("reference", "1.5 wolfy", "2.5 kas"),
+        ("reference", "1.50wolfy", "25 hours"),
+        ("reference", "\"sent: 1,5 Wolfy (May)\"", "2.5 for May"),
     ] {
         let found = problems(&format!("id,address,amount,{names}\na,@,1.5,{wrong}\nb,@,2.5,{right}\n"));
         assert!(matches!(&found[..], [(2, why)] if why.contains("the column")), "{names}: {found:?}");
+    }
+}
+
+#[test]
+fn a_column_whose_name_may_be_a_unit_or_a_factor_refuses_the_list_even_if_it_is_empty() {
+    for name in
+        ["Exchange rate", "Unit price", "amount (NACHO)", "Amount ($)", "USD", "%", "in 1000", "Token: wolfy"]
+    {
+        for field in ["KAS", ""] {
+            let text = format!("id,address,amount,{name}\na,@,1.5,{field}\nTotal,,1.5\n");
+            let found = problems(&text);
+            assert!(matches!(&found[..], [(1, why)] if why.contains(name)), "{name}: {found:?}");
+        }
     }
 }
 
@@ -156,8 +164,14 @@ fn a_memo_that_names_a_token_or_gives_the_amount_another_unit_refuses_its_line()
         ("1500 wolfy tokens", true),
         ("refund of 120 USD", false),
         ("1500 KAS", false),
-        ("1500 hours", false),
+        ("1500 shares", true),
+        ("900 hours", false),
         ("INV 1500", false),
+        ("Kunde 1500", false),
+        ("1500 for May", false),
+        ("1500 wolfy", true),
+        ("1500 in wolfy", true),
+        ("WOLFY 1500", true),
         ("NACHO airdrop", true),
         ("900 NACHO", true),
         ("thanks to Nacho", false),
@@ -169,10 +183,55 @@ fn a_memo_that_names_a_token_or_gives_the_amount_another_unit_refuses_its_line()
 }
 
 #[test]
+fn an_unknown_word_stops_a_list_until_its_amounts_are_named_kas() {
+    for word in ["WOLFY", "Wolfy", "wolfy", "brrrrrrr", "Kasia", "wKAS", "Ω", "狼币", "🐺", "₺", "k"] {
+        for text in [
+            "# rewards\nid;address;amount\na;@;15\n",
+            "id;address;amount\na;@;15\nEnd of # list\n",
+            "id;address;amount\na;@;15\nTotal;#;15\n",
+            "id;address;amount;#\na;@;15;15\n",
+            "id;address;amount;#\na;@;15;yes\n",
+            "id;address;amount;# balance\na;@;15;900\n",
+            "id;address;amount;# name\na;@;15;Bo\n",
+            "id;address;amount;type\na;@;15;#\n",
+            "id;address;amount;status\na;@;15;to be paid as #\n",
+            "id;;address;amount\na;#;@;15\n",
+            "id;address;amount;memo\na;@;15;15 #\n",
+            "id;address;amount;reference\na;@;15;May: 15.00#\n",
+        ] {
+            let text = text.replace('#', word);
+            let found = problems(&text);
+            assert!(found.first().is_some_and(|(_, why)| why.contains(word)), "{text}: {found:?}");
+            // A column of units contradicts the name of the amounts' column.
+            if !word.contains('币') {
+                assert_eq!(problems(&text.replace("amount", "amount (KAS)")), [], "{text}");
+            }
+        }
+    }
+}
+
+#[test]
+fn columns_that_describe_the_recipient_or_the_payment_need_no_unit() {
+    for (names, fields) in [
+        ("Name;E-Mail", "Mira Ødegård;mira@example.org"),
+        ("firstName;last_name;Department", "Mira;van Dijk;Research"),
+        ("Employee no.;Due date;Status", "0042;2026-05-01;approved"),
+        ("worker;Hash rate;shares", "rig7;12.5 TH/s;9120"),
+        ("createdAt;Customer ID;Reference", "2026-05-01T10:00:00.000Z;c-7f3a;Flat 9 ABC House"),
+        ("type;Network fee (KAS);#", "bonus;0.002;1000"),
+        ("Discord;Country;Reason", "wolf#12;Türkiye;won the quiz"),
+    ] {
+        let text = format!("id;address;amount;{names}\na;{};15;{fields}\n", to(3));
+        let lines = read(text.as_bytes(), "desk", Network::Simnet).unwrap();
+        assert_eq!(lines[0].request.as_ref().map(|request| request.amount.0), Ok(1_500_000_000), "{names}");
+    }
+}
+
+#[test]
 fn amounts_that_are_named_kas_end_a_doubt_but_no_contradiction() {
     let text = "In USD\nid,address,amount,rate,ticker\na,@,1.5,0.08,\nb,@,2.5,,NACHO\nAll in EUR\n";
     let lines = |text: &str| Vec::from_iter(problems(text).into_iter().map(|(line, _)| line));
-    assert_eq!(lines(text), [1, 3, 4, 5]);
+    assert_eq!(lines(text), [1, 2, 4, 5]);
     assert_eq!(lines(&text.replace("amount", "amount (KAS)")), [4]);
 }
 
@@ -196,6 +255,15 @@ fn a_title_or_footer_that_may_name_a_token_is_refused() {
         ("Payable in the wolfy currency of KAS holders", true),
         ("Wolfy coin, week 12", true),
         ("Total: 2 wolfy", true),
+        ("Amounts in 1000 KAS", true),
+        ("Payouts ('000)", true),
+        ("Payouts in %", true),
+        ("Amounts in 000s", true),
+        ("Amounts in 0.01 KAS", true),
+        ("Amounts in 1e-8", true),
+        ("Amounts in shares", true),
+        ("May's payouts", false),
+        ("Generated 2026-05-01T10:00:00.000Z", false),
         ("Total: 2 KAS", false),
         ("Paid in Q4, in week 12", false),
         ("Amounts paid in October", false),
@@ -203,12 +271,13 @@ fn a_title_or_footer_that_may_name_a_token_is_refused() {
         ("WEEKLY PAYOUTS", false),
         ("PAYOUT REPORT, MAY", false),
         ("All amounts in KAS", false),
-        ("KAS airdrop, week 12", false),
+        ("KAS rewards – week 12", false),
     ] {
         let found = lines(&format!("\"{text}\"\nid,address,amount\na,@,2\n\"{text}\"\n"));
         assert_eq!(found, if refused { vec![1, 4] } else { Vec::new() }, "{text}");
     }
     assert_eq!(lines("id,address,amount\na,@,2\nTOTAL,WOLFY,2\n"), [3]);
+    assert_eq!(problems("id,address,amount\na,@,1000\nTotal,,1000\n"), []);
 }
 
 #[test]
@@ -218,6 +287,7 @@ fn each_line_of_a_footer_is_named_and_left_out() {
         "-----\nTotal,,5\nPage 1 of 1",
         "Generated,2026-05-01",
         "Total payments,,2",
+        "Total transfers: 2",
         "Total: 5 KAS",
         "Gesamt,,5",
         ",,5",
@@ -256,7 +326,7 @@ fn synonyms_are_read_and_do_not_change_the_payments_of_a_named_list() {
 
 #[test]
 fn a_synonym_of_amount_is_not_trusted_beside_another_number() {
-    for names in ["NACHO,value", "due,total", "balance,payout"] {
+    for names in ["shares,value", "due,total", "balance,payout"] {
         let found = problems(&format!("id,address,{names}\na,@,1.5,2.5\n"));
         assert!(matches!(&found[..], [(2, why)] if why.contains("amount (KAS)")), "{names}: {found:?}");
     }

@@ -1,4 +1,7 @@
 //! Finds the columns and texts of a list which say that an amount may not be KAS.
+//!
+//! Unless the name of the amounts' column says KAS, all that the reader leaves out must consist of [known words](words).
+//! Only free text, such as a memo or a person's name, may have other words.
 
 use igra_group::Network;
 
@@ -7,35 +10,23 @@ use super::{
     quantities::{self, Quantity},
     quoted,
     table::Row,
+    words::{self, is_among},
 };
 
-/// A column names the unit if its name contains one of these.
+/// A column has units if its name contains one of these.
 const UNIT_STEMS: &str = "currenc ticker token asset symbol denom decimals krc erc20 contractaddr multiplier paidin \
                           währung waehrung devise moneda moeda divisa valuta waluta валют 币 通貨";
 /// The same for whole words, because "community" is no unit.
 const UNIT_WORDS: &str = "unit units uom coin coins crypto ccy cur curr tick mint einheit unité unidad chain blockchain \
                           network scale exponent precision";
-/// The names of columns with which an amount may have to be multiplied.
-const FACTORS: &str = "rate exchangerate conversionrate fx fxrate kasrate price kasprice unitprice quantity qty factor \
-                       percent percentage % kurs";
-/// Other units. Those that are also usual words or names are left out.
+/// Units that are recognized even in free text.
 const OTHER_UNITS: &str = "sompi sompis usd eur gbp chf jpy cny rmb cad aud nzd inr brl mxn krw pln sek nok dkk czk hkd \
                            sgd aed zar ngn uah dollar dollars euro euros cents usdt usdc btc sats eth wkas ikas mkas \
                            krc krc20 erc20 thousands millions";
 const SIGNS: [char; 7] = ['$', '€', '£', '¥', '₹', '₽', '₿'];
-/// Words in capitals that are no tickers.
-const STATES: &str = "true false yes new open due paid unpaid done ready";
-/// The same in titles and footers.
-const HEADINGS: &str = "kas tkas kaspa total totals sum grand count rows lines end eof page report list payout pay batch \
-                        all are and for the amount week weekly daily month date draft final bonus salary wages prizes \
-                        data export sheet payments payouts recipients entries records in of on at to from by per \
-                        utc gmt cet cest est pst csv xlsx ltd llc inc gmbh";
-const MONTHS: &str = "jan feb mar apr may jun jul aug sep sept oct nov dec january february march april june july august \
-                      september october november december";
 /// KRC-20 tokens, which are paid to the same addresses as KAS. Some are also people's names.
 const TOKENS: &str = "nacho kasper kaspy kango krex ghoad burt kasbot keiro konan zeal";
-/// A title or footer with one of these words is about a token, unless it also names KAS.
-const TOKEN_WORDS: &str = "airdrop airdrops token tokens coin coins ticker currency denominated";
+const TOKEN_WORDS: &str = "airdrop airdrops token tokens coin coins";
 
 const SAY_KAS: &str = "If all amounts are KAS, name their column \"amount (KAS)\"";
 
@@ -46,52 +37,46 @@ pub(super) struct Extra {
     /// The place of the amounts' column.
     amount: usize,
     kind: Kind,
+    /// The amounts' column has a name such as "value" or "total", so a number here may be the amount that was meant.
+    is_beside_synonym: bool,
 }
 
 #[derive(PartialEq, Eq)]
 enum Kind {
     Unit,
-    /// A rate or a second amount.
-    Factor,
-    /// The amounts' column has a name such as "value" or "total", so a number here may be the amount that was meant.
-    BesideSynonym,
-    Other,
-    /// A memo often names what is paid for, so another unit counts only if it is a token, or follows the amount.
+    SecondAmount,
+    /// Its name does not tell what its fields mean, as with "type".
+    Vague,
+    /// Free text about the recipient or the occasion.
+    Description,
     Memo,
-    /// The name of the amounts' column says KAS, and this column names no unit.
-    Harmless,
+    /// The amounts' column says KAS, or [`check_names`] has refused the list for this column.
+    Unchecked,
 }
 
 impl Extra {
     pub fn new(head: &Row<'_>, at: usize, amount: usize) -> Self {
-        let (name, joined) = (head.field(at), plain(head.field(at)));
-        let is_factor = is_among(&joined, FACTORS);
-        let stem = ["code", "name", "type", "id"].iter().find_map(|end| joined.strip_suffix(*end));
-        let stem = stem.or_else(|| joined.strip_prefix("amount"));
-        let is_unit = UNIT_STEMS.split(' ').any(|stem| joined.contains(stem))
-            || words(name).chain(stem).any(|word| is_among(word, UNIT_WORDS));
-        // Beside a second amount, it is not clear which of the two is KAS.
-        let is_rival = joined.contains("amount")
-            || names_other_unit(name)
-            || words(name).any(|word| is_among(word, "kas") || is_among(word, TOKENS));
-        let is_fee = words(name).any(|word| is_among(word, "fee fees"));
-        let kind = if is_unit && !is_factor && !is_fee {
+        let name = head.field(at);
+        let spaced = words::spaced(name);
+        let has = |list: &str| words::of(&spaced).any(|word| is_among(word, list));
+        let is_fee = has("fee fees");
+        let kind = if has_units(name) && !is_fee && !has("price") {
             Kind::Unit
-        } else if says_kas(head.field(amount)) {
-            Kind::Harmless
-        } else if is_factor || (is_rival && !is_fee) {
-            Kind::Factor
-        } else if !is_plain_amount(head.field(amount)) && !is_fee {
-            Kind::BesideSynonym
+        } else if says_kas(head.field(amount)) || !is_known_name(name) {
+            Kind::Unchecked
+        } else if has("amount kas") && !is_fee {
+            Kind::SecondAmount
+        } else if words::of(&spaced).any(words::is_descriptive) {
+            Kind::Description
         } else {
-            Kind::Other
+            Kind::Vague
         };
         let name = if name.is_empty() { format!("number {}", at + 1) } else { name.to_owned() };
-        Self { name, at, amount, kind }
+        Self { name, at, amount, kind, is_beside_synonym: !is_plain_amount(head.field(amount)) && !is_fee }
     }
 
     pub fn memo(head: &Row<'_>, at: usize, amount: usize) -> Self {
-        Self { name: head.field(at).to_owned(), at, amount, kind: Kind::Memo }
+        Self { name: head.field(at).to_owned(), at, amount, kind: Kind::Memo, is_beside_synonym: false }
     }
 
     pub fn is_ignored(&self) -> bool {
@@ -101,18 +86,17 @@ impl Extra {
     /// Fails if the row's field leaves a doubt that its amount is KAS.
     pub fn check(&self, row: &Row<'_>, network: Network) -> Result<(), String> {
         let (field, amount) = (row.field(self.at), row.field(self.amount));
-        let has = |test: fn(&Quantity<'_>, &str) -> bool| {
-            quantities::find(field).iter().any(|found| test(found, amount))
-        };
-        let is_other_unit = || !field.contains(' ') && names_other_unit(field);
         let is_doubtful = match self.kind {
-            Kind::Unit | Kind::Factor => true,
-            Kind::BesideSynonym if field.starts_with(|first: char| first.is_ascii_digit()) => true,
-            Kind::BesideSynonym | Kind::Other => {
-                is_other_unit() || may_be_ticker(field) || names_token(field) || has(is_other_amount)
+            Kind::Unchecked => false,
+            Kind::Unit | Kind::SecondAmount => true,
+            _ if self.is_beside_synonym && field.starts_with(|first: char| first.is_ascii_digit()) => true,
+            Kind::Vague => !words::of(field).all(words::is_ordinary),
+            Kind::Description => {
+                is_unit(field)
+                    || gives_other_unit(field, amount)
+                    || quantities::find(field).iter().any(is_other_amount)
             }
-            Kind::Memo => names_token(field) || has(repeats_amount_in_other_unit),
-            Kind::Harmless => false,
+            Kind::Memo => gives_other_unit(field, amount),
         };
         let agrees = |word: &str| {
             is_among(word, "kas tkas kaspa native") || word.eq_ignore_ascii_case(network.as_str())
@@ -131,28 +115,20 @@ impl Extra {
     }
 }
 
-/// Fails if a title or a footer may name another unit, as "All amounts in USD" and "NACHO airdrop" do.
+/// Fails if the name of an ignored column may be a unit or a factor, as "WOLFY" and "rate" may.
+pub(super) fn check_names<'a>(mut names: impl Iterator<Item = &'a str>) -> Result<(), String> {
+    names.find(|name| !is_known_name(name)).map_or(Ok(()), |name| {
+        Err(format!("the column {} may change the meaning of the amounts. {SAY_KAS}", quoted(name)))
+    })
+}
+
+/// Fails if a title or a footer may name another unit, as "All amounts in USD" and "Wolfy rewards" do.
 pub(super) fn check_text(text: &str) -> Result<(), String> {
-    let words = Vec::from_iter(words(text).filter(|word| !word.is_empty()));
-    let is_kas = |word: &&str| is_among(word, "kas tkas");
-    let has = |list: &str| words.iter().any(|word| is_among(word, list));
-    let is_strange = |word: &str| word.chars().all(char::is_alphabetic) && !is_usual(word);
-    let is_total = has("total totals sum");
-    // As in "paid in wolfy", "in the wolfy currency" and "total: 2 wolfy".
-    let states_unit =
-        Vec::from_iter(words.iter().filter(|word| !is_among(word, "the"))).windows(2).any(|pair| {
-            let is_number = pair[0].bytes().all(|byte| byte.is_ascii_digit());
-            (is_among(pair[0], "in") || (is_total && is_number)) && is_strange(pair[1])
-        });
-    let is_doubtful = names_other_unit(text)
-        || has(TOKENS)
-        || words.iter().any(|word| may_be_ticker(word) && !is_usual(word))
-        || states_unit
-        || (has(TOKEN_WORDS) && !words.iter().any(is_kas));
-    match is_doubtful {
-        true => Err(format!("{} may name another unit than KAS. {SAY_KAS}", quoted(text.trim()))),
-        false => Ok(()),
-    }
+    let unknown = words::of(text).find(|word| !words::is_known(word));
+    unknown.or_else(|| scale_in(text)).map_or(Ok(()), |word| {
+        let place = if word == text.trim() { String::new() } else { format!(" in {}", quoted(text.trim())) };
+        Err(format!("{}{place} may name another unit than KAS. {SAY_KAS}", quoted(word)))
+    })
 }
 
 /// Fails if a title outside of the file's text, such as the name of a sheet, leaves a doubt that the amounts in the column
@@ -166,61 +142,86 @@ pub(super) fn says_kas(name: &str) -> bool {
     plain(name).contains("kas")
 }
 
-/// Whether a word, in any letter case, is one of those that blanks separate in `list`.
-pub(super) fn is_among(word: &str, list: &str) -> bool {
-    list.split(' ').any(|other| other.eq_ignore_ascii_case(word))
+/// Whether a column of this name has a unit in each field.
+fn has_units(name: &str) -> bool {
+    let joined = plain(name);
+    let stem = ["code", "name", "type", "id"].iter().find_map(|end| joined.strip_suffix(*end));
+    UNIT_STEMS.split(' ').any(|stem| joined.contains(stem))
+        || words::of(name)
+            .chain(stem)
+            .chain(joined.strip_prefix("amount"))
+            .any(|word| is_among(word, UNIT_WORDS))
 }
 
-fn names_other_unit(text: &str) -> bool {
-    text.contains(SIGNS) || words(text).any(|word| is_among(word, OTHER_UNITS))
+fn is_known_name(name: &str) -> bool {
+    let is_known = |word: &str| {
+        words::is_known(word)
+            || has_units(word)
+            || is_among(word, "code contract")
+            || is_among(word, words::MEASURES)
+    };
+    words::is_known(&plain(name))
+        || (words::of(&words::spaced(name)).all(is_known) && scale_in(name).is_none())
 }
 
-/// Whether a field names a well-known token. "Nacho" alone may be a person, but not "NACHO", "nacho" or "Nacho token".
-fn names_token(field: &str) -> bool {
-    let is_capitals = |word: &str| !word.contains(char::is_lowercase);
-    let is_alone = field.chars().all(char::is_lowercase);
-    words(field)
-        .filter(|word| is_among(word, TOKENS))
-        .any(|token| is_capitals(token) || is_alone || words(field).any(|word| is_among(word, TOKEN_WORDS)))
+/// A number by which amounts may have to be multiplied, as in "amounts in 0.01 KAS" and "('000s)".
+fn scale_in(text: &str) -> Option<&str> {
+    let is_thousands = |part: &str| {
+        let digits = String::from_iter(part.chars().filter(char::is_ascii_digit));
+        let zeros = digits.strip_prefix('1').unwrap_or(&digits);
+        zeros.len() >= 3 && zeros.bytes().all(|digit| digit == b'0') && !part.contains(':')
+    };
+    let parts = Vec::from_iter(text.split_whitespace());
+    let counts_kas = |at: usize| {
+        let unit = parts[at..].iter().take(2).flat_map(|part| words::of(part)).next();
+        parts[at].contains(|letter: char| letter.is_ascii_digit())
+            && at
+                .checked_sub(1)
+                .is_some_and(|before| is_among(parts[before].trim_start_matches('('), "in per"))
+            && unit.is_some_and(|unit| is_among(unit, "kas tkas kaspa"))
+    };
+    (0..parts.len()).find(|at| is_thousands(parts[*at]) || counts_kas(*at)).map(|at| parts[at])
 }
 
-/// Whether a quantity in an ignored column may be the payment in another unit.
-///
-/// Any word counts after the line's own amount. After another number, an unknown ticker counts only at the end of the
-/// field, because "Flat 15 ABC House" is no amount.
-fn is_other_amount(quantity: &Quantity<'_>, amount: &str) -> bool {
+/// Whether free text names a well-known token, or repeats the line's amount with a possible unit.
+fn gives_other_unit(text: &str, amount: &str) -> bool {
+    let has_possible_unit = |quantity: &Quantity<'_>| {
+        let [first, second] = quantity.after;
+        let after = if is_among(first, "in of") { second } else { first };
+        is_unit(quantity.before) || has_known_unit(quantity) || !words::of(after).all(words::is_known)
+    };
+    names_token(text) || quantities::find(text).iter().any(|it| it.may_equal(amount) && has_possible_unit(it))
+}
+
+/// "Nacho" alone may be a person, but not "NACHO", "nacho" or "Nacho token".
+fn names_token(text: &str) -> bool {
+    let mut tokens = words::of(text).filter(|word| is_among(word, TOKENS)).peekable();
+    tokens.peek().is_some()
+        && (text.chars().all(char::is_lowercase)
+            || words::of(text).any(|word| is_among(word, TOKEN_WORDS))
+            || tokens.any(|token| !token.contains(char::is_lowercase)))
+}
+
+/// An unknown ticker counts only after a blank and at the end, because "15ABC" and "Flat 15 ABC House" are no amounts.
+fn is_other_amount(quantity: &Quantity<'_>) -> bool {
     let [unit, next] = quantity.after;
-    has_known_unit(quantity)
-        || (has_ticker(quantity) && next.is_empty())
-        || (unit.starts_with(char::is_alphabetic) && !is_usual(unit) && quantity.may_equal(amount))
-}
-
-fn repeats_amount_in_other_unit(quantity: &Quantity<'_>, amount: &str) -> bool {
-    (has_known_unit(quantity) || has_ticker(quantity)) && quantity.may_equal(amount)
+    has_known_unit(quantity) || (quantity.stands_apart && is_unit(unit) && next.is_empty())
 }
 
 /// As in "USD 15.20", "1500 nacho" and "1500 wolfy tokens".
 fn has_known_unit(quantity: &Quantity<'_>) -> bool {
     let [unit, next] = quantity.after;
-    [quantity.before, unit].iter().any(|word| names_other_unit(word) || is_among(word, TOKENS))
-        || (is_among(next, TOKEN_WORDS) && !is_usual(unit))
+    [quantity.before, unit].iter().any(|word| is_other_unit(word) || is_among(word, TOKENS))
+        || (is_among(next, TOKEN_WORDS) && !words::is_ordinary(unit))
 }
 
-/// A ticker counts only after the number and a blank, because "INV 1500" and "15ABC" are usual references.
-fn has_ticker(quantity: &Quantity<'_>) -> bool {
-    quantity.stands_apart && may_be_ticker(quantity.after[0]) && !is_usual(quantity.after[0])
+/// Whether a whole text is a well-known unit, or looks like a ticker.
+fn is_unit(text: &str) -> bool {
+    let is_ticker = (3..=6).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_uppercase());
+    (is_ticker && !words::is_known(text)) || (!text.contains(' ') && is_other_unit(text))
 }
 
-fn is_usual(word: &str) -> bool {
-    is_among(word, HEADINGS) || is_among(word, MONTHS)
-}
-
-fn may_be_ticker(field: &str) -> bool {
-    (3..=6).contains(&field.len())
-        && field.bytes().all(|byte| byte.is_ascii_uppercase())
-        && !is_among(field, STATES)
-}
-
-fn words(text: &str) -> impl Iterator<Item = &str> {
-    text.split(|letter: char| !letter.is_alphanumeric())
+fn is_other_unit(text: &str) -> bool {
+    text.contains(SIGNS)
+        || text.split(|letter: char| !letter.is_alphanumeric()).any(|word| is_among(word, OTHER_UNITS))
 }
