@@ -4,7 +4,7 @@ use super::{
     Line, ListError, address,
     table::{self, Row, Rows},
     units::{self, Extra},
-    words::is_among,
+    words::{self, is_among},
 };
 
 // The names of a column, without blanks and punctuation, in ranks: a name counts only if no column has one of an earlier
@@ -66,7 +66,8 @@ pub(super) fn find(text: &str, has_name: bool) -> Result<Head<'_>, ListError> {
         if address::is_in(line) {
             return Err(ListError::AboveHead(number));
         }
-        if line.contains(char::is_alphanumeric) && !line.starts_with("sep=") {
+        let has_text = line.contains(char::is_alphanumeric) || words::of(line).next().is_some();
+        if has_text && !line.starts_with("sep=") {
             titles = number;
             let problem = units::check_text(line).err().filter(|_| !columns.says_kas);
             refused.extend(problem.map(|problem| Line { number, request: Err(problem) }));
@@ -77,8 +78,10 @@ pub(super) fn find(text: &str, has_name: bool) -> Result<Head<'_>, ListError> {
     let problem =
         units::check_names(unused.clone().map(|at| head.field(at))).err().filter(|_| !columns.says_kas);
     refused.extend(problem.map(|problem| Line { number: head.number, request: Err(problem) }));
-    let memo = columns.memo.filter(|_| !columns.says_kas).map(|at| Extra::memo(&head, at, columns.amount));
-    let extras = memo.into_iter().chain(unused.map(|at| Extra::new(&head, at, columns.amount))).collect();
+    let id = columns.id.map(|at| Extra::id(&head, at, columns.amount));
+    let memo = columns.memo.map(|at| Extra::memo(&head, at, columns.amount));
+    let free_text = id.into_iter().chain(memo).filter(|_| !columns.says_kas);
+    let extras = free_text.chain(unused.map(|at| Extra::new(&head, at, columns.amount))).collect();
     Ok(Head { columns, rows, extras, refused, titles })
 }
 
@@ -87,6 +90,11 @@ pub fn id_and_amount(fields: &[String]) -> Option<(Option<usize>, usize)> {
     let first = |ranks: &[&str]| places(fields.iter().map(String::as_str), ranks).first().copied();
     first(ADDRESS)?;
     Some((first(ID), first(AMOUNT)?))
+}
+
+/// Whether a column with this name could have the amounts to pay.
+pub(super) fn is_amount(name: &str) -> bool {
+    AMOUNT.iter().any(|rank| is_among(&plain(name), rank))
 }
 
 /// Whether a column's name leaves no doubt that it has the amounts to pay.

@@ -13,7 +13,8 @@ pub(super) struct Quantity<'a> {
 impl Quantity<'_> {
     /// Whether the number may equal an amount, whichever decimal mark each of them uses.
     pub fn may_equal(&self, amount: &str) -> bool {
-        readings(&self.number).any(|own| readings(amount).any(|other| own == other))
+        // Reading a huge amount again for each number of a text would take quadratic time.
+        amount.len() > 100 || readings(&self.number).any(|own| readings(amount).any(|other| own == other))
     }
 }
 

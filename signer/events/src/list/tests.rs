@@ -93,8 +93,9 @@ fn an_ignored_column_hides_no_payment_and_no_currency() {
     for (text, words) in [
         ("id,address,amount,name\na,@,2,\"Mira\nb,@,3,Bo\"\n", "a quote"),
         ("id,address,amount,name\na,@,1,250\n", "ambiguous"),
-        ("id,address,amount,currency\na,@,2,USD\n", "its currency is \"USD\""),
-        ("id,address,Amount ($),total\na,@,2,3\n", "may change the meaning"),
+        ("id,address,amount,currency\na,@,2,USD\n", "\"USD\" in the column \"currency\""),
+        ("id,address,amount\nNACHO-airdrop-1,@,2\n", "in the column \"id\""),
+        ("id,address,Amount ($),total\na,@,2,3\n", "may name another unit"),
         ("id,address,amount\na,@,2\nTotal,,5\n", "add up to 2 KAS"),
     ] {
         assert!(matches!(&problems(text)[..], [(_, why)] if why.contains(words)), "{text}");
@@ -113,6 +114,9 @@ fn a_column_that_may_change_the_meaning_of_an_amount_refuses_its_line() {
         ("network", "Kasplex", "simnet"),
         ("decimals", "8", ""),
         ("Total (KAS)", "18.75", ""),
+        ("Kaspa", "18.75", ""),
+        ("payout", "18.75", ""),
+        ("type", "in 1000", "Invoice"),
         ("Paid in", "wolfy", "KAS"),
         ("name", "nacho", "Nacho"),
         ("name", "Nacho token", "Nacho Libre"),
@@ -172,6 +176,16 @@ fn a_memo_that_names_a_token_or_gives_the_amount_another_unit_refuses_its_line()
         ("1500 wolfy", true),
         ("1500 in wolfy", true),
         ("WOLFY 1500", true),
+        ("1500 MINER", true),
+        ("WOLFY token airdrop", true),
+        ("KRC-20 transfer", true),
+        ("amount in sompi", true),
+        ("paid in USD", true),
+        ("paid in WOLFY", true),
+        ("thanks from $wolfy", true),
+        ("nacho rewards", true),
+        ("KAS airdrop", false),
+        ("dinner in Berlin for $20", false),
         ("NACHO airdrop", true),
         ("900 NACHO", true),
         ("thanks to Nacho", false),
@@ -219,6 +233,7 @@ fn columns_that_describe_the_recipient_or_the_payment_need_no_unit() {
         ("worker;Hash rate;shares", "rig7;12.5 TH/s;9120"),
         ("createdAt;Customer ID;Reference", "2026-05-01T10:00:00.000Z;c-7f3a;Flat 9 ABC House"),
         ("type;Network fee (KAS);#", "bonus;0.002;1000"),
+        ("Cost center;Job title;Payment method;Verified", "Marketing;Night porter;N/A;Y"),
         ("Discord;Country;Reason", "wolf#12;Türkiye;won the quiz"),
     ] {
         let text = format!("id;address;amount;{names}\na;{};15;{fields}\n", to(3));
@@ -262,6 +277,10 @@ fn a_title_or_footer_that_may_name_a_token_is_refused() {
         ("Amounts in 0.01 KAS", true),
         ("Amounts in 1e-8", true),
         ("Amounts in shares", true),
+        ("Amounts in 100s", true),
+        ("Amounts in TEST", true),
+        ("Amounts are not in KAS", true),
+        ("Payouts 1st May, batch 1000", false),
         ("May's payouts", false),
         ("Generated 2026-05-01T10:00:00.000Z", false),
         ("Total: 2 KAS", false),
@@ -277,6 +296,7 @@ fn a_title_or_footer_that_may_name_a_token_is_refused() {
         assert_eq!(found, if refused { vec![1, 4] } else { Vec::new() }, "{text}");
     }
     assert_eq!(lines("id,address,amount\na,@,2\nTOTAL,WOLFY,2\n"), [3]);
+    assert_eq!(lines(",,€\nid,address,amount\na,@,2\n"), [1]);
     assert_eq!(problems("id,address,amount\na,@,1000\nTotal,,1000\n"), []);
 }
 
@@ -316,7 +336,7 @@ fn synonyms_are_read_and_do_not_change_the_payments_of_a_named_list() {
         "Beneficiary,Receiving address,Payout (KAS)\nBo,@,15\n",
         "Adresse;Betrag\n@;15\n",
         "miner,hash rate,reward (KAS)\n@,7,15\n",
-        "Order ID,payee,wallet,total,amount\n7,Bo,@,99,15\n",
+        "Order ID,payee,wallet,total,amount (KAS)\n7,Bo,@,99,15\n",
     ] {
         assert_eq!(first(text), first("@,15\n"), "{text}");
     }

@@ -6,7 +6,7 @@
 use igra_group::Network;
 
 use super::{
-    head::{is_plain_amount, plain},
+    head::{is_amount, is_plain_amount, plain},
     quantities::{self, Quantity},
     quoted,
     table::Row,
@@ -50,6 +50,7 @@ enum Kind {
     /// Free text about the recipient or the occasion.
     Description,
     Memo,
+    Id,
     /// The amounts' column says KAS, or [`check_names`] has refused the list for this column.
     Unchecked,
 }
@@ -60,13 +61,15 @@ impl Extra {
         let spaced = words::spaced(name);
         let has = |list: &str| words::of(&spaced).any(|word| is_among(word, list));
         let is_fee = has("fee fees");
-        let kind = if has_units(name) && !is_fee && !has("price") {
+        let kind = if is_unit_column(name) && !is_fee && !has("price") {
             Kind::Unit
-        } else if says_kas(head.field(amount)) || !is_known_name(name) {
+        } else if says_kas(head.field(amount)) || possible_unit_in_name(name).is_some() {
             Kind::Unchecked
-        } else if has("amount kas") && !is_fee {
+        } else if (has("amount amounts kas tkas kaspa") && !is_fee && !has("address wallet"))
+            || is_amount(name)
+        {
             Kind::SecondAmount
-        } else if words::of(&spaced).any(words::is_descriptive) {
+        } else if words::of(&spaced).chain([plain(name).as_str()]).any(words::is_descriptive) {
             Kind::Description
         } else {
             Kind::Vague
@@ -79,8 +82,12 @@ impl Extra {
         Self { name: head.field(at).to_owned(), at, amount, kind: Kind::Memo, is_beside_synonym: false }
     }
 
+    pub fn id(head: &Row<'_>, at: usize, amount: usize) -> Self {
+        Self { kind: Kind::Id, ..Self::memo(head, at, amount) }
+    }
+
     pub fn is_ignored(&self) -> bool {
-        !matches!(self.kind, Kind::Unit | Kind::Memo)
+        !matches!(self.kind, Kind::Unit | Kind::Memo | Kind::Id)
     }
 
     /// Fails if the row's field leaves a doubt that its amount is KAS.
@@ -90,13 +97,14 @@ impl Extra {
             Kind::Unchecked => false,
             Kind::Unit | Kind::SecondAmount => true,
             _ if self.is_beside_synonym && field.starts_with(|first: char| first.is_ascii_digit()) => true,
-            Kind::Vague => !words::of(field).all(words::is_ordinary),
+            Kind::Vague => words::of(field).next().is_some() && words::possible_unit(field).is_some(),
             Kind::Description => {
                 is_unit(field)
                     || gives_other_unit(field, amount)
                     || quantities::find(field).iter().any(is_other_amount)
             }
             Kind::Memo => gives_other_unit(field, amount),
+            Kind::Id => names_token(field),
         };
         let agrees = |word: &str| {
             is_among(word, "kas tkas kaspa native") || word.eq_ignore_ascii_case(network.as_str())
@@ -107,8 +115,8 @@ impl Extra {
         let (field, name) = (quoted(field), quoted(&self.name));
         Err(match self.kind == Kind::Unit {
             true => format!(
-                "by the column {name}, its currency is {field}, but amounts are KAS. Remove the line, or remove \
-                 the column if all amounts are KAS"
+                "{field} in the column {name} suggests another currency, but amounts are KAS. Remove the line, or \
+                 remove the column if all amounts are KAS"
             ),
             false => format!("{field} in the column {name} may change the meaning of the amount. {SAY_KAS}"),
         })
@@ -117,18 +125,22 @@ impl Extra {
 
 /// Fails if the name of an ignored column may be a unit or a factor, as "WOLFY" and "rate" may.
 pub(super) fn check_names<'a>(mut names: impl Iterator<Item = &'a str>) -> Result<(), String> {
-    names.find(|name| !is_known_name(name)).map_or(Ok(()), |name| {
-        Err(format!("the column {} may change the meaning of the amounts. {SAY_KAS}", quoted(name)))
+    names.try_for_each(|name| match possible_unit_in_name(name) {
+        Some(word) => Err(doubt(&format!("the column {}", quoted(name)), &word)),
+        None => Ok(()),
     })
 }
 
 /// Fails if a title or a footer may name another unit, as "All amounts in USD" and "Wolfy rewards" do.
 pub(super) fn check_text(text: &str) -> Result<(), String> {
-    let unknown = words::of(text).find(|word| !words::is_known(word));
-    unknown.or_else(|| scale_in(text)).map_or(Ok(()), |word| {
-        let place = if word == text.trim() { String::new() } else { format!(" in {}", quoted(text.trim())) };
-        Err(format!("{}{place} may name another unit than KAS. {SAY_KAS}", quoted(word)))
-    })
+    words::possible_unit(text).map_or(Ok(()), |word| Err(doubt(&quoted(text.trim()), word)))
+}
+
+fn doubt(subject: &str, word: &str) -> String {
+    format!(
+        "{subject} may name another unit than KAS, because {} is not known to be harmless. {SAY_KAS}",
+        quoted(word)
+    )
 }
 
 /// Fails if a title outside of the file's text, such as the name of a sheet, leaves a doubt that the amounts in the column
@@ -142,64 +154,56 @@ pub(super) fn says_kas(name: &str) -> bool {
     plain(name).contains("kas")
 }
 
-/// Whether a column of this name has a unit in each field.
-fn has_units(name: &str) -> bool {
+/// Whether a name marks a column of currencies, such as "ticker" or "coinType".
+fn is_unit_column(name: &str) -> bool {
     let joined = plain(name);
     let stem = ["code", "name", "type", "id"].iter().find_map(|end| joined.strip_suffix(*end));
-    UNIT_STEMS.split(' ').any(|stem| joined.contains(stem))
-        || words::of(name)
-            .chain(stem)
-            .chain(joined.strip_prefix("amount"))
-            .any(|word| is_among(word, UNIT_WORDS))
+    let mut words = words::of(name).chain(stem).chain(joined.strip_prefix("amount"));
+    UNIT_STEMS.split(' ').any(|stem| joined.contains(stem)) || words.any(|word| is_among(word, UNIT_WORDS))
 }
 
-fn is_known_name(name: &str) -> bool {
-    let is_known = |word: &str| {
-        words::is_known(word)
-            || has_units(word)
-            || is_among(word, "code contract")
-            || is_among(word, words::MEASURES)
+/// The part of a column's name that may be a unit or a factor.
+fn possible_unit_in_name(name: &str) -> Option<String> {
+    // "E-Mail" is known as one word.
+    if !name.contains(|letter: char| letter.is_ascii_digit()) && words::is_known(&plain(name)) {
+        return None;
+    }
+    let spaced = words::spaced(name).replace('_', " ");
+    let is_harmless = |part: &&str| {
+        words::of(part).next().is_some()
+            && words::of(part).all(|word| is_unit_column(word) || is_among(word, words::MEASURES))
     };
-    words::is_known(&plain(name))
-        || (words::of(&words::spaced(name)).all(is_known) && scale_in(name).is_none())
+    let rest = Vec::from_iter(spaced.split([' ', '-']).filter(|part| !is_harmless(part))).join(" ");
+    words::possible_unit(&rest).map(str::to_owned)
 }
 
-/// A number by which amounts may have to be multiplied, as in "amounts in 0.01 KAS" and "('000s)".
-fn scale_in(text: &str) -> Option<&str> {
-    let is_thousands = |part: &str| {
-        let digits = String::from_iter(part.chars().filter(char::is_ascii_digit));
-        let zeros = digits.strip_prefix('1').unwrap_or(&digits);
-        zeros.len() >= 3 && zeros.bytes().all(|digit| digit == b'0') && !part.contains(':')
-    };
-    let parts = Vec::from_iter(text.split_whitespace());
-    let counts_kas = |at: usize| {
-        let unit = parts[at..].iter().take(2).flat_map(|part| words::of(part)).next();
-        parts[at].contains(|letter: char| letter.is_ascii_digit())
-            && at
-                .checked_sub(1)
-                .is_some_and(|before| is_among(parts[before].trim_start_matches('('), "in per"))
-            && unit.is_some_and(|unit| is_among(unit, "kas tkas kaspa"))
-    };
-    (0..parts.len()).find(|at| is_thousands(parts[*at]) || counts_kas(*at)).map(|at| parts[at])
-}
-
-/// Whether free text names a well-known token, or repeats the line's amount with a possible unit.
+/// Whether free text names a unit, or repeats the line's amount with a possible one.
 fn gives_other_unit(text: &str, amount: &str) -> bool {
     let has_possible_unit = |quantity: &Quantity<'_>| {
         let [first, second] = quantity.after;
         let after = if is_among(first, "in of") { second } else { first };
-        is_unit(quantity.before) || has_known_unit(quantity) || !words::of(after).all(words::is_known)
+        is_unit(quantity.before) || has_known_unit(quantity) || !words::of(after).all(words::is_neutral)
     };
-    names_token(text) || quantities::find(text).iter().any(|it| it.may_equal(amount) && has_possible_unit(it))
+    let states_unit = |(word, next): (&str, &str)| {
+        (is_among(word, "in") && is_unit(next)) || (is_unit(word) && is_among(next, TOKEN_WORDS))
+    };
+    names_token(text)
+        || words::of(text).zip(words::of(text).skip(1)).any(states_unit)
+        || quantities::find(text).iter().any(|it| it.may_equal(amount) && has_possible_unit(it))
 }
 
-/// "Nacho" alone may be a person, but not "NACHO", "nacho" or "Nacho token".
+/// Whether free text is clearly about a token. "Nacho" may be a person, but not "NACHO", "nacho" or "Nacho token".
 fn names_token(text: &str) -> bool {
+    let is_cashtag =
+        |word: &str| word.strip_prefix('$').is_some_and(|name| name.len() > 2 && !is_among(name, "kas"));
+    let is_lowercase_token = |part: &str| is_among(part, TOKENS) && part.chars().all(char::is_lowercase);
     let mut tokens = words::of(text).filter(|word| is_among(word, TOKENS)).peekable();
-    tokens.peek().is_some()
-        && (text.chars().all(char::is_lowercase)
-            || words::of(text).any(|word| is_among(word, TOKEN_WORDS))
-            || tokens.any(|token| !token.contains(char::is_lowercase)))
+    let has_token_word = tokens.peek().is_some() && words::of(text).any(|word| is_among(word, TOKEN_WORDS));
+    has_token_word
+        || tokens.any(|token| !token.contains(char::is_lowercase))
+        || text.split_whitespace().any(is_lowercase_token)
+        || words::of(text).any(is_cashtag)
+        || text.split(|letter: char| !letter.is_alphanumeric()).any(|word| is_among(word, "krc krc20 sompi"))
 }
 
 /// An unknown ticker counts only after a blank and at the end, because "15ABC" and "Flat 15 ABC House" are no amounts.
@@ -212,7 +216,7 @@ fn is_other_amount(quantity: &Quantity<'_>) -> bool {
 fn has_known_unit(quantity: &Quantity<'_>) -> bool {
     let [unit, next] = quantity.after;
     [quantity.before, unit].iter().any(|word| is_other_unit(word) || is_among(word, TOKENS))
-        || (is_among(next, TOKEN_WORDS) && !words::is_ordinary(unit))
+        || (is_among(next, TOKEN_WORDS) && !words::is_neutral(unit))
 }
 
 /// Whether a whole text is a well-known unit, or looks like a ticker.

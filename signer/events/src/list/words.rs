@@ -1,51 +1,55 @@
 //! The words that are known not to name a unit.
 //!
 //! Anybody can create a token with any name, so no list of units is ever complete. The reader therefore lists the harmless
-//! words, and treats each other word as a possible unit. A word that is missing here stops a list, but loses no money.
+//! words, and treats each other word as a possible unit. A missing word only stops a list, but a wrongly added one can lose
+//! money: "cost" would let a column of dollars pass. Add a name of two words as one, like "costcenter".
 
 use std::{collections::HashSet, sync::LazyLock};
 
-/// The words of titles, footers, states and the names of columns.
-const ORDINARY: &str = "kas tkas kaspa a all an and are as at be by for from in is no not of on per the this to with \
-    amount amounts balance count fee fees grand net gross subtotal sum total totals value values \
+/// KAS, function words and dates. Only these may stand where a unit would: after "in", or after the line's amount.
+const NEUTRAL: &str = "kas tkas kaspa a all an and are as at be by for from in is no of on per the this to with total \
+    day daily week weekly month monthly quarter year q s t w z st nd rd th am pm utc gmt cet cest est pst \
+    jan feb mar apr may jun jul aug sep sept oct nov dec january february march april june july august september \
+    october november december monday tuesday wednesday thursday friday saturday sunday";
+
+/// More words for titles, footers and the names of columns. The fields of a column with such a name must also consist of
+/// known words. For a column with free text, see [`DESCRIPTIVE`].
+const ORDINARY: &str = "amount amounts balance count fee fees grand net gross subtotal sum tax totals value values \
     batch data entries export line lines list page pages records report row rows run sheet statement summary table \
     payment payments payout payouts pay transfer transfers transaction transactions tx withdrawal withdrawals \
-    recipients payees employees staff miners winners community pool mining \
+    recipients payees contractors employees staff miners winners community pool mining \
     bonus bonuses bounty bounties commission expenses gift grant grants payroll prize prizes refund refunds rent reward \
     rewards salary salaries wage wages inv invoices \
-    type kind category status state active approved checked confirmed done draft due false final new ok open paid \
-    pending ready sent test true unpaid verified yes \
-    end eof exported generated printed csv xlsx index unnamed nr number first last next full \
-    day daily week weekly month monthly quarter year q s t w z am pm utc gmt cet cest est pst \
-    jan feb mar apr may jun jul aug sep sept oct nov dec january february march april june july august september \
-    october november december monday tuesday wednesday thursday friday saturday sunday \
+    type kind category method status state active approved checked complete completed confirmed done draft due false \
+    final new ok open paid pending processing queued ready scheduled sent success test true unpaid verified yes y n \
+    start end eof exported generated printed csv xlsx index unnamed nr number height first last next full code contract \
     gesamt gesamtsumme summe somme soma totaal итого 合计 合計 \
     tabelle feuil feuille hoja planilha foglio blad arkusz лист 工作表 シート";
 
 /// A column with one of these words in its name describes the recipient or the occasion, so its fields are free text.
-const DESCRIPTIVE: &str = "name firstname lastname fullname surname nickname username user handle label contact email \
-    emailaddress mail phone discord telegram twitter github country city company department team role position project \
-    account address wallet recipient receiver payee beneficiary customer client employee member vendor supplier winner \
-    miner worker hash hashrate rank place \
-    date time timestamp period created updated id uuid txid order invoice ref reference \
+const DESCRIPTIVE: &str = "name firstname lastname fullname surname nickname username user handle label tag contact \
+    email emailaddress mail phone discord telegram twitter github country city company department costcenter costcentre \
+    team role position job title project account address wallet recipient receiver payee beneficiary customer client \
+    contractor employee member vendor supplier winner miner worker hash hashrate rank place \
+    date time timestamp period created updated id uuid txid txhash order invoice ref reference \
     memo note notes comment comments description details message purpose reason remark remarks";
 
-/// These are harmless as the name of a column, but not in a title such as "Amounts in shares".
+/// These are harmless as the name of a column, but not in a title such as "Rewards (shares)".
 pub(super) const MEASURES: &str = "shares blocks hours";
 
-static ORDINARY_WORDS: LazyLock<HashSet<&str>> = LazyLock::new(|| ORDINARY.split(' ').collect());
-static DESCRIPTIVE_WORDS: LazyLock<HashSet<&str>> = LazyLock::new(|| DESCRIPTIVE.split(' ').collect());
+static KNOWN: LazyLock<HashSet<&str>> =
+    LazyLock::new(|| [NEUTRAL, ORDINARY, DESCRIPTIVE].iter().flat_map(|list| list.split(' ')).collect());
 
-pub(super) fn is_ordinary(word: &str) -> bool {
-    ORDINARY_WORDS.contains(word.to_lowercase().as_str())
+pub(super) fn is_known(word: &str) -> bool {
+    KNOWN.contains(word.to_lowercase().as_str())
+}
+
+pub(super) fn is_neutral(word: &str) -> bool {
+    is_among(word, NEUTRAL)
 }
 
 pub(super) fn is_descriptive(word: &str) -> bool {
-    DESCRIPTIVE_WORDS.contains(word.to_lowercase().as_str())
-}
-
-pub(super) fn is_known(word: &str) -> bool {
-    is_ordinary(word) || is_descriptive(word)
+    is_among(word, DESCRIPTIVE)
 }
 
 /// Whether a word, in any letter case, is one of those that blanks separate in `list`.
@@ -75,4 +79,25 @@ pub(super) fn spaced(name: &str) -> String {
         spaced.push(letter);
     }
     spaced
+}
+
+/// The first part of a text that may name a unit: an unknown word, a word after "in", or a scale factor.
+pub(super) fn possible_unit(text: &str) -> Option<&str> {
+    let parts = Vec::from_iter(text.split_whitespace());
+    let is_suspect = |at: &usize| {
+        let previous = at.checked_sub(1).and_then(|before| of(parts[before]).last()).unwrap_or_default();
+        match is_among(previous, "in") {
+            true => !of(parts[*at]).all(is_neutral) || power_of_ten(parts[*at]).is_some(),
+            false => power_of_ten(parts[*at]) >= Some(3) && !is_among(previous, "total batch"),
+        }
+    };
+    of(text).find(|word| !is_known(word)).or_else(|| (0..parts.len()).find(is_suspect).map(|at| parts[at]))
+}
+
+/// The number of zeros in a scale factor such as "1,000", "('000s)" or "0.01".
+fn power_of_ten(part: &str) -> Option<usize> {
+    let count = |wanted: fn(&char) -> bool| part.chars().filter(wanted).count();
+    let (digits, zeros, ones) = (count(char::is_ascii_digit), count(|it| *it == '0'), count(|it| *it == '1'));
+    let is_time = part.contains(':');
+    (zeros > 0 && ones <= 1 && digits == zeros + ones && !is_time).then_some(zeros)
 }
