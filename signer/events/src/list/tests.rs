@@ -225,6 +225,22 @@ fn an_unknown_word_stops_a_list_until_its_amounts_are_named_kas() {
 }
 
 #[test]
+fn a_known_word_in_capitals_may_be_a_ticker() {
+    for (word, refused) in [("GIFT", true), ("POOL", true), ("MINER", true), ("Gift", false), ("PAID", false)]
+    {
+        for text in [
+            "# rewards\nid;address;amount\na;@;15\n",
+            "id;address;amount\na;@;15\nTotal;#;15\n",
+            "id;address;amount;type\na;@;15;#\n",
+            "id;address;amount;name\na;@;15;#\n",
+        ] {
+            let text = text.replace('#', word);
+            assert_eq!(problems(&text).len(), usize::from(refused), "{text}");
+        }
+    }
+}
+
+#[test]
 fn columns_that_describe_the_recipient_or_the_payment_need_no_unit() {
     for (names, fields) in [
         ("Name;E-Mail", "Mira Ødegård;mira@example.org"),
@@ -234,6 +250,7 @@ fn columns_that_describe_the_recipient_or_the_payment_need_no_unit() {
         ("createdAt;Customer ID;Reference", "2026-05-01T10:00:00.000Z;c-7f3a;Flat 9 ABC House"),
         ("type;Network fee (KAS);#", "bonus;0.002;1000"),
         ("Cost center;Job title;Payment method;Verified", "Marketing;Night porter;N/A;Y"),
+        ("USER ID;STATUS", "u7;PAID"),
         ("Discord;Country;Reason", "wolf#12;Türkiye;won the quiz"),
     ] {
         let text = format!("id;address;amount;{names}\na;{};15;{fields}\n", to(3));

@@ -174,7 +174,8 @@ fn possible_unit_in_name(name: &str) -> Option<String> {
             && words::of(part).all(|word| is_unit_column(word) || is_among(word, words::MEASURES))
     };
     let rest = Vec::from_iter(spaced.split([' ', '-']).filter(|part| !is_harmless(part))).join(" ");
-    words::possible_unit(&rest).map(str::to_owned)
+    // Many files name all their columns in capitals.
+    words::possible_unit(&rest.to_lowercase()).map(str::to_owned)
 }
 
 /// Whether free text names a unit, or repeats the line's amount with a possible one.
@@ -221,8 +222,7 @@ fn has_known_unit(quantity: &Quantity<'_>) -> bool {
 
 /// Whether a whole text is a well-known unit, or looks like a ticker.
 fn is_unit(text: &str) -> bool {
-    let is_ticker = (3..=6).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_uppercase());
-    (is_ticker && !words::is_known(text)) || (!text.contains(' ') && is_other_unit(text))
+    words::may_be_ticker(text) || (!text.contains(' ') && is_other_unit(text))
 }
 
 fn is_other_unit(text: &str) -> bool {

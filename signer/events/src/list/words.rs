@@ -37,6 +37,10 @@ const DESCRIPTIVE: &str = "name firstname lastname fullname surname nickname use
 /// These are harmless as the name of a column, but not in a title such as "Rewards (shares)".
 pub(super) const MEASURES: &str = "shares blocks hours";
 
+/// Known words that are usual in capitals. Any other word of 3 to 6 capitals may be a ticker, such as "GIFT".
+const CAPITALS: &str = "true false yes new open due paid unpaid done ready draft final totals sum grand count rows lines \
+    end eof page report list payout pay batch amount date bonus salary wages prizes data export sheet csv xlsx inv ref";
+
 static KNOWN: LazyLock<HashSet<&str>> =
     LazyLock::new(|| [NEUTRAL, ORDINARY, DESCRIPTIVE].iter().flat_map(|list| list.split(' ')).collect());
 
@@ -46,6 +50,11 @@ pub(super) fn is_known(word: &str) -> bool {
 
 pub(super) fn is_neutral(word: &str) -> bool {
     is_among(word, NEUTRAL)
+}
+
+pub(super) fn may_be_ticker(word: &str) -> bool {
+    let is_capitals = (3..=6).contains(&word.len()) && word.bytes().all(|byte| byte.is_ascii_uppercase());
+    is_capitals && !is_neutral(word) && !is_among(word, CAPITALS)
 }
 
 pub(super) fn is_descriptive(word: &str) -> bool {
@@ -81,7 +90,7 @@ pub(super) fn spaced(name: &str) -> String {
     spaced
 }
 
-/// The first part of a text that may name a unit: an unknown word, a word after "in", or a scale factor.
+/// The first part of a text that may name a unit: an unknown word, a ticker, a word after "in", or a scale factor.
 pub(super) fn possible_unit(text: &str) -> Option<&str> {
     let parts = Vec::from_iter(text.split_whitespace());
     let is_suspect = |at: &usize| {
@@ -91,7 +100,9 @@ pub(super) fn possible_unit(text: &str) -> Option<&str> {
             false => power_of_ten(parts[*at]) >= Some(3) && !is_among(previous, "total batch"),
         }
     };
-    of(text).find(|word| !is_known(word)).or_else(|| (0..parts.len()).find(is_suspect).map(|at| parts[at]))
+    of(text)
+        .find(|word| !is_known(word) || may_be_ticker(word))
+        .or_else(|| (0..parts.len()).find(is_suspect).map(|at| parts[at]))
 }
 
 /// The number of zeros in a scale factor such as "1,000", "('000s)" or "0.01".
