@@ -274,7 +274,11 @@ impl Moving {
         new.wait(progress, self.timeout, "to see that the move is final", |it| {
             it.succeeded().is_some() || is_stuck(it)
         })
-        .await?;
+        .await
+        .inspect_err(|_| {
+            progress
+                .warn("if the old address has UTXOs left that are too small for their fee, send it 5 KAS");
+        })?;
         let views = new.look_at_all().await?;
         if let Some(stuck) = views.iter().find(|it| is_stuck(it)) {
             bail!(

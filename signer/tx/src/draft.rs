@@ -277,8 +277,20 @@ impl<'a> Order<'a> {
                     (alone, _) => alone,
                 }
             }
-            Purpose::Migrate(_) => self.gather(&first_by(free().collect(), largest), 1),
+            Purpose::Migrate(_) => self.migrate(&at_most(2 * MAX_INPUTS, free().collect(), largest)),
         }
+    }
+
+    /// Moves the first coins. The last two migrations take every other coin each, because a small coin that is left alone
+    /// cannot pay its fee, and the successor would wait for it.
+    fn migrate(&self, coins: &[&Coin]) -> Result<Proposal, DraftError> {
+        let full = self.gather(coins, 1)?;
+        let left = coins.len() - full.inputs.len();
+        if left == 0 || left >= full.inputs.len() {
+            return Ok(full);
+        }
+        let half = Vec::from_iter(coins.iter().copied().step_by(2));
+        Ok(self.gather(&half, half.len()).unwrap_or(full))
     }
 
     /// Takes the coins to share, or the one nearest to the first event, and adds the largest ones until they are

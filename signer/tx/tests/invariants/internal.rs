@@ -103,6 +103,35 @@ fn a_migration_pays_the_successor_and_nobody_else() {
 }
 
 #[test]
+fn migrations_leave_no_coin_behind_that_cannot_pay_its_own_fee() {
+    const SMALL: u64 = 2_200_000;
+    for keyed in [keyed(2, 3), keyed(3, 4), keyed(8, 15)] {
+        for (large, small) in [(64, 1), (128, 1), (63, 2), (1, 64), (1, 128), (0, 65), (47, 1), (96, 1)] {
+            let mut view = keyed.view(&[vec![KAS; large], vec![SMALL; small]].concat());
+            let mut spent = Vec::new();
+            while !view.coins.is_empty() {
+                let moved = drafted(&keyed, &view, Purpose::Migrate(&recipient(9)));
+                let moved =
+                    moved.unwrap_or_else(|error| panic!("{large} and {small}, after {spent:?}: {error}"));
+                assert_eq!(checked(&keyed, &view, &moved), Ok(()));
+                view.coins.retain(|outpoint, _| !moved.outpoints().contains(outpoint));
+                spent.push(moved.inputs.len());
+            }
+        }
+    }
+}
+
+#[test]
+fn a_migration_takes_the_largest_coin_first() {
+    let keyed = keyed(2, 3);
+    for count in [65, 200] {
+        let view = keyed.view(&Vec::from_iter((1..=count).map(|number| number * KAS)));
+        let moved = drafted(&keyed, &view, Purpose::Migrate(&recipient(9))).unwrap();
+        assert_eq!(moved.inputs.iter().map(|coin| coin.amount.0).max(), Some(count * KAS));
+    }
+}
+
+#[test]
 fn a_proposal_has_at_most_one_tag_for_each_member() {
     let (keyed, view) = (keyed(2, 3), keyed(2, 3).view(&[9 * KAS]));
     let (avoid, purpose) = (BTreeSet::new(), Purpose::Void(&[event(1)]));
