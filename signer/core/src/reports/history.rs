@@ -100,15 +100,17 @@ impl<R: Rules> Coordinator<R> {
         }
     }
 
-    /// Closed and cancelled events in the order of their keys, after the given one.
+    /// Closed, cancelled and expired events in the order of their keys, after the given one.
     pub fn closed_events(&self, after: Option<EventKey>, limit: usize) -> Vec<ClosedEvent> {
         let range = (after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded);
-        let cancelled = self.events.sessions.range(range).filter_map(|(event, session)| {
+        // These stay open while they wait for their void, which can take a week.
+        let ruled_out = self.events.sessions.range(range).filter_map(|(event, session)| {
             let (payload, first_seen) = (session.event.payment.payload, session.seen);
-            let cancelled = Some(session.objection.cancelled.clone()?);
-            Some((*event, ClosedEvent { event: *event, payload, first_seen, cancelled }))
+            let cancelled = session.objection.cancelled.clone();
+            (cancelled.is_some() || self.facts().is_overdue(event))
+                .then_some((*event, ClosedEvent { event: *event, payload, first_seen, cancelled }))
         });
-        let mut events: BTreeMap<EventKey, ClosedEvent> = cancelled.take(limit).collect();
+        let mut events: BTreeMap<EventKey, ClosedEvent> = ruled_out.take(limit).collect();
         for (event, note) in self.archive.closed_after(after, limit) {
             let Closed { payload, seen: first_seen, objection, .. } = note;
             let closed = ClosedEvent { event, payload, first_seen, cancelled: objection.cancelled };
@@ -118,11 +120,12 @@ impl<R: Rules> Coordinator<R> {
     }
 
     /// Whether an event that is unknown or closed here may have been paid or approved all the same, as far as this member
-    /// can tell. Other members may still know of approvals that this one has not heard of.
+    /// can tell. Other members may still know of approvals that this one has not heard of. After a move, the successor may
+    /// have paid it.
     pub fn may_have_missed(&self, event: &EventKey) -> bool {
         let lacks_chain = !self.chain.synced || self.readiness.first_start == FirstStart::Undecided;
         let lacks_past = self.readiness.quarantine.is_some() || self.knows_ended_through().is_err();
         let has_signs = self.events.doubt(event).is_some() || self.facts().maybe_paid(event).is_some();
-        lacks_chain || lacks_past || has_signs || self.facts().may_still_end(event)
+        lacks_chain || lacks_past || self.has_moved() || has_signs || self.facts().may_still_end(event)
     }
 }

@@ -240,6 +240,70 @@ fn a_signer_with_a_new_store_learns_which_events_were_cancelled_or_expired() {
     assert!(new.coordinator.archive.tombstones_after(None, 9).is_empty(), "nothing of it has ended");
 }
 
+#[test]
+fn an_expired_request_that_waits_for_its_void_stays_expired_at_a_new_store() {
+    let (mut old, expired) = approver(Q3);
+    old.now.utc = UnixSeconds(old.now.utc.0 + 1_100);
+    old.after(70_000);
+    old.take(Input::Event(event(2)));
+    assert!(state(&old, &expired) == SessionState::Expired && !is_closed(&old, &expired));
+    let closed = old.coordinator.closed_events(None, 9);
+    assert_eq!(Vec::from_iter(closed.iter().map(|closed| closed.event)), [key(&expired)]);
+
+    for is_sent_first in [false, true] {
+        let mut new = Signer::new(1, Q3);
+        new.now.utc = old.now.utc;
+        if is_sent_first {
+            new.take(Input::Event(expired.clone()));
+        }
+        new.take(Input::ClosedElsewhere { closed: closed.clone(), reason: "from a backup".to_owned() });
+        new.take(Input::Event(expired.clone()));
+
+        assert_eq!(state(&new, &expired), SessionState::Expired, "{is_sent_first}");
+        let step = new.hear(0, &propose(0, &proposal_from(&new, &expired, 10)));
+        assert!(!step.sent_kinds().contains(&MessageKind::Approve), "{step:?}");
+        new.restart();
+        assert_eq!(new.coordinator.closed_events(None, 9).len(), 1, "the next backup has it too");
+    }
+}
+
+#[test]
+fn a_request_that_was_approved_in_time_is_not_handed_on_as_expired() {
+    let (mut signer, ..) = approved(Q3);
+    pass(&mut signer);
+    assert_eq!(signer.coordinator.closed_events(None, 9), []);
+}
+
+#[test]
+fn a_group_that_has_moved_calls_no_request_expired_because_its_successor_may_have_paid_it() {
+    let (closed, _) = expired();
+    let (open, event) = approver(Q3);
+    for mut signer in [open, closed] {
+        assert!(!signer.coordinator.may_have_missed(&key(&event)));
+
+        signer.take(Input::Moved);
+
+        for _ in 0..2 {
+            pass(&mut signer);
+            assert_eq!(state(&signer, &event), SessionState::Held);
+            assert!(signer.coordinator.may_have_missed(&key(&event)));
+        }
+    }
+}
+
+#[test]
+fn a_request_that_expired_just_before_the_move_is_no_longer_called_expired() {
+    let (mut signer, event) = approver(Q3);
+    signer.now.utc = UnixSeconds(signer.now.utc.0 + 1_100);
+    signer.after(70_000);
+    assert_eq!(state(&signer, &event), SessionState::Expired);
+
+    signer.take(Input::Moved);
+
+    assert_eq!(state(&signer, &event), SessionState::Held);
+    assert_eq!(signer.coordinator.closed_events(None, 9).len(), 1, "the successor must not pay it");
+}
+
 /// A signer with an event whose evidence was refused later, and whose deadline has passed.
 fn unproven() -> (Signer, VerifiedEvent) {
     let (mut signer, event) = approver(Q3);

@@ -69,8 +69,9 @@ impl<R: Rules> Facts<'_, R> {
     pub(crate) fn closed_as_shown(&self, event: &EventKey) -> Option<Closed> {
         let note = self.archive.closed(event)?;
         let kept = note.event.as_ref().filter(|_| note.objection.cancelled.is_none());
-        let denial = kept.and_then(|kept| self.history_hold_after_deadline(kept)).unwrap_or(note.denial);
-        Some(Closed { denial, ..note })
+        let moved = self.hold_after_move().filter(|_| note.denial.code == DenialCode::DeadlinePassed);
+        let hold = kept.and_then(|kept| self.history_hold_after_deadline(kept)).or(moved);
+        Some(Closed { denial: hold.unwrap_or(note.denial), ..note })
     }
 
     /// Whether new evidence of an event can be ignored: it is closed, and no peer shows an approval of it.

@@ -14,7 +14,14 @@ impl<R: Rules> Facts<'_, R> {
 
     /// The same for an event whose deadline has passed. After a start, only the chain can show that there is no gap.
     pub(crate) fn history_hold_after_deadline(&self, event: &VerifiedEvent) -> Option<Denial> {
-        self.history_hold(event).or_else(|| (!self.chain.was_synced).then(hold))
+        self.history_hold(event)
+            .or_else(|| (!self.chain.was_synced).then(hold))
+            .or_else(|| self.hold_after_move())
+    }
+
+    /// A group that has moved does not see what its successor pays, so it calls no request expired.
+    pub(crate) fn hold_after_move(&self) -> Option<Denial> {
+        self.readiness.past.moved.then(hold)
     }
 
     /// Whether new requests wait for a person, because this signer goes on without its history.

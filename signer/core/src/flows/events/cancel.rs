@@ -38,7 +38,10 @@ impl<R: Rules> Coordinator<R> {
                 self.reload_event(&event);
             }
             if self.facts().knows(&event) {
-                self.set_cancelled(&event, cancelled);
+                match cancelled {
+                    Some(_) => _ = self.set_cancelled(&event, cancelled),
+                    None => self.expire(event),
+                }
                 continue;
             }
             let note = match self.archive.closed(&event) {
@@ -55,6 +58,21 @@ impl<R: Rules> Coordinator<R> {
             self.write_closed(&event, &note);
         }
         Ok(())
+    }
+
+    /// Gives an open event the deadline that a new note would have, because a client may have sent it again before the
+    /// records came.
+    fn expire(&mut self, event: EventKey) {
+        let passed = UnixSeconds(self.setup.now.utc.0.saturating_sub(LINGER.0));
+        if self
+            .events
+            .sessions
+            .get(&event)
+            .is_some_and(|session| session.deadline.is_none_or(|at| at > passed))
+        {
+            self.events.set_deadline(&event, Some(passed), &mut self.out);
+            self.recheck(event);
+        }
     }
 
     /// The administrator gets a confirmation, so the note must be durable.
