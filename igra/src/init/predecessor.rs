@@ -4,7 +4,7 @@ use anyhow::{Context, Result, ensure};
 use igra_config::Owners;
 use igra_crds::{GroupPolicy, SignerGroup};
 use igra_group::Group;
-use igra_operator::validate::{group_of, rules_of, signed_policy};
+use igra_operator::validate::{group_of, rules_as_signed, signed_policy};
 use serde_json::{Value, json};
 
 use crate::{cluster::Target, keys};
@@ -38,10 +38,7 @@ impl Predecessor {
             let pin = keys::find(&cluster, &local.key_secret_ref.name).await?.and_then(|found| found.owners);
             ensure!(pin.is_none() || pin == signed.as_ref().map(|signed| signed.owners().hash()), edited);
         }
-        if let Some(signed) = &signed {
-            let is_same = rules_of(&policy.spec).ok() == Some(signed.rules("spec.signed".as_ref())?);
-            ensure!(is_same && signed.lacks() == 0, edited);
-        }
+        ensure!(signed.is_none() || rules_as_signed(&policy.spec).is_ok(), edited);
         Ok(Self { owners: signed.map(|signed| signed.owners().clone()), group, wallet, policy })
     }
 

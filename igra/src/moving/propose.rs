@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use anyhow::{Context, Result, anyhow, ensure};
 use igra_config::{Binding, SignedPolicy};
 use igra_crds::GroupPolicy;
-use igra_operator::validate::{rules_of, signed_policy};
+use igra_operator::validate::{rules_as_signed, rules_of, signed_policy};
 use k8s_openapi::jiff::Timestamp;
 use kube::{
     ResourceExt,
@@ -47,6 +47,8 @@ pub async fn draft(old: &Reached, address: &str) -> Result<Option<PathBuf>> {
         );
         return Ok(Some(file));
     }
+    // The owners would sign an editor's change together with the move.
+    rules_as_signed(&policy.spec).map_err(|problem| anyhow!("{}: {}", problem.field, problem.what))?;
     let mut draft = GroupPolicy::new(&policy.name_any(), policy.spec);
     (draft.metadata.namespace, draft.spec.successor) =
         (Some(old.cluster.namespace.clone()), Some(address.to_owned()));

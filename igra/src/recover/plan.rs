@@ -3,9 +3,9 @@
 use std::path::Path;
 
 use anyhow::{Context, Result, anyhow, bail, ensure};
-use igra_config::SignedPolicy;
+use igra_config::{PolicyFile, SignedPolicy};
 use igra_crds::{GroupPolicy, SignerGroup, SignerGroupSpec};
-use igra_operator::validate::{group_of, local_nodes, rules_of, signed_policy};
+use igra_operator::validate::{group_of, local_nodes, rules_as_signed, signed_policy};
 use kube::{Api, ResourceExt, api::ListParams};
 use serde_json::{Value, json};
 
@@ -32,7 +32,7 @@ pub struct Plan {
     made_by: String,
     pub group: SignerGroup,
     pub signed: Option<SignedPolicy>,
-    policy: GroupPolicy,
+    rules: PolicyFile,
     /// The resources that the cluster lacks.
     pub new_group: Option<Value>,
     pub new_policy: Option<Value>,
@@ -103,18 +103,16 @@ impl Plan {
             );
         }
         let (new_policy, policy) = (found.is_none().then_some(policy), found.unwrap_or(wanted));
-        let signed = signed_policy(&policy.spec).transpose()?;
+        let (rules, signed) = (rules_of(&policy)?, signed_policy(&policy.spec).transpose()?);
         if let Some(signed) = &signed {
             check_for(signed, &group).context("give the owners' newest policy with --policy")?;
         }
-        Ok(Self { saved, made_by, group, signed, policy, new_group, new_policy })
+        Ok(Self { saved, made_by, group, signed, rules, new_group, new_policy })
     }
 
     /// Shows what the person agrees to. The policy may have been tightened since the backup.
     pub fn show(&self) -> Result<()> {
         let (Saved { about, history, .. }, by) = (&self.saved, &self.made_by);
-        let rules = rules_of(&self.policy.spec)
-            .map_err(|it| anyhow!("{}: {}. Give another policy with --policy", it.field, it.what))?;
         let nodes = local_nodes(&self.group.spec).flat_map(|(_, nodes)| nodes.iter().map(String::as_str));
         let nodes = Vec::from_iter(std::collections::BTreeSet::from_iter(nodes)).join(", ");
         let mut lines = vec![
@@ -144,11 +142,22 @@ impl Plan {
             about.before_move.then(|| "It is older than the move, so the members will be halted.".to_owned()),
         );
         lines.push("The policy:".to_owned());
-        lines.extend(words::limits(&rules).into_iter().map(|line| format!("  {}", line.trim_start())));
+        lines.extend(words::limits(&self.rules).into_iter().map(|line| format!("  {}", line.trim_start())));
         lines.iter().for_each(|line| eprintln!("{}", lines_as_text(&line.replace('\n', " "))));
         self.signed.iter().for_each(show);
         Ok(())
     }
+}
+
+/// Somebody may have edited a signed policy before the backup, and the person must not take that edit for the owners'.
+fn rules_of(policy: &GroupPolicy) -> Result<PolicyFile> {
+    rules_as_signed(&policy.spec).map_err(|it| {
+        anyhow!(
+            "the GroupPolicy cannot be used: {}: {}. Give the right policy with --policy",
+            it.field,
+            it.what
+        )
+    })
 }
 
 /// Fails if the group does not have all that the patch says.
@@ -226,6 +235,19 @@ mod tests {
                 .contains("kubectl patch signergroup")
         );
         assert_eq!(refusal(json!({"threshold": group.spec.threshold})), "");
+    }
+
+    #[test]
+    fn rules_that_differ_from_the_signed_text_are_not_shown_as_the_owners() {
+        let edited = include_str!("../../../releases/ba67056f/resources/policy.yaml");
+        let mut policy: GroupPolicy = serde_yaml::from_str(edited).unwrap();
+        assert!(rules_of(&policy).is_ok());
+
+        policy.spec.signed =
+            Some(include_str!("../../../releases/ba67056f/owners/signed-policy.yaml").to_owned());
+
+        let error = rules_of(&policy).unwrap_err().to_string();
+        assert!(error.contains("the owners signed other rules") && error.contains("--policy"), "{error}");
     }
 
     #[tokio::test]

@@ -23,7 +23,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
 use kube::{Resource, ResourceExt, core::error_boundary::InvalidObject};
 pub use member::{Local, Place, Resources, Storage, ValidMember};
 pub use policy::{is_unlimited, pays_nothing};
-pub use signed::{local_nodes, signed_policy};
+pub use signed::{local_nodes, rules_as_signed, signed_policy};
 use std::{collections::BTreeMap, num::NonZeroU32};
 
 /// The same maximum as that of `RateLimitSpec` in `crds/src/group.rs`.

@@ -1,10 +1,16 @@
 //! Checks `spec.signed` of a GroupPolicy, so that a mistake shows in the status. Signers rely on none of this.
 
+use std::collections::BTreeSet;
+
 use igra_config::{ConfigError, PolicyFile, SignedPolicy};
 use igra_crds::{GroupPolicySpec, SignerGroupSpec};
 use igra_group::Group;
+use serde_json::json;
 
-use super::problems::Problems;
+use super::{
+    problems::{Problem, Problems},
+    rules_of,
+};
 
 const FIELD: &str = "policy.spec.signed";
 
@@ -21,18 +27,40 @@ pub fn local_nodes(spec: &SignerGroupSpec) -> impl Iterator<Item = (&str, &[Stri
     })
 }
 
+/// The rules of a policy. If it has a signed text, this fails unless enough owners have signed exactly these rules.
+pub fn rules_as_signed(spec: &GroupPolicySpec) -> Result<PolicyFile, Problem> {
+    let (rules, mut problems) = (rules_of(spec)?, Problems::default());
+    says_the_same(spec, &rules, &mut problems);
+    problems.0.pop().map_or(Ok(rules), |problem| Err(Problem { field: "spec.signed".to_owned(), ..problem }))
+}
+
 /// Members without a pin follow the other fields, and those with one follow the text. So both must say the same.
 pub(super) fn says_the_same(spec: &GroupPolicySpec, rules: &PolicyFile, problems: &mut Problems) {
     let Some(signed) = signed_policy(spec) else { return };
     match signed.and_then(|signed| Ok((signed.lacks(), signed.rules("signed".as_ref())?))) {
         Err(error) => problems.policy(FIELD, error.to_string()),
         Ok((0, signed)) if signed == *rules => {}
-        Ok((0, _)) => problems.policy(
+        Ok((0, signed)) => problems.policy(
             FIELD,
-            "the owners signed other rules: undo the change, or let them run igra policy sign",
+            format!(
+                "the owners signed other rules (the difference is in {}): undo the change, or let them run igra policy sign",
+                differing_fields(&signed, rules).join(", ")
+            ),
         ),
         Ok((lacks, _)) => problems.policy(FIELD, format!("{lacks} more of its owners must sign")),
     }
+}
+
+/// The fields in which two policies differ, by their names in a GroupPolicy, where restrictions are not nested.
+fn differing_fields(one: &PolicyFile, other: &PolicyFile) -> Vec<String> {
+    let [one, other] = [one, other].map(|rules| {
+        let mut fields = json!(rules).as_object().cloned().unwrap_or_default();
+        let restrictions = fields.remove("restrictions").unwrap_or_default();
+        fields.extend(restrictions.as_object().cloned().unwrap_or_default());
+        fields
+    });
+    let names = BTreeSet::from_iter(one.keys().chain(other.keys()));
+    names.into_iter().filter(|name| one.get(*name) != other.get(*name)).cloned().collect()
 }
 
 pub(super) fn fits(spec: &GroupPolicySpec, group: &Group, problems: &mut Problems) {
@@ -60,12 +88,12 @@ mod tests {
     use igra_config::{Approver, ApproverScheme, Binding, Owners, SharedSettings};
     use igra_crds::{GroupPolicy, Reason};
     use igra_keys::{ApproverKey, test_keys::schnorr_key};
-    use serde_json::{Value, json};
+    use serde_json::Value;
 
     use super::*;
     use crate::{
         SignerImages, samples,
-        validate::{group_of, policy_file, rules_of, validate},
+        validate::{group_of, policy_file, validate},
     };
 
     /// The sample policy, signed for the sample group by so many of two owners, and changed afterwards.
@@ -123,14 +151,17 @@ mod tests {
     #[test]
     fn an_edit_without_the_owners_is_refused_with_its_cause() {
         let more = |policy: &mut Value| policy["spec"]["amount"]["max"] = "999999".into();
+        let lift = |policy: &mut Value| policy["spec"]["lifted"] = json!(["ab".repeat(32)]);
         for (policy, cause) in [
-            (signed_by(2, more), "the owners signed other rules"),
+            (signed_by(2, more), "the owners signed other rules (the difference is in amount)"),
+            (signed_by(2, lift), "the owners signed other rules (the difference is in lifted)"),
             (signed_by(1, |_| ()), "1 more of its owners must sign"),
             (
                 signed_by(2, |policy| policy["spec"]["signed"] = "text: nothing".into()),
                 "missing field `owners`",
             ),
         ] {
+            assert!(rules_as_signed(&policy.spec).unwrap_err().what.contains(cause));
             let (reason, what) = refusal(&policy, |_| ());
             assert!(reason == Reason::InvalidPolicy && what.contains(cause), "{what}");
         }
