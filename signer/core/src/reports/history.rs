@@ -107,7 +107,9 @@ impl<R: Rules> Coordinator<R> {
         let ruled_out = self.events.sessions.range(range).filter_map(|(event, session)| {
             let (payload, first_seen) = (session.event.payment.payload, session.seen);
             let cancelled = session.objection.cancelled.clone();
-            (cancelled.is_some() || self.facts().is_overdue(event))
+            let has_expired =
+                || self.facts().is_overdue(event) || self.facts().state_of(event) == SessionState::Expired;
+            (cancelled.is_some() || has_expired())
                 .then_some((*event, ClosedEvent { event: *event, payload, first_seen, cancelled }))
         });
         let mut events: BTreeMap<EventKey, ClosedEvent> = ruled_out.take(limit).collect();

@@ -51,6 +51,7 @@ fn of_an_expired_event_that_nobody_approved_only_a_note_is_left_and_it_is_still_
         0
     );
     signer.restart();
+    signer.wallet(Vec::new());
     assert!(is_closed(&signer, &event));
     assert_eq!(state(&signer, &event), SessionState::Expired);
     assert_eq!(signer.coordinator.sessions(None, 10).len(), 1);
@@ -137,6 +138,7 @@ fn an_event_whose_approved_proposals_are_all_dead_is_closed_like_one_that_nobody
         assert_eq!(signer.coordinator.proposals.by_id.len(), 0);
         signer.restart();
     }
+    signer.wallet(Vec::new());
     assert_eq!(state(&signer, &event), SessionState::Expired);
 }
 
@@ -265,6 +267,49 @@ fn an_expired_request_that_waits_for_its_void_stays_expired_at_a_new_store() {
         new.restart();
         assert_eq!(new.coordinator.closed_events(None, 9).len(), 1, "the next backup has it too");
     }
+}
+
+#[test]
+fn a_request_that_is_shown_as_expired_is_handed_on_although_a_peer_approved_it() {
+    let (mut signer, event) = approver(Q3);
+    signer.now.utc = UnixSeconds(signer.now.utc.0 + 1_100);
+    signer.after(70_000);
+    let proposal = proposal_from(&signer, &event, 20);
+    signer.hear(0, &propose(0, &proposal));
+    signer.hear(0, &approve(&signer, 0, 1, &proposal));
+
+    assert!(!signer.coordinator.facts().is_overdue(&key(&event)), "the approval counts");
+    assert_eq!(state(&signer, &event), SessionState::Expired);
+    assert_eq!(signer.coordinator.closed_events(None, 9).len(), 1);
+}
+
+#[test]
+fn a_member_that_has_confirmed_a_successor_calls_no_request_expired_even_if_it_misses_the_move() {
+    let (mut signer, event) = approver(Q3);
+    signer.wallet(Vec::new());
+    let successor = crate::tests::kit::recipient(9);
+    let internal = crate::InternalRules { successor: Some(successor.clone()), ..policy().internal };
+    signer.take(Input::Policy(Policy { internal, ..policy() }));
+    signer.take(Input::ConfirmSuccessor { successor, reason: "by phone".to_owned() });
+
+    pass(&mut signer);
+
+    assert!(!signer.coordinator.has_moved());
+    assert_eq!(state(&signer, &event), SessionState::Held);
+}
+
+#[test]
+fn a_request_that_expired_elsewhere_is_held_until_the_chain_shows_that_it_was_not_paid() {
+    let (old, event) = expired();
+    let mut new = Signer::new(1, Q3);
+    new.now.utc = old.now.utc;
+    let closed = old.coordinator.closed_events(None, 9);
+    new.take(Input::ClosedElsewhere { closed, reason: "from a backup".to_owned() });
+    assert_eq!(state(&new, &event), SessionState::Expired);
+
+    new.restart();
+
+    assert_eq!(state(&new, &event), SessionState::Held);
 }
 
 #[test]

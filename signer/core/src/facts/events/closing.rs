@@ -69,8 +69,8 @@ impl<R: Rules> Facts<'_, R> {
     pub(crate) fn closed_as_shown(&self, event: &EventKey) -> Option<Closed> {
         let note = self.archive.closed(event)?;
         let kept = note.event.as_ref().filter(|_| note.objection.cancelled.is_none());
-        let moved = self.hold_after_move().filter(|_| note.denial.code == DenialCode::DeadlinePassed);
-        let hold = kept.and_then(|kept| self.history_hold_after_deadline(kept)).or(moved);
+        let may_be_held = kept.is_some() || note.denial.code == DenialCode::DeadlinePassed;
+        let hold = self.history_hold_after_deadline(kept).filter(|_| may_be_held);
         Some(Closed { denial: hold.unwrap_or(note.denial), ..note })
     }
 

@@ -65,7 +65,7 @@ impl<R: Rules> Facts<'_, R> {
         let is_denied = matches!(verdict, Verdict::Deny { .. });
         let passed = self.deadline_of(event, dates).filter(|deadline| now > *deadline);
         let doubt = match passed {
-            Some(_) if !approved => self.history_hold_after_deadline(event),
+            Some(_) if !approved => self.history_hold_after_deadline(Some(event)),
             Some(_) | None => self.history_hold(event).filter(|_| !is_denied),
         };
         if let Some(denial) = doubt {

@@ -12,16 +12,17 @@ impl<R: Rules> Facts<'_, R> {
         (R::holds(Rule::UnknownHeld) && (self.awaits_history() || is_lost())).then(hold)
     }
 
-    /// The same for an event whose deadline has passed. After a start, only the chain can show that there is no gap.
-    pub(crate) fn history_hold_after_deadline(&self, event: &VerifiedEvent) -> Option<Denial> {
-        self.history_hold(event)
-            .or_else(|| (!self.chain.was_synced).then(hold))
-            .or_else(|| self.hold_after_move())
-    }
-
-    /// A group that has moved does not see what its successor pays, so it calls no request expired.
-    pub(crate) fn hold_after_move(&self) -> Option<Denial> {
-        self.readiness.past.moved.then(hold)
+    /// The same for an event whose deadline has passed, or of which only a note is left (`None`).
+    ///
+    /// After a start, only the chain can show that there is no gap. And a member does not see what its successor pays. It
+    /// may not even see the move, so a confirmed successor is enough.
+    pub(crate) fn history_hold_after_deadline(&self, event: Option<&VerifiedEvent>) -> Option<Denial> {
+        let has_successor = self.readiness.past.moved || self.readiness.confirmed_successor.is_some();
+        let lacks_history = event.map_or_else(
+            || self.awaits_history() || self.lost_history().is_some(),
+            |event| self.history_hold(event).is_some(),
+        );
+        (lacks_history || !self.chain.was_synced || has_successor).then(hold)
     }
 
     /// Whether new requests wait for a person, because this signer goes on without its history.
