@@ -13,6 +13,7 @@ use igra_config::{Owners, TokenHash};
 use igra_crds::{GroupPolicy, SignerGroup, TOKENS_FILE};
 use igra_group::{Depths, Group, Member, MemberKey, Network, SignatureScheme};
 use igra_keys::{Entry, PublicWallet};
+use igra_operator::validate::rules_as_signed;
 use k8s_openapi::api::core::v1::Secret;
 use kube::{Api, Resource, ResourceExt, api::PostParams};
 use serde::{Serialize, de::DeserializeOwned};
@@ -234,8 +235,9 @@ impl Init {
     async fn give_policy(&self, cluster: &Cluster, policy: &GroupPolicy, progress: &Progress) -> Result<()> {
         let (is_new, namespace) = (create(&cluster.policies(), policy).await?, &cluster.namespace);
         if policy.spec.signed.is_some() {
+            let found = cluster.policies().get(&self.name).await?.spec;
             ensure!(
-                cluster.policies().get(&self.name).await?.spec.signed == policy.spec.signed,
+                found.signed == policy.spec.signed && rules_as_signed(&found).is_ok(),
                 "another GroupPolicy {0} is there. If it is left from an earlier group: kubectl delete grouppolicy {0} -n {namespace}",
                 self.name
             );

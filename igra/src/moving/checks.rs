@@ -5,7 +5,7 @@ use std::path::Path;
 use anyhow::{Context, Result, bail, ensure};
 use igra_group::Group;
 use igra_keys::Backup;
-use igra_operator::validate::rules_of;
+use igra_operator::validate::rules_as_signed;
 use kube::ResourceExt;
 
 use super::propose::policy_of;
@@ -75,12 +75,15 @@ pub fn can_begin((old, quorum): (&[GroupAnswer], u8), new: &[GroupAnswer]) -> Re
 
 /// What a person should know before the move.
 pub async fn warnings(groups: (&Reached, &Reached), old: &[GroupAnswer]) -> Result<Vec<String>> {
-    let (before, after) =
-        (rules_of(&policy_of(groups.0).await?.spec), rules_of(&policy_of(groups.1).await?.spec));
-    let loosens =
-        after.ok().zip(before.ok()).map(|(after, before)| after.loosens(&before)).unwrap_or_default();
-    let mut warnings =
-        Vec::from_iter(loosens.into_iter().map(|how| format!("the new group's policy is looser: {how}")));
+    let (before, after) = (policy_of(groups.0).await?.spec, policy_of(groups.1).await?.spec);
+    let mut warnings = match (rules_as_signed(&before), rules_as_signed(&after)) {
+        (Ok(before), Ok(after)) => Vec::from_iter(
+            after.loosens(&before).into_iter().map(|how| format!("the new group's policy is looser: {how}")),
+        ),
+        (Err(problem), _) | (_, Err(problem)) => {
+            vec![format!("the two policies cannot be compared: {}: {}", problem.field, problem.what)]
+        }
+    };
     if old.iter().all(|it| it.history().is_ok_and(|history| history.incomplete.is_some())) {
         warnings.push(
             "no old member here knows the whole history, so the new ones may need a release by hand"
