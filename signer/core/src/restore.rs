@@ -53,6 +53,7 @@ impl<R: Rules> Coordinator<R> {
         coordinator.join_parts(&mut records);
         coordinator.load_promises(&mut records);
         coordinator.recall_release();
+        coordinator.follow_migrations();
         coordinator.suspect_at_start(warnings, records.is_behind);
         coordinator.count_hellos();
         coordinator.events.proofs.begin_again();
@@ -97,7 +98,7 @@ impl<R: Rules> Coordinator<R> {
         events.unloaded =
             UnloadedEvents::restore(take(&mut records.accepted), &chain.accepted, self.setup.me);
         chain.open.union(&chain.unseen).for_each(|(daa_score, id)| events.unloaded.plan(*daa_score, *id));
-        for event in Vec::from_iter(events.sessions.keys().copied()) {
+        for event in Vec::from_iter(events.sessions.keys().chain(events.cancelled.keys()).copied()) {
             self.proposals.open_round(event);
             if chain.link(&event).is_none() {
                 events.wait(event);

@@ -49,7 +49,7 @@ pub struct History {
     closed: Vec<ClosedEvent>,
     /// The names of all sources that the group has or had.
     sources: Vec<SourceName>,
-    /// Whether the group has moved to its successor.
+    /// Whether the chain has accepted a migration to the successor.
     moved: bool,
     next: Option<EventKey>,
 }
@@ -129,7 +129,7 @@ pub async fn history(
     closed.retain(|closed| next.is_none_or(|last| closed.event <= last));
     let (through, incomplete) = (through.ok(), through.err());
     let view = api.handle.group().await?;
-    let (group, sources, moved) = (view.group, view.known_sources, view.history.moved);
+    let (group, sources, moved) = (view.group, view.known_sources, view.history.migrated);
     Ok(Json(History { group, through, incomplete, events, closed, sources, moved, next }))
 }
 

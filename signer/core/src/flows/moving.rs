@@ -4,7 +4,12 @@
 //! one edit, so the policy only proposes a successor. A member moves coins only to the address that its own
 //! administrator confirmed.
 
-use crate::{coordinator::Coordinator, facts::predecessor::Awaited, prelude::*};
+use crate::{
+    coordinator::Coordinator,
+    facts::{predecessor::Awaited, tracked::Tracked},
+    parts::proposals::round::INTERNAL,
+    prelude::*,
+};
 
 impl<R: Rules> Coordinator<R> {
     /// Ends the events of a page from the history of this group or its predecessor.
@@ -110,6 +115,14 @@ impl<R: Rules> Coordinator<R> {
         }
         self.intervene(InterventionKind::PredecessorReleased, about, reason);
         Ok(())
+    }
+
+    /// A member pays nothing while a migration that it approved can become final. If all are dead and the chain has
+    /// accepted none, the move was called off.
+    pub(crate) fn follow_migrations(&mut self) {
+        let binds = |it: Tracked| it.own.is_some() && it.is_live() && it.is(ProposalKind::Migrate);
+        let is_migrating = self.facts().listed(&INTERNAL).any(binds);
+        self.readiness.set_migrating(is_migrating);
     }
 
     pub(crate) fn on_confirm_successor(&mut self, successor: Script, reason: String) -> Result<(), Ignored> {

@@ -65,7 +65,7 @@ impl<R: Rules> Facts<'_, R> {
             (RefusalCode::Predecessor, "the predecessor's coins have not all moved here")
         } else if R::holds(Rule::SweepsOnly) && readiness.quarantine.is_some() && !sweeps {
             (RefusalCode::Quarantined, "this signer is in quarantine")
-        } else if R::holds(Rule::MovedPaysNothing) && readiness.past.moved && !sweeps && !migrates {
+        } else if R::holds(Rule::MovedPaysNothing) && readiness.has_moved() && !sweeps && !migrates {
             (RefusalCode::Moved, "the group moves to its successor")
         } else {
             return Ok(());

@@ -110,6 +110,9 @@ impl<R: Rules> Facts<'_, R> {
 
     /// The session of an event for which the verifier has answered.
     pub(crate) fn proven(&self, event: &EventKey) -> Result<&Session, Refusal> {
+        if self.events.cancelled.contains_key(event) {
+            return Err(Refusal::new(RefusalCode::Policy, DenialCode::Cancelled.as_str()));
+        }
         let session = self.events.sessions.get(event).filter(|_| !self.events.awaits_proof(event));
         session.ok_or_else(|| Refusal::new(RefusalCode::UnknownEvent, "the event is not verified here"))
     }

@@ -42,7 +42,7 @@ pub(crate) struct Past {
     /// The epoch in which the last tag was drawn. The sweep under that tag covers all promises signed in earlier
     /// epochs.
     pub swept_from: u64,
-    /// Whether the group moves to its successor. This signer then approves no more payments.
+    /// Whether the chain has accepted a migration to the successor. This signer then approves no more payments.
     pub moved: bool,
 }
 

@@ -36,12 +36,15 @@ pub struct HistoryView {
     pub incomplete: Option<Incomplete>,
     /// Whether the group moves to its successor, so that this member pays nothing more.
     pub moved: bool,
+    /// Whether the chain has accepted a migration. Until then, the move can be called off.
+    #[serde(default)]
+    pub migrated: bool,
 }
 
 impl<R: Rules> Coordinator<R> {
     /// Whether the group moves to its successor, so that this member pays nothing more.
     pub fn has_moved(&self) -> bool {
-        self.readiness.past.moved
+        self.readiness.has_moved()
     }
 
     pub(crate) fn history_view(&self) -> HistoryView {
@@ -50,6 +53,7 @@ impl<R: Rules> Coordinator<R> {
             lacks_through: self.facts().untold().max(self.facts().untold_of_predecessor()),
             incomplete: self.knows_ended_through().err(),
             moved: self.has_moved(),
+            migrated: self.readiness.past.moved,
         }
     }
 

@@ -78,6 +78,10 @@ impl<R: Rules> Coordinator<R> {
             };
             add(state, 1, session.seen);
         }
+        for (event, cancelled) in &self.events.cancelled {
+            let waits = self.events.waiting.contains(event);
+            add(if waits { OpenState::Refused } else { OpenState::Accepted }, 1, *cancelled);
+        }
         let unseen: Vec<&EventKey> = unseen.iter().filter(|event| self.facts().is_unloaded(event)).collect();
         for event in &unseen {
             let seen = self.facts().first_seen(event).unwrap_or(now);

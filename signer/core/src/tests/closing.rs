@@ -74,9 +74,8 @@ fn evidence_that_comes_again_is_judged_by_the_time_when_it_was_first_seen() {
 
 #[test]
 fn a_cancelled_event_stays_cancelled_when_it_is_opened_again() {
-    let (mut signer, event) = approver(Q3);
+    let (mut signer, event) = expired();
     signer.take(Input::Cancel { event: key(&event), by: "an administrator".to_owned() });
-    pass(&mut signer);
     assert!(is_closed(&signer, &event));
     signer.restart();
     tells_of(&mut signer, &event, 0b1);

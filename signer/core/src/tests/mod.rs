@@ -7,6 +7,7 @@ mod auditing;
 mod batching;
 mod beside_contradictions;
 mod budgets;
+mod cancelling;
 mod catching_up;
 mod closing;
 mod contradictions;

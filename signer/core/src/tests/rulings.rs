@@ -305,7 +305,6 @@ fn a_partial_from_before_a_freeze_is_neither_sent_again_nor_combined_until_it_is
 #[test]
 fn two_stops_of_a_closed_event_do_not_replace_each_other() {
     let (mut signer, closed) = knowing(Q2, guarded(), 2);
-    signer.take(Input::Cancel { event: key(&closed), by: "anna".to_owned() });
     for _ in 0..3 {
         signer.now.utc.0 += 8 * 86_400;
         signer.after(8 * 86_400_000);

@@ -591,6 +591,53 @@ fn an_approved_migration_ends_payments_also_after_a_restart() {
     assert_eq!(step.refusals(), [RefusalCode::Moved]);
 }
 
+/// A member that alone has approved a migration of the coin of 10 KAS.
+fn alone_with_a_migration() -> Signer {
+    let successor = recipient(9);
+    let mut signer =
+        with_rules(1, InternalRules { successor: Some(successor.clone()), ..InternalRules::default() });
+    confirm(&mut signer, &successor);
+    let moved = drafted(&signer, &coins(&signer)[..1], Purpose::Migrate(&successor), &[]);
+    signer.hear(0, &propose(0, &moved));
+    signer.take(Input::Policy(policy()));
+    signer
+}
+
+fn tells_peers_that_it_moved(signer: &mut Signer) -> bool {
+    let ask = Message::AskHistory(crate::messages::AskHistory { from: 0, to: 0, after: None });
+    let sent = signer.hear(0, &ask).sent();
+    let [(_, Message::History(page))] = sent.as_slice() else { panic!("{sent:?}") };
+    page.moved
+}
+
+#[test]
+fn a_move_that_was_called_off_does_not_spread_to_a_member_that_asks_for_history() {
+    let mut signer = alone_with_a_migration();
+    assert!(signer.coordinator.has_moved() && !tells_peers_that_it_moved(&mut signer));
+
+    let moved = drafted(&signer, &coins(&signer)[1..], Purpose::Migrate(&recipient(9)), &[]);
+    signer.accept(1, 101, 140, &[&moved]);
+
+    assert!(tells_peers_that_it_moved(&mut signer));
+}
+
+#[test]
+fn a_member_pays_again_once_its_migration_can_never_be_accepted() {
+    let mut signer = alone_with_a_migration();
+    let payment = proposal_from(&signer, &event(7), 10);
+    signer.accept(1, 101, 110, &[&payment]);
+    signer.restart();
+    assert!(signer.coordinator.has_moved(), "a reorganisation could still make room for it");
+
+    signer.take(Input::Chain(tip_at(140)));
+
+    for _ in 0..2 {
+        signer.wallet_at(140, vec![coin(&signer.group, 30, 30)]);
+        assert_eq!(signer.coordinator.facts().may_promise(ProposalKind::Pay), Ok(()));
+        signer.restart();
+    }
+}
+
 fn confirm(signer: &mut Signer, successor: &Script) -> Option<Ignored> {
     let (successor, reason) = (successor.clone(), "all owners compared it".to_owned());
     signer.take(Input::ConfirmSuccessor { successor, reason }).ignored()

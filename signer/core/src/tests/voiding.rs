@@ -5,7 +5,7 @@ use crate::{UnixSeconds, Verdict};
 use igra_tx::{Draft, ProposalKind, Purpose};
 
 /// A void of an event that spends the coin of this size.
-fn void_of(signer: &Signer, event: &VerifiedEvent, kas: u64) -> Proposal {
+pub(super) fn void_of(signer: &Signer, event: &VerifiedEvent, kas: u64) -> Proposal {
     let coin = coin(&signer.group, kas as u8, kas);
     let view = view_of(100, [coin]);
     let (tags, avoid, limits) = (BTreeSet::new(), BTreeSet::new(), policy().fee);

@@ -1,6 +1,6 @@
-//! Decides when an event is closed: it expired or was cancelled or denied, and no approval can lead to its payment.
+//! Decides when an event is closed: it expired or was denied, and no approval can lead to its payment.
 //!
-//! A request first waits for its void (`lapsed.rs`).
+//! A request first waits for its void (`lapsed.rs`). A cancelled event waits for that however long it takes.
 //!
 //! Such sessions would take memory without end, so a short note in the store replaces them. The note has what is
 //! needed to judge the event again if its evidence comes again. It is not a tombstone: other members may have approved
@@ -45,7 +45,8 @@ impl<R: Rules> Facts<'_, R> {
             return None;
         }
         let repeat = self.repeat_of_other_source(&session.event);
-        if repeat.is_none() && self.may_lapse(session) && !is_due(AWAITS_VOID, AWAITS_LATE_VOID) {
+        let awaits_void = self.may_lapse(event) && !is_due(AWAITS_VOID, AWAITS_LATE_VOID);
+        if repeat.is_none() && (awaits_void || session.objection.cancelled.is_some()) {
             return None;
         }
         let denial = repeat.unwrap_or(denial);

@@ -13,48 +13,51 @@ use crate::{facts::Facts, parts::events::session::Session, prelude::*};
 const LAPSES_AFTER: UnixSeconds = UnixSeconds(60);
 
 impl<R: Rules> Facts<'_, R> {
-    /// Whether a request was cancelled or ran out of time at least [`LAPSES_AFTER`] ago, and this signer asks for its
-    /// void. The repeat of another source's request gets none, because a void invites a new id.
+    /// Whether this signer asks for the void of an event: it was cancelled or ran out of time at least [`LAPSES_AFTER`]
+    /// ago, or it is a cancelled key. The repeat of another source's request gets none, because a void invites a new id.
     pub(crate) fn has_lapsed(&self, event: &EventKey) -> bool {
-        let Some(session) = self.events.sessions.get(event) else { return false };
-        let cancelled = session.objection.cancelled.as_ref().map(|cancelled| cancelled.utc);
-        let since = self.deadline_of(&session.event, session.dates()).into_iter().chain(cancelled).min();
-        since.is_some_and(|since| since.0.saturating_add(LAPSES_AFTER.0) <= self.setup.now.utc.0)
-            && session.since.0.saturating_add(AT_LEAST_OPEN.0) <= self.setup.now.monotonic.0
+        let is_due = |session: &Session| {
+            let cancelled = session.objection.cancelled.as_ref().map(|cancelled| cancelled.utc);
+            let since = self.deadline_of(&session.event, session.dates()).into_iter().chain(cancelled).min();
+            since.is_some_and(|since| since.0.saturating_add(LAPSES_AFTER.0) <= self.setup.now.utc.0)
+                && session.since.0.saturating_add(AT_LEAST_OPEN.0) <= self.setup.now.monotonic.0
+                && self.repeat_of_other_source(&session.event).is_none()
+        };
+        self.events.sessions.get(event).is_none_or(is_due)
             && self.chain.was_synced
             && self.may_promise(ProposalKind::Void).is_ok()
-            && self.awaits_only_void(event, session)
-            && self.repeat_of_other_source(&session.event).is_none()
+            && self.awaits_only_void(event)
     }
 
     /// Whether a request's deadline has passed. A peer that learnt of it now would give it a new deadline, and might
     /// pay it.
     pub(crate) fn is_overdue(&self, event: &EventKey) -> bool {
         let session = self.events.sessions.get(event);
-        session.is_some_and(|session| self.is_past_deadline(session) && self.awaits_only_void(event, session))
+        session.is_some_and(|session| self.is_past_deadline(session)) && self.awaits_only_void(event)
     }
 
     pub(crate) fn is_past_deadline(&self, session: &Session) -> bool {
         self.deadline_of(&session.event, session.dates()).is_some_and(|last| last < self.setup.now.utc)
     }
 
-    fn awaits_only_void(&self, event: &EventKey, session: &Session) -> bool {
+    fn awaits_only_void(&self, event: &EventKey) -> bool {
         let approved = self.naming(event).filter(|tracked| tracked.has_approvals());
         let mut bodies = approved.filter_map(|tracked| tracked.body());
         self.events.waiting.contains(event)
-            && self.may_lapse(session)
+            && self.may_lapse(event)
             && !bodies.any(|body| body.kind == ProposalKind::Pay)
     }
 
-    /// A bridge's message has no second id, and a request that may be paid already must not be voided.
-    pub(crate) fn may_lapse(&self, session: &Session) -> bool {
-        !session.event.evidence.is_of_bridge() && self.history_hold(&session.event).is_none()
+    /// A bridge's message has no second id, so only a cancel ends it. An event that may be paid must not be voided.
+    pub(crate) fn may_lapse(&self, event: &EventKey) -> bool {
+        let is_kept = |it: &Session| it.event.evidence.is_of_bridge() && it.objection.cancelled.is_none();
+        !self.events.sessions.get(event).is_some_and(is_kept) && !self.may_be_paid_unseen(event)
     }
 
-    /// Whether a request has lapsed here, and at enough members in reach for a void.
+    /// Whether an event has lapsed here, and at enough members in reach for a void.
     pub(crate) fn has_lapsed_at_quorum(&self, event: &EventKey) -> bool {
-        let Some(session) = self.events.sessions.get(event) else { return false };
-        self.is_quorum_in_reach(|member| *member == self.setup.me || session.lapsed_at.contains(member))
+        let Some(round) = self.proposals.rounds.get(event) else { return false };
+        self.is_quorum_in_reach(|member| *member == self.setup.me || round.lapsed_at.contains(member))
             && self.has_lapsed(event)
     }
 
@@ -68,8 +71,8 @@ impl<R: Rules> Facts<'_, R> {
     /// of one event would stop it for all.
     pub(crate) fn next_void(&self, lapsed: &[EventKey]) -> Vec<EventKey> {
         let mut alike: BTreeMap<&BTreeSet<MemberIndex>, Vec<EventKey>> = BTreeMap::new();
-        for (event, session) in lapsed.iter().filter_map(|event| self.events.sessions.get_key_value(event)) {
-            alike.entry(&session.lapsed_at).or_default().push(*event);
+        for (event, round) in lapsed.iter().filter_map(|event| self.proposals.rounds.get_key_value(event)) {
+            alike.entry(&round.lapsed_at).or_default().push(*event);
         }
         let mut events = alike.into_values().max_by_key(Vec::len).unwrap_or_default();
         events.truncate(MAX_PAYMENTS);

@@ -4,14 +4,13 @@ use std::ops::{Bound, RangeBounds};
 
 use crate::{
     facts::{Facts, tracked::Tracked},
-    parts::events::session::Session,
     prelude::*,
 };
 
 impl<'a, R: Rules> Facts<'a, R> {
-    /// Whether this signer has the evidence of an event that has not ended.
+    /// Whether an event is open, or accepted and only on disk.
     pub(crate) fn knows(&self, event: &EventKey) -> bool {
-        self.events.sessions.contains_key(event) || self.is_unloaded(event)
+        self.events.is_open(event) || self.is_unloaded(event)
     }
 
     /// The first such events of a range, in the order of their keys.
@@ -19,6 +18,7 @@ impl<'a, R: Rules> Facts<'a, R> {
         let loaded = self.events.sessions.range(range).map(|(event, _)| *event).take(limit);
         let mut all: BTreeSet<EventKey> = loaded.collect();
         let end = all.last().filter(|_| all.len() == limit).map_or(range.1, |last| Bound::Excluded(*last));
+        all.extend(self.events.cancelled.range(range).map(|(event, _)| *event).take(limit));
         all.extend(self.unloaded_in((range.0, end)).take(limit));
         all.into_iter().take(limit).collect()
     }
@@ -57,10 +57,9 @@ impl<'a, R: Rules> Facts<'a, R> {
 
     /// Only plain cases leave memory: one transaction was accepted for the event, and nobody objects to it.
     pub(crate) fn may_unload(&self, event: &EventKey) -> bool {
-        let is_plain = |session: &Session| session.objection == Objection::default();
         self.chain.is_linked_once(event)
             && !self.events.waiting.contains(event)
-            && self.events.sessions.get(event).is_none_or(is_plain)
+            && !self.events.has_objection(event)
             && !self.naming(event).any(|tracked| tracked.is_asked)
     }
 
@@ -98,7 +97,7 @@ impl<'a, R: Rules> Facts<'a, R> {
         let is_outspent = || tracked.body().is_some_and(|body| spends_any(body, spends));
         match tracked.own.is_some() || tracked.assembled.is_some() {
             true => !named.all(|event| events.contains(event)) || !is_outspent(),
-            false => named.any(|event| self.events.sessions.contains_key(event)),
+            false => named.any(|event| self.events.is_open(event)),
         }
     }
 

@@ -29,14 +29,14 @@ pub enum VoidReason {
 impl<R: Rules> Facts<'_, R> {
     /// Why this signer would agree to a void of the event.
     pub(crate) fn void_reason(&self, event: &EventKey) -> Option<VoidReason> {
-        let session = self.events.sessions.get(event)?;
         // A void would say that it was never paid.
-        if self.history_hold(&session.event).is_some() {
+        if self.may_be_paid_unseen(event) {
             return None;
         }
-        if session.objection.cancelled.is_some() {
-            return Some(VoidReason::Cancelled);
-        }
+        let Some(session) = self.events.sessions.get(event).filter(|it| it.objection.cancelled.is_none())
+        else {
+            return self.events.is_open(event).then_some(VoidReason::Cancelled);
+        };
         // A wrong edit of the policy can be undone, but a void cannot, and a bridge's user has no second message.
         if session.event.evidence.is_of_bridge() {
             return None;

@@ -113,7 +113,7 @@ impl<R: Rules> Facts<'_, R> {
         if self.is_unloaded(&entry.event) {
             return false;
         }
-        if entry.event != INTERNAL && !self.events.sessions.contains_key(&entry.event) {
+        if entry.event != INTERNAL && !self.events.is_open(&entry.event) {
             let approved = entry.proposals.iter().any(|theirs| theirs.approvals != 0);
             let stays_closed = |note| self.stays_closed(&entry.event, &Stage::Closed(note));
             return approved || !self.archive.closed(&entry.event).is_some_and(stays_closed);

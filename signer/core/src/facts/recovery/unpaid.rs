@@ -12,12 +12,22 @@ impl<R: Rules> Facts<'_, R> {
         (R::holds(Rule::UnknownHeld) && (self.awaits_history() || is_lost())).then(hold)
     }
 
-    /// The same for an event whose deadline has passed, or of which only a note is left (`None`).
+    /// Whether that is so of an open event. Without a session, only an order for its key or for all ids frees it.
+    pub(crate) fn may_be_paid_unseen(&self, event: &EventKey) -> bool {
+        if let Some(session) = self.events.sessions.get(event) {
+            return self.history_hold(&session.event).is_some();
+        }
+        let key = event.to_string();
+        let is_named = |lost: &LostHistory| lost.unpaid.iter().any(|(_, id)| *id == key);
+        self.awaits_history() || self.lacks_history() && !self.lost_history().is_some_and(is_named)
+    }
+
+    /// The hold of an event whose deadline has passed, or of which only a note is left (`None`).
     ///
     /// After a start, only the chain can show that there is no gap. And a member does not see what its successor pays. It
     /// may not even see the move, so a confirmed successor is enough.
     pub(crate) fn history_hold_after_deadline(&self, event: Option<&VerifiedEvent>) -> Option<Denial> {
-        let has_successor = self.readiness.past.moved || self.readiness.confirmed_successor.is_some();
+        let has_successor = self.readiness.has_moved() || self.readiness.confirmed_successor.is_some();
         let lacks_history = event.map_or_else(
             || self.awaits_history() || self.lost_history().is_some(),
             |event| self.history_hold(event).is_some(),

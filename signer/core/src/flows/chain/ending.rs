@@ -52,10 +52,8 @@ impl<R: Rules> Coordinator<R> {
         self.reload_event(&event);
         self.turns.forget(event);
         self.rulings.forget(event, |_| true, &mut self.out);
+        self.out.write_all(self.events.has_objection(&event).then(|| Row::forget_objection(&event)));
         let session = self.events.remove(&event);
-        if session.as_ref().is_some_and(|session| session.objection != Objection::default()) {
-            self.out.write(Row::forget_objection(&event));
-        }
         let verified = session.as_ref().map(|session| &session.event.payment);
         let payment = match kind {
             ProposalKind::Pay => self.facts().paid_by(transaction, daa_score, &event, verified),
@@ -108,7 +106,7 @@ impl<R: Rules> Coordinator<R> {
     fn forget_proposal(&mut self, id: &ProposalId) {
         let Some(tracked) = self.facts().tracked(id) else { return };
         let binds = |event: &EventKey| tracked.own.is_some() && !self.archive.has_ended(event);
-        if tracked.events().iter().any(|event| self.events.sessions.contains_key(event) || binds(event)) {
+        if tracked.events().iter().any(|event| self.events.is_open(event) || binds(event)) {
             return;
         }
         if tracked.assembled.is_some_and(|transaction| self.outbox.forget(&transaction, &mut self.out)) {

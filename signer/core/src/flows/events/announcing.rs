@@ -55,13 +55,13 @@ impl<R: Rules> Coordinator<R> {
         }
     }
 
-    pub(crate) fn show_evidence(&mut self, to: To, event: &EventKey, message: fn(Announce) -> Message) {
+    fn show_evidence(&mut self, to: To, event: &EventKey, message: fn(Announce) -> Message) {
         if let Some(announce) = self.announce_of(event) {
             self.out.send(to, &message(announce));
         }
     }
 
-    fn announce_of(&self, event: &EventKey) -> Option<Announce> {
+    pub(super) fn announce_of(&self, event: &EventKey) -> Option<Announce> {
         let known = self.events.sessions.get(event).map(|session| session.event.evidence.clone());
         let known = known.or_else(|| self.facts().unloaded_event(event).map(|record| record.event.evidence));
         known.map(|evidence| Announce { event: *event, evidence })

@@ -1,7 +1,8 @@
 //! Cancels events, on an administrator's order or from the records of another signer.
 //!
-//! A signer with an empty store takes over the events that were closed elsewhere. Otherwise a cancelled request would
-//! be new there. It takes them as objections and not as ended events, because no transaction paid or voided them.
+//! A cancelled event stays open until its void is final, also if only its key is known. Until then it is only in the
+//! stores, so a signer with an empty store takes over the events that were closed elsewhere. It takes them as
+//! objections and not as ended events, because no transaction paid or voided them.
 
 use crate::{coordinator::Coordinator, prelude::*};
 
@@ -13,14 +14,7 @@ impl<R: Rules> Coordinator<R> {
         if cancelled != Err(Ignored::UnknownEvent) {
             return cancelled;
         }
-        let note = self.closed_now(
-            UNKNOWN_PAYLOAD,
-            self.setup.now.utc,
-            Some(Cancelled { by: by.clone(), utc: self.setup.now.utc }),
-        );
-        self.write_closed(&event, &note);
-        self.out.note(Note::Cancelled { event, by });
-        Ok(())
+        self.cancel_closed(event, self.closed_now(UNKNOWN_PAYLOAD, self.setup.now.utc), by)
     }
 
     /// Takes over events that another signer closed. They can only prevent payments, so they are accepted at any time.
@@ -37,25 +31,15 @@ impl<R: Rules> Coordinator<R> {
             if cancelled.is_some() {
                 self.reload_event(&event);
             }
-            if self.facts().knows(&event) {
+            if self.events.sessions.contains_key(&event) || self.facts().is_unloaded(&event) {
                 match cancelled {
                     Some(_) => _ = self.set_cancelled(&event, cancelled),
                     None => self.expire(event),
                 }
                 continue;
             }
-            let note = match self.archive.closed(&event) {
-                Some(note) => Closed {
-                    seen: note.seen.min(first_seen),
-                    objection: Objection {
-                        cancelled: note.objection.cancelled.or(cancelled),
-                        ..note.objection
-                    },
-                    ..note
-                },
-                None => self.closed_now(payload, first_seen, cancelled),
-            };
-            self.write_closed(&event, &note);
+            let note = self.archive.closed(&event).unwrap_or_else(|| self.closed_now(payload, first_seen));
+            self.keep_note(event, Closed { seen: note.seen.min(first_seen), ..note }, cancelled);
         }
         Ok(())
     }
@@ -75,18 +59,42 @@ impl<R: Rules> Coordinator<R> {
         }
     }
 
-    /// The administrator gets a confirmation, so the note must be durable.
-    fn write_closed(&mut self, event: &EventKey, note: &Closed) {
-        self.out.write(self.archive.keep(Row { promise: true, ..Row::closed(event, note) }));
+    /// Writes the note of an event, which waits for its void if it is cancelled. The repeat of another source's request
+    /// does not, because a void invites a new id.
+    fn keep_note(&mut self, event: EventKey, mut note: Closed, cancelled: Option<Cancelled>) {
+        note.objection.cancelled = note.objection.cancelled.or(cancelled);
+        let is_repeat = note.denial.code == DenialCode::IdOfOtherSource;
+        if let Some(cancelled) = note.objection.cancelled.clone().filter(|_| !is_repeat) {
+            note.denial = note.objection.denial().unwrap_or(note.denial);
+            self.await_void(event, cancelled);
+        }
+        // The administrator gets a confirmation, so the note must be durable.
+        self.out.write(self.archive.keep(Row { promise: true, ..Row::closed(&event, &note) }));
     }
 
-    fn closed_now(&self, payload: PayloadHash, seen: UnixSeconds, cancelled: Option<Cancelled>) -> Closed {
-        let objection = Objection { cancelled, ..Objection::default() };
+    fn await_void(&mut self, event: EventKey, cancelled: Cancelled) {
+        if self.events.is_open(&event) {
+            return;
+        }
+        self.events.open_cancelled(event, cancelled, &mut self.out);
+        self.proposals.open_round(event);
+        if self.chain.link(&event).is_none() {
+            self.events.wait(event);
+        }
+        self.recheck(event);
+    }
+
+    fn closed_now(&self, payload: PayloadHash, seen: UnixSeconds) -> Closed {
         // This denial is only for people. If the request comes again, the note's time is its deadline.
-        let closed =
-            || Denial::new(DenialCode::DeadlinePassed, "deadline", "closed by another signer", seen.0);
-        let denial = objection.denial().unwrap_or_else(closed);
-        Closed { payload, seen, since: self.setup.now.utc, denial, objection, event: None }
+        let denial = Denial::new(DenialCode::DeadlinePassed, "deadline", "closed by another signer", seen.0);
+        Closed {
+            payload,
+            seen,
+            since: self.setup.now.utc,
+            denial,
+            objection: Objection::default(),
+            event: None,
+        }
     }
 
     pub(crate) fn on_cancel(&mut self, event: EventKey, by: String) -> Result<(), Ignored> {
@@ -95,20 +103,20 @@ impl<R: Rules> Coordinator<R> {
         }
         self.reload_event(&event);
         if !self.events.sessions.contains_key(&event) {
-            return self.cancel_closed(event, by);
+            let note = self.archive.closed(&event).ok_or(Ignored::UnknownEvent)?;
+            return self.cancel_closed(event, note, by);
         }
         let cancelled = Cancelled { by, utc: self.setup.now.utc };
         if self.set_cancelled(&event, Some(cancelled)) { Ok(()) } else { Err(Ignored::Duplicate) }
     }
 
-    /// Cancels a closed event. If it is opened again, it is cancelled.
-    fn cancel_closed(&mut self, event: EventKey, by: String) -> Result<(), Ignored> {
-        let mut note = self.archive.closed(&event).ok_or(Ignored::UnknownEvent)?;
-        if note.objection.cancelled.is_some() {
+    /// Cancels an event without a session. If it is opened again, it is cancelled.
+    fn cancel_closed(&mut self, event: EventKey, note: Closed, by: String) -> Result<(), Ignored> {
+        let is_repeat = note.denial.code == DenialCode::IdOfOtherSource;
+        if self.events.is_open(&event) || is_repeat && note.objection.cancelled.is_some() {
             return Err(Ignored::Duplicate);
         }
-        note.objection.cancelled = Some(Cancelled { by: by.clone(), utc: self.setup.now.utc });
-        self.write_closed(&event, &note);
+        self.keep_note(event, note, Some(Cancelled { by: by.clone(), utc: self.setup.now.utc }));
         self.out.note(Note::Cancelled { event, by });
         Ok(())
     }

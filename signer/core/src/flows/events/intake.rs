@@ -80,14 +80,16 @@ impl<R: Rules> Coordinator<R> {
         self.out.note(Note::EventTaken { event: key, source: source.clone(), amount, from });
         let objection = note.map(|note| note.objection).unwrap_or_default();
         self.out.write_all((objection != Objection::default()).then(|| Row::objection(&key, &objection)));
-        let (proof_round, lapsed_at) = (self.events.proofs.round, self.peers.take_reporters(&key));
+        let proof_round = self.events.proofs.round;
         self.events.open(Session {
             proof_round,
-            lapsed_at,
             objection,
             ..Session::new(record, self.setup.now.monotonic)
         });
         self.proposals.open_round(key);
+        for member in self.peers.take_reporters(&key) {
+            self.proposals.note_lapsed(&key, member);
+        }
         if from.is_none() {
             self.events.prove_after_change(&key, &self.setup, &mut self.out);
         }

@@ -6,17 +6,24 @@
 use crate::{coordinator::Coordinator, parts::events::Stage, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
+    /// Tells a member that has the event too. It needs no evidence, so a cancelled key goes without any.
+    pub(crate) fn tell_lapsed(&mut self, to: MemberIndex, event: EventKey) {
+        let evidence = Evidence { source: SourceName(String::new()), bytes: Vec::new() };
+        let announce = self.announce_of(&event).unwrap_or(Announce { event, evidence });
+        self.out.send(To::Member(to), &Message::Lapsed(announce));
+    }
+
     pub(crate) fn on_lapsed(
         &mut self,
         from: MemberIndex,
         Announce { event, evidence }: Announce,
     ) -> Result<(), Ignored> {
+        if self.events.is_open(&event) {
+            let is_news = self.proposals.note_lapsed(&event, from);
+            return is_news.then(|| self.recheck(event)).ok_or(Ignored::Duplicate);
+        }
         match self.facts().stage(&event) {
-            Stage::Open(_) => {
-                let is_news = self.events.set_lapsed_at(&event, from, true);
-                return is_news.then(|| self.recheck(event)).ok_or(Ignored::Duplicate);
-            }
-            Stage::Unloaded | Stage::Ended(_) => return Err(Ignored::KnownEvent),
+            Stage::Open(_) | Stage::Unloaded | Stage::Ended(_) => return Err(Ignored::KnownEvent),
             closed @ Stage::Closed(_) if self.facts().stays_closed(&event, &closed) => {
                 return Err(Ignored::KnownEvent);
             }
@@ -55,7 +62,7 @@ impl<R: Rules> Coordinator<R> {
         self.events.verifying.ask(from, evidence, self.setup.now.monotonic, &mut self.out)
     }
 
-    /// An id that was only forbidden in advance was never a request of the group.
+    /// An id that was cancelled in advance needs no request for its void.
     fn lacks_void(&self, note: &Closed) -> bool {
         note.known_payload().is_some() && note.since <= self.setup.now.utc
     }

@@ -60,7 +60,7 @@ impl<R: Rules> Coordinator<R> {
         let has: BTreeMap<ProposalId, &KnownProposal> =
             entry.proposals.iter().map(|known| (known.proposal, known)).collect();
         if self.facts().has_lapsed(&event) {
-            self.show_evidence(To::Member(to), &event, Message::Lapsed);
+            self.tell_lapsed(to, event);
         }
         let ids: Vec<ProposalId> = self.facts().tellable(&event).iter().map(|tracked| tracked.id).collect();
         for id in ids {

@@ -86,10 +86,9 @@ impl<R: Rules> Coordinator<R> {
         self.events.set_verdict(*event, verdict, &mut self.out);
         self.turns.set_needs_merge(*event, false);
         self.turns.set_awaits_change(*event, None);
-        let Some(session) = self.events.sessions.get(event) else { return false };
-        let spare = self.setup.spare();
-        let allowed = session.verdict == Some(Verdict::Allow);
-        if session.final_claims.len() > spare
+        let session = self.events.sessions.get(event);
+        let allowed = session.is_some_and(|session| session.verdict == Some(Verdict::Allow));
+        if session.is_some_and(|session| session.final_claims.len() > self.setup.spare())
             || self.facts().may_promise(ProposalKind::Pay).is_err()
             || !self.chain.synced
         {

@@ -36,7 +36,7 @@ impl<R: Rules> Coordinator<R> {
         if self.chain.link(&claim.event).is_some_and(|(_, record)| record.unseen) {
             self.reload_event(&claim.event);
         }
-        self.events.sessions.get(&claim.event).ok_or(Ignored::UnknownEvent)?;
+        self.events.is_open(&claim.event).then_some(()).ok_or(Ignored::UnknownEvent)?;
         if claim.ended.as_ref().is_none_or(|ended| ended.kind.is_some()) {
             self.events.note_final_claim(&claim.event, from);
         }

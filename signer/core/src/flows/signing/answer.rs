@@ -8,7 +8,7 @@ impl<R: Rules> Coordinator<R> {
     pub(crate) fn on_refuse(&mut self, from: MemberIndex, refuse: Refuse) -> Result<(), Ignored> {
         self.on_view(from, refuse.view);
         self.proposals.by_id.get(&refuse.proposal).ok_or(Ignored::UnknownProposal)?;
-        self.take_refusal(from, &refuse);
+        self.proposals.add_refusal(from, &refuse, self.setup.now.monotonic);
         let Refuse { proposal, code, mut detail, .. } = refuse;
         detail.truncate(detail.char_indices().nth(MAX_DETAIL).map_or(detail.len(), |(at, _)| at));
         self.out.note(Note::PeerRefused { from, proposal, code, detail });
@@ -44,7 +44,7 @@ impl<R: Rules> Coordinator<R> {
             outpoints: outpoints.clone(),
         });
         let refuse = Refuse { proposal: id, view, code, detail, outpoints, events };
-        self.take_refusal(self.setup.me, &refuse);
+        self.proposals.add_refusal(self.setup.me, &refuse, self.setup.now.monotonic);
         // The proposer holds another payment of these events, and may not know that this signer does.
         let differing = if code == RefusalCode::Check { refuse.events.clone() } else { Vec::new() };
         self.out.send(To::All, &Message::Refuse(refuse));
@@ -52,13 +52,6 @@ impl<R: Rules> Coordinator<R> {
             if !self.facts().is_contested(&event) {
                 self.announce(To::All, &event);
             }
-        }
-    }
-
-    fn take_refusal(&mut self, from: MemberIndex, refuse: &Refuse) {
-        for event in self.proposals.add_refusal(from, refuse, self.setup.now.monotonic) {
-            // It says so again if that still holds.
-            self.events.set_lapsed_at(&event, from, false);
         }
     }
 }

@@ -92,7 +92,7 @@ impl<R: Rules> Coordinator<R> {
         propose: &Propose,
         proposal: &Proposal,
     ) -> Result<(), Ignored> {
-        let unknown = |event: &&EventKey| !self.events.sessions.contains_key(event);
+        let unknown = |event: &&EventKey| !self.events.is_open(event);
         let unknown: BTreeSet<EventKey> = proposal.events.iter().filter(unknown).copied().collect();
         let Some(first) = unknown.first().copied() else { return Ok(()) };
         if self.facts().may_answer(from).is_ok() {

@@ -72,7 +72,7 @@ impl<R: Rules> Coordinator<R> {
         self.keep_parents(&proposal);
         match proposal.kind {
             ProposalKind::Pay => self.policy.write_reservations(&proposal.events, &mut self.out),
-            ProposalKind::Migrate => self.readiness.end_payments(&mut self.out),
+            ProposalKind::Migrate => self.readiness.set_migrating(true),
             ProposalKind::Void | ProposalKind::Consolidate | ProposalKind::Sweep => {}
         }
         if proposal.kind.names_events() {

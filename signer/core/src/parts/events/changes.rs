@@ -70,14 +70,6 @@ impl Events {
         self.change(event, |session| session.final_claims.insert(from));
     }
 
-    /// Notes whether an event has lapsed at a member. Returns whether that is news.
-    pub(crate) fn set_lapsed_at(&mut self, event: &EventKey, member: MemberIndex, has_lapsed: bool) -> bool {
-        let set = |session: &mut Session| {
-            if has_lapsed { session.lapsed_at.insert(member) } else { session.lapsed_at.remove(&member) }
-        };
-        self.change(event, set).unwrap_or(false)
-    }
-
     pub(crate) fn set_held_payment(&mut self, event: &EventKey, member: MemberIndex, held: HeldPayment) {
         self.change(event, |session| session.held_payments.insert(member, held));
     }

@@ -17,13 +17,17 @@ use self::{
 };
 use crate::prelude::*;
 
-/// All events that have not ended and are not closed.
+/// All open events: those with a session, and cancelled ones without.
 #[readonly::make]
 #[derive(Default)]
 pub(crate) struct Events {
     #[readonly]
     pub sessions: BTreeMap<EventKey, Session>,
-    /// Events without an accepted transaction.
+    /// Cancelled events of which there is only a note, each with the time of its cancel. They wait for their void, which
+    /// needs nothing but the key.
+    #[readonly]
+    pub cancelled: BTreeMap<EventKey, UnixSeconds>,
+    /// Open events without an accepted transaction.
     #[readonly]
     pub waiting: Waiting,
     /// Waiting events that the policy held at their last check.
@@ -75,23 +79,46 @@ impl Events {
             events.contradicted.extend(objection.contradicted.then_some(key));
             events.open(Session { objection, ..Session::new(record, now) });
         }
+        let others =
+            take(&mut records.objections).into_iter().filter(|(key, _)| archive.closed(key).is_some());
+        events.cancelled.extend(others.filter_map(|(key, objection)| Some((key, objection.cancelled?.utc))));
         events
     }
 
     pub(crate) fn open(&mut self, session: Session) {
-        self.sessions.insert(session.event.payment.event, session);
+        let key = session.event.payment.event;
+        self.cancelled.remove(&key);
+        self.sessions.insert(key, session);
+    }
+
+    /// Lets an event without a session wait for its void. Its row tells the next start which notes to read.
+    pub(crate) fn open_cancelled(&mut self, event: EventKey, cancelled: Cancelled, out: &mut Out) {
+        self.cancelled.insert(event, cancelled.utc);
+        out.write(Row::objection(&event, &Objection { cancelled: Some(cancelled), ..Objection::default() }));
+    }
+
+    /// Whether members exchange proposals for the event.
+    pub(crate) fn is_open(&self, event: &EventKey) -> bool {
+        self.sessions.contains_key(event) || self.cancelled.contains_key(event)
+    }
+
+    /// Whether this signer has recorded an objection to an open event.
+    pub(crate) fn has_objection(&self, event: &EventKey) -> bool {
+        let objects = |session: &Session| session.objection != Objection::default();
+        self.cancelled.contains_key(event) || self.sessions.get(event).is_some_and(objects)
     }
 
     /// Takes an event out of memory, because it has ended, is closed, or is only on disk from now on.
     pub(crate) fn remove(&mut self, event: &EventKey) -> Option<Session> {
         self.stop_waiting(event);
+        self.cancelled.remove(event);
         self.sessions.remove(event)
     }
 
     /// Marks a known event as waiting for a transaction.
     pub(crate) fn wait(&mut self, event: EventKey) {
-        if let Some(session) = self.sessions.get(&event) {
-            self.waiting.insert(event, session);
+        if self.is_open(&event) {
+            self.waiting.insert(event, self.sessions.get(&event));
         }
     }
 
@@ -105,9 +132,7 @@ impl Events {
     }
 
     pub(crate) fn stop_waiting(&mut self, event: &EventKey) {
-        if let Some(session) = self.sessions.get(event) {
-            self.waiting.remove(event, &session.event.source);
-        }
+        self.waiting.remove(event, self.sessions.get(event));
         self.held.remove(event);
     }
 
@@ -149,7 +174,7 @@ impl Events {
     }
 
     pub(crate) fn open_len(&self) -> usize {
-        self.sessions.len() + self.unloaded.count
+        self.sessions.len() + self.cancelled.len() + self.unloaded.count
     }
 
     /// Whether the verifier has yet to say if an event is still proven.

@@ -29,8 +29,6 @@ pub(crate) struct Session {
     pub baseline_round: Option<u64>,
     /// Members that say that a final transaction names it.
     pub final_claims: BTreeSet<MemberIndex>,
-    /// Members that say that it has lapsed at them.
-    pub lapsed_at: BTreeSet<MemberIndex>,
     /// The payment that each member holds for it, once it is known that they are not all the same.
     pub held_payments: BTreeMap<MemberIndex, HeldPayment>,
 }
@@ -79,7 +77,6 @@ impl Session {
             proof_round: 0,
             baseline_round: None,
             final_claims: BTreeSet::new(),
-            lapsed_at: BTreeSet::new(),
             held_payments: BTreeMap::new(),
         }
     }

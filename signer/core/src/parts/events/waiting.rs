@@ -24,22 +24,21 @@ impl Deref for Waiting {
 }
 
 impl Waiting {
-    /// Adds an event, or updates whether this signer objects to it.
-    pub(crate) fn insert(&mut self, event: EventKey, session: &Session) {
-        let source = &session.event.source;
-        self.remove(&event, source);
+    /// Adds an event, or updates whether this signer objects to it. One without a session is cancelled.
+    pub(crate) fn insert(&mut self, event: EventKey, session: Option<&Session>) {
+        self.remove(&event, session);
         self.events.insert(event);
-        if session.objection.denial().is_some() {
-            self.refused.insert(event);
-        } else {
-            *self.by_source.entry(source.clone()).or_default() += 1;
+        match session.filter(|session| session.objection.denial().is_none()) {
+            Some(session) => *self.by_source.entry(session.event.source.clone()).or_default() += 1,
+            None => _ = self.refused.insert(event),
         }
     }
 
-    pub(crate) fn remove(&mut self, event: &EventKey, source: &SourceName) {
-        if !self.events.remove(event) || self.refused.remove(event) {
+    pub(crate) fn remove(&mut self, event: &EventKey, session: Option<&Session>) {
+        let was_counted = self.events.remove(event) && !self.refused.remove(event);
+        let Some(source) = session.filter(|_| was_counted).map(|session| &session.event.source) else {
             return;
-        }
+        };
         if let Some(count) = self.by_source.get_mut(source) {
             *count -= 1;
             if *count == 0 {

@@ -85,12 +85,11 @@ impl Proposals {
         is_new
     }
 
-    /// Remembers the refusal of a member, so that later proposals can avoid its cause. Returns the events that it is
-    /// about.
-    pub(crate) fn add_refusal(&mut self, from: MemberIndex, refuse: &Refuse, now: Millis) -> Vec<EventKey> {
-        let Some(heard) = self.by_id.get_mut(&refuse.proposal) else { return Vec::new() };
+    /// Remembers the refusal of a member, so that later proposals can avoid its cause.
+    pub(crate) fn add_refusal(&mut self, from: MemberIndex, refuse: &Refuse, now: Millis) {
+        let Some(heard) = self.by_id.get_mut(&refuse.proposal) else { return };
         heard.refusals.insert(from, refuse.view);
-        let Some(body) = &heard.body else { return Vec::new() };
+        let Some(body) = &heard.body else { return };
         for outpoint in body.outpoints().into_iter().filter(|outpoint| refuse.outpoints.contains(outpoint)) {
             self.refused_coins.entry(outpoint).or_default().insert(from, now);
         }
@@ -98,13 +97,13 @@ impl Proposals {
         let is_plain = |letter: &char| letter.is_ascii_graphic() || *letter == ' ';
         let detail: String = refuse.detail.chars().filter(is_plain).take(MAX_DETAIL).collect();
         let is_named = |event: &EventKey| refuse.events.is_empty() || refuse.events.contains(event);
-        let events: Vec<EventKey> = body.events.iter().copied().filter(is_named).collect();
-        for event in &events {
-            let Some(round) = self.rounds.get_mut(event) else { continue };
+        for event in body.events.iter().copied().filter(is_named) {
+            let Some(round) = self.rounds.get_mut(&event) else { continue };
+            // The member says so again if that still holds.
+            round.lapsed_at.remove(&from);
             round.refusals.insert(from, (refuse.code, detail.clone()));
             round.refused_by_name.extend((!refuse.events.is_empty()).then_some((from, refuse.view)));
         }
-        events
     }
 
     /// Forgets the refusals of coins that are gone.

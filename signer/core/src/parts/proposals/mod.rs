@@ -21,7 +21,7 @@ pub(crate) struct Proposals {
     pub by_coin: BTreeMap<Outpoint, BTreeSet<ProposalId>>,
     /// Taken from the bodies only. If a peer says that a proposal names an event, that does not count.
     pub by_event: BTreeMap<EventKey, BTreeSet<ProposalId>>,
-    /// Each event with a session has one.
+    /// Each open event has one.
     pub rounds: BTreeMap<EventKey, Round>,
     pub internal: Round,
     pub refused_coins: BTreeMap<Outpoint, BTreeMap<MemberIndex, Millis>>,
@@ -78,6 +78,11 @@ impl Proposals {
     pub(crate) fn open_round(&mut self, event: EventKey) {
         let known = self.by_event.get(&event).cloned().unwrap_or_default();
         self.rounds.insert(event, Round { known, ..Round::default() });
+    }
+
+    /// Notes that an event has lapsed at a member. Returns whether that is news.
+    pub(crate) fn note_lapsed(&mut self, event: &EventKey, member: MemberIndex) -> bool {
+        self.rounds.get_mut(event).is_some_and(|round| round.lapsed_at.insert(member))
     }
 
     /// Ends the round of an event, and returns its proposals.

@@ -20,6 +20,8 @@ pub(crate) struct Round {
     pub refusals: BTreeMap<MemberIndex, (RefusalCode, String)>,
     /// Members that named the event as the reason of a refusal, with the view of the refusal.
     pub refused_by_name: BTreeMap<MemberIndex, u64>,
+    /// Members that say that the event has lapsed at them.
+    pub lapsed_at: BTreeSet<MemberIndex>,
 }
 
 impl Round {

@@ -36,6 +36,8 @@ pub(crate) struct Readiness {
     pub lacks_only_history: bool,
     /// The successor's address, as this member's administrator confirmed it.
     pub confirmed_successor: Option<Script>,
+    /// Whether this member has approved a migration that is not dead.
+    pub is_migrating: bool,
     /// The newest policy of this member's owners, if it has any.
     pub owned: Option<Owned>,
     /// That policy has rules that this version cannot read.

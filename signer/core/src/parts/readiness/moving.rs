@@ -89,7 +89,16 @@ impl Readiness {
         out.write_all(forgotten.map(|_| Row::forget_successor()));
     }
 
-    /// The group moves to its successor, so this member pays nothing more from this group.
+    /// Whether this member pays nothing from this group, because its coins move or may still move.
+    pub(crate) fn has_moved(&self) -> bool {
+        self.past.moved || self.is_migrating
+    }
+
+    pub(crate) fn set_migrating(&mut self, is_so: bool) {
+        self.is_migrating = is_so;
+    }
+
+    /// The chain has accepted a migration, so this member never pays from this group again.
     pub(crate) fn end_payments(&mut self, out: &mut Out) {
         if !std::mem::replace(&mut self.past.moved, true) {
             out.write(Row::past(&self.past));

@@ -290,9 +290,10 @@ impl Case<'_> {
         let (me, quorum) = (self.me(), self.group.quorum);
         let next = match (quorum, self.event.approvals.is_empty()) {
             (..=1, _) => "so it ends when a transaction that voids it is final".to_owned(),
-            (_, true) => {
-                format!("the other members can still pay it until {quorum} members in all have cancelled it")
-            }
+            (_, true) => format!(
+                "the other members can still pay it until {quorum} members in all have cancelled it, who then void it \
+                 with a transaction whose fee the wallet must pay"
+            ),
             (_, false) => format!(
                 "members had approved it before, so it ends when a transaction that voids it is final, for which {quorum} \
                  members have to cancel it"
