@@ -39,6 +39,7 @@ impl<R: Rules> Coordinator<R> {
             if self.close_due(&event) {
                 continue;
             }
+            self.resume_voids(&event);
             let since = wanted.then(|| self.facts().waits_since(&event));
             self.turns.set_wanted(event, since);
             let proposed = self.facts().proposed_now(&event);
@@ -78,6 +79,16 @@ impl<R: Rules> Coordinator<R> {
         }
         let wants_internal = self.attend_internal();
         self.turns.end_review(wants_internal, self.setup.now.monotonic);
+    }
+
+    /// Goes on with the approved voids of an event. Their reason may have been unknown when the certificate came, for
+    /// example after a restart.
+    fn resume_voids(&mut self, event: &EventKey) {
+        let facts = self.facts();
+        let voids = facts.naming(event).filter(|it| it.is(ProposalKind::Void) && it.own.is_some());
+        for id in Vec::from_iter(voids.filter(|it| it.own_partial().is_none()).map(|it| it.id)) {
+            self.progress(id);
+        }
     }
 
     /// Whether this signer could do something for the event now.
