@@ -531,24 +531,6 @@ tests:
           tenth, the signer takes no new events.
         runbook: docs/runbook.md#memory-or-disk-run-out
 
-# Ten minutes after the start, a member hears of a payment before the date of its key.
-- interval: 1m
-  input_series:
-  - {series: 'igra_last_alarm_timestamp_seconds{namespace="treasury", group="desk", member="alpha", kind="key_date_too_late"}', values: _x10 600+0x10 stale}
-  alert_rule_test:
-  - {alertname: IgraKeyDateTooLate, eval_time: 9m, exp_alerts: []}
-  - {alertname: IgraKeyDateTooLate, eval_time: 370m, exp_alerts: []}
-  - alertname: IgraKeyDateTooLate
-    eval_time: 11m
-    exp_alerts:
-    - exp_labels: {namespace: treasury, group: desk, member: alpha, severity: warning}
-      exp_annotations:
-        summary: The key of member alpha of group desk is dated too late
-        description: >-
-          Other members of treasury/desk say that the group paid before the date of this key. The member has not read
-          that part of the chain.
-        runbook: docs/runbook.md#a-key-is-dated-too-late
-
 # A member shows a shorter audit log than before, ten minutes after the start. The signer that noticed it restarts soon
 # after.
 - interval: 1m

@@ -230,19 +230,6 @@ groups:
         entries. The member was restored from a backup, or somebody changed the log.
       runbook: docs/runbook.md#an-audit-log-lacks-entries
 
-  - alert: IgraKeyDateTooLate
-    expr: |
-      time() - max by (namespace, group, member) (
-        max_over_time(igra_last_alarm_timestamp_seconds{kind="key_date_too_late"}[6h])
-      ) < 6 * 3600
-    labels: {severity: warning}
-    annotations:
-      summary: The key of member {{ $labels.member }} of group {{ $labels.group }} is dated too late
-      description: >-
-        Other members of {{ $labels.namespace }}/{{ $labels.group }} say that the group paid before the date of this
-        key. The member has not read that part of the chain.
-      runbook: docs/runbook.md#a-key-is-dated-too-late
-
   - alert: IgraSignerHalted
     expr: igra_halted == 1
     labels: {severity: critical}

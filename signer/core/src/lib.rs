@@ -111,7 +111,7 @@ pub use coordinator::Coordinator;
 pub use facts::{
     chain::dead::killer,
     predecessor::{Handover, OldCoin, Waits, may_begin},
-    recovery::{coins::coins_are_explained, sweep_rule::*},
+    recovery::sweep_rule::*,
 };
 pub use facts::{
     chain::paid::TransactionFee,

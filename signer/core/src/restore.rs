@@ -9,7 +9,7 @@ use crate::{
         audit::Audit,
         chain::Chain,
         events::{Events, unloaded::UnloadedEvents},
-        gaps::{Gaps, coins::made_by},
+        gaps::Gaps,
         outbox::Outbox,
         peers::Peers,
         policy::PolicyInForce,
@@ -93,7 +93,7 @@ impl<R: Rules> Coordinator<R> {
 
     /// Restores what one part takes from another.
     fn join_parts(&mut self, records: &mut Records) {
-        let Self { events, chain, archive, out, .. } = self;
+        let Self { events, chain, archive, .. } = self;
         events.recent.recall_ended(chain.latest_final().flat_map(events_of), archive);
         events.unloaded =
             UnloadedEvents::restore(take(&mut records.accepted), &chain.accepted, self.setup.me);
@@ -104,15 +104,8 @@ impl<R: Rules> Coordinator<R> {
                 events.wait(event);
             }
         }
-        // Stores of earlier versions keep no coins. They know those that their last transactions made.
-        if self.gaps.coins.coins.is_empty() {
-            let made = chain.accepted.iter().flat_map(|(id, record)| made_by(*id, record));
-            made.filter(|coin| !chain.spent.contains_key(coin))
-                .for_each(|coin| self.gaps.coins.add(coin, out));
-        }
         self.recall_spent();
         self.policy.restore_volumes(take(&mut records.volumes), &mut self.archive, &mut self.out);
-        self.recall_first_paid();
     }
 
     /// Loads the promises that still bind this signer, with their proposals and their signed transactions.

@@ -41,8 +41,8 @@ pub enum Rule {
     ConfirmedSuccessor,
     /// A group with a predecessor promises nothing before the predecessor's coins have moved.
     AwaitsPredecessor,
-    /// After a gap, a signer compares the coins that its store knows with those that its node shows.
-    CoinsCompared,
+    /// After a gap, a signer holds all events until it is told what ended there, and enters quarantine if it is not.
+    GapDoubted,
     /// A signer that lacks a part of the history holds the events that may have been paid in it.
     UnknownHeld,
     /// A payment must fit the baseline too, and not only the newest policy of the owners.

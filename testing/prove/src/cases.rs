@@ -218,6 +218,19 @@ fn promised_once() -> Vec<Case> {
             .all_restored(),
         twice("restored-empty-322", "the same, and the wallet was empty", G322, RESTORED_EMPTY)
             .all_restored(),
+        twice(
+            "restored-no-trace",
+            "the same, and a deposit came and went whole",
+            G322,
+            RESTORED_WITHOUT_CHANGE,
+        )
+        .all_restored(),
+        twice("restored-void-322", "the same, after a cancel", G322, VOID_AND_SWEEP)
+            .all_restored()
+            .with(|world| world.cancel = true),
+        twice("void-rollbacks-322", "a cancel, and two members lose their stores", G322, VOID_AND_SWEEP)
+            .rollbacks(2)
+            .with(|world| world.may_turn = ANY),
         twice("deposit-322", "a deposit around a rollback", G322, DEPOSIT).rollbacks(1),
         twice("deposit-323", "a deposit around a rollback", G323, DEPOSIT).rollbacks(1),
         twice("deposit-steps-323", "a deposit around a rollback, stepwise", G323, DEPOSIT)
@@ -241,6 +254,8 @@ fn moved_once() -> Vec<Case> {
             .rollbacks(1)
             .stepwise()
             .full(),
+        twice("move-called-off-322", "a move is called off, and begun again", G322, CALLED_OFF).stepwise(),
+        twice("move-called-off-323", "a move is called off, and begun again", G323, CALLED_OFF).stepwise(),
         twice("move-deposit-322", "a group moves, a deposit", G322, MOVE_AND_DEPOSIT),
         twice("move-deposit-323", "a group moves, a deposit", G323, MOVE_AND_DEPOSIT),
         twice("move-deposit-steps-322", "the same, stepwise", G322, MOVE_AND_DEPOSIT).stepwise(),
@@ -341,12 +356,9 @@ fn washing_rules_missing() -> Vec<Case> {
         twice("heal-by-answers", "promises are healed by peers' answers", G322, TWO_COINS)
             .rollbacks(1)
             .without(OmittedRule::HealByAnswers),
-        twice("coins-not-compared", "everything is restored, and no coins are compared", G322, TWO_COINS)
+        twice("gap-ignored", "everything is restored, and the gap is ignored", G322, TWO_COINS)
             .all_restored()
-            .without(OmittedRule::CoinsNotCompared),
-        twice("only-gone-coins", "new coins are left out of the comparison", G322, RESTORED)
-            .all_restored()
-            .without(OmittedRule::OnlyGoneCoins),
+            .without(OmittedRule::GapIgnored),
         small("sweep-without-tag", "a sweep needs no tag", OmittedRule::SweepWithoutTag),
         small("one-coin-unswept", "one coin may stay unswept", OmittedRule::OneCoinUnswept),
         small("no-tombstones", "leaving without tombstones", OmittedRule::NoTombstones),
@@ -371,16 +383,6 @@ fn washing_rules_missing() -> Vec<Case> {
             ..twice("deposit-reorganised", "a deep deposit is taken back just then", G322, DEPOSIT)
                 .rollbacks(1)
                 .with(|world| world.deep_deposits_move = true)
-        },
-        Case {
-            expected: Expected::Residual,
-            ..twice(
-                "restored-no-trace",
-                "no coin could be added, and a deposit came and went whole",
-                G322,
-                RESTORED_WITHOUT_CHANGE,
-            )
-            .all_restored()
         },
     ]
 }

@@ -1,4 +1,4 @@
-//! Names of release 8ba3da8 that have other names now.
+//! Released names that have other names now.
 
 use crate::rules::{OmittedRule, Rules};
 
@@ -11,6 +11,12 @@ impl OmittedRule {
     /// The same as [`OmittedRule::OneCoinUnswept`].
     #[deprecated(note = "use `OneCoinUnswept`")]
     pub const OneCoinUnwashed: Self = Self::OneCoinUnswept;
+    /// The same as [`OmittedRule::GapIgnored`].
+    #[deprecated(note = "use `GapIgnored`")]
+    pub const CoinsNotCompared: Self = Self::GapIgnored;
+    /// The same as [`OmittedRule::GapIgnored`].
+    #[deprecated(note = "use `GapIgnored`")]
+    pub const OnlyGoneCoins: Self = Self::GapIgnored;
 }
 
 impl Rules<'_> {

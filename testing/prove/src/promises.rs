@@ -16,7 +16,6 @@ impl Model<'_> {
                     let mut next = *state;
                     let member = &mut next.members[i];
                     member.promised = member.promised | Mask::one(x);
-                    member.moved |= self.universe.migrations.has(x);
                     if self.shape.q == self.shape.m {
                         member.signed = member.signed | Mask::one(x);
                     } else {
@@ -43,7 +42,7 @@ impl Model<'_> {
         if member.promised.has(x) || !self.can_be(state, x) {
             return false;
         }
-        if member.moved && !moves && !self.rules.omits(OmittedRule::MovedPays) {
+        if self.has_moved(state, &member) && !moves && !self.rules.omits(OmittedRule::MovedPays) {
             return false;
         }
         if member.quarantined && !self.pays_in_quarantine(&member, transaction.tags) {
@@ -62,6 +61,14 @@ impl Model<'_> {
             return false;
         }
         self.rules.is_free_on(state.chain(), x, member.promised, dead)
+    }
+
+    /// A member pays nothing while a migration that it approved can become final. If another migration has taken the
+    /// coin, the member has seen that one.
+    fn has_moved(&self, state: &State, member: &Member) -> bool {
+        let is_live =
+            |x: usize| (self.universe.excludes[x] & state.final_ & !self.universe.migrations).is_empty();
+        member.moved || (member.promised & self.universe.migrations).each().any(is_live)
     }
 
     /// Whether a transaction exists and could still become final.

@@ -41,10 +41,8 @@ pub enum OmittedRule {
     ShortCertificate,
     /// A rollback is not noticed.
     Unnoticed,
-    /// After a gap, the coins that the store knows are not compared with the wallet.
-    CoinsNotCompared,
-    /// Only known coins that are gone count in that comparison, and no new ones.
-    OnlyGoneCoins,
+    /// A gap that no member can fill causes no quarantine.
+    GapIgnored,
     /// After a rollback the member takes the promises that its peers report for its own, and goes on.
     HealByAnswers,
     /// Any internal transaction counts as a sweep, with the tag or without.

@@ -23,7 +23,7 @@ pub struct Member {
     pub quarantined: bool,
     /// It has its own reason to void: its policy denies for good, or its administrator cancelled.
     pub against: bool,
-    /// It approved the migration to the successor group, or saw it when it left quarantine.
+    /// It saw a final migration to the successor group when it left quarantine.
     pub moved: bool,
 }
 

@@ -426,3 +426,15 @@ pub const MOVE_AND_DEPOSIT: Lines = (
         "new pay A: m",
     ],
 );
+
+/// A payment of another event can take the coin of the first migration. A second migration moves its change.
+pub const CALLED_OFF: Lines = (
+    "a | n",
+    &["deposit -> d", "migrate: a -> m", "pay B: a -> x", "migrate: x -> y", "pay A: d", "new pay A: n"],
+);
+
+/// A void of an event that is paid nowhere else, and the sweeps of members that have lost their stores.
+pub const VOID_AND_SWEEP: Lines = (
+    "a",
+    &["void A: a -> v", "pay A: v", "sweep: v -> s1 [12]", "pay A: s1", "sweep: v -> s2 [123]", "pay A: s2"],
+);

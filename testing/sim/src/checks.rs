@@ -139,10 +139,12 @@ impl Checks {
         self.promised.leaves(member, approve);
     }
 
-    /// Checks that a member which agreed to the migration pays nothing more.
-    pub fn pays_no_more(&mut self, member: MemberIndex, kind: ProposalKind) {
-        if self.promised.has_moved(member) && !self.went_back.contains(&member) && kind != ProposalKind::Sweep
-        {
+    /// Checks that a member pays nothing once it has seen a migration, or while one that it approved is live.
+    pub fn pays_no_more(&mut self, chain: &Chain, member: MemberIndex, kind: ProposalKind) {
+        let is_dead =
+            |id: &ProposalId| self.bodies.get(id).is_some_and(|it| chain.is_dead(it, DEPTHS.final_));
+        let has_moved = self.promised.has_moved(member, is_dead);
+        if has_moved && !self.went_back.contains(&member) && kind != ProposalKind::Sweep {
             self.fail(format!("{member:?} approves a {kind:?} although the group moves"));
         }
     }
@@ -306,11 +308,13 @@ impl Checks {
         }
     }
 
-    /// Events that must end, and that one of these signers knows but does not see ended.
+    /// Events that must end, and that one of these signers knows but does not see ended. `cancelled` are those that must
+    /// end on the chain because a quorum has cancelled them.
     pub fn unpaid<'a, R: Rules + 'a>(
         &self,
         coordinators: impl Iterator<Item = (MemberIndex, &'a Coordinator<R>)> + Clone,
         model: &Model,
+        cancelled: &[EventKey],
     ) -> Vec<(MemberIndex, Box<SessionView>)> {
         let views = |event: &EventKey| {
             let views = coordinators
@@ -324,10 +328,13 @@ impl Checks {
                     || view.state == SessionState::Expired && view.approvals.iter().all(lies)
             };
             let lapsed = |view: &SessionView| model.may_stay(event) && unbound(view);
-            let open = views.filter(|(_, view)| !model.may_end_as(event, view.state) && !lapsed(view));
+            let open = views.filter(|(_, view)| match cancelled.contains(event) {
+                true => !matches!(view.state, SessionState::Paid | SessionState::Void),
+                false => !model.may_end_as(event, view.state) && !lapsed(view),
+            });
             open.collect::<Vec<_>>()
         };
-        model.must_end().flat_map(views).collect()
+        model.must_end().chain(cancelled).flat_map(views).collect()
     }
 }
 

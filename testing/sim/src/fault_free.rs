@@ -93,7 +93,9 @@ impl<R: Rules> World<R> {
         }
         let coordinators =
             sound.iter().filter_map(|member| Some((*member, self.signers[member].coordinator.as_ref()?)));
-        let open = self.checks.unpaid(coordinators, &self.model);
+        let whole = sound.iter().copied().filter(|member| !self.checks.went_back.contains(member)).collect();
+        let cancelled = self.model.cancelled_at(&whole, self.scenario.shape.quorum.into());
+        let open = self.checks.unpaid(coordinators, &self.model, &cancelled);
         if fault_free > UNTRACED_MS {
             open.iter().for_each(|(member, view)| self.give_up_untraced_coins(*member, view));
         }

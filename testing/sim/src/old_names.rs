@@ -1,4 +1,4 @@
-//! Names of release 8ba3da8 that have other names now.
+//! Released names that have other names now.
 
 use crate::OmittedRule;
 
@@ -11,4 +11,7 @@ impl OmittedRule {
     /// The same as [`OmittedRule::SweepAtFinalOff`].
     #[deprecated(note = "use `SweepAtFinalOff`")]
     pub const WashAtFinalOff: Self = Self::SweepAtFinalOff;
+    /// The same as [`OmittedRule::GapDoubtedOff`].
+    #[deprecated(note = "use `GapDoubtedOff`")]
+    pub const CoinsComparedOff: Self = Self::GapDoubtedOff;
 }

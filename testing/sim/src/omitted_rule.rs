@@ -51,8 +51,8 @@ pub enum OmittedRule {
     AnySuccessor,
     /// A successor group pays at once.
     AwaitsPredecessorOff,
-    /// After a gap, the coins that the store knows are not compared with the wallet.
-    CoinsComparedOff,
+    /// A gap that no member can fill neither holds events nor causes a quarantine.
+    GapDoubtedOff,
     /// A signer that was released without its history pays every request.
     UnknownHeldOff,
     /// The newest policy of the owners counts at once.
@@ -84,7 +84,7 @@ impl OmittedRule {
             OmittedRule::MovedPays => Some(Rule::MovedPaysNothing),
             OmittedRule::AnySuccessor => Some(Rule::ConfirmedSuccessor),
             OmittedRule::AwaitsPredecessorOff => Some(Rule::AwaitsPredecessor),
-            OmittedRule::CoinsComparedOff => Some(Rule::CoinsCompared),
+            OmittedRule::GapDoubtedOff => Some(Rule::GapDoubted),
             OmittedRule::UnknownHeldOff => Some(Rule::UnknownHeld),
             OmittedRule::BaselineOff => Some(Rule::Baseline),
             OmittedRule::AboveOff => Some(Rule::Above),

@@ -11,6 +11,7 @@ use crate::{
     feed::{Fact, policy_of, stranger},
     keys::{DEPTHS, name},
     model::Reason,
+    scenario::Scenario,
     world::{ScheduledEvent, World},
 };
 
@@ -55,10 +56,16 @@ impl<R: Rules> World<R> {
         let everybody = self.rng.gen_bool(0.5);
         let mut members = self.honest();
         members.shuffle(&mut self.rng);
-        for member in members.into_iter().take(if everybody { 5 } else { 1 }) {
-            if self.strikes(Fault::Cancel, member) {
-                self.model.may_stop(event, Reason::Cancelled);
-                self.input(member, Input::Cancel { event, by: "somebody".to_owned() });
+        members.truncate(if everybody { 5 } else { 1 });
+        let struck = members.iter().filter(|member| self.strikes(Fault::Cancel, **member)).count();
+        members.retain(|member| struck > 0 && self.signers[member].coordinator.is_some());
+        for member in members {
+            self.model.may_stop(event, Reason::Cancelled);
+            self.input(member, Input::Forbid { event, by: "somebody".to_owned() });
+            // The administrator gets an answer only when the order is on disk.
+            self.end_turn(member);
+            if self.signers[&member].coordinator.is_some() {
+                self.model.is_cancelled_at(event, member);
             }
         }
     }
@@ -95,10 +102,27 @@ impl<R: Rules> World<R> {
         }
         self.model.allows_fee(policy.fee.max);
         self.give_policy(member, policy);
+        if fault == Fault::OtherSuccessor && self.may_call_off_move(member) {
+            self.input(
+                member,
+                Input::ConfirmSuccessor { successor: stranger(), reason: "in error".to_owned() },
+            );
+        }
         // Events that it denies now may also be voided.
         if self.somebody_denies() {
             self.model.may_stop_all(Reason::Denied);
         }
+    }
+
+    /// One member may confirm a move that nobody follows, if the others can pay without it until its migration is dead.
+    fn may_call_off_move(&self, member: MemberIndex) -> bool {
+        let Scenario { shape, survivors, faulty, moves_ms, .. } = &self.scenario;
+        let is_spare = (2..shape.members).contains(&shape.quorum) && *survivors == shape.members;
+        member == MemberIndex(0)
+            && is_spare
+            && faulty.is_empty()
+            && *moves_ms == 0
+            && self.scenario.chance(Fault::FalseCoins) == 0
     }
 
     /// Whether a member's policy allows less than the usual one.

@@ -100,9 +100,11 @@ impl<R: Rules> World<R> {
         for effect in effects {
             let Effect::Note(note) = effect else { continue };
             match note {
-                Note::PaymentsEnded => self.checks.promised.moves(member),
-                Note::Approved { kind: ProposalKind::Migrate, .. } => self.checks.promised.moves(member),
-                Note::Approved { kind, .. } => self.checks.pays_no_more(member, *kind),
+                Note::PaymentsEnded => self.checks.promised.moves(member, None),
+                Note::Approved { kind: ProposalKind::Migrate, proposal, .. } => {
+                    self.checks.promised.moves(member, Some(*proposal))
+                }
+                Note::Approved { kind, .. } => self.checks.pays_no_more(&self.chain, member, *kind),
                 Note::QuarantineLeft => self.leaves_quarantine(member),
                 Note::TagDrawn { tag } => self.checks.own.announced(Some(*tag.as_bytes())),
                 _other => {}
@@ -326,8 +328,11 @@ impl<R: Rules> World<R> {
     }
 
     fn note(&mut self, member: MemberIndex, note: Note) {
-        if matches!(note, Note::PaymentsEnded | Note::Approved { kind: ProposalKind::Migrate, .. }) {
-            self.checks.promised.has_written_move(member);
+        if note == Note::PaymentsEnded {
+            self.checks.promised.has_written_move(member, None);
+        }
+        if let Note::Approved { kind: ProposalKind::Migrate, proposal, .. } = &note {
+            self.checks.promised.has_written_move(member, Some(*proposal));
         }
         if let Note::Ruled { hash, ruling, .. } = &note {
             self.rulings.is_written(member, *hash, &ruling.says);

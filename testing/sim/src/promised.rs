@@ -17,10 +17,10 @@ pub(crate) struct Promised {
     heard: BTreeMap<(MemberIndex, ProposalId), BTreeSet<MemberIndex>>,
     /// Approvals that a disk lost when it went back in time, with the members that knew of them then.
     lost: BTreeMap<(MemberIndex, u64), (ProposalId, BTreeSet<MemberIndex>)>,
-    /// Members that agreed to the migration to another group.
-    moved: BTreeSet<MemberIndex>,
-    /// Members whose disks say so.
-    moved_for_good: BTreeSet<MemberIndex>,
+    /// The migrations that members approved. None stands for one that the member knows as accepted.
+    moved: BTreeSet<(MemberIndex, Option<ProposalId>)>,
+    /// Those that are on the members' disks.
+    moved_for_good: BTreeSet<(MemberIndex, Option<ProposalId>)>,
     /// Deposits that a reorganisation took back once. A promise that spends one stays open, and no sweep can end it.
     /// The threat model names this risk.
     undone: BTreeSet<TransactionId>,
@@ -35,9 +35,7 @@ impl Promised {
     pub fn died(&mut self, member: MemberIndex) {
         let known = self.heard.values_mut().chain(self.lost.values_mut().map(|(_, heard)| heard));
         known.for_each(|heard| heard.retain(|other| *other != member));
-        if !self.moved_for_good.contains(&member) {
-            self.moved.remove(&member);
-        }
+        self.moved.retain(|moved| moved.0 != member || self.moved_for_good.contains(moved));
     }
 
     pub fn undone(&mut self, deposit: TransactionId) {
@@ -114,17 +112,17 @@ impl Promised {
     }
 
     /// A member has agreed to the migration, or has seen it.
-    pub fn moves(&mut self, member: MemberIndex) {
-        self.moved.insert(member);
+    pub fn moves(&mut self, member: MemberIndex, approved: Option<ProposalId>) {
+        self.moved.insert((member, approved));
     }
 
     /// The member's disk says that it has agreed.
-    pub fn has_written_move(&mut self, member: MemberIndex) {
-        self.moved_for_good.insert(member);
+    pub fn has_written_move(&mut self, member: MemberIndex, approved: Option<ProposalId>) {
+        self.moved_for_good.insert((member, approved));
     }
 
-    pub fn has_moved(&self, member: MemberIndex) -> bool {
-        self.moved.contains(&member)
+    pub fn has_moved(&self, member: MemberIndex, is_dead: impl Fn(&ProposalId) -> bool) -> bool {
+        self.moved.iter().any(|(who, approved)| *who == member && !approved.as_ref().is_some_and(&is_dead))
     }
 }
 

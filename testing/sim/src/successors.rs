@@ -128,7 +128,7 @@ impl<R: Rules> World<R> {
         if let Some(fact) = successors.facts.iter().find(unheard) {
             return Some(format!("not everybody of the new group knows of {fact:?}"));
         }
-        let open = successors.checks.unpaid(coordinators, &self.model);
+        let open = successors.checks.unpaid(coordinators, &self.model, &[]);
         let (member, view) = open.first()?;
         Some(format!("{} of the new group sees no end of an allowed event: {view:?}", name(*member)))
     }

@@ -128,3 +128,30 @@ fn payments_do_not_wait_for_events_that_each_member_was_told_differently() {
         assert!(report.virtual_ms < 60_000, "seed {seed} took {} ms", report.virtual_ms);
     }
 }
+
+#[test]
+fn every_event_that_a_quorum_has_cancelled_ends_on_the_chain() {
+    let chances = [(Fault::Cancel, 1_000), (Fault::Kill, 10), (Fault::SourceGap, 200), (Fault::Loss, 50)];
+    ends(
+        &Scenario {
+            events: 4,
+            has_bridges: true,
+            chances: chances.into(),
+            ..Scenario::quiet(shape(3, 2, 2))
+        },
+        8,
+    );
+}
+
+#[test]
+fn a_move_that_one_member_began_alone_does_not_stop_a_member_that_was_away() {
+    let (away, chances) = (Some(MemberIndex(1)), [(Fault::OtherSuccessor, 1_000)].into());
+    ends(&Scenario { away, chances, ..Scenario::quiet(shape(3, 2, 2)) }, 8);
+}
+
+/// Seed 137. A restart forgets what the others were told, so the certificate of the void came while it had no reason.
+#[test]
+fn a_certified_void_is_signed_when_its_reason_is_known_again() {
+    let chances = [(Fault::PaymentForEach, 1_000), (Fault::Kill, 30), (Fault::Loss, 100)].into();
+    ends(&Scenario { events: 2, gossip_loss: 600, chances, ..Scenario::quiet(shape(3, 2, 3)) }, 12);
+}

@@ -77,8 +77,8 @@ fn total_loss() -> Scenario {
 }
 
 #[test]
-fn a_group_that_was_restored_whole_pays_again_if_nobody_compares_the_coins() {
-    holds(noticed(&total_loss(), OmittedRule::CoinsComparedOff), "could both be final");
+fn a_group_that_was_restored_whole_pays_again_if_it_ignores_the_gap() {
+    holds(noticed(&total_loss(), OmittedRule::GapDoubtedOff), "could both be final");
 }
 
 #[test]

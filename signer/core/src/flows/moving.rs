@@ -24,10 +24,6 @@ impl<R: Rules> Coordinator<R> {
         };
         events.retain(|past| is_news(&past.ended));
         let page = Vec::from_iter(events.iter().map(|past| past.ended));
-        let scores = page.iter().map(|ended| ended.daa_score);
-        if let Some(first) = scores.filter(|score| self.facts().dates_the_group(*score)).min() {
-            self.drop_date_after(first);
-        }
         self.note_page(InterventionKind::EndedElsewhere, &page, reason);
         for PastEvent { ended, recipient, amount_sompi } in events {
             let EndedEvent { event, transaction, kind, daa_score } = ended;

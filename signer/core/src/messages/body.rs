@@ -61,7 +61,7 @@ pub enum Message {
     FormerSources(Vec<SourceName>),
     /// A receiver that has closed this request opens it again, so that it gets a void.
     Reopen(Announce),
-    /// The DAA score of the first payment or void that the sender's node showed.
+    /// The DAA score of the group's first payment or void. Only earlier releases send it, and it is ignored.
     FirstPaid(u64),
     /// The same as one [`Self::Announce`] for each, under one signature.
     Announces(Vec<Announce>),

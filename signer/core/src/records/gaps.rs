@@ -40,29 +40,27 @@ pub(crate) enum Known {
 #[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(crate) struct GapList(pub Vec<Gap>);
 
-/// The state of the comparison after the last gap.
+/// Whether this signer holds all events because of a gap. An earlier release may have left an open gap without a doubt.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-pub(crate) enum Comparison {
-    /// There is nothing to compare, or the gap is dealt with.
+pub(crate) enum Doubt {
     #[default]
     Over,
-    /// The node has shown no wallet yet that known transactions explain.
     Open {
-        /// The DAA score at which the gap begins. Earlier gaps have been compared.
+        /// The DAA score at which the first doubted gap begins.
         from: u64,
-        /// The chain showed a transaction of the group that spends an unknown coin. No wallet can explain that.
+        /// Only earlier releases use this.
         has_failed: bool,
     },
 }
 
-/// What depends on the date of this member's key, and what speaks against it.
+/// What depends on the date of this member's key.
 #[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(crate) struct KeyDate {
     /// The DAA score up to which only the key's date says that the group paid nothing.
     pub unread: Option<u64>,
-    /// The DAA score of the group's first transaction with an event, as far as this member knows.
+    /// Only earlier releases use this.
     pub first_paid: Option<u64>,
-    /// The members who have said that the group paid in the unread part. They may be gone after the next restart.
+    /// The members who have told an earlier release that the group paid in the unread part, which is then a gap.
     pub contradicted_by: BTreeSet<MemberIndex>,
 }
 
@@ -148,12 +146,12 @@ impl GapList {
 
     /// Whether a DAA score lies in a gap, open or closed.
     pub(crate) fn contains(&self, daa_score: u64) -> bool {
-        self.touch(daa_score, daa_score)
+        self.touching(daa_score, daa_score).next().is_some()
     }
 
-    /// Whether a gap, open or closed, overlaps with an interval. Both ends of the interval are included.
-    pub(crate) fn touch(&self, from: u64, to: u64) -> bool {
-        self.0.iter().any(|gap| gap.from <= to && from <= gap.to)
+    /// The gaps, open or closed, that overlap with an interval. Both ends of the interval are included.
+    pub(crate) fn touching(&self, from: u64, to: u64) -> impl Iterator<Item = &Gap> {
+        self.0.iter().filter(move |gap| gap.from <= to && from <= gap.to)
     }
 }
 
@@ -208,6 +206,8 @@ mod tests {
             [9, 10, 20, 21, 35, 41].map(|daa| gaps.contains(daa)),
             [false, true, true, false, true, false]
         );
-        assert!(gaps.touch(0, 10) && gaps.touch(15, 16) && !gaps.touch(21, 29) && !gaps.touch(41, 90));
+        let touched =
+            [(0, 10), (15, 16), (21, 29), (41, 90)].map(|(from, to)| gaps.touching(from, to).count());
+        assert_eq!(touched, [1, 1, 0, 0]);
     }
 }

@@ -13,7 +13,7 @@ use super::{
     chain::{ChainRecord, Cursor, ParentRecord},
     event::{EventRecord, Objection, Unloaded},
     event_index::EventIndex,
-    gaps::{Comparison, GapList, KeyDate, LostHistory, Statements},
+    gaps::{Doubt, GapList, KeyDate, LostHistory, Statements},
     journal::Journal,
     policy::{Baseline, SourceNames, VolumeEntry},
     promise::{ApprovalRecord, CertificateRecord, Equivocation, OutboxRecord},
@@ -40,9 +40,9 @@ pub struct Records {
     pub(crate) approvals: BTreeMap<u64, ApprovalRecord>,
     pub(crate) proposals: BTreeMap<ProposalId, Proposal>,
     pub(crate) gaps: GapList,
-    /// The coins that the group had at last.
+    /// The coins that earlier releases kept. A start deletes them.
     pub(crate) coins: BTreeSet<Outpoint>,
-    pub(crate) comparison: Comparison,
+    pub(crate) doubt: Doubt,
     pub(crate) lost: Option<LostHistory>,
     pub(crate) source_names: SourceNames,
     pub(crate) key_date: KeyDate,

@@ -8,7 +8,7 @@ use super::{
     audit::{AuditEntry, AuditLog, PeerLog, Refusals},
     chain::{ChainRecord, Cursor, ParentRecord},
     event::{Closed, EventRecord, Objection, RefusedEvent, Tombstone},
-    gaps::{Comparison, GapList, KeyDate, LostHistory, Statement},
+    gaps::{Doubt, GapList, KeyDate, LostHistory, Statement},
     keys::*,
     policy::{Baseline, SourceNames, VolumeEntry},
     promise::{ApprovalRecord, CertificateRecord, Equivocation, OutboxRecord},
@@ -138,9 +138,9 @@ impl Row {
         }
     }
 
-    pub(crate) fn comparison(comparison: Comparison) -> Self {
-        let row = Self::promise(Family::Meta, COMPARISON, &comparison);
-        Self { value: row.value.filter(|_| comparison != Comparison::Over), ..row }
+    pub(crate) fn doubt(doubt: Doubt) -> Self {
+        let row = Self::promise(Family::Meta, DOUBT, &doubt);
+        Self { value: row.value.filter(|_| doubt != Doubt::Over), ..row }
     }
 
     fn promise(family: Family, key: impl AsRef<[u8]>, value: &impl BorshSerialize) -> Self {

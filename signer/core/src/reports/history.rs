@@ -19,7 +19,7 @@ pub enum Incomplete {
     Assumed,
     /// It still waits for the coins of the group's predecessor, or has not seen that they moved.
     Waits,
-    /// Other members say that the group paid before the date of its key, and it has not read that part of the chain.
+    /// Other members say that the group paid before the date of its key. Only earlier releases report this.
     KeyDate,
 }
 
@@ -94,7 +94,6 @@ impl<R: Rules> Coordinator<R> {
         match self.gaps.list.known() {
             Known::Not => Err(Incomplete::Gap),
             Known::OnWord => Err(Incomplete::Released),
-            Known::Told if self.facts().doubted_date().is_some() => Err(Incomplete::KeyDate),
             Known::Told if self.facts().awaits_predecessor() => Err(Incomplete::Waits),
             Known::Told if self.readiness.released_through().is_some() => Err(Incomplete::Released),
             Known::Told => match self.readiness.first_start {

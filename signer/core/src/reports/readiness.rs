@@ -60,6 +60,8 @@ pub struct SignedPolicyView {
     /// Until when a payment must also fit the policy before it. None if there is no delay, or it has ended.
     #[serde(rename = "delayedUntil")]
     pub delayed_until: Option<UnixSeconds>,
+    /// The hash of that earlier policy.
+    pub baseline: Option<igra_group::Digest>,
 }
 
 impl<R: Rules> Coordinator<R> {
@@ -82,6 +84,7 @@ impl<R: Rules> Coordinator<R> {
             confirmed: confirmed.is_some(),
             readable,
             delayed_until: self.facts().end_of_delay_utc(),
+            baseline: self.baseline().map(|(signature, _)| signature.hash),
         })
     }
 

@@ -90,7 +90,8 @@ pub enum Alarm {
         /// The newest entry that it has.
         has: u64,
     },
-    /// The group paid before the date of this member's key, if the other members are right.
+    /// The group paid before the date of this member's key, if the other members are right. Only earlier releases
+    /// raise it.
     #[error(
         "the date of this member's key is too late: the members {:?} say that the group paid before DAA score {unread}",
         Vec::from_iter(members.iter().map(|member| member.0))
@@ -123,7 +124,6 @@ impl Alarm {
             Self::OwnPromiseUnknown { .. } => None,
             // This is the fault of another member. The group tolerates f such members.
             Self::Equivocation { .. } => None,
-            // The signer stops vouching for that part of the chain, or learns it.
             Self::KeyDateTooLate { .. } => None,
             // No promise depends on an audit log.
             Self::LogCut { .. } | Self::OwnLogCut { .. } => None,

@@ -344,7 +344,7 @@ fn a_member_that_tells_little_at_a_time_or_makes_events_up_does_not_hold_up_the_
 }
 
 #[test]
-fn a_member_tells_what_ended_only_for_an_interval_that_it_followed_itself() {
+fn a_member_tells_what_ended_only_for_an_interval_that_it_knows() {
     let (mut signer, event, proposal) = approved(Q3);
     signer.accept(1, 200, 240, &[&proposal]);
     let ask = |from, to| Message::AskHistory(AskHistory { from, to, after: None });
@@ -372,6 +372,22 @@ fn a_member_tells_what_ended_only_for_an_interval_that_it_followed_itself() {
     signer.restart_alone(StoreWarnings { backup: true, other_volume: false });
     signer.take(Input::Chain(tip_at(400)));
     assert_eq!(signer.hear(0, &ask(301, 350)).ignored(), Some(Ignored::NotFollowed), "in quarantine");
+}
+
+#[test]
+fn a_member_passes_on_the_history_that_it_was_told_unless_some_of_it_is_disputed() {
+    for is_disputed in [false, true] {
+        let mut signer = away();
+        let mut told = vec![ended(1, PAID)];
+        told.extend(is_disputed.then(|| EndedEvent { daa_score: 0, ..ended(2, PAID) }));
+        signer.take(ended_there(told));
+        signer.take(Input::HistoryKnown { through: HERE, reason: "from a backup".to_owned() });
+        signer.take(Input::Chain(tip_at(HERE + 100)));
+
+        let pages = histories_told(&signer.hear(0, &Message::AskHistory(asked())));
+
+        assert_eq!(pages, Vec::from_iter((!is_disputed).then(|| history(asked(), vec![ended(1, PAID)]))));
+    }
 }
 
 #[test]
@@ -472,8 +488,9 @@ fn a_member_that_was_away_learns_what_ended_meanwhile_and_can_tell_the_whole_his
 }
 
 #[test]
-fn a_member_that_was_away_asks_for_a_while_and_then_rests_if_nobody_can_tell() {
-    let mut signer = away();
+fn a_released_member_asks_for_a_while_and_then_rests_if_nobody_can_tell() {
+    let mut signer = forgetful();
+    signer.take(Input::ReleaseQuarantine { reason: "anna".to_owned() });
     let mut rounds =
         |number: u32, ms: u64| (0..number).filter(|_| !histories_asked(&signer.after(ms)).is_empty()).count();
     assert_eq!(rounds(50, TIMING.catch_up.0), 12);
@@ -486,8 +503,7 @@ fn a_member_that_was_away_does_not_dispute_an_event_that_only_one_member_names()
     tells(&mut signer, 0, vec![ended(1, PAID)]);
     tells(&mut signer, 2, Vec::new());
     assert!(is_open(&signer) && signer.coordinator.events.disputed.is_empty());
-    assert_eq!(histories_asked(&signer.after(TIMING.catch_up.0)), []);
-    assert_eq!(histories_asked(&signer.after(3_600_000)).len(), 2, "they are asked again later");
+    assert_eq!(histories_asked(&signer.after(TIMING.catch_up.0)).len(), 2, "they are asked again");
 }
 
 #[test]
@@ -529,11 +545,7 @@ fn a_new_store_beside_an_emptied_wallet_learns_from_the_others_that_its_group_is
     assert_eq!(signer.take(Input::Event(event(1))).ignored(), Some(Ignored::FinalEvent));
     assert!(signer.coordinator.readiness.past.moved);
     let ask = Message::AskHistory(AskHistory { to: HERE - 30, ..asked });
-    assert_eq!(
-        signer.hear(0, &ask).ignored(),
-        Some(Ignored::NotFollowed),
-        "it tells only what it saw itself"
-    );
+    assert_eq!(histories_told(&signer.hear(0, &ask))[0].ended, [ended(1, PAID)]);
 }
 
 #[test]
@@ -592,15 +604,6 @@ fn swept(signer: &Signer, tag: igra_tx::Tag) -> Proposal {
         &igra_tx::Draft { purpose, tags: &tags, limits, avoid: &avoid, must_share: &[] },
     )
     .unwrap()
-}
-
-#[test]
-fn history_from_before_the_members_key_is_no_gap() {
-    let mut signer = Signer::new(1, Q3);
-    signer.take(Input::Chain(ChainUpdate { gapless: false, since_birthday: true, ..tip_at(HERE) }));
-    assert_eq!(signer.coordinator.gaps.list, GapList::default());
-    signer.take(Input::Chain(ChainUpdate { gapless: false, since_birthday: false, ..tip_at(HERE + 1) }));
-    assert!(signer.coordinator.gaps.list.open().is_some());
 }
 
 #[test]

@@ -551,7 +551,6 @@ fn what_the_predecessor_paid_can_be_given_after_a_release_too() {
 
     let told = signer.take(ended_there(vec![paid]));
     assert_eq!(told.ignored(), None);
-    assert!(!told.sent_kinds().contains(&MessageKind::FirstPaid), "it says nothing about this group's keys");
     assert_eq!(signer.take(known(104)).ignored(), Some(Ignored::NotFollowed));
     assert_eq!(signer.take(known(105)).ignored(), None);
 

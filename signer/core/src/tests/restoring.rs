@@ -31,11 +31,6 @@ fn coins(signer: &Signer, kas: &[u64]) -> Vec<Coin> {
     kas.iter().map(|kas| coin(&signer.group, *kas as u8, *kas)).collect()
 }
 
-/// A coin that an unknown transaction made in the gap.
-fn new_coin(signer: &Signer) -> Coin {
-    Coin { daa_score: 5_000, ..coin(&signer.group, 77, 7) }
-}
-
 fn nobody_answers(signer: &mut Signer) {
     (0..8).for_each(|_| drop(signer.after(TIMING.catch_up.0)));
 }
@@ -91,49 +86,17 @@ fn paid_in_the_gap(event: &VerifiedEvent) -> EndedEvent {
 }
 
 #[test]
-fn a_known_coin_that_is_gone_holds_all_payments_at_once_and_then_causes_a_quarantine() {
-    let mut signer = restored();
+fn a_gap_that_nobody_fills_holds_all_payments_and_causes_a_quarantine_however_the_wallet_looks() {
+    for shown in [&[10, 20, 30][..], &[20, 30], &[10, 20, 30, 77], &[]] {
+        let mut signer = Signer::new(1, Q2);
+        let shown = coins(&signer, shown);
 
-    assert!(!approves(&mut signer, &event(1)));
-    nobody_answers(&mut signer);
+        comes_back(&mut signer, shown);
 
-    assert_eq!(causes(&signer), [QuarantineCause::CoinsUnexplained]);
-}
-
-#[test]
-fn the_change_of_a_deposit_that_came_and_went_in_the_gap_causes_a_quarantine() {
-    let mut signer = Signer::new(1, Q2);
-    let shown = [coins(&signer, &[10, 20, 30]), vec![new_coin(&signer)]].concat();
-
-    comes_back(&mut signer, shown);
-    nobody_answers(&mut signer);
-
-    assert_eq!(causes(&signer), [QuarantineCause::CoinsUnexplained]);
-}
-
-#[test]
-fn such_change_is_noticed_also_if_the_other_members_have_spent_it_since() {
-    let mut signer = Signer::new(1, Q2);
-    loses_its_place(&mut signer);
-    let later = proposal_from(&signer, &event(9), 77);
-    signer.accept(1, TODAY + 1, TODAY + 2, &[&later]);
-
-    restarts_with(&mut signer, &[10, 20, 30]);
-    nobody_answers(&mut signer);
-
-    assert_eq!(causes(&signer), [QuarantineCause::CoinsUnexplained]);
-}
-
-#[test]
-fn the_change_of_a_known_payment_that_is_gone_causes_a_quarantine() {
-    let (mut signer, _, payment) = assembled();
-    signer.accept(1, 200, 205, &[&payment]);
-    let left = coins(&signer, &[20, 30]);
-
-    comes_back(&mut signer, left);
-    nobody_answers(&mut signer);
-
-    assert_eq!(causes(&signer), [QuarantineCause::CoinsUnexplained]);
+        assert!(!approves(&mut signer, &event(1)));
+        nobody_answers(&mut signer);
+        assert_eq!(causes(&signer), [QuarantineCause::CoinsUnexplained]);
+    }
 }
 
 #[test]
@@ -147,61 +110,28 @@ fn a_restart_does_not_end_the_doubt() {
     assert_eq!(causes(&signer), [QuarantineCause::CoinsUnexplained]);
 }
 
-#[test]
-fn a_store_of_an_earlier_version_knows_the_coins_that_its_last_transactions_made() {
-    let (mut signer, _, payment) = assembled();
-    signer.restart();
-    signer.accept(1, 200, 300, &[&payment]);
-    signer.rows.retain(|(family, key), _| (*family, key[0]) != (Family::Chain, b'o'));
-    let left = coins(&signer, &[20, 30]);
-
-    comes_back(&mut signer, left);
-    nobody_answers(&mut signer);
-
-    assert_eq!(causes(&signer), [QuarantineCause::CoinsUnexplained]);
+/// A signer with a gap that an earlier release explained by the wallet's coins, of which it kept one.
+fn with_an_explained_gap(mut signer: Signer) -> Signer {
+    let shown = coins(&signer, &[10, 20, 30]);
+    let kept = crate::Row::coin(&shown[0].outpoint);
+    comes_back(&mut signer, shown);
+    signer.rows.remove(&(Family::Meta, b"comparison".to_vec())).unwrap();
+    signer.rows.insert((kept.family, kept.key.clone()), kept.value.unwrap());
+    restarts_with(&mut signer, &[10, 20, 30]);
+    for other in [0, 2] {
+        signer.take(Input::PeerUp(MemberIndex(other)));
+    }
+    signer
 }
 
 #[test]
-fn a_group_that_only_stood_still_goes_on_also_with_new_rewards_and_dust() {
-    let mut signer = Signer::new(1, Q2);
-    let reward = Coin { coinbase: true, ..new_coin(&signer) };
-    let dust = Coin { amount: Sompi(1_000), daa_score: 5_000, ..coin(&signer.group, 78, 1) };
-    let shown = [coins(&signer, &[10, 20, 30]), vec![reward, dust]].concat();
+fn a_gap_that_an_earlier_release_explained_stays_explained() {
+    let mut signer = with_an_explained_gap(Signer::new(1, Q2));
 
-    comes_back(&mut signer, shown);
     nobody_answers(&mut signer);
 
     assert_eq!(causes(&signer), []);
     assert!(approves(&mut signer, &event(1)));
-}
-
-#[test]
-fn a_wallet_without_a_spendable_coin_does_not_show_that_nothing_was_paid_from_a_deposit() {
-    let group = Signer::new(1, Q2).group;
-    let dust = Coin { amount: Sompi(1_000), ..coin(&group, 78, 1) };
-    let reward = Coin { coinbase: true, daa_score: 5_000, ..coin(&group, 79, 5) };
-    let later_deposit = Coin { daa_score: TODAY + 1, ..coin(&group, 20, 20) };
-    for shown in [vec![], vec![dust], vec![reward], vec![later_deposit]] {
-        let mut signer = Signer::new(1, Q2);
-        signer.wallet(Vec::new());
-
-        comes_back(&mut signer, shown);
-        nobody_answers(&mut signer);
-
-        assert_eq!(causes(&signer), [QuarantineCause::CoinsUnexplained]);
-    }
-}
-
-#[test]
-fn a_coin_that_is_too_small_to_leave_change_does_not_show_that_either() {
-    let mut signer = Signer::new(1, Q2);
-    let small = vec![Coin { amount: signer.group.dust(), ..coin(&signer.group, 80, 1) }];
-    signer.wallet(small.clone());
-
-    comes_back(&mut signer, small);
-    nobody_answers(&mut signer);
-
-    assert_eq!(causes(&signer), [QuarantineCause::CoinsUnexplained]);
 }
 
 #[test]
@@ -361,10 +291,9 @@ fn a_request_in_the_backup_does_not_expire_while_the_restored_node_catches_up() 
     assert_eq!(state(&signer, &waiting), SessionState::Held);
 }
 
-/// The signer has a gap up to `TODAY` that nobody told, and comes back to a second one, in which a coin was spent.
+/// The signer has a gap up to `TODAY` that nobody told, and comes back to a second one.
 /// Returns the question about the second gap.
 fn has_two_gaps(signer: &mut Signer) -> AskHistory {
-    comes_back(signer, coins(signer, &[10, 20, 30]));
     signer.take(Input::Chain(tip_at(TODAY + 1_000)));
     let gap = ChainUpdate { restarted: true, gapless: false, since_birthday: false, ..tip_at(2 * TODAY) };
     signer.take(Input::Chain(gap));
@@ -374,7 +303,7 @@ fn has_two_gaps(signer: &mut Signer) -> AskHistory {
 
 #[test]
 fn an_old_gap_that_nobody_can_tell_does_not_keep_a_member_from_asking_about_a_new_one() {
-    let mut signer = Signer::new(1, Q2);
+    let mut signer = with_an_explained_gap(Signer::new(1, Q2));
     let asked = has_two_gaps(&mut signer);
 
     for from in [0, 2] {
@@ -388,7 +317,7 @@ fn an_old_gap_that_nobody_can_tell_does_not_keep_a_member_from_asking_about_a_ne
 
 #[test]
 fn answers_about_an_old_gap_do_not_end_the_doubt_about_a_new_one() {
-    let mut signer = Signer::of(group(3, 3, None), 1, policy());
+    let mut signer = with_an_explained_gap(Signer::of(group(3, 3, None), 1, policy()));
     has_two_gaps(&mut signer);
 
     [0, 2].into_iter().for_each(|from| tells(&mut signer, from, Vec::new()));

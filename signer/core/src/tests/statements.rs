@@ -119,6 +119,7 @@ fn a_proposal_is_dead_and_its_event_free_once_f_and_one_members_state_that_its_c
     let step = signer.hear(2, &said);
     assert!(step.effects.contains(&Effect::Note(Note::Dead { proposal: proposal.id(), by: RIVAL })));
     signer.wallet_at(90_000, vec![coin(&signer.group, 20, 20), coin(&signer.group, 30, 30)]);
+    signer.take(Input::HistoryKnown { through: 90_000, reason: "from a file".to_owned() });
     assert_eq!(state(&signer, &event), SessionState::Verified);
     signer.restart();
     assert!(!signer.coordinator.facts().tracked(&proposal.id()).unwrap().is_live());

@@ -235,11 +235,11 @@ fn many_payments_that_become_final_at_once_end_over_several_steps() {
     signer.take(Input::Chain(tip_at(230)));
 
     assert!((1..300).contains(&ended(&signer)));
-    assert!(!signer.coordinator.facts().has_followed(0, 200), "it cannot tell yet what ended there");
+    assert!(!signer.coordinator.facts().knows_history(0, 200), "it cannot tell yet what ended there");
     assert_eq!(signer.coordinator.next_deadline(), Some(signer.now.monotonic));
     signer.take(Input::Tick);
     assert_eq!(ended(&signer), 300);
-    assert!(signer.coordinator.facts().has_followed(0, 200));
+    assert!(signer.coordinator.facts().knows_history(0, 200));
 }
 
 /// A coin that a deposit of this number made, and the deposit.

@@ -99,28 +99,6 @@ fn a_payment_accepted_before_all_members_stood_still_is_final_once_the_node_show
 }
 
 #[test]
-fn a_peer_that_reads_the_chain_faster_leaves_no_change_unexplained() {
-    for (was_accepted, restarts) in [(false, false), (false, true), (true, false), (true, true)] {
-        let (mut signer, event, payment) = assembled();
-        if was_accepted {
-            signer.accept(1, 40_000, 40_005, &[&payment]);
-        }
-        over_the_weekend(&mut signer);
-        statements::say_hello(&mut signer, None);
-        signer.hear(0, &statements::claim(&event, payment.transaction_id(), statements::paid(&payment)));
-        if restarts {
-            signer.restart();
-        }
-
-        let left = [coins(&signer, &[20, 30]), vec![change(&signer, &payment, 40_000)]].concat();
-        shows(&mut signer, &left);
-
-        assert_eq!(state(&signer, &event), SessionState::Paid);
-        assert!(!signer.coordinator.facts().awaits_history(), "{was_accepted} {restarts}");
-    }
-}
-
-#[test]
 fn a_statement_that_came_before_the_wallet_counts_without_being_repeated() {
     let (mut signer, payment) = signed_without_change(&[whole(1)]);
     over_the_weekend(&mut signer);
@@ -355,6 +333,7 @@ fn an_unseen_payment_that_is_only_on_disk_ends_or_comes_back_whole() {
         let cancel = Input::Cancel { event: key(&event), by: "anna".to_owned() };
         assert_eq!(signer.take(cancel).ignored(), None);
         shows(&mut signer, &all);
+        signer.take(Input::HistoryKnown { through: MONDAY, reason: "all stood still".to_owned() });
         assert!(signer.coordinator.facts().needs_void(&key(&event)), "it was not paid, and must never be");
     }
 }

@@ -102,7 +102,7 @@ pub enum QuarantineCause {
     OtherVolume,
     /// The store lacks writes that were synced.
     StoreBehind,
-    /// The group's coins changed in a gap, no known transaction is the reason, and no other member can tell it.
+    /// The node did not show a part of the chain, and no other member can tell what the group paid there.
     CoinsUnexplained,
 }
 

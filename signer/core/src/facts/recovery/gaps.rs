@@ -10,34 +10,31 @@ impl<R: Rules> Facts<'_, R> {
         self.chain.open.first().map_or(deep, |(daa_score, _)| deep.min(daa_score.saturating_sub(1)))
     }
 
-    /// Whether this member's node has shown a whole interval at final depth. Both ends are included.
-    pub(crate) fn has_followed(&self, from: u64, to: u64) -> bool {
-        to <= self.final_point() && !self.gaps.list.touch(from, to)
+    /// Whether this member knows every event that ended in an interval, from its node or because it was told. Both ends
+    /// are included. An answer would leave out disputed events and payments whose end nobody saw.
+    pub(crate) fn knows_history(&self, from: u64, to: u64) -> bool {
+        let is_sure = self.events.disputed.is_empty() && self.chain.unseen.is_empty();
+        to <= self.final_point()
+            && self.readiness.first_start != FirstStart::Undecided
+            && self.on_trust() < Some(from)
+            && self.gaps.list.touching(from, to).all(|gap| gap.known == Known::Told && is_sure)
     }
 
-    /// Whether an end at this DAA score dates the group. The ends of a predecessor are older than the group, and look
-    /// like its own. An end that is only disputed has the score 0.
-    pub(crate) fn dates_the_group(&self, daa_score: u64) -> bool {
-        daa_score > 0 && self.setup.group.predecessor().is_none()
-    }
-
-    /// The end of the unread part, if f + 1 members say that the group paid in it. This member then does not claim to
-    /// know the whole history.
-    pub(crate) fn doubted_date(&self) -> Option<u64> {
-        self.gaps
-            .key_date
-            .unread
-            .filter(|_| self.gaps.key_date.contradicted_by.len() >= self.setup.believed_from())
+    /// Whether the wallet has or had a coin from before this DAA score. The date of a key then does not show that the
+    /// group has paid nothing.
+    pub(crate) fn was_used_before(&self, daa_score: u64) -> bool {
+        let own = self.chain.accepted.values().filter(|record| record.by_group);
+        own.flat_map(|record| &record.spends).any(|coin| self.accepted(&coin.transaction).is_none())
+            || self.chain.view.coins.values().any(|coin| coin.daa_score <= daa_score)
     }
 
     /// The interval about which other members are asked. If this signer waits for a move of the predecessor that its
-    /// node no longer shows, it is the time before the node's memory. Otherwise it is a gap: one that leaves coins
-    /// unexplained, the first open one, or the first that an administrator closed.
-    /// Without a gap it is the time before the node's memory, if this signer assumed
-    /// that its group was new.
+    /// node no longer shows, it is the time before the node's memory. Otherwise it is a gap: one that holds all events,
+    /// the first open one, or the first that an administrator closed. Without a gap it is the time that this signer did
+    /// not read, because it took its group for new.
     pub(crate) fn wanted_history(&self) -> Option<Gap> {
         let before = |to| Gap { from: 0, to, known: Known::Not };
-        let assumed = || self.readiness.assumed_through().map(before);
+        let assumed = || self.readiness.assumed_through().or(self.gaps.unread).map(before);
         let released = || self.gaps.list.first_untold().filter(|_| self.readiness.quarantine.is_none());
         let open = || self.gaps.doubted_gap().or_else(|| self.gaps.list.open());
         self.unseen_move().map(before).or_else(open).or_else(released).or_else(assumed)
@@ -49,7 +46,7 @@ impl<R: Rules> Facts<'_, R> {
     }
 
     pub(crate) fn asks_for_history(&self) -> bool {
-        let is_urgent = self.needs_history() || self.gaps.coins.are_unexplained();
+        let is_urgent = self.needs_history() || self.gaps.doubted_gap().is_some();
         let rests = self.setup.now.monotonic < self.gaps.histories.rests_until && !is_urgent;
         !rests && self.wanted_history().is_some()
     }
@@ -83,6 +80,6 @@ impl<R: Rules> Facts<'_, R> {
 
     /// The DAA score up to which this signer does not know what ended, but goes on all the same.
     pub(crate) fn on_trust(&self) -> Option<u64> {
-        self.readiness.assumed_through().max(self.readiness.released_through()).max(self.doubted_date())
+        self.readiness.assumed_through().max(self.readiness.released_through())
     }
 }

@@ -1,6 +1,5 @@
 //! Decisions of a signer that may have lost records, or has missed a part of the chain.
 
-pub(crate) mod coins;
 pub(crate) mod gaps;
 pub(crate) mod quarantine;
 pub(crate) mod statements;

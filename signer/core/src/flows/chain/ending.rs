@@ -74,9 +74,6 @@ impl<R: Rules> Coordinator<R> {
             fee,
         };
         self.out.write(self.archive.keep(Row::tombstone(&event, &tombstone)));
-        if self.facts().dates_the_group(daa_score) {
-            self.gaps.note_paid_at(daa_score, &mut self.out);
-        }
         let id = session.as_ref().and_then(|session| session.event.evidence.request_id());
         self.events.recent.add_ended(event, tombstone.utc, id);
         self.out.write(Row::forget_event(&event));

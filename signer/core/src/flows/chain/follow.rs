@@ -37,7 +37,6 @@ impl<R: Rules> Coordinator<R> {
     }
 
     pub(crate) fn on_wallet(&mut self, update: WalletUpdate) {
-        let follows_gap = self.gaps.is_unsearched;
         self.chain.take_wallet(update);
         self.chain.note_missing(self.proposals.by_coin.keys());
         self.judge_unseen();
@@ -47,10 +46,6 @@ impl<R: Rules> Coordinator<R> {
         self.proposals.keep_refusals_of(&self.chain.view.coins);
         self.turns.recheck_all();
         self.decide_birth();
-        self.compare_wallet();
-        if follows_gap {
-            self.weigh_early_statements();
-        }
         self.leave_due();
         self.begin_due();
     }
@@ -70,7 +65,6 @@ impl<R: Rules> Coordinator<R> {
         if record.unseen {
             self.out.write(Row::forget_unseen(&transaction));
         }
-        self.gaps.coins.remove_made_by(transaction, &record, &mut self.out);
         self.keep_dropped(transaction, &record);
         let events = events_of(&record);
         events.iter().for_each(|event| self.events.wait_again(*event));
@@ -100,9 +94,6 @@ impl<R: Rules> Coordinator<R> {
             self.look_for_own_signature(&transaction);
             if self.chain.confirm(&transaction.id) {
                 continue;
-            }
-            if transaction.by_group {
-                self.compare_spends(&transaction.spends);
             }
             let counts = transaction.by_group || transaction.by_predecessor;
             let link = payload::read(&transaction.payload).filter(|_| counts);
@@ -134,10 +125,6 @@ impl<R: Rules> Coordinator<R> {
             false => self.out.write_all(self.archive.keep_live(Row::accepted(&transaction, &record))),
         }
         accepted_note(transaction, &record).into_iter().for_each(|note| self.out.note(note));
-        self.gaps.coins.add_made_by(transaction, &record, &mut self.out);
-        if record.by_group && !events.is_empty() {
-            self.gaps.note_paid_at(record.daa_score, &mut self.out);
-        }
         let is_strange = !record.by_group && record.pays.is_empty();
         let (by_group, daa_score) = (record.by_group, record.daa_score);
         // The node may show a block again without removing it first. The new record replaces the old one.

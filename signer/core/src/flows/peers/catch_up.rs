@@ -36,9 +36,7 @@ impl<R: Rules> Coordinator<R> {
         if !self.readiness.handshake_done {
             return self.greet_all();
         }
-        if self.gaps.coins.count_round() {
-            self.suspect(QuarantineCause::CoinsUnexplained);
-        }
+        self.count_unanswered_round();
         self.ask_histories();
         self.repeat_tag();
         self.repeat_rulings();

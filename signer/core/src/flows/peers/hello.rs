@@ -28,7 +28,6 @@ impl<R: Rules> Coordinator<R> {
     /// Sends a hello and the first page to a peer.
     fn say_hello(&mut self, peer: MemberIndex, answer: bool) {
         self.policy.tell_former_names(peer, self.setup.me, &mut self.out);
-        self.gaps.tell_first_paid(To::Member(peer), &mut self.out);
         self.tell_stops(To::Member(peer));
         let hello = self.facts().hello(answer);
         self.out.send(To::Member(peer), &Message::Hello(hello));

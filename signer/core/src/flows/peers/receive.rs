@@ -81,10 +81,7 @@ impl<R: Rules> Coordinator<R> {
             Message::Ability(ability) => self.peers.note_ability(from, at, ability),
             Message::Lapsed(announce) => self.on_lapsed(from, announce),
             Message::Reopen(announce) => self.on_reopen(from, announce),
-            Message::FirstPaid(daa_score) => {
-                self.on_first_paid(from, daa_score);
-                Ok(())
-            }
+            Message::FirstPaid(_) => Err(Ignored::NotAsked),
             Message::FormerSources(names) => {
                 self.policy.take_names(from, names, &mut self.out).map(|()| self.turns.recheck_all())
             }

@@ -1,4 +1,7 @@
-//! Records gaps in the chain, and compares the group's coins after one.
+//! Records the parts of the chain that the node did not show.
+//!
+//! The group may have paid in a gap, and this store may be an old copy. So the member holds all events until others tell
+//! it what ended there. If they do not, it enters quarantine.
 
 use crate::{coordinator::Coordinator, prelude::*};
 
@@ -11,54 +14,21 @@ impl<R: Rules> Coordinator<R> {
             return;
         }
         self.readiness.note_unseen(to, &mut self.out);
-        // The missing part is older than this member's key, so the group did not exist then.
-        if update.since_birthday {
-            self.gaps.set_unread(Some(to), &mut self.out);
-            return self.check_date();
+        // The missing part is older than this member's key. The first wallet shows whether the group can be as new.
+        if update.since_birthday && from == 0 {
+            return self.gaps.set_unread(Some(to), &mut self.out);
         }
         self.gaps.add_unsearched(from, to, &mut self.out);
-        if R::holds(Rule::CoinsCompared) {
-            self.gaps.coins.begin_comparison(from, &mut self.out);
+        if R::holds(Rule::GapDoubted) && self.readiness.quarantine.is_none() {
+            self.gaps.begin_doubt(from, &mut self.out);
         }
     }
 
-    /// Checks the coins that a transaction of the group spends after a gap. The wallet does not show them any more.
-    pub(crate) fn compare_spends(&mut self, spends: &[Outpoint]) {
-        let is_known = |coin: &Outpoint| {
-            self.gaps.coins.coins.contains(coin) || self.facts().is_known(&coin.transaction)
-        };
-        if let Comparison::Open { from, has_failed: false } = self.gaps.coins.comparison
-            && !spends.iter().all(is_known)
-        {
-            self.gaps.coins.fail_comparison(from, &mut self.out);
+    /// Enters quarantine if the others have left a new gap unanswered for too many rounds.
+    pub(crate) fn count_unanswered_round(&mut self) {
+        let is_asking = self.chain.synced && self.readiness.first_start != FirstStart::Undecided;
+        if is_asking && self.gaps.count_round() {
+            self.suspect(QuarantineCause::CoinsUnexplained);
         }
-    }
-
-    /// Compares the wallet with the known coins if that is due. Otherwise its coins become the known ones.
-    pub(crate) fn compare_wallet(&mut self) {
-        if !self.chain.synced {
-            return;
-        }
-        if self.readiness.quarantine.is_none()
-            && self.gaps.doubted_gap().is_some_and(|gap| !self.facts().is_wallet_explained(gap))
-        {
-            return self.gaps.coins.note_unexplained();
-        }
-        self.gaps.coins.end_comparison(&mut self.out);
-        let (shown, known) = (&self.chain.view.coins, &self.gaps.coins.coins);
-        if shown.keys().eq(known) {
-            return;
-        }
-        let is_newer_than_wallet = |coin: &&Outpoint| {
-            self.facts()
-                .accepted(&coin.transaction)
-                .is_some_and(|maker| maker.daa_score > self.chain.view.virtual_daa)
-        };
-        let shown: BTreeSet<Outpoint> = shown.keys().copied().collect();
-        let gone: Vec<Outpoint> =
-            known.difference(&shown).filter(|coin| !is_newer_than_wallet(coin)).copied().collect();
-        let new: Vec<Outpoint> = shown.difference(known).copied().collect();
-        gone.iter().for_each(|coin| self.gaps.coins.remove(coin, &mut self.out));
-        new.into_iter().for_each(|coin| self.gaps.coins.add(coin, &mut self.out));
     }
 }

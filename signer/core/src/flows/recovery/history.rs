@@ -1,12 +1,12 @@
 //! Asks other members which events ended in a part of the chain that this member's node did not show.
 //!
 //! A signer in quarantine must know every final event before it may promise anything again. It asks the other members
-//! for what its node cannot show. Only members that have followed the whole interval answer, page by page. The answers
+//! for what its node cannot show. Only members that know the whole interval answer, page by page. The answers
 //! of f + 1 members are combined, because one of them is honest and leaves nothing out. An event has ended if f + 1
 //! members say the same about it. If fewer do, it is refused from then on and never shown as paid.
 //!
-//! Other signers with a gap ask too, so that somebody can still tell the group's whole history after years. They go on
-//! working meanwhile. So they do not refuse an event that too few members name, but ask again later.
+//! Signers outside quarantine ask about their gaps too, and about the time before their key. They do not refuse an event
+//! that too few members name, but ask again.
 //!
 //! Pages are in the order of the event keys. A page is taken as soon as f + 1 members have told that much. So memory
 //! holds only one page of each member, even if the history is long. After a restart, asking begins with the first page.
@@ -22,7 +22,7 @@ const LATE_AFTER_ROUNDS: u32 = 3;
 const NEW_AFTER: u32 = 12;
 
 impl<R: Rules> Coordinator<R> {
-    /// Asks all connected members that have not answered. A member that has not followed the interval does not answer.
+    /// Asks all connected members that have not answered. A member that does not know the interval does not answer.
     pub(crate) fn ask_histories(&mut self) {
         let Some(gap) = self.facts().wanted_history().filter(|_| self.facts().asks_for_history()) else {
             return;
@@ -43,12 +43,11 @@ impl<R: Rules> Coordinator<R> {
         }
     }
 
-    /// Answers with the next page, if this signer has followed the whole interval.
+    /// Answers with the next page, if this signer knows the whole interval.
     pub(crate) fn on_ask_history(&mut self, from: MemberIndex, asked: AskHistory) -> Result<(), Ignored> {
         // An answer also says that the predecessor's coins have moved.
         let waits = self.readiness.quarantine.is_some() || self.facts().awaits_predecessor();
-        let trusts = self.facts().on_trust() >= Some(asked.from);
-        if waits || trusts || asked.from > asked.to || !self.facts().has_followed(asked.from, asked.to) {
+        if waits || asked.from > asked.to || !self.facts().knows_history(asked.from, asked.to) {
             return Err(Ignored::NotFollowed);
         }
         self.facts().may_answer(from)?;
@@ -88,7 +87,7 @@ impl<R: Rules> Coordinator<R> {
             && self.gaps.doubted_gap() == Some(gap)
             && self.gaps.list.end() == Some(gap.to)
         {
-            self.gaps.coins.end_comparison(&mut self.out);
+            self.gaps.end_doubt(&mut self.out);
         }
         self.unite_histories(&gap);
         Ok(())
@@ -129,7 +128,7 @@ impl<R: Rules> Coordinator<R> {
                 return self.gaps.histories.rest(self.setup.now.monotonic);
             }
         }
-        self.gaps.coins.note_answer();
+        self.gaps.note_answer();
         self.take_history(said, silent);
         match reach {
             Reach::Event(event) => {
@@ -177,9 +176,6 @@ impl<R: Rules> Coordinator<R> {
     fn close_gaps(&mut self, from: u64, to: u64) {
         if from == 0 && self.readiness.assumed_through().is_some_and(|unseen| unseen <= to) {
             self.miss_what_ended();
-        }
-        if from == 0 && self.facts().doubted_date().is_some_and(|unread| unread <= to) {
-            self.drop_doubted_date();
         }
         self.gaps.close(from, to, &mut self.out);
         self.note_told(from, to);

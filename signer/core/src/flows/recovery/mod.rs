@@ -2,7 +2,6 @@
 
 mod gaps;
 mod history;
-mod key_date;
 mod own_messages;
 mod quarantine;
 mod statements;

@@ -10,8 +10,7 @@ impl<R: Rules> Coordinator<R> {
         }
         self.readiness.suspect(cause, &self.setup, &mut self.out);
         self.miss_what_ended();
-        self.drop_doubted_date();
-        self.gaps.coins.end_comparison(&mut self.out);
+        self.gaps.end_doubt(&mut self.out);
         self.turns.recheck_all();
     }
 
@@ -39,6 +38,10 @@ impl<R: Rules> Coordinator<R> {
             return;
         }
         self.turns.recheck_all();
+        if let Some(unread) = self.gaps.unread.filter(|unread| self.facts().was_used_before(*unread)) {
+            self.gaps.set_unread(None, &mut self.out);
+            self.gaps.add(0, unread, &mut self.out);
+        }
         let mut first_start = FirstStart::Decided;
         let shown = |record: &ChainRecord| record.by_group || !record.pays.is_empty();
         if !self.chain.view.coins.is_empty() || self.chain.accepted.values().any(shown) {

@@ -63,18 +63,8 @@ impl<R: Rules> Coordinator<R> {
         }
     }
 
-    /// Looks at the statements that came before the first wallet after a gap.
-    pub(crate) fn weigh_early_statements(&mut self) {
-        let events: BTreeSet<EventKey> = self.gaps.statements.keys().map(|(event, _)| *event).collect();
-        events.into_iter().for_each(|event| self.believe(event));
-    }
-
     /// Believes a statement about an event if enough members say the same.
     fn believe(&mut self, event: EventKey) {
-        // An event that ends loses its proposals, and only those explain its change in the first wallet after a gap.
-        if self.gaps.is_unsearched {
-            return;
-        }
         let Some((claim, ended)) = self.facts().stated(&event) else { return };
         let transaction = claim.transaction;
         self.note_spends(&transaction, &ended.spends);

@@ -1,15 +1,16 @@
 //! The parts of the chain that this member's node did not show, and what others say about them.
 
-pub(crate) mod coins;
 pub(crate) mod histories;
 
 use std::mem::take;
 
-use self::{coins::KnownCoins, histories::Histories};
+use self::histories::Histories;
 use crate::prelude::*;
 
 // Maximum number of ids that administrators may name after one release.
 const MAX_IDS: usize = 10_000;
+// Number of rounds without an answer about a new gap, after which this signer enters quarantine.
+const UNANSWERED_ROUNDS: u32 = 5;
 
 /// The gaps, and everything that helps to close them.
 #[readonly::make]
@@ -20,11 +21,14 @@ pub(crate) struct Gaps {
     /// Set once an administrator has released this signer without its history.
     #[readonly]
     pub lost: Option<LostHistory>,
+    /// The DAA score up to which only the key's date says that the group paid nothing, until other members confirm it.
     #[readonly]
-    pub key_date: KeyDate,
+    pub unread: Option<u64>,
     #[readonly]
     pub statements: Statements,
-    pub coins: KnownCoins,
+    doubt: Doubt,
+    /// For how many rounds the others were asked in vain about the doubted gap.
+    unanswered: u32,
     /// The answers of other members about the events that ended in the first open gap.
     pub histories: Histories,
     /// Since there is a gap, or since this process started, the coins were not compared with all known proposals.
@@ -38,16 +42,45 @@ impl Gaps {
         let is_unsearched = list != GapList::default();
         // Earlier versions kept a part of this in a record that is now written without it.
         out.write_all(is_unsearched.then(|| Row::gaps(&list)));
-        let coins = KnownCoins::restore(take(&mut records.coins), records.comparison);
-        let (lost, key_date, statements) =
-            (records.lost.take(), take(&mut records.key_date), take(&mut records.statements));
-        Self { list, lost, key_date, statements, coins, histories: Histories::default(), is_unsearched }
+        out.write_all(records.coins.iter().map(Row::forget_coin));
+        let KeyDate { unread, contradicted_by, first_paid: _ } = take(&mut records.key_date);
+        let (lost, statements, doubt) = (records.lost.take(), take(&mut records.statements), records.doubt);
+        let mut gaps = Self { list, lost, unread, statements, doubt, is_unsearched, ..Self::default() };
+        if let Some(unread) = unread.filter(|_| !contradicted_by.is_empty()) {
+            gaps.set_unread(None, out);
+            gaps.add(0, unread, out);
+        }
+        gaps
     }
 
-    /// The first open gap in which the group may have paid, as far as the coins have shown yet.
+    /// The first open gap for which this signer holds all events.
     pub(crate) fn doubted_gap(&self) -> Option<Gap> {
-        let Comparison::Open { from, .. } = self.coins.comparison else { return None };
+        let Doubt::Open { from, .. } = self.doubt else { return None };
         self.list.0.iter().find(|gap| gap.known == Known::Not && gap.to > from).copied()
+    }
+
+    /// Doubts the gaps from this DAA score on.
+    pub(crate) fn begin_doubt(&mut self, from: u64, out: &mut Out) {
+        if self.doubt == Doubt::Over {
+            (self.doubt, self.unanswered) = (Doubt::Open { from, has_failed: false }, 0);
+            out.write(Row::doubt(self.doubt));
+        }
+    }
+
+    /// Ends the doubt: the gap is closed, all other members know it, or a quarantine has begun.
+    pub(crate) fn end_doubt(&mut self, out: &mut Out) {
+        out.write_all((take(&mut self.doubt) != Doubt::Over).then(|| Row::doubt(Doubt::Over)));
+    }
+
+    /// The others are telling what ended in the gap, so they get more time.
+    pub(crate) fn note_answer(&mut self) {
+        self.unanswered = 0;
+    }
+
+    /// Counts a round without an answer about the doubted gap. Returns whether there were too many.
+    pub(crate) fn count_round(&mut self) -> bool {
+        self.unanswered = self.doubted_gap().map_or(0, |_| self.unanswered + 1);
+        self.unanswered > UNANSWERED_ROUNDS
     }
 
     pub(crate) fn add(&mut self, from: u64, to: u64, out: &mut Out) {
@@ -73,7 +106,10 @@ impl Gaps {
         self.histories.clear();
         out.write(Row::gaps(&self.list));
         if self.doubted_gap().is_none() {
-            self.coins.end_comparison(out);
+            self.end_doubt(out);
+        }
+        if from == 0 && self.unread.is_some_and(|unread| unread <= to) {
+            self.set_unread(None, out);
         }
     }
 
@@ -89,6 +125,7 @@ impl Gaps {
     pub(crate) fn forget_all(&mut self, out: &mut Out) {
         self.list = GapList::default();
         out.write(Row::gaps(&self.list));
+        self.end_doubt(out);
     }
 
     /// Records that this signer goes on without its history up to a DAA score. Ids that were named before no longer
@@ -117,47 +154,9 @@ impl Gaps {
         Ok(ids)
     }
 
-    /// Records up to which DAA score only the key's date says that the group did not exist.
     pub(crate) fn set_unread(&mut self, unread: Option<u64>, out: &mut Out) {
-        self.key_date.unread = unread;
-        out.write(Row::key_date(&self.key_date));
-    }
-
-    /// Records the members who say that the group paid in the unread part. Returns whether one of them is new.
-    pub(crate) fn contradict_date(
-        &mut self,
-        members: impl Iterator<Item = MemberIndex>,
-        out: &mut Out,
-    ) -> bool {
-        let before = self.key_date.contradicted_by.len();
-        self.key_date.contradicted_by.extend(members);
-        let is_news = self.key_date.contradicted_by.len() > before;
-        out.write_all(is_news.then(|| Row::key_date(&self.key_date)));
-        is_news
-    }
-
-    /// Records when the group paid, if no earlier payment is known. Returns whether it did.
-    pub(crate) fn keep_first_paid(&mut self, daa_score: u64, out: &mut Out) -> bool {
-        let is_first = self.key_date.first_paid.is_none_or(|first| daa_score < first);
-        if is_first {
-            self.key_date.first_paid = Some(daa_score);
-            out.write(Row::key_date(&self.key_date));
-        }
-        is_first
-    }
-
-    /// The same, and the others are told.
-    pub(crate) fn note_paid_at(&mut self, daa_score: u64, out: &mut Out) {
-        if self.keep_first_paid(daa_score, out) {
-            self.tell_first_paid(To::All, out);
-        }
-    }
-
-    pub(crate) fn tell_first_paid(&self, to: To, out: &mut Out) {
-        self.key_date
-            .first_paid
-            .into_iter()
-            .for_each(|daa_score| out.send(to, &Message::FirstPaid(daa_score)));
+        self.unread = unread;
+        out.write(Row::key_date(&KeyDate { unread, ..KeyDate::default() }));
     }
 
     /// Records a member's statement about an event, unless it has said the same before.

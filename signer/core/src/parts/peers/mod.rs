@@ -42,8 +42,6 @@ pub(crate) struct Peer {
     pub told: Told,
     /// Requests that have lapsed at it, and were not known here when it said so.
     pub lapsed: BTreeSet<igra_tx::EventKey>,
-    /// The earliest DAA score at which it has said that the group paid.
-    pub first_paid: Option<u64>,
 }
 
 /// All that this signer keeps about other members.
@@ -182,12 +180,6 @@ impl Peers {
         told.node_ahead =
             i64::try_from(i128::from(health.virtual_daa) - i128::from(own_daa)).unwrap_or(i64::MAX);
         told.health = Some(health);
-    }
-
-    pub(crate) fn note_first_paid(&mut self, from: MemberIndex, daa_score: u64) {
-        // A member that has lost its store names a later payment.
-        let said = self.peer(from).first_paid.get_or_insert(daa_score);
-        *said = daa_score.min(*said);
     }
 
     /// Notes that a request which is not known here has lapsed at a member.
