@@ -70,6 +70,9 @@ pub struct Receipt {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub id: Option<String>,
     pub state: SessionState,
+    /// Whether the state can never change, which is so only for `paid` and `void`.
+    #[serde(rename = "final")]
+    pub is_final: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub transaction: Option<TransactionId>,
 }
@@ -89,6 +92,9 @@ pub struct Page {
 pub struct EventAnswer {
     event: EventKey,
     state: SessionState,
+    /// Whether the state can never change, which is so only for `paid` and `void`.
+    #[serde(rename = "final")]
+    is_final: bool,
     source: Option<SourceName>,
     /// The id that the client gave a request. Null for a bridge's message, and if this member never had the request.
     id: Option<String>,
@@ -223,6 +229,11 @@ struct MemberAnswer {
     equivocations: Vec<Equivocation>,
 }
 
+/// Every other state is one member's view, and a quorum of the others may still pay.
+pub fn is_final(state: SessionState) -> bool {
+    matches!(state, SessionState::Paid | SessionState::Void)
+}
+
 impl EventAnswer {
     /// Makes the answer from the core's view, with members by name. [`Self::explained`] adds the explanation.
     pub fn new(view: SessionView, identity: &Identity) -> Self {
@@ -270,6 +281,7 @@ impl EventAnswer {
         Self {
             event,
             state,
+            is_final: is_final(state),
             source,
             id,
             amount_sompi: amount.map(sompi),

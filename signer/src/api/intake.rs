@@ -39,12 +39,10 @@ impl Api {
             Submitted::Answered(intake, session) => (intake, session),
         };
         // The session is newer than the intake: a new event may be held, or approved already.
-        let receipt = |state, transaction| Receipt {
-            event: key,
-            source: source.clone(),
-            id: id.clone(),
-            state: session.as_ref().map_or(state, |session| session.state),
-            transaction,
+        let receipt = |state, transaction| {
+            let state = session.as_ref().map_or(state, |session| session.state);
+            let is_final = super::answers::is_final(state);
+            Receipt { event: key, source: source.clone(), id: id.clone(), state, is_final, transaction }
         };
         match intake {
             Intake::New => {

@@ -28,8 +28,8 @@ A policy that names a successor does not move any coin by itself. Each member's 
 for the address, over another channel than the policy came by, and confirms it at their own signer. The coins move when enough
 members have confirmed.
 
-A confirmation ends this member's payments for good as soon as it takes part in the move, also if the move never ends. To take
-the confirmation back before that, remove the successor from the policy. If the policy names it again, confirm it again.";
+A member stops paying when it approves a migration, and resumes only if another transaction has made that migration impossible.
+To withdraw the confirmation, remove the successor from the policy. If the policy names it again, confirm it again.";
 
 pub const PREDECESSOR_EXAMPLES: &str = "Examples:
   igra-signer predecessor status
@@ -44,8 +44,8 @@ any member of the old group, and `predecessor history` reads it here.
 If all members of a group get new volumes, none of them can tell the others what the group paid. Print the history before you
 give up the old volumes, and read it with `predecessor history` at each member.
 
-The same file lists the requests that were cancelled or ran out of time. A member with a new volume does not know them, and the
-other members do not tell it. `predecessor cancelled` reads only these, at any time.
+The same file lists the cancelled and expired requests that are not void yet. A member with a new volume does not know them, and
+the other members do not tell it. `predecessor cancelled` reads only these, at any time.
 
 `complete` is for a time in which the group paid nothing, although no node shows that: it was new, or all members stood still.
 If it did pay, these requests are paid again.
@@ -178,7 +178,7 @@ impl Successor {
 impl Predecessor {
     pub fn run(self) -> anyhow::Result<()> {
         // `igra recover` reads these.
-        let fields = ["predecessor", "history", "virtualDaa", "interventions"];
+        let fields = ["predecessor", "history", "virtualDaa", "interventions", "stops"];
         match self {
             Self::Status(status) => status.show(&fields),
             Self::Release(order) => order.give("/v1/predecessor/release", &fields),
