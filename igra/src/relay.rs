@@ -45,7 +45,7 @@ use crate::{
 };
 
 pub const EXAMPLES: &str = "Examples:
-  ORIGIN_RPC=https://… igra relay --state relay.json --from-block 1200000 --depth 64 \\
+  ORIGIN_RPC=https://… igra relay --state relay.json --from-block 1200000 \\
     --mailbox 0x3a86… --tree-hook 0x7571… --sender 0x4bb8… --destination 7 \\
     --checkpoints s3://first/eu-central-1/igra --checkpoints https://second.example/igra \\
     --url http://alpha:8080 --url http://beta:8080 --url http://gamma:8080 --access relay
@@ -109,9 +109,9 @@ struct Reading {
     /// The first block to read, if there is no state yet
     #[arg(long, value_name = "NUMBER", required = false, required_unless_present = "list")]
     from_block: u64,
-    /// How many blocks must follow a message. No reorganisation of the origin may ever go so deep
-    #[arg(long, value_name = "BLOCKS", required = false, required_unless_present = "list")]
-    depth: u64,
+    /// How many blocks must follow a message. No reorganisation may ever go so deep [default: until its block is finalized]
+    #[arg(long, value_name = "BLOCKS")]
+    depth: Option<u64>,
 }
 
 /// A relay that runs.

@@ -32,7 +32,6 @@ spec:
         - --sender=0x1111111111111111111111111111111111111111
         - --destination=7
         - --from-block=0
-        - --depth=3600
         - --checkpoints=https://first.example/igra
         - --checkpoints=https://second.example/igra
         - --checkpoints=https://third.example/igra

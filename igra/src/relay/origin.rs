@@ -94,6 +94,13 @@ impl Origin {
         self.call("eth_getBlockByNumber", json!(["latest", false])).await
     }
 
+    pub async fn finalized(&mut self) -> Result<Block> {
+        let block: Result<Option<Block>> =
+            self.call("eth_getBlockByNumber", json!(["finalized", false])).await;
+        let advice = "could not get the origin's finalized block. If its node has none, give --depth";
+        block.context(advice)?.context(advice)
+    }
+
     pub async fn block(&mut self, number: u64) -> Result<Block> {
         let block: Option<Block> =
             self.call("eth_getBlockByNumber", json!([format!("{number:#x}"), false])).await?;

@@ -44,7 +44,8 @@ pub struct Undone(u64);
 pub struct Scanner {
     origin: Origin,
     tally: Tally,
-    depth: u64,
+    /// `None` stands for the block that the node calls finalized.
+    depth: Option<u64>,
     max_blocks: u64,
     /// The blocks of the next call. Providers refuse too many, each with its own words.
     blocks: u64,
@@ -58,7 +59,7 @@ pub struct Scanner {
 }
 
 impl Scanner {
-    pub fn new(origin: Origin, from_block: u64, depth: u64, max_blocks: u64) -> Self {
+    pub fn new(origin: Origin, from_block: u64, depth: Option<u64>, max_blocks: u64) -> Self {
         let tally = Tally::new(from_block);
         Self {
             origin,
@@ -81,8 +82,11 @@ impl Scanner {
     /// Reads the next blocks, and checks that the earlier ones are still there. Returns whether more can be read at once.
     pub async fn next(&mut self, state: &mut State) -> Result<bool> {
         let head = self.origin.head().await?;
-        (self.deep, self.head, self.head_time) =
-            (head.number.checked_sub(self.depth), head.number, head.timestamp);
+        let deep = match self.depth {
+            Some(depth) => head.number.checked_sub(depth),
+            None => Some(self.origin.finalized().await?.number.min(head.number)),
+        };
+        (self.deep, self.head, self.head_time) = (deep, head.number, head.timestamp);
         self.tally.rewind_if_short(&mut self.origin, state, head).await?;
         let has_room =
             state.messages.values().filter(|message| message.waits.is_none()).count() < MAX_UNTRIED;

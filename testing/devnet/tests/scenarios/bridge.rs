@@ -224,19 +224,22 @@ async fn await_coins(world: &World, fit: impl Fn(&[u64]) -> bool) -> Vec<u64> {
 impl Relay {
     /// One validator publishes in a folder, one over HTTP, and one on S3.
     fn start(world: &World, origin: &Origin, name: &'static str, first_block: u64, flags: &str) -> Self {
-        Self::with_depth(world, origin, name, (first_block, DEPTH), flags)
+        Self::with_depth(world, origin, name, (first_block, Some(DEPTH)), flags)
     }
 
     fn with_depth(
         world: &World,
         origin: &Origin,
         name: &'static str,
-        (first_block, depth): (u64, u64),
+        (first_block, depth): (u64, Option<u64>),
         flags: &str,
     ) -> Self {
         let (metrics, url) = (free_port().unwrap(), &origin.url);
-        let words = commands(GUIDE, "Start a relay")
-            .replace("igra relay", &format!("exec igra relay --poll 300ms --calls-per-second 50 {flags}"));
+        let depth = depth.map(|blocks| format!("--depth {blocks}")).unwrap_or_default();
+        let words = commands(GUIDE, "Start a relay").replace(
+            "igra relay",
+            &format!("exec igra relay --poll 300ms --calls-per-second 50 {depth} {flags}"),
+        );
         let mut command = world.command(&words.replace("relay.json", &format!("{name}.json")));
         for (variable, address) in [("MAILBOX", "mailbox"), ("TREE_HOOK", "hook"), ("SENDER", "sender")] {
             command.env(variable, origin.addresses[address].as_str().unwrap());
@@ -244,7 +247,6 @@ impl Relay {
         command.envs([
             ("NODE_URL", format!("{url}/secret-key")),
             ("FIRST_BLOCK", first_block.to_string()),
-            ("DEPTH", depth.to_string()),
             ("VALIDATOR_1", "v1".to_owned()),
             ("VALIDATOR_2", format!("{url}/files/v2")),
             ("VALIDATOR_3", "s3://files/eu-central-1/v3".to_owned()),

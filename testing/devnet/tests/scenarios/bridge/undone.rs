@@ -102,7 +102,7 @@ async fn a_message_that_is_not_deep_enough_holds_nothing_back_and_all_undone_one
     origin.mine(DEPTH).await;
     let (before, block) = (origin.call("evm_snapshot", json!([])).await, next_block(&mut origin).await);
     let shallow = [origin.exit(&shop, LEAST + 1, false).await, origin.exit(&shop, LEAST + 2, false).await];
-    let mut eager = Relay::with_depth(&world, &origin, "first", (block, 0), "");
+    let mut eager = Relay::with_depth(&world, &origin, "first", (block, Some(0)), "");
     await_coins(&world, |coins| coins.len() == 2).await;
     eager.process.kill().await.unwrap();
 
@@ -127,6 +127,26 @@ async fn a_message_that_is_not_deep_enough_holds_nothing_back_and_all_undone_one
         (list["gone"] == gone).then_some(()).ok_or_else(|| list.to_string())
     };
     world.eventually(is_listed).await;
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn without_a_depth_a_message_is_delivered_when_its_block_is_finalized() {
+    /// Anvil finalizes a block after two epochs of 32.
+    const FINALIZED_AFTER: u64 = 64;
+    let (world, mut origin) = start_at(0).await;
+    let shop = world.recipient().to_owned();
+    origin.exit(&shop, LEAST, false).await;
+    origin.mine(FINALIZED_AFTER).await;
+    origin.exit(&shop, LEAST + 1, false).await;
+    origin.mine(FINALIZED_AFTER / 2).await;
+
+    let relay = Relay::with_depth(&world, &origin, "first", (0, None), "");
+    relay.await_list(&world, |messages| messages.is_empty(), 1).await;
+    assert_eq!(await_coins(&world, |_| true).await, [LEAST]);
+
+    origin.mine(FINALIZED_AFTER / 2).await;
+    await_coins(&world, |coins| coins == [LEAST, LEAST + 1]).await;
     world.stop().await;
 }
 
