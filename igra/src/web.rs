@@ -2,8 +2,11 @@
 
 use std::{env, time::Duration};
 
-use anyhow::Result;
-use object_store::{ClientOptions, RetryConfig, aws::AmazonS3Builder};
+use anyhow::{Context, Result};
+use object_store::{
+    Certificate, ClientOptions, RetryConfig,
+    aws::{AmazonS3Builder, AmazonS3ConfigKey},
+};
 use webpki_root_certs::TLS_SERVER_ROOT_CERTS;
 
 /// Without one of these an S3 client would ask the machine's metadata service, and fail only after a long time.
@@ -19,15 +22,36 @@ pub fn has_s3_credentials() -> bool {
     CREDENTIALS.iter().any(|name| env::var_os(name).is_some())
 }
 
-/// A client with the settings of the variables `AWS_…`. The scheme of the endpoint decides on TLS.
+/// A client with the settings of the variables `AWS_…`. Unless they forbid plain HTTP, the endpoint's scheme decides on TLS.
 pub fn s3(bucket: &str, one_request: Duration, tries_for: Duration) -> Result<AmazonS3Builder> {
     choose_tls();
     let mut options = ClientOptions::new().with_allow_http(true).with_timeout(one_request);
-    for root in TLS_SERVER_ROOT_CERTS {
-        options = options.with_root_certificate(object_store::Certificate::from_der(root)?);
+    // `with_client_options` replaces what `from_env` has read.
+    for (name, value) in env::vars_os() {
+        let key = name
+            .to_str()
+            .filter(|name| name.starts_with("AWS_"))
+            .map(|name| name.to_ascii_lowercase().parse());
+        if let (Some(Ok(AmazonS3ConfigKey::Client(key))), Some(value)) = (key, value.to_str()) {
+            options = options.with_config(key, value);
+        }
     }
+    let usual = TLS_SERVER_ROOT_CERTS.iter().map(|root| Certificate::from_der(root));
+    let roots = usual.collect::<Result<Vec<_>, _>>()?.into_iter().chain(private_cas()?);
+    let builder = AmazonS3Builder::from_env()
+        .with_client_options(roots.fold(options, ClientOptions::with_root_certificate));
     let retry = RetryConfig { retry_timeout: tries_for, ..RetryConfig::default() };
-    Ok(AmazonS3Builder::from_env().with_client_options(options).with_retry(retry).with_bucket_name(bucket))
+    // Some servers lack bulk deletes, and old backups would then pile up.
+    Ok(builder.with_disable_bulk_delete(true).with_retry(retry).with_bucket_name(bucket))
+}
+
+fn private_cas() -> Result<Vec<Certificate>> {
+    let Some(file) = env::var_os("AWS_CA_BUNDLE") else { return Ok(Vec::new()) };
+    let shown = || format!("could not read certificates from AWS_CA_BUNDLE, {}", file.display());
+    let found =
+        Certificate::from_pem_bundle(&std::fs::read(&file).with_context(shown)?).with_context(shown)?;
+    anyhow::ensure!(!found.is_empty(), "{}: it has none in PEM format", shown());
+    Ok(found)
 }
 
 pub fn http(one_request: Duration) -> Result<reqwest::Client> {

@@ -21,6 +21,11 @@ use crate::{history::temporary_file, web};
 const PART_BYTES: usize = 8 * 1024 * 1024;
 const TRIES_FOR: Duration = Duration::from_secs(20);
 const ONE_REQUEST: Duration = Duration::from_secs(300);
+/// Parts of an error, each with the setting that helps.
+const ADVICE: [(&str, &str); 2] = [
+    ("Content-MD5", ". A bucket with Object Lock needs AWS_CHECKSUM_ALGORITHM=sha256"),
+    ("UnknownIssuer", ". Name the PEM file of a private CA in AWS_CA_BUNDLE"),
+];
 
 pub struct Place {
     store: Arc<dyn ObjectStore>,
@@ -108,9 +113,16 @@ impl Place {
         }
     }
 
-    /// The errors of the store have their causes in their text.
+    /// The errors of the store have some of their causes in their text, but not an unknown certificate.
     fn failed(&self, verb: &str, name: &str, error: &dyn std::error::Error) -> anyhow::Error {
-        anyhow::anyhow!("could not {verb} {self}/{name}: {error}")
+        let mut text = error.to_string();
+        for cause in std::iter::successors(error.source(), |cause| cause.source()).map(ToString::to_string) {
+            if !text.contains(&cause) {
+                text = format!("{text}: {cause}");
+            }
+        }
+        let advice = ADVICE.iter().find(|(sign, _)| text.contains(sign)).map_or("", |(_, advice)| advice);
+        anyhow::anyhow!("could not {verb} {self}/{name}: {text}{advice}")
     }
 }
 

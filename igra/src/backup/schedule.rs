@@ -148,9 +148,17 @@ fn pod(name: &str, command: &[&str], credentials: &str, signer: PodSpec) -> Valu
             "envFrom": [{"secretRef": {"name": credentials}}],
             "securityContext": like.security_context,
             "resources": {"requests": {"cpu": "100m", "memory": "64Mi"}, "limits": {"memory": "256Mi"}},
-            "volumeMounts": [{"name": "token", "mountPath": "/etc/igra"}, {"name": "tmp", "mountPath": "/tmp"}],
+            "volumeMounts": [
+                {"name": "token", "mountPath": "/etc/igra"},
+                {"name": "tmp", "mountPath": "/tmp"},
+                {"name": "ca", "mountPath": "/etc/igra-ca"},
+            ],
         }],
-        "volumes": [{"name": "token", "secret": {"secretName": name, "optional": true}}, {"name": "tmp", "emptyDir": {}}],
+        "volumes": [
+            {"name": "token", "secret": {"secretName": name, "optional": true}},
+            {"name": "tmp", "emptyDir": {}},
+            {"name": "ca", "configMap": {"name": format!("{credentials}-ca"), "optional": true}},
+        ],
     })
 }
 
