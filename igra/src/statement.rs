@@ -3,7 +3,10 @@
 mod period;
 mod writer;
 
-use std::io::{BufWriter, ErrorKind, stdout};
+use std::{
+    collections::BTreeMap,
+    io::{BufWriter, ErrorKind, stdout},
+};
 
 use anyhow::{Context, Result, bail, ensure};
 use clap::{Args, ValueEnum};
@@ -99,11 +102,11 @@ impl Statement {
         let (from, to) = (self.from.map_or(0, |from| from.begins), self.to.map(|to| to.ends));
         ensure!(to.is_none_or(|to| from < to), "--to must be later than --from");
         let progress = Progress::new();
-        let offer = self.best_offer(from, to, &progress).await?;
+        let (offer, others) = self.best_offer(from, to, &progress).await?;
         let (member, unaccounted) = (offer.head.member.clone(), offer.head.unaccounted.clone());
         let only_lacks_end =
             (offer.reach.gaps.is_empty() && !unaccounted.is_empty()).then_some(offer.reach.through);
-        match self.print(offer, &progress).await {
+        match self.print(offer, others, &progress).await {
             Err(error) if is_closed_pipe(&error) => return Ok(()),
             printed => printed.context("the statement is cut off: run the command again")?,
         }
@@ -124,7 +127,13 @@ impl Statement {
         Ok(())
     }
 
-    async fn best_offer(&self, from: u64, to: Option<u64>, progress: &Progress) -> Result<Offer> {
+    /// Also returns the other members that answered.
+    async fn best_offer(
+        &self,
+        from: u64,
+        to: Option<u64>,
+        progress: &Progress,
+    ) -> Result<(Offer, Vec<Signer>)> {
         let mut offers = Vec::new();
         for signer in self.members.readers().await? {
             let name = signer.member.clone();
@@ -140,23 +149,28 @@ impl Statement {
             let seconds: u64 = head.unaccounted.iter().map(|span| span.to - span.from + 1).sum();
             seconds + (latest - head.to)
         };
-        offers.into_iter().min_by_key(unknown).with_context(|| match &self.member {
+        offers.sort_by_key(unknown);
+        let mut offers = offers.into_iter();
+        let best = offers.next().with_context(|| match &self.member {
             Some(member) => format!("no member with the name {member} answers"),
             None => "no member answers".to_owned(),
-        })
+        })?;
+        Ok((best, offers.map(|offer| offer.signer).collect()))
     }
 
     async fn print(
         &self,
         Offer { mut signer, head, mut start, until, reach }: Offer,
+        mut others: Vec<Signer>,
         progress: &Progress,
     ) -> Result<()> {
         let mut writer = Writer::begin(BufWriter::new(stdout()), self.output, &head)?;
         let mut totals = Totals::of(&head);
         let closing = loop {
-            let page: Page =
-                signer.get(&format!("/v1/feed?after={start}&until={until}&limit={PAGE}&gaps=true")).await?;
+            let path = format!("/v1/feed?after={start}&until={until}&limit={PAGE}&gaps=true");
+            let mut page: Page = signer.get(&path).await?;
             reach.check(&page)?;
+            complete(&mut page, &path, &mut others, progress).await;
             for item in &page.items {
                 totals.add(item)?;
                 writer.item(item, totals.balance)?;
@@ -218,6 +232,32 @@ impl Reach {
             "a page came from books that lack a part of the period: let each --url name one member, not the group's Service"
         );
         Ok(())
+    }
+}
+
+/// A member that was down during a payment lacks its source, id and memo. Cursors are the same at every member, so the
+/// same page of another one has them. A member that fails is not asked again.
+async fn complete(page: &mut Page, path: &str, others: &mut Vec<Signer>, progress: &Progress) {
+    for mut signer in std::mem::take(others) {
+        if page.items.iter().any(writer::Item::lacks_request) {
+            let theirs = match signer.get::<Page>(path).await {
+                Ok(theirs) => theirs.items,
+                Err(error) => {
+                    progress.warn(format!(
+                        "ids that only {} knows are missing: {}",
+                        signer.member,
+                        in_words(&error)
+                    ));
+                    continue;
+                }
+            };
+            let mut theirs =
+                BTreeMap::from_iter(theirs.into_iter().map(|item| (item.key().to_owned(), item)));
+            for item in page.items.iter_mut().filter(|item| item.lacks_request()) {
+                theirs.remove(item.key()).into_iter().for_each(|other| item.complete_from(other));
+            }
+        }
+        others.push(signer);
     }
 }
 

@@ -68,6 +68,22 @@ pub struct Writer<W> {
     is_first: bool,
 }
 
+impl Item {
+    /// Whether the member knows this payment only from the chain.
+    pub fn lacks_request(&self) -> bool {
+        self.kind == Kind::Paid && self.source.is_none()
+    }
+
+    pub fn key(&self) -> &str {
+        &self.key
+    }
+
+    /// Takes source, id and memo from another member's copy of this item.
+    pub fn complete_from(&mut self, other: Self) {
+        (self.source, self.id, self.memo) = (other.source, other.id, other.memo);
+    }
+}
+
 impl Totals {
     pub fn of(head: &Head) -> Self {
         Self { balance: head.opening.filter(|_| head.unaccounted.is_empty()), ..Self::default() }

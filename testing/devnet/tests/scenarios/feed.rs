@@ -133,6 +133,25 @@ async fn a_new_volume_gives_the_same_feed_to_an_old_cursor() {
         (&page["items"][0]["event"], &page["items"][0]["amountSompi"]),
         (&json!(World::key("one")), &json!(AMOUNT.0.to_string()))
     );
+    assert_eq!(page["items"][0]["id"], Value::Null);
+    let urls = [2, 0].map(|signer| format!("--url {}", world.fleet.signers[signer].api.url())).join(" ");
+    let command =
+        format!("igra statement --to $(date -u -d @{} +%FT%TZ) --output json {urls}", page["through"]);
+    let statement: Value = world
+        .eventually(async || {
+            let done = world.command(&command).output().await.unwrap();
+            if done.status.success() {
+                Ok(serde_json::from_slice(&done.stdout).unwrap())
+            } else {
+                Err(format!("{done:?}"))
+            }
+        })
+        .await;
+    assert_eq!(
+        (&statement["member"], &statement["items"][1]["id"]),
+        (&json!("gamma"), &json!("one")),
+        "{statement}"
+    );
     let tomorrow = page["through"].as_u64().unwrap() + 86_400;
     let early = get(&world, 2, &format!("/v1/feed?after={cursor}&since={tomorrow}")).await.1;
     assert!(early["items"] == json!([]) && early["next"] != cursor, "{early}");
