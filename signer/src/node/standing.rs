@@ -11,6 +11,9 @@ use igra_core::{
 #[derive(Clone, Default)]
 pub(super) struct Standing(Arc<Mutex<Known>>);
 
+const STRANDED: &str = "the group has moved, but its policy names no successor, so deposits stay at the old address: name the \
+                        successor again, and run igra move";
+
 #[derive(Default)]
 struct Known {
     halt: Option<String>,
@@ -51,6 +54,8 @@ impl Standing {
         let predecessor = view.predecessor.as_ref().filter(|from| from.begun.is_none()).map(awaits);
         let quarantine = view.quarantine.as_ref().map(told);
         let successor = view.successor.as_ref().filter(|successor| !successor.confirmed).map(unconfirmed);
+        let is_stranded = view.history.migrated && view.successor.is_none();
+        let successor = successor.or_else(|| is_stranded.then(|| STRANDED.to_owned()));
         let able = view.able_names().map(str::to_owned).collect();
         let facts = Facts { policy_hash: policy_hash.to_owned(), balance_sompi: view.balance.0, able };
         let own = view.members.iter().find(|member| member.index == view.me);
@@ -85,7 +90,7 @@ impl Standing {
         self.known().quarantine.clone()
     }
 
-    /// The successor that the policy names and nobody confirmed here, if there is one.
+    /// Why coins would not move: nobody has confirmed the successor here, or the policy has lost it.
     pub(super) fn successor(&self) -> Option<String> {
         self.known().successor.clone()
     }
