@@ -18,7 +18,8 @@ use crate::{
 pub const EXAMPLES: &str = "Examples:
   igra cancel invoice-17 --reason \"sent twice by mistake\"
 
-A payment that members have signed may still go through. Give it a new id only when `igra why` shows it as void.
+A cancel ends in a void: a transaction that marks the request as never to be paid. Until the void is final, a payment that
+members have signed may still go through. `igra pay --replaces` waits for that before it sends a new request.
 With --source or --key, it also cancels a payment that no member knows yet. The command needs an administrator's
 tokens: see `igra access --help`.";
 
@@ -79,12 +80,7 @@ impl Cancel {
         ensure_unpaid(&payment)?;
         if !payment.events().any(|event| event.state == SessionState::Void) {
             group.warn_of_remote_members(&progress, "may still pay it");
-            progress.warn(if payment.events().any(|event| event.amount_sompi.is_some()) {
-                "it is not void yet, and may still be paid: give it a new id only when `igra why` shows it as void"
-            } else {
-                "no member that answers has the request, so none voids it. Other members may have signed it, or it may \
-                 have been paid before a restore: rule that out before you give it a new id"
-            });
+            progress.warn("it is not void yet, and may still be paid. To send it under a new id, use igra pay --replaces");
         }
         ensure!(missed.is_empty(), "the order has not reached {}: run this command again", missed.join(", "));
         Ok(())

@@ -85,6 +85,21 @@ impl Members {
         let (cluster, group) = self.target.group(self.group.as_deref()).await?;
         Reached::of(cluster, group)?.readers(&[])
     }
+
+    /// The same members as these signers, each with its administrator's token.
+    pub async fn administered(&self, signers: &[Signer]) -> Result<Vec<Signer>> {
+        if self.direct.url.is_empty() {
+            let (cluster, group) = self.target.group(self.group.as_deref()).await?;
+            return Reached::of(cluster, group)?
+                .administered(&Vec::from_iter(signers.iter().map(|it| it.member.clone())));
+        }
+        // A member tells its own name here, so it could ask for the token of another one.
+        let names = BTreeSet::from_iter(signers.iter().map(|signer| &signer.member));
+        ensure!(names.len() == self.direct.url.len(), "each --url must respond, and with a name of its own");
+        let access = self.direct.access();
+        let token = |signer: &Signer| access.as_ref().map(|it| it.admin_token(&signer.member)).transpose();
+        signers.iter().map(|signer| Ok(signer.with_token(token(signer)?))).collect()
+    }
 }
 
 impl Direct {

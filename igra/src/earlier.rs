@@ -56,7 +56,7 @@ pub async fn confirm(desk: &mut Desk, request: &Request, event: Event) -> Result
 }
 
 /// Fails only if no member answers.
-async fn ask_all(desk: &mut Desk, source: &str, id: &str) -> Result<Vec<Event>> {
+pub async fn ask_all(desk: &mut Desk, source: &str, id: &str) -> Result<Vec<Event>> {
     let path = format!("/v1/events/{}", event_key(desk.wallet.network, source, id));
     let mut answers = join_all(desk.signers.iter_mut().map(|signer| signer.get::<Event>(&path))).await;
     let is_silence =

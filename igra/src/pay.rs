@@ -1,9 +1,11 @@
 //! `igra pay`: pays one address, or a list of payments.
 
+mod replace;
+
 use std::{path::PathBuf, time::Duration};
 
 use anyhow::{Context, Result, bail, ensure};
-use clap::Args;
+use clap::{Args, builder::ArgPredicate};
 use igra_core::SessionState;
 use igra_events::{Request, RequestJson, list};
 use igra_group::Sompi;
@@ -25,12 +27,16 @@ pub const EXAMPLES: &str = "Examples:
   igra pay kaspa:qq… 12.5
   igra pay landlord 12.5 --id invoice-42 --memo \"rent for May\"
   igra pay kaspa:qq… 12.5 --id invoice-43 --manifest > invoice-43.yaml
+  igra pay landlord 13 --replaces invoice-42
   igra pay --file payouts.csv --check
   igra pay --file payouts.csv
   igra pay --file payouts.csv --url http://alpha:8080 --url http://beta:8080 --policy policy.yaml --access anna
 
 The same command pays only once, however often you run it: a payment is known by its id. Without --id, the id is made from
 address, amount and memo, and a second equal payment fails.
+
+--replaces cancels a request, waits until its void is final, and only then sends the new one. That takes an hour on the main
+network, and the cancel needs an administrator's tokens. If the old request is paid after all, the command fails.
 
 A list has a head and one payment in each line:
   id,address,amount,memo
@@ -51,6 +57,9 @@ pub struct Pay {
     /// The payment's own name. Another payment of the same amount to the same address needs another one
     #[arg(long, value_name = "ID")]
     id: Option<String>,
+    /// Cancel this request, and pay when it is void. Without --id, the new one is ID-replaced
+    #[arg(long, value_name = "ID", conflicts_with_all = ["file", "manifest"])]
+    replaces: Option<String>,
     /// What the payment is for
     #[arg(long, value_name = "TEXT", default_value = "")]
     memo: String,
@@ -64,8 +73,13 @@ pub struct Pay {
     /// How long from now that PaymentRequest may be paid
     #[arg(long, value_name = "TIME", default_value = "7d", requires = "manifest", conflicts_with = "file")]
     valid_for: humantime::Duration,
-    /// How long to wait until the payment is settled; 0s does not wait
-    #[arg(long, value_name = "TIME", default_value = "10m")]
+    /// How long to wait until the payment is settled; 0s does not wait. With --replaces the default is 2h
+    #[arg(
+        long,
+        value_name = "TIME",
+        default_value = "10m",
+        default_value_if("replaces", ArgPredicate::IsPresent, "2h")
+    )]
     timeout: humantime::Duration,
     #[arg(long, value_enum, default_value_t)]
     output: Output,
@@ -95,14 +109,18 @@ impl Pay {
             known => known?,
         };
         self.refuse_unnamed_repeat(id, &known)?;
+        // Another member would take it, and then the members would contradict each other.
+        let is_other = |event: &Event| event.likeness(&request, desk.wallet.network) == Likeness::Other;
+        let is_taken = known.iter().any(is_other);
+        if let Some(old) = self.replaces.as_ref().filter(|_| !is_taken) {
+            replace::void(&mut desk, &self.from.members, (old, id), timeout).await?;
+        }
         if known.iter().any(|event| is_done(event.state)) {
             let event = earlier::confirmed(&desk, &request, known)?;
             progress.warn(format!("{id} was paid earlier, so nothing is paid now"));
             return self.show(&fees::complete(&mut desk.signers, event).await, id, true);
         }
-        // Another member would take it, and then the members would contradict each other.
-        let is_other = |event: &Event| event.likeness(&request, desk.wallet.network) == Likeness::Other;
-        ensure!(!known.iter().any(is_other), "the group has another payment with the id {id}.\n{SAME_ID}");
+        ensure!(!is_taken, "the group has another payment with the id {id}.\n{SAME_ID}");
         if signed.approvals.len() < desk.source.needed {
             return save(&signed, id, desk.source.needed);
         }
@@ -126,8 +144,9 @@ impl Pay {
     /// one is not paid.
     fn refuse_unnamed_repeat(&self, id: &str, known: &[Event]) -> Result<()> {
         use SessionState::{Denied, Expired, Void};
+        let is_unnamed = self.id.is_none() && self.replaces.is_none();
         let taken =
-            known.iter().filter(|event| self.id.is_none() && !matches!(event.state, Denied | Expired | Void));
+            known.iter().filter(|event| is_unnamed && !matches!(event.state, Denied | Expired | Void));
         let Some(event) = taken.max_by_key(|event| is_done(event.state)) else { return Ok(()) };
         let fate = match event.transaction.as_ref().filter(|_| is_done(event.state)) {
             Some(transaction) => format!("was paid earlier, by the transaction {transaction}"),
@@ -158,7 +177,8 @@ impl Pay {
                 }
             )
         })?;
-        let id = self.id.clone().unwrap_or_else(|| id_of(&recipient, amount, &self.memo));
+        let named = self.id.clone().or_else(|| self.replaces.as_deref().map(replace::id_after));
+        let id = named.unwrap_or_else(|| id_of(&recipient, amount, &self.memo));
         Ok(Request {
             source: desk.source.name.clone(),
             id,

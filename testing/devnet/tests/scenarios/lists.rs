@@ -184,7 +184,7 @@ async fn pay_list(world: &World, file: &str, text: &str, flags: &str) -> Result<
 }
 
 /// Returns the command's JSON, or its standard error if it fails.
-async fn pay(world: &World, arguments: &str) -> Result<Value, String> {
+pub async fn pay(world: &World, arguments: &str) -> Result<Value, String> {
     let mut igra = Command::new(signer_binary(None).unwrap().with_file_name("igra"));
     igra.arg("pay").args(arguments.replace('@', world.recipient()).split_whitespace());
     igra.args(["--policy", "alpha/policy.yaml", "--output", "json", "--timeout", "2m"]);
@@ -210,7 +210,7 @@ async fn rename_source(world: &World) {
 }
 
 /// The amounts of all payments that the chain shows, in KAS.
-async fn received(world: &World) -> Vec<String> {
+pub async fn received(world: &World) -> Vec<String> {
     let mut coins =
         Vec::from_iter(world.coins_of_recipient().await.into_iter().map(|(_, sompi)| Sompi(sompi)));
     coins.sort();

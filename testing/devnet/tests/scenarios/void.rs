@@ -2,7 +2,10 @@
 
 use igra_devnet::Seen;
 
-use crate::world::{AMOUNT, FUNDS, Plan, World, transaction};
+use crate::{
+    lists::{pay, received},
+    world::{AMOUNT, FUNDS, Plan, World, transaction},
+};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_payment_that_no_block_took_yet_is_voided_and_never_made() {
@@ -12,12 +15,7 @@ async fn a_payment_that_no_block_took_yet_is_voided_and_never_made() {
     let payment = transaction(&world.until("one", 0, |view| view["state"] == "submitted").await);
 
     cancel(&world, &[0, 1]).await;
-    world
-        .eventually(async || match world.node.transaction(&payment).await.unwrap() {
-            Seen::Unknown => Ok(()),
-            seen => Err(format!("{seen:?}")),
-        })
-        .await;
+    until_dropped(&world, &payment).await;
     world.node.leave_transactions_out(false);
 
     let void = transaction(&world.until("one", 0, |view| view["state"] == "void").await);
@@ -51,6 +49,62 @@ async fn a_payment_that_is_in_the_chain_stays_paid_although_it_is_cancelled() {
     }
     assert_eq!(world.coins_of_recipient().await, vec![(payment, AMOUNT.0)]);
     world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_cancelled_id_that_no_member_knew_is_void_also_for_members_with_new_disks() {
+    let mut world = World::start(Plan::default()).await;
+    for signer in &world.fleet.signers[..2] {
+        signer.command(&["forbid", "--reason", "refused as too large", &World::key("one")]).await.unwrap();
+    }
+    let void = transaction(&world.until("one", 0, |view| view["state"] == "void").await);
+
+    for signer in [0, 1] {
+        world.fleet.signers[signer].kill().await.unwrap();
+        std::fs::remove_dir_all(&world.fleet.signers[signer].data_dir).unwrap();
+        world.fleet.signers[signer].start().unwrap();
+        world.ready().await;
+    }
+
+    for signer in [0, 1, 2] {
+        let again = world.post("one", signer).await;
+        assert_eq!((&again["state"], &again["final"]), (&"void".into(), &true.into()));
+        assert_eq!(transaction(&again), void);
+    }
+    assert_eq!(world.coins_of_recipient().await, vec![]);
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_replacement_is_paid_once_and_only_after_the_void() {
+    let world = World::start(Plan::default()).await;
+    world.node.leave_transactions_out(true);
+    assert_eq!(world.post("one", 0).await["final"], false);
+    let payment = transaction(&world.until("one", 0, |view| view["state"] == "submitted").await);
+    assert!(pay(&world, "@ 7 --replaces onw").await.unwrap_err().contains("no member knows a request onw"));
+
+    let blocks_return = async {
+        until_dropped(&world, &payment).await;
+        world.node.leave_transactions_out(false);
+    };
+    let (replaced, ()) = tokio::join!(pay(&world, "@ 7 --replaces one"), blocks_return);
+
+    assert_eq!(replaced.unwrap()["id"], "one-replaced");
+    assert_eq!(pay(&world, "@ 7 --replaces one").await.unwrap()["paidEarlier"], true);
+    assert!(pay(&world, "@ 8 --replaces one").await.unwrap_err().contains("another payment"));
+    assert!(pay(&world, "@ 9 --replaces one-replaced").await.unwrap_err().contains("so it is not replaced"));
+    assert_eq!(received(&world).await, ["7"]);
+    world.stop().await;
+}
+
+/// Waits until a void has taken the payment's place in the mempool.
+async fn until_dropped(world: &World, payment: &str) {
+    world
+        .eventually(async || match world.node.transaction(payment).await.unwrap() {
+            Seen::Unknown => Ok(()),
+            seen => Err(format!("{seen:?}")),
+        })
+        .await;
 }
 
 async fn cancel(world: &World, signers: &[usize]) {
