@@ -63,6 +63,17 @@ impl Target {
     /// Finds a group by its name, or the only group that there is. If no namespace is given, looks in the one of the
     /// kubeconfig, then in all, and then in the one with the group's name. A person may lack the right for some of them.
     pub async fn group(&self, name: Option<&str>) -> Result<(Cluster, SignerGroup)> {
+        let place = |(cluster, group): &(Cluster, SignerGroup)| {
+            format!("{} in namespace {}", group.name_any(), cluster.namespace)
+        };
+        <[_; 1]>::try_from(self.groups(name).await?).map(|[only]| only).map_err(|several| {
+            let places = Vec::from_iter(several.iter().map(place)).join(", ");
+            anyhow::anyhow!("there are several groups, so name one (and --namespace): {places}")
+        })
+    }
+
+    /// All groups that fit. Fails if there is none.
+    pub async fn groups(&self, name: Option<&str>) -> Result<Vec<(Cluster, SignerGroup)>> {
         let (client, default) = self.client().await?;
         let namespace = self.namespace.clone().unwrap_or(default);
         let cluster = Cluster { client: client.clone(), namespace };
@@ -75,23 +86,15 @@ impl Target {
             None if is_forbidden(&error) => error.context("could not find the group without --namespace"),
             _ => error,
         })?;
-        let place = |group: &SignerGroup| {
-            format!("{} in namespace {}", group.name_any(), group.namespace().unwrap_or_default())
-        };
-        match <[SignerGroup; 1]>::try_from(found) {
-            Ok([group]) => {
-                let namespace = group.namespace().unwrap_or_default();
-                Ok((Cluster { namespace, ..cluster }, group))
-            }
-            Err(none) if none.is_empty() => {
-                let wanted = name.map_or("a group".to_owned(), |name| format!("the group {name}"));
-                bail!("could not find {wanted} (looked in namespace {})", cluster.namespace)
-            }
-            Err(several) => {
-                let places: Vec<String> = several.iter().map(place).collect();
-                bail!("there are several groups, so name one (and --namespace): {}", places.join(", "))
-            }
+        if found.is_empty() {
+            let wanted = name.map_or("a group".to_owned(), |name| format!("the group {name}"));
+            bail!("could not find {wanted} (looked in namespace {})", cluster.namespace);
         }
+        let place = |group: &SignerGroup| Cluster {
+            namespace: group.namespace().unwrap_or_default(),
+            ..cluster.clone()
+        };
+        Ok(found.into_iter().map(|group| (place(&group), group)).collect())
     }
 
     /// A client, and the kubeconfig's namespace.

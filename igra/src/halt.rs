@@ -1,7 +1,8 @@
 //! `igra halt`: stops all payments, at every member that this cluster runs.
 
-use anyhow::{Result, bail};
+use anyhow::{Result, bail, ensure};
 use clap::Args;
+use futures::future::join_all;
 use kube::ResourceExt;
 use serde_json::{Value, json};
 
@@ -17,7 +18,7 @@ pub const EXAMPLES: &str = "Examples:
   igra halt --reason \"the desk's laptop was stolen\"
 
 A halted member signs nothing more, even after a restart. Payments that were signed before may still go through. `igra resume` lets
-the members go on.";
+the members go on. With --namespace and no name, the command halts every group in that namespace.";
 
 #[derive(Args, Debug)]
 pub struct Halt {
@@ -32,25 +33,43 @@ pub struct Halt {
 
 impl Halt {
     pub async fn run(self) -> Result<()> {
-        let (cluster, group) = self.target.group(self.group.given()).await?;
-        let (reached, progress) = (Reached::of(cluster, group)?, Progress::new());
+        // During a move a namespace has two groups, and both can pay.
+        let groups = match self.target.namespace {
+            Some(_) => self.target.groups(self.group.given()).await?,
+            None => vec![self.target.group(self.group.given()).await?],
+        };
+        let names = Vec::from_iter(groups.iter().map(|(_, group)| group.name_any()));
+        let halts = groups
+            .into_iter()
+            .map(async |(cluster, group)| self.halt(Reached::of(cluster, group)?, &names).await);
+        let errors = join_all(halts).await.into_iter().filter_map(Result::err);
+        let errors = Vec::from_iter(errors.map(|error| in_words(&error)));
+        ensure!(errors.is_empty(), "{}", errors.join("\n"));
+        Ok(())
+    }
+
+    /// `all` are the groups that this command halts.
+    async fn halt(&self, reached: Reached, all: &[String]) -> Result<()> {
+        let progress = Progress::new();
+        let of_group =
+            if all.len() > 1 { format!(" of {}", reached.group.name_any()) } else { String::new() };
         let token = reached.access.halt_token()?;
         let asked = reached.local().into_iter().map(async |member| {
             let mut signer = Signer::of(&reached.cluster, &reached.group, member, &token);
             (member, signer.post::<Value>("/v1/halt", &json!({"reason": self.reason})).await)
         });
         let mut running = Vec::new();
-        for (member, halted) in futures::future::join_all(asked).await {
+        for (member, halted) in join_all(asked).await {
             match halted {
-                Ok(_) => progress.done(format!("{member} is halted")),
+                Ok(_) => progress.done(format!("{member}{of_group} is halted")),
                 Err(error) => {
-                    progress.warn(format!("{member}: {}", in_words(&error)));
+                    progress.warn(format!("{member}{of_group}: {}", in_words(&error)));
                     running.push(member);
                 }
             }
         }
         reached.warn_of_remote_members(&progress, "is not halted");
-        let successor = reached.successor().await.map(|name| {
+        let successor = reached.successor().await.filter(|name| !all.contains(name)).map(|name| {
             format!("the successor is not halted, and pays once the coins have moved: run this command with --group {name}")
         });
         if !running.is_empty() {
