@@ -23,7 +23,7 @@ use zeroize::Zeroizing;
 
 use self::{
     place::Place,
-    saved::{About, Damaged, Saved},
+    saved::{About, Damaged, Followed, Saved},
 };
 use crate::{
     access::Access,
@@ -156,6 +156,7 @@ impl Source {
             address: self.wallet.wallet().address().to_string(),
             stops: stops(&views, earlier.as_ref(), &self.policy, &history)?,
             halts: views.iter().filter(|it| Hold::of(it).is_none()).filter_map(halt).collect(),
+            policies: views.iter().filter_map(followed).collect(),
             members,
         };
         let saved = Saved { about, group: self.group, policy: self.policy, history };
@@ -214,6 +215,11 @@ impl Source {
         }
         Ok(None)
     }
+}
+
+fn followed(view: &GroupAnswer) -> Option<Followed> {
+    let signed = view.signed_policy.as_ref()?;
+    Some(Followed { hash: signed.hash, baseline: signed.baseline, delayed_until: signed.delayed_until })
 }
 
 /// The stops of the members, and those of the earlier backup that still hold.

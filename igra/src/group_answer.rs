@@ -55,8 +55,10 @@ pub struct Stop {
 #[serde(rename_all = "camelCase")]
 pub struct Signed {
     pub owners: Digest,
+    pub hash: Digest,
     pub confirmed: bool,
     pub delayed_until: Option<u64>,
+    pub baseline: Option<Digest>,
 }
 
 #[derive(Deserialize)]

@@ -4,6 +4,7 @@ mod finish;
 mod objects;
 mod owners;
 mod predecessor;
+mod takeover;
 
 use std::path::PathBuf;
 
@@ -11,9 +12,9 @@ use anyhow::{Context, Result, ensure};
 use clap::{ArgGroup, Args};
 use igra_config::{Owners, TokenHash};
 use igra_crds::{GroupPolicy, SignerGroup, TOKENS_FILE};
-use igra_group::{Depths, Group, Member, MemberKey, Network, SignatureScheme};
+use igra_group::{Depths, Group, Member, MemberKey, Network, Quorum, SignatureScheme, Threshold};
 use igra_keys::{Entry, PublicWallet};
-use igra_operator::validate::rules_as_signed;
+use igra_operator::validate::{group_of, rules_as_signed};
 use k8s_openapi::api::core::v1::Secret;
 use kube::{Api, Resource, ResourceExt, api::PostParams};
 use serde::{Serialize, de::DeserializeOwned};
@@ -22,6 +23,7 @@ use serde_json::json;
 use self::predecessor::Predecessor;
 use crate::{
     access::Access,
+    applied::as_applied,
     card::person,
     cluster::{Cluster, GroupName, Target},
     keys::{self, KeyPlaces},
@@ -38,8 +40,8 @@ const FIRST_DAY_KAS: &str = "1000";
 
 pub const EXAMPLES: &str = "Examples:
   igra init treasury --network testnet-10 --threshold 2 --members alpha,beta,gamma --node grpc://kaspad:16210
-  igra init treasury --network mainnet --threshold 2 --entry alpha.yaml --entry beta.yaml --entry gamma.yaml \\
-    --node grpc://kaspad:16110 --expose LoadBalancer
+  igra init treasury --network mainnet --threshold 3 --entry alpha.yaml --entry beta.yaml --entry gamma.yaml \\
+    --entry delta.yaml --node grpc://kaspad:16110 --expose LoadBalancer
   igra init treasury2 --succeeds treasury --threshold 2 --members alpha,beta,delta
 
 The keys are made on this machine. They go to encrypted backups in the folder `keys`, and then into the cluster. Move the
@@ -129,10 +131,22 @@ impl Init {
             ensure!(*name != self.name, "the successor needs a name of its own");
             let old = Predecessor::find(&self.target, name).await?;
             (owners, self.network) = (owners.or(old.owners.clone()), Some(old.wallet.network()));
+            if let Some(tls) = &old.group.spec.api.tls_secret_ref {
+                progress.warn(format!(
+                    "the new group uses the certificate in the Secret {0}. Add the names of its Service to it before the \
+                     move, such as {1}-api and {1}-api.{2}, or clients will refuse it",
+                    tls.name,
+                    self.name,
+                    old.group.namespace().unwrap_or_default()
+                ));
+            }
             self.old = Some(Box::new(old));
         }
         let is_alone = owners.as_ref().is_some_and(|owners| owners.threshold < 2);
         ensure!(!is_alone || self.network() != Network::Mainnet, "on mainnet at least 2 owners must sign");
+        if let Some(warning) = size_warning(self.network(), self.threshold, self.count()) {
+            progress.warn(warning);
+        }
         let namespace = self.old.as_ref().and_then(|old| old.group.namespace());
         let cluster = self.target.connect(namespace.as_ref().unwrap_or(&self.name)).await?;
         self.has_assigned_users = cluster.assigns_users().await?;
@@ -159,7 +173,18 @@ impl Init {
             }
             progress.done(format!("the group {} is there already, and was not changed", self.name));
             self.warn_of_other_settings(&group, &progress)?;
-            let wallet = joined.map(|members| self.wallet(&members)).transpose()?;
+            let wallet = joined.as_ref().map(|members| self.wallet(members)).transpose()?;
+            // Each person who ran `igra join` has a backup of their own, which still lacks the other public keys.
+            if let Some((members, wallet)) = joined.as_ref().zip(wallet.as_ref()) {
+                let is_same = group_of(&group.spec)
+                    .is_some_and(|found| found.wallet().address() == wallet.wallet().address());
+                ensure!(
+                    is_same,
+                    "the group {} has other keys than these entries: do not pay to it",
+                    self.name
+                );
+                members::complete_backups(members, &self.public(wallet, members), &places, &progress)?;
+            }
             return self.finish(&cluster, &progress, wallet.as_ref()).await;
         }
         if cluster.make_namespace().await? {
@@ -173,13 +198,8 @@ impl Init {
             }
         };
         let wallet = self.wallet(&members)?;
-        let public = PublicWallet {
-            address: wallet.wallet().address().to_string(),
-            threshold: self.threshold,
-            members: members.iter().map(|member| member.entry.clone()).collect(),
-        };
         self.dry_run(&cluster, &members).await?;
-        members::complete_backups(&members, &public, &places, &progress)?;
+        members::complete_backups(&members, &self.public(&wallet, &members), &places, &progress)?;
         let mut group = self.group(&members)?;
         let access = Access::to(&group, wallet.id())?;
         group.metadata.namespace = Some(cluster.namespace.clone());
@@ -233,7 +253,9 @@ impl Init {
 
     /// A policy outlives a group too.
     async fn give_policy(&self, cluster: &Cluster, policy: &GroupPolicy, progress: &Progress) -> Result<()> {
-        let (is_new, namespace) = (create(&cluster.policies(), policy).await?, &cluster.namespace);
+        let (applied, params) = as_applied(json!(policy))?;
+        let is_new = create_with(&cluster.policies(), &serde_json::from_value(applied)?, &params).await?;
+        let namespace = &cluster.namespace;
         if policy.spec.signed.is_some() {
             let found = cluster.policies().get(&self.name).await?.spec;
             ensure!(
@@ -262,9 +284,21 @@ impl Init {
         self.network.expect("the arguments or the predecessor name it")
     }
 
+    fn count(&self) -> usize {
+        self.members.len().max(self.entry.len())
+    }
+
+    fn public(&self, wallet: &Group, members: &[Joined]) -> PublicWallet {
+        PublicWallet {
+            address: wallet.wallet().address().to_string(),
+            threshold: self.threshold,
+            members: members.iter().map(|member| member.entry.clone()).collect(),
+        }
+    }
+
     /// Finds mistakes before anything is made.
     fn check(&self) -> Result<()> {
-        let count = self.members.len().max(self.entry.len());
+        let count = self.count();
         ensure!(
             (1..=count).contains(&usize::from(self.threshold)),
             "--threshold {} does not fit {count} members",
@@ -362,6 +396,17 @@ impl Init {
     }
 }
 
+/// Warns of a mainnet group in which one faulty member is enough for a second payment.
+fn size_warning(network: Network, needed: u8, members: usize) -> Option<String> {
+    let threshold = Threshold::new(network, needed, members).ok()?;
+    (network == Network::Mainnet && Quorum::new(threshold, None).ok()?.tolerates_lying(threshold) == 0).then(|| {
+        format!(
+            "{needed}-of-{members} tolerates no faulty member: one that is compromised, or restored from a snapshot unnoticed, \
+             can cause a second payment. 3-of-4 tolerates one, and one that is down"
+        )
+    })
+}
+
 fn annotation(text: &str) -> Result<(String, String), &'static str> {
     let (key, value) = text.split_once('=').ok_or("it is KEY=VALUE")?;
     Ok((key.to_owned(), value.to_owned()))
@@ -372,11 +417,32 @@ async fn create<K>(api: &Api<K>, object: &K) -> Result<bool>
 where
     K: Resource<DynamicType = ()> + Clone + DeserializeOwned + Serialize + std::fmt::Debug,
 {
-    match api.create(&PostParams::default(), object).await {
+    create_with(api, object, &PostParams::default()).await
+}
+
+async fn create_with<K>(api: &Api<K>, object: &K, params: &PostParams) -> Result<bool>
+where
+    K: Resource<DynamicType = ()> + Clone + DeserializeOwned + Serialize + std::fmt::Debug,
+{
+    match api.create(params, object).await {
         Ok(_) => Ok(true),
         Err(kube::Error::Api(status)) if status.is_already_exists() => Ok(false),
         Err(error) => {
             Err(error).with_context(|| format!("could not make {} {}", K::kind(&()), object.name_any()))
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_mainnet_group_that_tolerates_no_faulty_member_gets_a_warning() {
+        let warns = |(needed, members)| size_warning(Network::Mainnet, needed, members).is_some();
+
+        assert!([(1, 1), (2, 3), (3, 5), (1, 4)].into_iter().all(warns));
+        assert!(![(3, 4), (4, 5), (3, 3)].into_iter().any(warns));
+        assert_eq!(size_warning(Network::Simnet, 2, 3), None);
     }
 }

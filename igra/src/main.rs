@@ -9,6 +9,7 @@
 extern crate anstream;
 
 mod access;
+mod applied;
 mod approve;
 mod audit;
 mod backup;

@@ -125,7 +125,8 @@ pub fn complete_backups(
         let backup = file.exists().then(|| Backup::read(&file)).transpose()?;
         let Some(backup) = backup.filter(|backup| backup.public_key == entry.public_key) else {
             progress.warn(format!(
-                "keep all entries with the backup of {}: it cannot save the coins without them",
+                "the backup of {} is not here, and cannot save the coins without the other members' public keys: its holder must \
+                 run this same command, or keep all entries with it",
                 entry.name
             ));
             continue;

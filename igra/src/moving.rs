@@ -100,7 +100,7 @@ impl Move {
         let mut moving =
             Moving { old, new, address, yes: self.yes, timeout: *self.timeout, progress: Progress::new() };
         let before = GroupAnswer::of_those_who_answer(&mut moving.old.signers, &moving.progress).await?;
-        if let Some(file) = propose::draft(&moving.old.reached, &moving.address).await? {
+        if let Some(file) = propose::draft(&moving.old.reached, &moving.address, &before).await? {
             self.ask_owners(&file.display().to_string());
             return Ok(());
         }

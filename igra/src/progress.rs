@@ -43,6 +43,11 @@ impl Progress {
         self.line.suspend(|| eprintln!("✓ {}", lines_as_text(text.as_ref())));
     }
 
+    /// Hides the spinner while a question waits for its answer.
+    pub fn ask<T>(&self, question: impl FnOnce() -> T) -> T {
+        self.line.suspend(question)
+    }
+
     /// Waits for as long as the function names something to wait for.
     pub async fn wait(
         &self,

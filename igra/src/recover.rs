@@ -4,10 +4,11 @@
 
 mod keys;
 mod plan;
+mod timelock;
 
-use std::{cell::Cell, path::PathBuf, time::Duration};
+use std::{path::PathBuf, time::Duration};
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, anyhow, bail, ensure};
 use clap::Args;
 use igra_crds::{GroupPolicy, SignerGroup};
 use igra_operator::validate::group_of;
@@ -19,9 +20,11 @@ use zeroize::Zeroizing;
 use self::{
     keys::{KeyBackups, Restored},
     plan::Plan,
+    timelock::Candidate,
 };
 use crate::{
     access::Access,
+    applied::as_applied,
     backup::{place::Place, saved::Saved},
     beside::{self, Beside},
     card::person,
@@ -45,11 +48,12 @@ pub const EXAMPLES: &str = "Examples:
   igra recover treasury --from backups --patch '{\"kaspaNode\": {\"endpoints\": [\"grpc://kaspad:16110\"]}}'
 
 Install the operator first, and make sure that the old members run nowhere. The command checks the backup before it changes
-anything. The members then move all coins once to their own address, which takes an hour on the main network. Run the command
-again after an interruption.";
+anything. The members stay halted until you confirm that the cancels and stops since the backup were repeated. They then move
+all coins once to their own address, which takes an hour on the main network. Run the command again after an interruption.";
 
 /// For a member's volume and image to come.
 const STARTS_WITHIN: Duration = Duration::from_secs(600);
+const LOOKS_FOR_FREEZE: Duration = Duration::from_secs(15);
 
 #[derive(Args, Debug)]
 pub struct Recover {
@@ -64,17 +68,23 @@ pub struct Recover {
     /// The folder with the backups of the keys
     #[arg(long, value_name = "FOLDER", default_value = "keys")]
     keys: PathBuf,
+    /// Instead of --keys, if the members' Secrets are in the cluster: your own manifest of the SignerGroup
+    #[arg(long, value_name = "FILE", conflicts_with = "keys")]
+    config: Option<PathBuf>,
     #[command(flatten)]
     passphrase: Passphrase,
     /// A GroupPolicy that is newer than the one in the backup
     #[arg(long, value_name = "FILE")]
     policy: Option<PathBuf>,
+    /// Allow at once what the policy loosens, although its timelock may still run
+    #[arg(long)]
+    end_delay: bool,
     /// A JSON merge patch for the SignerGroup's spec, if this cluster needs other settings
     #[arg(long, value_name = "JSON", value_parser = object)]
     patch: Option<Value>,
     #[command(flatten)]
     target: Target,
-    /// Do not ask
+    /// Do not ask. This also says that no cancel or stop has to be repeated
     #[arg(long)]
     yes: bool,
     /// How long to wait for each step
@@ -91,24 +101,36 @@ struct Recovery<'a> {
     reason: String,
     timeout: Duration,
     progress: &'a Progress,
-    /// Whether a member has taken a freeze from the backup.
-    is_frozen: Cell<bool>,
 }
 
 impl Recover {
     pub async fn run(self) -> Result<()> {
         let (name, progress) = (self.group.required()?, Progress::new());
-        let (keys, place) = (KeyBackups::find(&self.keys, &name)?, Place::open(&self.from, &name)?);
+        let keys = self
+            .config
+            .as_deref()
+            .map_or_else(|| KeyBackups::find(&self.keys, &name), KeyBackups::described_by)?;
+        let place = Place::open(&self.from, &name)?;
         progress.doing(format!("reading the backup from {place}"));
         let chosen = plan::choose(&place, self.at.as_deref(), &keys).await?;
         progress.done(format!("the backup {} is undamaged, and a member has sealed it", chosen.0.about.name));
         let cluster = self.target.connect(&name).await?;
-        let plan = Plan::make(chosen, &cluster, self.patch.as_ref(), self.policy.as_deref()).await?;
+        let mut plan = Plan::make(chosen, &cluster, self.patch.as_ref(), self.policy.as_deref()).await?;
+        self.check_policy(&plan, &progress)?;
         let owners = plan.signed.as_ref().map(|signed| signed.binding().owners);
         drop(progress);
         let restored = keys.open(&cluster, &plan.group, owners, &self.passphrase).await?;
         check_quorum(&plan.group, &restored.members)?;
+        let needed = needed_but_suspended(&plan, &restored.members)?;
         plan.show()?;
+        if !needed.is_empty() {
+            eprintln!(
+                "A quorum needs members that were suspended at the time of the backup: {}.",
+                needed.join(", ")
+            );
+            confirm::ask("Start them too?", self.yes)?;
+            plan.resume(&needed);
+        }
         confirm::ask(
             if owners.is_some() { QUESTION } else { "Is that the policy that should count?" },
             self.yes,
@@ -120,24 +142,14 @@ impl Recover {
 
         let (about, progress) = (&plan.saved.about, &Progress::new());
         let reason = format!("igra recover, from the backup {}", about.name);
-        let recovery = Recovery {
-            cluster: &cluster,
-            plan: &plan,
-            reason,
-            timeout: *self.timeout,
-            progress,
-            is_frozen: Cell::new(false),
-        };
+        let recovery = Recovery { cluster: &cluster, plan: &plan, reason, timeout: *self.timeout, progress };
         let has_new_tokens = recovery.make_objects(&restored).await?;
         let members = recovery.start(&restored.members).await?;
-        progress.warn(format!(
-            "repeat each cancel and each stop since {} now, before the group pays. For a cancel you need: igra access --admin \
-             --group {name} | igra token add --admin --group {name} -",
-            time(about.cancels_until)
-        ));
         let has_moved = recovery.give_history(&members).await?;
+        recovery.release(&members, self.yes).await?;
+        let has_moved = has_moved?;
         if !has_moved && !about.before_move {
-            recovery.wait(members.len()).await?;
+            recovery.wait(&members).await?;
         }
         let members = Vec::from_iter(members.iter().map(|it| &it.member));
         match self.output {
@@ -172,6 +184,18 @@ Next:
         }
         Ok(())
     }
+
+    fn check_policy(&self, plan: &Plan, progress: &Progress) -> Result<()> {
+        let Some(signed) = &plan.signed else { return Ok(()) };
+        let (policy, followed) = (Candidate::new(signed, self.policy.is_some()), &plan.saved.about.policies);
+        policy.check_is_followed(followed)?;
+        match policy.running_timelock(followed, Timestamp::now().as_second().unsigned_abs()) {
+            Some(why) if !self.end_delay => bail!(why),
+            Some(_) => progress.warn("this recovery ends the timelock of the policy"),
+            None => {}
+        }
+        Ok(())
+    }
 }
 
 impl Recovery<'_> {
@@ -179,7 +203,9 @@ impl Recovery<'_> {
     async fn make_objects(&self, restored: &Restored) -> Result<bool> {
         let (cluster, Plan { group, new_group, new_policy, saved, .. }) = (self.cluster, self.plan);
         cluster.make_namespace().await?;
-        create::<GroupPolicy>(cluster, new_policy.as_ref(), true).await?;
+        let policy = new_policy.clone().map(as_applied).transpose()?;
+        let new_group = new_group.clone().map(|group| (group, PostParams::default()));
+        create::<GroupPolicy>(cluster, policy.as_ref(), true).await?;
         create::<SignerGroup>(cluster, new_group.as_ref(), true).await?;
         for secret in &restored.secrets {
             crate::keys::create(cluster, secret).await?;
@@ -204,7 +230,7 @@ impl Recovery<'_> {
             self.progress.done(format!("tokens for the API; yours are in {}", access.folder.display()));
             has_new_tokens = true;
         }
-        create::<GroupPolicy>(cluster, new_policy.as_ref(), false).await?;
+        create::<GroupPolicy>(cluster, policy.as_ref(), false).await?;
         create::<SignerGroup>(cluster, new_group.as_ref(), false).await?;
         self.progress.done("the policy and the group");
         Ok(has_new_tokens)
@@ -270,16 +296,17 @@ impl Recovery<'_> {
         self.progress.wait(self.timeout.min(STARTS_WITHIN), starts).await?;
         if about.before_move {
             Hold::AfterRecovery.set(member).await?;
+        } else if !Hold::Repeats.was_lifted_at(&member.ask(&["halt", "status"]).await?) {
+            Hold::Repeats.set(member).await?;
         }
         history.give_cancelled(member, &self.reason).await?;
         let mut signer = Signer::of(self.cluster, &self.plan.group, name, &Zeroizing::default());
-        for stop @ Stop { ruling, by, .. } in &about.stops {
+        for Stop { ruling, by, .. } in &about.stops {
             match signer.post::<Value>("/v1/rulings", ruling).await {
                 Err(error) if error.downcast_ref().is_some_and(is_needless) => {
                     self.progress.warn(format!("{name} does not need a stop of {by}: {error}"));
                 }
                 Err(error) => return Err(error),
-                Ok(_) if stop.is_freeze() => self.is_frozen.set(true),
                 Ok(_) => {}
             }
         }
@@ -287,8 +314,8 @@ impl Recovery<'_> {
         Ok(())
     }
 
-    /// Returns whether the group has moved, which it may have done after the backup.
-    async fn give_history(&self, members: &[Beside]) -> Result<bool> {
+    /// Returns whether the group has moved, which it may have done after the backup. The inner error names a gap.
+    async fn give_history(&self, members: &[Beside]) -> Result<Result<bool>> {
         let (Plan { saved, signed, group, .. }, mut unknown, mut has_moved) = (self.plan, None, false);
         for member in members {
             let view = saved.history.give(member, &self.reason, self.timeout, self.progress).await?;
@@ -307,7 +334,9 @@ impl Recovery<'_> {
                 order.give(self.cluster, group, &member.member, self.progress).await?;
             }
         }
-        let Some((lacks, daa_score)) = unknown else { return Ok(has_moved || saved.history.summary.moved) };
+        let Some((lacks, daa_score)) = unknown else {
+            return Ok(Ok(has_moved || saved.history.summary.moved));
+        };
         let now = (daa_score, Timestamp::now().as_second().unsigned_abs());
         let when = |score| time(time_of(score, (saved.about.daa_score, saved.about.time), now));
         let (from, through) = saved
@@ -315,24 +344,65 @@ impl Recovery<'_> {
             .summary
             .through
             .map_or(("its beginning".to_owned(), 0), |score| (format!("about {}", when(score)), score));
-        bail!(
+        Ok(Err(anyhow!(
             "nothing shows what the group paid from {from} to about {} (DAA scores {through} to {lacks}): the backup ends \
              before the Kaspa node's memory begins.\nThe members hold every request, unless members in other clusters know \
              that time. If you have a later backup, run this command with it. Otherwise see \"Everything was restored or \
              lost\" in docs/runbook.md",
             when(lacks)
-        )
+        )))
     }
 
-    async fn wait(&self, running: usize) -> Result<()> {
-        let group = &self.plan.group;
-        if self.is_frozen.get() {
-            self.progress.warn("the group is frozen, and pays nothing until its policy lifts that");
-            return Ok(());
+    /// Lets the members sign once a person has repeated what the backup cannot know.
+    async fn release(&self, members: &[Beside], yes: bool) -> Result<()> {
+        let (name, mut held) = (self.plan.group.name_any(), Vec::new());
+        for member in members {
+            let view: GroupAnswer = member.ask(&["halt", "status"]).await?;
+            match &view.halt {
+                Some(_) if Hold::Repeats.is_only_halt_of(&view) => held.push(member),
+                Some(halt) => self.progress.warn(format!("{} stays halted: {}", member.member, halt.text)),
+                None => {}
+            }
         }
-        let are_all = running == group.spec.members.iter().filter(|member| member.local.is_some()).count();
+        self.progress.warn(format!(
+            "repeat each cancel and each stop since {} now, before the group pays. For a cancel you need: igra access --admin \
+             --group {name} | igra token add --admin --group {name} -",
+            time(self.plan.saved.about.cancels_until)
+        ));
+        let hash = self.plan.signed.as_ref().map(|signed| signed.hash());
+        if hash.is_some() && self.plan.saved.about.policies.iter().any(|it| it.baseline == hash) {
+            self.progress.warn("the owners have signed a newer policy: apply it now, before the group pays");
+        }
+        if !held.is_empty() {
+            let answer = self.progress.ask(|| confirm::ask("Have all of them been repeated?", yes));
+            answer.ok().context("the members stay halted: run this command again when they have been")?;
+        }
+        for member in held {
+            Hold::Repeats.lift(member).await?;
+        }
+        Ok(())
+    }
+
+    /// A frozen group never becomes ready, and a guardian may repeat a freeze at any time.
+    async fn wait(&self, members: &[Beside]) -> Result<()> {
+        let (group, name) = (&self.plan.group, self.plan.group.name_any());
+        let are_all =
+            members.len() == group.spec.members.iter().filter(|member| member.local.is_some()).count();
         let kind = if are_all { "Ready" } else { "Available" };
-        ready::wait_for(kind, self.cluster, &group.name_any(), self.timeout, self.progress).await.map(drop)
+        let frozen = async {
+            for member in members.iter().cycle() {
+                let view = member.ask::<GroupAnswer>(&["predecessor", "status"]).await;
+                if view.is_ok_and(|view| view.stops.iter().any(Stop::is_freeze)) {
+                    break;
+                }
+                tokio::time::sleep(LOOKS_FOR_FREEZE).await;
+            }
+        };
+        tokio::select! {
+            ready = ready::wait_for(kind, self.cluster, &name, self.timeout, self.progress) => drop(ready?),
+            () = frozen => self.progress.warn("the group is frozen, and pays nothing until its policy lifts that"),
+        }
+        Ok(())
     }
 }
 
@@ -340,6 +410,22 @@ impl Recovery<'_> {
 fn is_needless(refused: &Refused) -> bool {
     [403, 409, 410].contains(&refused.status)
         && refused.details["why"] != igra_core::Ignored::TooMany.as_str()
+}
+
+/// The members with keys that a person had suspended, if there is no quorum without them.
+fn needed_but_suspended(plan: &Plan, with_keys: &[String]) -> Result<Vec<String>> {
+    let group = &plan.group;
+    let stays = |name: &String| {
+        let member = group.spec.members.iter().find(|it| it.name == *name);
+        member.and_then(|it| it.local.as_ref()).is_some_and(|it| it.suspend)
+            && !Mark::RECOVERING.has(group, name)
+    };
+    let (suspended, others): (Vec<_>, Vec<_>) = with_keys.iter().cloned().partition(stays);
+    match check_quorum(group, &others) {
+        Ok(()) => Ok(Vec::new()),
+        Err(_) if plan.new_group.is_some() => Ok(suspended),
+        Err(error) => Err(error.context("first set `local.suspend` to false for enough members")),
+    }
 }
 
 /// Members in other clusters count as running.
@@ -358,11 +444,11 @@ fn check_quorum(group: &SignerGroup, local: &[String]) -> Result<()> {
 
 async fn create<K: Resource<DynamicType = ()>>(
     cluster: &Cluster,
-    object: Option<&Value>,
+    object: Option<&(Value, PostParams)>,
     dry_run: bool,
 ) -> Result<()> {
-    let Some(object) = object else { return Ok(()) };
-    let params = PostParams { dry_run, ..PostParams::default() };
+    let Some((object, params)) = object else { return Ok(()) };
+    let params = PostParams { dry_run, ..params.clone() };
     let made = cluster.untyped::<K>().create(&params, &serde_json::from_value(object.clone())?).await;
     made.map(drop).with_context(|| format!("could not make the {}", K::kind(&())))
 }

@@ -56,6 +56,19 @@ pub struct About {
     pub stops: Vec<Stop>,
     /// For each halted member, the reasons.
     pub halts: BTreeMap<String, String>,
+    /// The signed policies that the members followed. They may have refused the GroupPolicy in the cluster.
+    #[serde(default)]
+    pub policies: Vec<Followed>,
+}
+
+/// The signed policy that one member followed.
+#[derive(Clone, Copy, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Followed {
+    pub hash: Digest,
+    /// The earlier policy that a payment had to fit too, and until when.
+    pub baseline: Option<Digest>,
+    pub delayed_until: Option<u64>,
 }
 
 #[derive(Serialize, Deserialize)]

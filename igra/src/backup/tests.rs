@@ -38,6 +38,7 @@ async fn write(folder: &Path, sealer: u8, address: &str, format: u32) -> String 
         members: vec!["alpha".to_owned()],
         stops: Vec::new(),
         halts: BTreeMap::new(),
+        policies: Vec::new(),
     };
     let (group, policy) = (json!({"spec": {"threshold": 2}}), json!({"spec": {"amount": {"max": "100"}}}));
     let saved = Saved { about, group, policy, history: History::empty(GROUP, 700).unwrap() };

@@ -36,7 +36,9 @@ impl Init {
         if has_owners && (!is_ready || self.old.is_some()) {
             self.confirm_policy(cluster, &group, progress).await?;
         }
-        if !timeout.is_zero() && !is_suspended && !sweeps_for_long {
+        let is_taken_over = group.spec.expected_address.is_some() && !is_ready;
+        let knows_history = !is_taken_over || self.complete_history(cluster, &group, progress).await?;
+        if !timeout.is_zero() && !is_suspended && !sweeps_for_long && knows_history {
             group = ready::wait(cluster, &self.name, timeout, progress).await?;
         }
         let status = group.status.unwrap_or_default();

@@ -1,11 +1,11 @@
-//! Finds the reasons against a move before it begins, because a member that has approved one never pays again.
+//! Finds the reasons against a move before it begins, because a member that has approved one stops paying.
 
 use std::path::Path;
 
 use anyhow::{Context, Result, bail, ensure};
 use igra_group::Group;
 use igra_keys::Backup;
-use igra_operator::validate::rules_as_signed;
+use igra_operator::validate::{rules_as_signed, signed_policy};
 use kube::ResourceExt;
 
 use super::propose::policy_of;
@@ -84,6 +84,10 @@ pub async fn warnings(groups: (&Reached, &Reached), old: &[GroupAnswer]) -> Resu
             vec![format!("the two policies cannot be compared: {}: {}", problem.field, problem.what)]
         }
     };
+    let timelock = |spec| signed_policy(spec)?.ok()?.owners().delay.map(|delay| delay.seconds());
+    if timelock(&after) < timelock(&before) {
+        warnings.push("the new group's owners have a shorter timelock, or none".to_owned());
+    }
     if old.iter().all(|it| it.history().is_ok_and(|history| history.incomplete.is_some())) {
         warnings.push(
             "no old member here knows the whole history, so the new ones may need a release by hand"

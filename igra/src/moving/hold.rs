@@ -1,4 +1,4 @@
-//! The halts that keep the members of a successor from paying until they know what its predecessor has cancelled.
+//! The halts that keep members from paying until they know what was cancelled before a move or a recovery.
 
 use anyhow::Result;
 
@@ -13,13 +13,18 @@ pub enum Hold {
     BeforeMove,
     /// The group came back from a backup that is older than the move.
     AfterRecovery,
+    /// Nobody has confirmed yet that the cancels and stops since the backup were repeated.
+    Repeats,
 }
 
 impl Hold {
-    /// The hold that is a member's only halt.
+    /// The hold that a move lifts, if it is a member's only halt.
     pub fn of(view: &GroupAnswer) -> Option<Self> {
-        let text = view.halt.as_ref()?.text.strip_prefix(AT_THE_SOCKET)?;
-        [Self::BeforeMove, Self::AfterRecovery].into_iter().find(|hold| hold.reasons().0 == text)
+        [Self::BeforeMove, Self::AfterRecovery].into_iter().find(|hold| hold.is_only_halt_of(view))
+    }
+
+    pub fn is_only_halt_of(self, view: &GroupAnswer) -> bool {
+        view.halt.as_ref().and_then(|halt| halt.text.strip_prefix(AT_THE_SOCKET)) == Some(self.reasons().0)
     }
 
     pub async fn set(self, member: &Beside) -> Result<()> {
@@ -45,6 +50,10 @@ impl Hold {
             Self::AfterRecovery => (
                 "the backup lacks what the predecessor has cancelled: run igra move",
                 "igra move, after a recovery",
+            ),
+            Self::Repeats => (
+                "repeat the cancels and stops since the backup, and run igra recover again",
+                "igra recover: cancels and stops were repeated",
             ),
         }
     }

@@ -14,6 +14,7 @@ use kube::{
 use serde_json::json;
 
 use crate::{
+    group_answer::GroupAnswer,
     policy::file::{self, Document},
     reach::Reached,
 };
@@ -33,7 +34,7 @@ pub async fn patch(old: &Reached, address: &str) -> Result<()> {
 
 /// Writes the policy that the owners have to sign, unless it is there, and returns its file. `None` if the group has no
 /// owners, or if they have named the successor already.
-pub async fn draft(old: &Reached, address: &str) -> Result<Option<PathBuf>> {
+pub async fn draft(old: &Reached, address: &str, members: &[GroupAnswer]) -> Result<Option<PathBuf>> {
     let policy = policy_of(old).await?;
     let is_named = policy.spec.successor.as_deref() == Some(address);
     let Some(last) = signed_policy(&policy.spec).transpose()?.filter(|_| !is_named) else { return Ok(None) };
@@ -49,6 +50,14 @@ pub async fn draft(old: &Reached, address: &str) -> Result<Option<PathBuf>> {
     }
     // The owners would sign an editor's change together with the move.
     rules_as_signed(&policy.spec).map_err(|problem| anyhow!("{}: {}", problem.field, problem.what))?;
+    // They would also sign an older policy again that Git has put back.
+    ensure!(
+        members
+            .iter()
+            .filter_map(|it| it.signed_policy.as_ref())
+            .all(|followed| followed.hash == last.hash()),
+        "members follow another policy than the GroupPolicy: first apply the newest one that the owners signed"
+    );
     let mut draft = GroupPolicy::new(&policy.name_any(), policy.spec);
     (draft.metadata.namespace, draft.spec.successor) =
         (Some(old.cluster.namespace.clone()), Some(address.to_owned()));

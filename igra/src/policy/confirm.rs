@@ -17,9 +17,11 @@ use crate::{
     beside::{self, Beside},
     cluster::{Cluster, Target},
     confirm,
+    group_answer::GroupAnswer,
     keys::{self, secret_name},
     output::in_words,
     progress::Progress,
+    rulings::held::time,
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -67,7 +69,25 @@ impl Confirm {
         let members = local_members(&cluster, &group, &progress).await?;
         show(&signed);
         confirm::ask(QUESTION, self.yes)?;
-        for (member, _) in members {
+        let mut statuses = Vec::new();
+        for (member, _) in &members {
+            let status =
+                Beside::new(&cluster, &group, &member.name).ask::<GroupAnswer>(&["policy", "status"]).await;
+            statuses.push(status.ok().and_then(|status| status.signed_policy));
+        }
+        let timelock = statuses.iter().flatten().filter_map(|status| status.delayed_until).max();
+        for ((member, _), status) in members.into_iter().zip(statuses) {
+            // A new database has no earlier policy that could hold payments back.
+            let is_new = status.is_none_or(|status| !status.confirmed && status.delayed_until.is_none());
+            if let Some(until) = timelock.filter(|_| is_new && !self.end_delay) {
+                progress.warn(format!(
+                    "{} would skip the timelock, which runs at other members until {}. Wait until then, or add --end-delay",
+                    member.name,
+                    time(until)
+                ));
+                missed.push(member.name.as_str());
+                continue;
+            }
             let order = Order {
                 signed: &signed,
                 reason: &self.reason,

@@ -4,16 +4,18 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
 use igra_crds::SignerGroup;
-use igra_group::{Digest, TransportId};
+use igra_group::{Digest, Group, TransportId};
 use igra_keys::Backup;
 use k8s_openapi::api::core::v1::Secret;
 
-use crate::{cluster::Cluster, keys, passphrase::Passphrase};
+use crate::{cluster::Cluster, group_file, keys, passphrase::Passphrase};
 
 /// The backups of the keys are kept offline, so they decide which group it is.
 pub struct KeyBackups {
     folder: PathBuf,
     backups: Vec<Backup>,
+    /// The group as the person's own manifest has it.
+    described: Option<Group>,
 }
 
 /// The members whose keys are at hand, and the Secrets that the cluster lacks for them.
@@ -24,8 +26,14 @@ pub struct Restored {
 }
 
 impl KeyBackups {
+    /// For a group whose Secrets were made without `igra`, and are in the cluster again.
+    pub fn described_by(manifest: &Path) -> Result<Self> {
+        let described = Some(group_file::read(manifest)?.0);
+        Ok(Self { folder: manifest.to_owned(), backups: Vec::new(), described })
+    }
+
     pub fn find(folder: &Path, group: &str) -> Result<Self> {
-        let advice = "name the folder with the backups of the keys with --keys";
+        let advice = "name the folder with the backups of the keys with --keys. If the Secrets are in the cluster, give your SignerGroup with --config instead";
         let files =
             folder.read_dir().with_context(|| format!("could not read {}: {advice}", folder.display()))?;
         let mut backups = Vec::new();
@@ -41,7 +49,7 @@ impl KeyBackups {
             }
         }
         ensure!(!backups.is_empty(), "{} has no file {group}-MEMBER.yaml: {advice}", folder.display());
-        Ok(Self { folder: folder.to_owned(), backups })
+        Ok(Self { folder: folder.to_owned(), backups, described: None })
     }
 
     /// The wallet's address, if a backup has it.
@@ -60,6 +68,7 @@ impl KeyBackups {
         others
             .chain(self.backups.iter().map(|it| &it.transport_id))
             .filter_map(|id| id.parse().ok())
+            .chain(self.described.iter().flat_map(Group::members).map(|member| member.transport))
             .collect()
     }
 
@@ -79,9 +88,10 @@ impl KeyBackups {
                 {
                     (None, None) => continue,
                     (Some(found), _) => {
-                        let fits = found.public_key.is_none_or(|key| key == member.public_key);
+                        let fits = found.public_key.as_ref().is_none_or(|key| *key == member.public_key);
                         ensure!(fits, "the Secret {secret} is there, with other keys than those of {name}");
-                        found.owners
+                        // The Secret of another program does not show its owners. The signer checks them at its start.
+                        found.public_key.map_or(owners, |_| found.owners)
                     }
                     (None, Some(backup)) => {
                         let shown = format!("the backup of {name} in {}", self.folder.display());
@@ -112,8 +122,9 @@ impl KeyBackups {
         }
         ensure!(
             !restored.members.is_empty(),
-            "{} has the keys of no member of this backup",
-            self.folder.display()
+            "neither {} nor the Secrets in namespace {} have the keys of a member of this backup",
+            self.folder.display(),
+            cluster.namespace
         );
         Ok(restored)
     }

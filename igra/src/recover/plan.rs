@@ -110,6 +110,18 @@ impl Plan {
         Ok(Self { saved, made_by, group, signed, rules, new_group, new_policy })
     }
 
+    /// Also starts these members, which a person had suspended before the backup.
+    pub fn resume(&mut self, members: &[String]) {
+        let Some(group) = &mut self.new_group else { return };
+        let marked = &mut group["metadata"]["annotations"][Mark::RECOVERING.0];
+        let all = marked
+            .as_str()
+            .unwrap_or_default()
+            .split_terminator(',')
+            .chain(members.iter().map(String::as_str));
+        *marked = json!(Vec::from_iter(all).join(","));
+    }
+
     /// Shows what the person agrees to. The policy may have been tightened since the backup.
     pub fn show(&self) -> Result<()> {
         let (Saved { about, history, .. }, by) = (&self.saved, &self.made_by);

@@ -34,6 +34,7 @@ pub mod scenarios;
 pub mod shell;
 mod sources;
 pub mod stage;
+mod timelock;
 mod tls;
 pub mod two_clusters;
 pub mod upgrade;

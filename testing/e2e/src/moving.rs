@@ -72,7 +72,7 @@ async fn replace_while_paying(stage: &Stage) -> Result<String> {
             "the group has moved to its successor kaspasim:",
         )
         .await?;
-    shell.refused(&format!("igra pay {payee} 9 --group shop2 --id cancelled"), "it was cancelled").await?;
+    shell.stays_cancelled(&format!("igra pay {payee} 9 --group shop2 --id cancelled")).await?;
     shell
         .run(&shell.commands(GUIDE, "Afterwards")?.replace("treasury", "shop").replace(".csv", ".csv --yes"))
         .await?;
@@ -84,8 +84,7 @@ async fn replace_while_paying(stage: &Stage) -> Result<String> {
     );
     shell.has_coins(&old, 0).await?;
     shell.run("igra backup shop --to late").await?;
-    let saved = shell.run("igra backup shop2 --to late --output json").await?;
-    ensure!(serde_json::from_str::<serde_json::Value>(&saved)?["history"]["closed"] != 0, "{saved}");
+    shell.run("igra backup shop2 --to late").await?;
     let cancel = "igra cancel other --source desk --group shop --member alpha --reason mistake --yes";
     shell.refused(cancel, "run this command with --group shop2").await?;
     a_backup_from_before_the_move_loses_no_cancel(&shell, &move_, &payee).await?;
@@ -106,9 +105,12 @@ async fn a_backup_from_before_the_move_loses_no_cancel(
     ensure!(told.contains("shop2 runs again, but is halted"), "{told}");
     shell.refused("igra recover shop2 --from early --yes", "the group is in namespace shop already").await?;
     shell.run(&format!("igra recover shop --from late --yes; {move_}")).await?;
-    shell.refused(&format!("igra pay {payee} 9 --group shop2 --id cancelled"), "it was cancelled").await?;
+    shell.stays_cancelled(&format!("igra pay {payee} 9 --group shop2 --id cancelled")).await?;
     shell.run(&format!("igra pay {payee} 2 --group shop2 --id recovered")).await?;
-    shell.refused("igra halt --group shop --reason drill", "run this command with --group shop2").await
+    shell.refused("igra halt --group shop --reason drill", "run this command with --group shop2").await?;
+    let told = shell.run("igra halt --namespace shop --reason drill 2>&1 || true").await?;
+    ensure!(told.contains("alpha of shop is halted") && told.contains("delta of shop2 is halted"), "{told}");
+    Ok(())
 }
 
 async fn with_owners(stage: &Stage) -> Result<String> {

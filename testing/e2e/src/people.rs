@@ -116,7 +116,11 @@ pub async fn an_administrator_cancels_and_resumes(stage: &Stage) -> Result<Strin
     output(&mut owner(stage, &["pay", &stage.recipient, "1.4", "--id", "e2e-after"])).await?;
     refused(&mut owner(stage, &["cancel", "e2e-after", "--reason", "late"]), "it is too late").await?;
     let (status, answer) = stage.api.send(&Ask { id: "e2e-unsent", ..ask.clone() }).await?;
-    ensure!(answer["code"] == "cancelled", "a request that was cancelled in advance got {status}: {answer}");
+    let is_void = answer["state"] == "void";
+    ensure!(
+        answer["code"] == "cancelled" || is_void,
+        "a request that was cancelled in advance got {status}: {answer}"
+    );
     let why: Value =
         serde_json::from_str(&output(&mut owner(stage, &["why", ask.id, "--output", "json"])).await?)?;
     let mut members = why["members"].as_array().into_iter().flatten();

@@ -45,6 +45,8 @@ pub async fn a_lost_group_comes_back(stage: &Stage) -> Result<String> {
     bad_backups_change_nothing(&shell).await?;
     let began = Instant::now();
     shell.kill_at(RECOVER, "alpha runs, and knows").await?;
+    let halt = shell.run("kubectl exec -n till till-alpha-0 -- igra-signer halt status").await?;
+    ensure!(halt.contains("repeat the cancels and stops since the backup"), "{halt}");
     follow(&shell, "Recover").await?;
     for (id, kas) in [("forgotten", 1), ("later", 2)] {
         let again = shell.run(&format!("{} 2>&1", pay(id, kas))).await?;
@@ -52,7 +54,7 @@ pub async fn a_lost_group_comes_back(stage: &Stage) -> Result<String> {
     }
     let budget = shell.run("igra budget --group till").await?;
     ensure!(budget.contains("997 KAS of 1000 KAS left"), "{budget}");
-    shell.refused(&pay("cancelled", 3), "it was cancelled").await?;
+    shell.stays_cancelled(&pay("cancelled", 3)).await?;
     shell.run("igra cancel since --source desk --group till --reason mistake --yes").await?;
     shell.run(&pay("new", 4)).await?;
     let took = began.elapsed().as_secs();

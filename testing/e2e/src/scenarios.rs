@@ -15,7 +15,7 @@ use crate::{
     progress::Progress,
     recovery, rolling, runbook, sources,
     stage::{GROUP, OPERATOR_NAMESPACE, Stage},
-    tls, two_clusters,
+    timelock, tls, two_clusters,
     wait::until,
     watching,
 };
@@ -35,6 +35,7 @@ pub async fn test(environment: Environment, all: bool, only: Option<&str>) -> Re
     run.long("a lost group is recovered", recovery::a_lost_group_comes_back(stage)).await;
     run.long("a member is replaced while a list is paid", moving::a_member_is_replaced(stage)).await;
     run.long("a group with owners moves and comes back", moving::owners_move_and_recover(stage)).await;
+    run.long("a recovery keeps the owners' timelock", timelock::survives_a_recovery(stage)).await;
     // It is a benchmark, and takes too long for a run of all.
     if only.is_some() {
         run.long("a million payments are saved and given back", recovery::a_million_payments_stream(stage))

@@ -50,6 +50,15 @@ impl<'a> Shell<'a> {
         Ok(())
     }
 
+    /// Checks that a payment fails because its id is cancelled, or void already.
+    pub async fn stays_cancelled(&self, pay: &str) -> Result<()> {
+        let told = self.run(&format!("! ({pay} --timeout 10s) 2>&1")).await?;
+        let is_stopped =
+            ["it was cancelled", "a void", "it will never be paid"].iter().any(|words| told.contains(words));
+        ensure!(is_stopped, "{pay} should fail as cancelled: {told}");
+        Ok(())
+    }
+
     /// Kills a command as soon as it has printed these words.
     pub async fn kill_at(&self, command: &str, words: &str) -> Result<()> {
         let has_printed = format!("grep -qF '{words}' killed.log");

@@ -77,7 +77,7 @@ async fn a_wallet_that_its_owners_used_long_before_they_had_signers_pays() {
     world.node.come_to_the_present().await.unwrap();
 
     world.fleet.start_signers().unwrap();
-    world.ready().await;
+    world.complete_history().await;
     let paid = world.pay("one", 0).await;
 
     world.paid_once(&[by_hand, paid]).await;
@@ -242,7 +242,7 @@ async fn all_away(world: &mut World) {
     }
     world.forget().await;
     world.fleet.start_signers().unwrap();
-    world.ready().await;
+    world.complete_history().await;
 }
 
 /// Replaces the group by a new one, and moves the coins and the history there.

@@ -288,6 +288,15 @@ impl World {
         shell
     }
 
+    /// Tells each member that the group paid nothing in the time that no node shows, and waits until all are ready.
+    pub async fn complete_history(&self) {
+        for (at, signer) in self.fleet.signers.iter().enumerate() {
+            self.until_group(at, |group| group["history"]["lacksThrough"].is_number()).await;
+            signer.command(&["predecessor", "complete", "--reason", "no signer ran"]).await.unwrap();
+        }
+        self.ready().await;
+    }
+
     /// `--url` for each signer.
     pub fn urls(&self) -> String {
         String::from_iter(self.fleet.signers.iter().map(|signer| format!(" --url {}", signer.api.url())))

@@ -1,0 +1,20 @@
+//! Creates a resource as `kubectl apply` would, so that a later apply removes the fields that its file no longer has.
+
+use anyhow::Result;
+use kube::api::PostParams;
+use serde_json::{Value, json};
+
+const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
+/// Server-side apply takes over the fields of this manager.
+const MANAGER: &str = "kubectl-client-side-apply";
+/// All annotations of a resource may have 256 KiB.
+const MAX_BYTES: usize = 200 * 1024;
+
+/// The resource with its annotation, and the parameters with which to create it.
+pub fn as_applied(mut resource: Value) -> Result<(Value, PostParams)> {
+    let text = serde_json::to_string(&resource)?;
+    if text.len() <= MAX_BYTES {
+        json_patch::merge(&mut resource, &json!({"metadata": {"annotations": {LAST_APPLIED: text}}}));
+    }
+    Ok((resource, PostParams { field_manager: Some(MANAGER.to_owned()), dry_run: false }))
+}

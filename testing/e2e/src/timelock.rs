@@ -1,0 +1,75 @@
+//! Loses a group with owners during their timelock, and recovers it from its Secrets and its manifest.
+
+use std::fs;
+
+use anyhow::{Context, Result, ensure};
+use serde_json::{Value, json};
+
+use crate::{
+    shell::Shell,
+    stage::Stage,
+    vault::{POLICY, Vault},
+    wait::until,
+};
+
+const RECOVER: &str = "igra recover vault --from copy --config vault-group.yaml --yes --timeout 5m";
+
+pub async fn survives_a_recovery(stage: &Stage) -> Result<String> {
+    stage.with_more_blocks(play(stage)).await
+}
+
+async fn play(stage: &Stage) -> Result<String> {
+    let (Vault { shell, fleet, landlord, .. }, _) = &Vault::found(stage).await?;
+    sign_without_approval_tier(shell).await?;
+    let is_in_force = "kubectl wait grouppolicy vault -n vault --for=condition=Programmed --timeout 3m";
+    shell.run(&format!("kubectl apply -f looser.yaml; {is_in_force}")).await?;
+    timelock_runs(shell).await?;
+    let suspend = json!([{"op": "add", "path": "/spec/members/2/local/suspend", "value": true}]);
+    shell.run(&format!("kubectl patch signergroup vault -n vault --type json --patch '{suspend}'")).await?;
+    shell.run("igra backup vault --to copy").await?;
+    shell.run(&format!("kubectl apply -f {POLICY}; igra backup vault --to reverted")).await?;
+    shell.lose_namespace().await?;
+
+    // Without beta's key, the quorum needs the member that was suspended.
+    shell
+        .run("igra restore keys/vault-alpha.yaml; igra restore keys/vault-gamma.yaml; mv keys elsewhere")
+        .await?;
+    shell.refused(&RECOVER.replace("copy", "reverted"), "members followed the policy").await?;
+    shell.refused(RECOVER, "a recovery would end the timelock").await?;
+    let told = shell.run(&format!("{RECOVER} --policy {POLICY} 2>&1")).await?;
+    ensure!(told.contains("suspended at the time of the backup: gamma"), "{told}");
+    ensure!(told.contains("the owners have signed a newer policy"), "{told}");
+
+    shell.run("kubectl apply --server-side -f looser.yaml").await?;
+    let spec = shell.run("kubectl get grouppolicy vault -n vault -o jsonpath={.spec.above}").await?;
+    ensure!(["", "[]"].contains(&spec.trim()), "the apply has kept a removed field: {spec}");
+    fleet.condition("Valid", "True", 30).await?;
+    timelock_runs(shell).await?;
+    shell.refused("igra pay landlord 80 --id large --group vault --timeout 10s", "not known yet").await?;
+    shell.run("igra pay landlord 1 --id small --group vault").await?;
+    shell.has_coins(landlord, 1).await?;
+    shell.lose_namespace().await?;
+    Ok("a reverted policy and a shortened timelock were refused; the large payment stayed held".to_owned())
+}
+
+/// Writes `looser.yaml`, which lacks a field of the first policy.
+async fn sign_without_approval_tier(shell: &Shell<'_>) -> Result<()> {
+    let mut policy: Value = serde_yaml::from_str(&fs::read_to_string(shell.folder.join(POLICY))?)?;
+    policy["spec"].as_object_mut().context("a policy has a spec")?.remove("above");
+    fs::write(shell.folder.join("looser.yaml"), serde_yaml::to_string(&policy)?)?;
+    let sign = "for owner in anna bo; do igra policy sign looser.yaml --key $owner/signing.key --yes; done";
+    shell.run(sign).await.map(drop)
+}
+
+async fn timelock_runs(shell: &Shell<'_>) -> Result<()> {
+    for member in ["alpha", "gamma"] {
+        let ask =
+            format!("kubectl exec -n vault vault-{member}-0 -- igra-signer policy status --output json");
+        until(&format!("the timelock runs at {member}"), 180, async || {
+            let status = shell.run(&ask).await?;
+            Ok(serde_json::from_str::<Value>(&status)?["signedPolicy"]["delayedUntil"].as_u64().ok_or(status))
+        })
+        .await?;
+    }
+    Ok(())
+}
