@@ -53,7 +53,7 @@ impl<R: Rules> Coordinator<R> {
         coordinator.join_parts(&mut records);
         coordinator.load_promises(&mut records);
         coordinator.recall_release();
-        coordinator.follow_migrations();
+        coordinator.update_is_migrating();
         coordinator.suspect_at_start(warnings, records.is_behind);
         coordinator.count_hellos();
         coordinator.events.proofs.begin_again();

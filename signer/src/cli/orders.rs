@@ -13,14 +13,14 @@ pub const CANCEL_EXAMPLES: &str = "Examples:
   kubectl exec treasury-alpha-0 -- igra-signer cancel --reason \"sent twice by mistake\" 4f0c…
 
 Each member's administrator speaks for that member alone: the others can still pay the event. So give this order at q members.
-If a member has approved the event before, the group then voids it with a transaction.";
+The group then voids it with a transaction. Use a new id only when its state is `void`.";
 
 pub const FORBID_EXAMPLES: &str = "Examples:
   igra-signer forbid --reason \"anna: paid by hand as refund-7\" 4f0c…
 
-A refused request or message keeps its valid signatures, and a later policy may allow it. Give this order at each member before
-you pay it in another way. The key is `details.event` of the refusal, or a Hyperlane message id without 0x. The signer cannot
-notice a wrong key, so send the event again: it must be refused as `cancelled`.";
+A refused request or message keeps its valid signatures, and a later policy may allow it. Give this order at each member, and
+wait until the event is `void` before you pay it in another way. The key is `details.event` of the refusal, or a Hyperlane message
+id without 0x. The signer cannot notice a wrong key, so send the event again: the response must be `cancelled` or `void`.";
 
 pub const LOST_EXAMPLES: &str = "Examples:
   igra-signer lost --reason \"the exchange spent its deposit again; block 8d21… shows it\" 4f0c…

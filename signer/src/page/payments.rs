@@ -313,7 +313,7 @@ fn sentence(denial: &Denial, network: Network, recipient: Option<&str>) -> Marku
             DenialCode::DeadlinePassed => { "Its deadline had passed." },
             DenialCode::Cancelled => { "It was cancelled " bdi { (actual) } "." },
             DenialCode::Unproven => { "It lacks signatures of approvers (" (actual) ")." },
-            DenialCode::HistoryMissing => { "It may have been paid in a part of the history that this member lacks." },
+            DenialCode::HistoryMissing => { "It may have been paid in a part of the history that this member lacks, or by the group's successor." },
             DenialCode::IdOfOtherSource => { "The source " bdi { (actual) } " has used the same id." },
             DenialCode::AwaitsApprovers
             | DenialCode::Wait

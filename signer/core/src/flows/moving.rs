@@ -115,7 +115,7 @@ impl<R: Rules> Coordinator<R> {
 
     /// A member pays nothing while a migration that it approved can become final. If all are dead and the chain has
     /// accepted none, the move was called off.
-    pub(crate) fn follow_migrations(&mut self) {
+    pub(crate) fn update_is_migrating(&mut self) {
         let binds = |it: Tracked| it.own.is_some() && it.is_live() && it.is(ProposalKind::Migrate);
         let is_migrating = self.facts().listed(&INTERNAL).any(binds);
         self.readiness.set_migrating(is_migrating);

@@ -45,7 +45,7 @@ pub enum Message {
     Digest(Digest),
     /// Brings a proposal whose hash the receiver already knows.
     Body(Body),
-    /// The receiver answers if its own node saw that part of the chain.
+    /// The receiver answers if it knows what ended in that part of the chain, from its node or because it was told.
     AskHistory(AskHistory),
     /// Counts once enough members say the same.
     History(History),

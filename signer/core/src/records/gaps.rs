@@ -42,7 +42,7 @@ pub(crate) struct GapList(pub Vec<Gap>);
 
 /// Whether this signer holds all events because of a gap. An earlier release may have left an open gap without a doubt.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-pub(crate) enum Doubt {
+pub(crate) enum GapHold {
     #[default]
     Over,
     Open {

@@ -20,7 +20,8 @@ pub(crate) const LIVE: &[u8] = b"live";
 pub(crate) const AUDIT: &[u8] = b"audit";
 pub(crate) const REFUSALS: &[u8] = b"refusals";
 pub(crate) const PEER_LOG: u8 = b'l';
-pub(crate) const DOUBT: &[u8] = b"comparison";
+/// The key is from releases that compared UTXOs after a gap.
+pub(crate) const GAP_HOLD: &[u8] = b"comparison";
 pub(crate) const LOST_HISTORY: &[u8] = b"lost_history";
 pub(crate) const SOURCE_NAMES: &[u8] = b"source_names";
 pub(crate) const KEY_DATE: &[u8] = b"beginning";

@@ -13,7 +13,7 @@ use super::{
     chain::{ChainRecord, Cursor, ParentRecord},
     event::{EventRecord, Objection, Unloaded},
     event_index::EventIndex,
-    gaps::{Doubt, GapList, KeyDate, LostHistory, Statements},
+    gaps::{GapHold, GapList, KeyDate, LostHistory, Statements},
     journal::Journal,
     policy::{Baseline, SourceNames, VolumeEntry},
     promise::{ApprovalRecord, CertificateRecord, Equivocation, OutboxRecord},
@@ -42,7 +42,7 @@ pub struct Records {
     pub(crate) gaps: GapList,
     /// The coins that earlier releases kept. A start deletes them.
     pub(crate) coins: BTreeSet<Outpoint>,
-    pub(crate) doubt: Doubt,
+    pub(crate) gap_hold: GapHold,
     pub(crate) lost: Option<LostHistory>,
     pub(crate) source_names: SourceNames,
     pub(crate) key_date: KeyDate,

@@ -133,7 +133,7 @@ impl Records {
             Family::Meta if key.len() == 2 && key[0] == PEER_LOG => {
                 self.peer_logs.insert(MemberIndex(key[1]), row.read()?);
             }
-            Family::Meta if key == DOUBT => self.doubt = row.read()?,
+            Family::Meta if key == GAP_HOLD => self.gap_hold = row.read()?,
             Family::Meta if key == LOST_HISTORY => self.lost = Some(row.read()?),
             Family::Meta if key == SOURCE_NAMES => self.source_names = row.read()?,
             Family::Meta if key == KEY_DATE => self.key_date = row.read()?,

@@ -2,7 +2,7 @@
 
 use super::{
     audit::{AuditLog, Refusals},
-    gaps::{Doubt, GapList},
+    gaps::{GapHold, GapList},
     journal::Journal,
     keys::{accepted_key, parent_key, unseen_key},
     open::Records,
@@ -34,7 +34,7 @@ impl Records {
             proposals,
             gaps,
             coins,
-            doubt,
+            gap_hold,
             lost,
             source_names,
             key_date,
@@ -79,7 +79,7 @@ impl Records {
         rows.extend(proposals.iter().map(|(id, body)| Row::proposal(id, body)));
         rows.extend((*gaps != GapList::default()).then(|| Row::gaps(gaps)));
         rows.extend(coins.iter().map(Row::coin));
-        rows.extend((*doubt != Doubt::Over).then(|| Row::doubt(*doubt)));
+        rows.extend((*gap_hold != GapHold::Over).then(|| Row::gap_hold(*gap_hold)));
         rows.extend(lost.iter().map(Row::lost_history));
         rows.extend((!source_names.0.is_empty()).then(|| Row::source_names(source_names)));
         rows.extend((*key_date != Default::default()).then(|| Row::key_date(key_date)));

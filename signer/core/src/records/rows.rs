@@ -8,7 +8,7 @@ use super::{
     audit::{AuditEntry, AuditLog, PeerLog, Refusals},
     chain::{ChainRecord, Cursor, ParentRecord},
     event::{Closed, EventRecord, Objection, RefusedEvent, Tombstone},
-    gaps::{Doubt, GapList, KeyDate, LostHistory, Statement},
+    gaps::{GapHold, GapList, KeyDate, LostHistory, Statement},
     keys::*,
     policy::{Baseline, SourceNames, VolumeEntry},
     promise::{ApprovalRecord, CertificateRecord, Equivocation, OutboxRecord},
@@ -138,9 +138,9 @@ impl Row {
         }
     }
 
-    pub(crate) fn doubt(doubt: Doubt) -> Self {
-        let row = Self::promise(Family::Meta, DOUBT, &doubt);
-        Self { value: row.value.filter(|_| doubt != Doubt::Over), ..row }
+    pub(crate) fn gap_hold(gap_hold: GapHold) -> Self {
+        let row = Self::promise(Family::Meta, GAP_HOLD, &gap_hold);
+        Self { value: row.value.filter(|_| gap_hold != GapHold::Over), ..row }
     }
 
     fn promise(family: Family, key: impl AsRef<[u8]>, value: &impl BorshSerialize) -> Self {

@@ -12,7 +12,7 @@ use super::{
     audit::{AuditEntry, AuditFact, AuditLog, PeerLog, Refusals},
     chain::{ChainRecord, Cursor, ParentRecord},
     event::{Closed, EventRecord, Objection, RefusedEvent, Tombstone},
-    gaps::{Doubt, Gap, GapList, KeyDate, Known, LostHistory, Statement},
+    gaps::{Gap, GapHold, GapList, KeyDate, Known, LostHistory, Statement},
     policy::{Baseline, SourceNames, VolumeEntry},
     promise::{ApprovalRecord, CertificateRecord, Equivocation, OutboxRecord},
     readiness::{FirstStart, HaltOrders, Owned, Past, Quarantine, Succession, Word},
@@ -36,7 +36,7 @@ macro_rules! unchanged {
 
 unchanged! {
     u64, Halt, HaltOrders, Quarantine, FirstStart, Vec<Intervention>, Vec<Equivocation>, TransactionId,
-    ProposalId, Partial, Proposal, Outpoint, Doubt, LostHistory, SourceNames, KeyDate, ApprovalRecord,
+    ProposalId, Partial, Proposal, Outpoint, GapHold, LostHistory, SourceNames, KeyDate, ApprovalRecord,
     CertificateRecord, OutboxRecord, Statement, ParentRecord, VolumeEntry, Objection, Script, RefusedEvent,
     AuditLog, Refusals, PeerLog, Owned, Ruling
 }

@@ -34,7 +34,7 @@ pub struct HistoryView {
     pub lacks_through: Option<u64>,
     /// Why it does not know everything.
     pub incomplete: Option<Incomplete>,
-    /// Whether the group moves to its successor, so that this member pays nothing more.
+    /// Whether this member pays nothing, because it approved a migration that can become final, or saw one accepted.
     pub moved: bool,
     /// Whether the chain has accepted a migration. Until then, the move can be called off.
     #[serde(default)]

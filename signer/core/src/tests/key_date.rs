@@ -124,3 +124,28 @@ fn a_date_that_was_contradicted_under_an_earlier_release_becomes_a_gap() {
 
     assert_eq!(signer.coordinator.knows_ended_through(), Err(Incomplete::Gap));
 }
+
+#[test]
+fn one_member_with_the_flag_of_a_move_that_was_called_off_does_not_stop_the_others() {
+    let answer = Message::History(History { asked: UNREAD, upto: None, moved: true, ended: Vec::new() });
+    for (peers, stops) in [(&[0][..], false), (&[0, 2], true)] {
+        let mut signer = beside_an_empty_wallet();
+        peers.iter().for_each(|peer| _ = signer.take(Input::PeerUp(MemberIndex(*peer))));
+        assert!(asks_for_history(&mut signer));
+
+        peers.iter().for_each(|peer| _ = signer.hear(*peer, &answer));
+
+        assert_eq!(signer.coordinator.has_moved(), stops);
+        assert!(!asks_for_history(&mut signer));
+    }
+}
+
+#[test]
+fn the_date_still_counts_if_the_node_prunes_during_the_first_read() {
+    let mut signer = starting();
+
+    signer.take(Input::Chain(ChainUpdate { gapless: false, since_birthday: true, ..tip_at(2 * BEGAN) }));
+    signer.wallet_at(2 * BEGAN, vec![Coin { daa_score: 2 * BEGAN + 1, ..coin(&signer.group, 10, 10) }]);
+
+    assert!(signer.coordinator.knows_ended_through().is_ok());
+}

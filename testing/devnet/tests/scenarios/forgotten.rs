@@ -54,6 +54,8 @@ async fn a_wallet_with_coins_and_keys_from_a_forgotten_time_pays_once_its_histor
 
     for signer in &world.fleet.signers {
         assert!(signer.command(&["successor", "history"]).await.is_err());
+    }
+    for signer in &world.fleet.signers {
         for _ in 0..2 {
             signer.command(&["predecessor", "complete", "--reason", "no coin ever left"]).await.unwrap();
         }

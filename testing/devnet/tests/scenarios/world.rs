@@ -290,8 +290,10 @@ impl World {
 
     /// Tells each member that the group paid nothing in the time that no node shows, and waits until all are ready.
     pub async fn complete_history(&self) {
-        for (at, signer) in self.fleet.signers.iter().enumerate() {
-            self.until_group(at, |group| group["history"]["lacksThrough"].is_number()).await;
+        for signer in 0..self.fleet.signers.len() {
+            self.until_group(signer, |group| group["history"]["lacksThrough"].is_number()).await;
+        }
+        for signer in &self.fleet.signers {
             signer.command(&["predecessor", "complete", "--reason", "no signer ran"]).await.unwrap();
         }
         self.ready().await;

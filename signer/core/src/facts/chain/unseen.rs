@@ -107,8 +107,11 @@ impl<R: Rules> Facts<'_, R> {
             let (daa_score, coins) = (record.daa_score, record.spends.clone());
             return (record.unseen && pays).then_some(MaybePaid { transaction, daa_score, coins });
         }
-        // Once others have told all that ended in a gap, nothing else was paid in it.
-        let hidden = self.gaps.list.untold()?;
+        // Once others have told all that ended in a gap, nothing else was paid in it. An administrator who calls the history
+        // complete cannot know of a payment that was accepted after all members had stopped.
+        let is_vouched =
+            || self.readiness.interventions.iter().any(|it| it.kind == InterventionKind::HistoryKnown);
+        let hidden = self.gaps.list.untold().or_else(|| self.gaps.list.end().filter(|_| is_vouched()))?;
         let is_gone = |coin: &&Coin| coin.daa_score <= hidden && self.is_missing(&coin.outpoint);
         let all_tracked = self.naming(event).filter(|tracked| tracked.has_approvals());
         let bodies = all_tracked.filter_map(|tracked| Some((tracked.assembled.is_some(), tracked.body()?)));

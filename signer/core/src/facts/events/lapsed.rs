@@ -14,7 +14,8 @@ const LAPSES_AFTER: UnixSeconds = UnixSeconds(60);
 
 impl<R: Rules> Facts<'_, R> {
     /// Whether this signer asks for the void of an event: it was cancelled or ran out of time at least [`LAPSES_AFTER`]
-    /// ago, or it is a cancelled key. The repeat of another source's request gets none, because a void invites a new id.
+    /// ago, or it is cancelled and has no session. The repeat of another source's request gets none, because a void
+    /// invites a new id.
     pub(crate) fn has_lapsed(&self, event: &EventKey) -> bool {
         let is_due = |session: &Session| {
             let cancelled = session.objection.cancelled.as_ref().map(|cancelled| cancelled.utc);
@@ -48,7 +49,8 @@ impl<R: Rules> Facts<'_, R> {
             && !bodies.any(|body| body.kind == ProposalKind::Pay)
     }
 
-    /// A bridge's message has no second id, so only a cancel ends it. An event that may be paid must not be voided.
+    /// A bridge's message has no second id, so only a cancel ends it. An event that may have been paid in a gap must
+    /// not be voided.
     pub(crate) fn may_lapse(&self, event: &EventKey) -> bool {
         let is_kept = |it: &Session| it.event.evidence.is_of_bridge() && it.objection.cancelled.is_none();
         !self.events.sessions.get(event).is_some_and(is_kept) && !self.may_be_paid_unseen(event)

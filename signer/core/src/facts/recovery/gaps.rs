@@ -36,7 +36,7 @@ impl<R: Rules> Facts<'_, R> {
         let before = |to| Gap { from: 0, to, known: Known::Not };
         let assumed = || self.readiness.assumed_through().or(self.gaps.unread).map(before);
         let released = || self.gaps.list.first_untold().filter(|_| self.readiness.quarantine.is_none());
-        let open = || self.gaps.doubted_gap().or_else(|| self.gaps.list.open());
+        let open = || self.gaps.holding_gap().or_else(|| self.gaps.list.open());
         self.unseen_move().map(before).or_else(open).or_else(released).or_else(assumed)
     }
 
@@ -46,7 +46,7 @@ impl<R: Rules> Facts<'_, R> {
     }
 
     pub(crate) fn asks_for_history(&self) -> bool {
-        let is_urgent = self.needs_history() || self.gaps.doubted_gap().is_some();
+        let is_urgent = self.needs_history() || self.gaps.holding_gap().is_some();
         let rests = self.setup.now.monotonic < self.gaps.histories.rests_until && !is_urgent;
         !rests && self.wanted_history().is_some()
     }

@@ -12,7 +12,8 @@ impl<R: Rules> Facts<'_, R> {
         (R::holds(Rule::UnknownHeld) && (self.awaits_history() || is_lost())).then(hold)
     }
 
-    /// Whether that is so of an open event. Without a session, only an order for its key or for all ids frees it.
+    /// Whether an open event may have been paid in a gap. Without a session its id is unknown, so only `unpaid` for its
+    /// key or for all ids frees it.
     pub(crate) fn may_be_paid_unseen(&self, event: &EventKey) -> bool {
         if let Some(session) = self.events.sessions.get(event) {
             return self.history_hold(&session.event).is_some();
@@ -52,7 +53,7 @@ impl<R: Rules> Facts<'_, R> {
 
     /// Whether the group may have paid in an open gap.
     pub(crate) fn awaits_history(&self) -> bool {
-        self.gaps.doubted_gap().is_some()
+        self.gaps.holding_gap().is_some()
             || self.readiness.quarantine.is_some() && self.gaps.list.open().is_some()
     }
 

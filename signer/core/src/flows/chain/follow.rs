@@ -27,7 +27,7 @@ impl<R: Rules> Coordinator<R> {
         self.settle();
         self.finalise();
         self.forget_ended_internals();
-        self.follow_migrations();
+        self.update_is_migrating();
         self.forget_old_transactions();
         self.decide_birth();
         self.refresh_tags();

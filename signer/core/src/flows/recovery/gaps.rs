@@ -15,12 +15,12 @@ impl<R: Rules> Coordinator<R> {
         }
         self.readiness.note_unseen(to, &mut self.out);
         // The missing part is older than this member's key. The first wallet shows whether the group can be as new.
-        if update.since_birthday && from == 0 {
+        if update.since_birthday && (from == 0 || self.readiness.first_start == FirstStart::Undecided) {
             return self.gaps.set_unread(Some(to), &mut self.out);
         }
         self.gaps.add_unsearched(from, to, &mut self.out);
         if R::holds(Rule::GapDoubted) && self.readiness.quarantine.is_none() {
-            self.gaps.begin_doubt(from, &mut self.out);
+            self.gaps.begin_hold(from, &mut self.out);
         }
     }
 

@@ -84,10 +84,10 @@ impl<R: Rules> Coordinator<R> {
         // no quorum pays an event of it again.
         if self.gaps.histories.pages.len() + 1 == self.setup.members()
             && self.gaps.histories.pages.len() < self.setup.believed_from()
-            && self.gaps.doubted_gap() == Some(gap)
+            && self.gaps.holding_gap() == Some(gap)
             && self.gaps.list.end() == Some(gap.to)
         {
-            self.gaps.end_doubt(&mut self.out);
+            self.gaps.end_hold(&mut self.out);
         }
         self.unite_histories(&gap);
         Ok(())
@@ -107,6 +107,12 @@ impl<R: Rules> Coordinator<R> {
         reached.sort_unstable_by(|one, other| other.cmp(one));
         let Some(reach) = reached.get(needed - 1).copied().filter(|_| !waits) else { return };
         let moved = pages.iter().filter(|(_, page)| page.upto.is_none() && page.moved).count();
+        // Without a gap, this member has seen every migration itself, unless its key's date is wrong. One peer is not
+        // enough then, because earlier releases also report a move that was called off.
+        let is_before_key = self.gaps.unread == Some(gap.to)
+            && self.gaps.list == GapList::default()
+            && !self.facts().needs_history();
+        let moved = if is_before_key && moved < self.setup.quorum() { 0 } else { moved };
         if reach == Reach::End && (1..needed).contains(&moved) {
             // Some say that the group moves, and others do not. Some may know more, or lie, so all are asked again later.
             if self.gaps.histories.rounds > NEW_AFTER {

@@ -10,7 +10,7 @@ impl<R: Rules> Coordinator<R> {
         }
         self.readiness.suspect(cause, &self.setup, &mut self.out);
         self.miss_what_ended();
-        self.gaps.end_doubt(&mut self.out);
+        self.gaps.end_hold(&mut self.out);
         self.turns.recheck_all();
     }
 

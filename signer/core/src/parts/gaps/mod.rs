@@ -26,12 +26,12 @@ pub(crate) struct Gaps {
     pub unread: Option<u64>,
     #[readonly]
     pub statements: Statements,
-    doubt: Doubt,
+    gap_hold: GapHold,
     /// For how many rounds the others were asked in vain about the doubted gap.
     unanswered: u32,
     /// The answers of other members about the events that ended in the first open gap.
     pub histories: Histories,
-    /// Since there is a gap, or since this process started, the coins were not compared with all known proposals.
+    /// The wallet has not been searched for outputs of known proposals since the last gap or start.
     #[readonly]
     pub is_unsearched: bool,
 }
@@ -44,8 +44,9 @@ impl Gaps {
         out.write_all(is_unsearched.then(|| Row::gaps(&list)));
         out.write_all(records.coins.iter().map(Row::forget_coin));
         let KeyDate { unread, contradicted_by, first_paid: _ } = take(&mut records.key_date);
-        let (lost, statements, doubt) = (records.lost.take(), take(&mut records.statements), records.doubt);
-        let mut gaps = Self { list, lost, unread, statements, doubt, is_unsearched, ..Self::default() };
+        let (lost, statements, gap_hold) =
+            (records.lost.take(), take(&mut records.statements), records.gap_hold);
+        let mut gaps = Self { list, lost, unread, statements, gap_hold, is_unsearched, ..Self::default() };
         if let Some(unread) = unread.filter(|_| !contradicted_by.is_empty()) {
             gaps.set_unread(None, out);
             gaps.add(0, unread, out);
@@ -54,22 +55,22 @@ impl Gaps {
     }
 
     /// The first open gap for which this signer holds all events.
-    pub(crate) fn doubted_gap(&self) -> Option<Gap> {
-        let Doubt::Open { from, .. } = self.doubt else { return None };
+    pub(crate) fn holding_gap(&self) -> Option<Gap> {
+        let GapHold::Open { from, .. } = self.gap_hold else { return None };
         self.list.0.iter().find(|gap| gap.known == Known::Not && gap.to > from).copied()
     }
 
     /// Doubts the gaps from this DAA score on.
-    pub(crate) fn begin_doubt(&mut self, from: u64, out: &mut Out) {
-        if self.doubt == Doubt::Over {
-            (self.doubt, self.unanswered) = (Doubt::Open { from, has_failed: false }, 0);
-            out.write(Row::doubt(self.doubt));
+    pub(crate) fn begin_hold(&mut self, from: u64, out: &mut Out) {
+        if self.gap_hold == GapHold::Over {
+            (self.gap_hold, self.unanswered) = (GapHold::Open { from, has_failed: false }, 0);
+            out.write(Row::gap_hold(self.gap_hold));
         }
     }
 
-    /// Ends the doubt: the gap is closed, all other members know it, or a quarantine has begun.
-    pub(crate) fn end_doubt(&mut self, out: &mut Out) {
-        out.write_all((take(&mut self.doubt) != Doubt::Over).then(|| Row::doubt(Doubt::Over)));
+    /// Ends the hold: the gap is closed, all other members know it, or a quarantine has begun.
+    pub(crate) fn end_hold(&mut self, out: &mut Out) {
+        out.write_all((take(&mut self.gap_hold) != GapHold::Over).then(|| Row::gap_hold(GapHold::Over)));
     }
 
     /// The others are telling what ended in the gap, so they get more time.
@@ -79,7 +80,7 @@ impl Gaps {
 
     /// Counts a round without an answer about the doubted gap. Returns whether there were too many.
     pub(crate) fn count_round(&mut self) -> bool {
-        self.unanswered = self.doubted_gap().map_or(0, |_| self.unanswered + 1);
+        self.unanswered = self.holding_gap().map_or(0, |_| self.unanswered + 1);
         self.unanswered > UNANSWERED_ROUNDS
     }
 
@@ -105,8 +106,8 @@ impl Gaps {
         self.list.close(from, to);
         self.histories.clear();
         out.write(Row::gaps(&self.list));
-        if self.doubted_gap().is_none() {
-            self.end_doubt(out);
+        if self.holding_gap().is_none() {
+            self.end_hold(out);
         }
         if from == 0 && self.unread.is_some_and(|unread| unread <= to) {
             self.set_unread(None, out);
@@ -125,7 +126,7 @@ impl Gaps {
     pub(crate) fn forget_all(&mut self, out: &mut Out) {
         self.list = GapList::default();
         out.write(Row::gaps(&self.list));
-        self.end_doubt(out);
+        self.end_hold(out);
     }
 
     /// Records that this signer goes on without its history up to a DAA score. Ids that were named before no longer

@@ -261,6 +261,14 @@ impl Case<'_> {
     }
 
     fn without_history(&self) -> String {
+        let has_successor =
+            self.group.history.moved || self.group.successor.as_ref().is_some_and(|it| it.confirmed);
+        if has_successor && self.group.history.incomplete.is_none() {
+            return format!(
+                "Its deadline has passed, but {} does not see what the group's successor pays: ask the successor, and do not use a new id before it is void there.",
+                self.me()
+            );
+        }
         let next = if !self.group.node_synced {
             "its Kaspa node may show that once it is synced"
         } else if self.group.lacks_history && self.group.quarantine.is_none() {
