@@ -10,11 +10,15 @@ const MANAGER: &str = "kubectl-client-side-apply";
 /// All annotations of a resource may have 256 KiB.
 const MAX_BYTES: usize = 200 * 1024;
 
-/// The resource with its annotation, and the parameters with which to create it.
-pub fn as_applied(mut resource: Value) -> Result<(Value, PostParams)> {
+/// The resource with the annotation that client-side apply reads.
+pub fn as_applied(mut resource: Value) -> Result<Value> {
     let text = serde_json::to_string(&resource)?;
     if text.len() <= MAX_BYTES {
         json_patch::merge(&mut resource, &json!({"metadata": {"annotations": {LAST_APPLIED: text}}}));
     }
-    Ok((resource, PostParams { field_manager: Some(MANAGER.to_owned()), dry_run: false }))
+    Ok(resource)
+}
+
+pub fn params(dry_run: bool) -> PostParams {
+    PostParams { field_manager: Some(MANAGER.to_owned()), dry_run }
 }

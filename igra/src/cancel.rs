@@ -62,7 +62,7 @@ impl Cancel {
         {
             let successor = group.successor().await.unwrap_or_else(|| "SUCCESSOR".to_owned());
             bail!(
-                "the group has moved, and only a cancel at its successor counts: run this command with --group {successor}"
+                "the group is moving or has moved, and its successor may pay it: run this command with --group {successor}"
             );
         }
         let mut missed = Vec::new();

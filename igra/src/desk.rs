@@ -63,6 +63,8 @@ pub struct Desk {
     pub rules: Rules,
     pub source: Source,
     pub signers: Vec<Signer>,
+    /// The number of local members or of URLs, also those that do not answer.
+    pub members: usize,
     pub group: String,
     /// `None` without Kubernetes.
     pub namespace: Option<String>,
@@ -84,21 +86,6 @@ impl Members {
         }
         let (cluster, group) = self.target.group(self.group.as_deref()).await?;
         Reached::of(cluster, group)?.readers(&[])
-    }
-
-    /// The same members as these signers, each with its administrator's token.
-    pub async fn administered(&self, signers: &[Signer]) -> Result<Vec<Signer>> {
-        if self.direct.url.is_empty() {
-            let (cluster, group) = self.target.group(self.group.as_deref()).await?;
-            return Reached::of(cluster, group)?
-                .administered(&Vec::from_iter(signers.iter().map(|it| it.member.clone())));
-        }
-        // A member tells its own name here, so it could ask for the token of another one.
-        let names = BTreeSet::from_iter(signers.iter().map(|signer| &signer.member));
-        ensure!(names.len() == self.direct.url.len(), "each --url must respond, and with a name of its own");
-        let access = self.direct.access();
-        let token = |signer: &Signer| access.as_ref().map(|it| it.admin_token(&signer.member)).transpose();
-        signers.iter().map(|signer| Ok(signer.with_token(token(signer)?))).collect()
     }
 }
 
@@ -156,7 +143,8 @@ impl From {
         let rules = Rules::of_resource(policy, resource.spec)?;
         let source = Source::choose(&rules, self.source.as_deref(), access.approver()?)?;
         let signers = Signer::ready_ones(&cluster, &group, &access.token()?)?;
-        Ok(Desk { wallet, rules, source, signers, group: name, namespace: Some(cluster.namespace) })
+        let members = group.spec.members.iter().filter(|member| member.local.is_some()).count();
+        Ok(Desk { wallet, rules, source, signers, members, group: name, namespace: Some(cluster.namespace) })
     }
 
     async fn at_urls(&self, rules: Rules) -> Result<Desk> {
@@ -164,7 +152,8 @@ impl From {
         let source = Source::choose(&rules, self.source.as_deref(), key)?;
         let (signers, wallet) = self.members.direct.reach().await?;
         let name = self.members.group.clone().unwrap_or_else(|| wallet.group.to_string()[..8].to_owned());
-        Ok(Desk { wallet, rules, source, signers, group: name, namespace: None })
+        let members = self.members.direct.url.len();
+        Ok(Desk { wallet, rules, source, signers, members, group: name, namespace: None })
     }
 }
 

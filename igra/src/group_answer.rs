@@ -20,6 +20,7 @@ pub struct GroupAnswer {
     pub balance_sompi: String,
     pub members: Vec<Peer>,
     pub halt: Option<Halt>,
+    pub quarantine: Option<Value>,
     pub interventions: Vec<Intervention>,
     pub stops: Vec<Stop>,
     pub signed_policy: Option<Signed>,

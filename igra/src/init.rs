@@ -23,7 +23,7 @@ use serde_json::json;
 use self::predecessor::Predecessor;
 use crate::{
     access::Access,
-    applied::as_applied,
+    applied::{self, as_applied},
     card::person,
     cluster::{Cluster, GroupName, Target},
     keys::{self, KeyPlaces},
@@ -185,7 +185,7 @@ impl Init {
                 );
                 members::complete_backups(members, &self.public(wallet, members), &places, &progress)?;
             }
-            return self.finish(&cluster, &progress, wallet.as_ref()).await;
+            return self.finish(&cluster, &progress, wallet.as_ref(), false).await;
         }
         if cluster.make_namespace().await? {
             progress.done(format!("namespace {}", cluster.namespace));
@@ -216,7 +216,7 @@ impl Init {
         };
         let Some(policy) = policy else { return Ok(()) };
         self.give_policy(&cluster, &policy, &progress).await?;
-        create(&cluster.groups(), &group).await?;
+        create_as_applied(&cluster.groups(), &group).await?;
         progress.done(format!("group {}", self.name));
         for missing in members.iter().filter(|member| member.keys == KeysAre::Missing) {
             progress.warn(format!(
@@ -224,7 +224,7 @@ impl Init {
                 missing.entry.name
             ));
         }
-        self.finish(&cluster, &progress, Some(&wallet)).await
+        self.finish(&cluster, &progress, Some(&wallet), true).await
     }
 
     /// Makes the tokens. They outlive a group, so those of an earlier one may be there.
@@ -253,8 +253,7 @@ impl Init {
 
     /// A policy outlives a group too.
     async fn give_policy(&self, cluster: &Cluster, policy: &GroupPolicy, progress: &Progress) -> Result<()> {
-        let (applied, params) = as_applied(json!(policy))?;
-        let is_new = create_with(&cluster.policies(), &serde_json::from_value(applied)?, &params).await?;
+        let is_new = create_as_applied(&cluster.policies(), policy).await?;
         let namespace = &cluster.namespace;
         if policy.spec.signed.is_some() {
             let found = cluster.policies().get(&self.name).await?.spec;
@@ -418,6 +417,14 @@ where
     K: Resource<DynamicType = ()> + Clone + DeserializeOwned + Serialize + std::fmt::Debug,
 {
     create_with(api, object, &PostParams::default()).await
+}
+
+/// The same for a resource that people later change with `kubectl apply`.
+async fn create_as_applied<K>(api: &Api<K>, object: &K) -> Result<bool>
+where
+    K: Resource<DynamicType = ()> + Clone + DeserializeOwned + Serialize + std::fmt::Debug,
+{
+    create_with(api, &serde_json::from_value(as_applied(json!(object))?)?, &applied::params(false)).await
 }
 
 async fn create_with<K>(api: &Api<K>, object: &K, params: &PostParams) -> Result<bool>

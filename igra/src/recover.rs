@@ -4,43 +4,31 @@
 
 mod keys;
 mod plan;
+mod steps;
 mod timelock;
 
-use std::{path::PathBuf, time::Duration};
+use std::path::PathBuf;
 
-use anyhow::{Context, Result, anyhow, bail, ensure};
+use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
-use igra_crds::{GroupPolicy, SignerGroup};
+use futures::future::join_all;
+use igra_crds::SignerGroup;
 use igra_operator::validate::group_of;
-use k8s_openapi::{api::core::v1::Secret, jiff::Timestamp};
-use kube::{Resource, ResourceExt, api::PostParams};
+use k8s_openapi::jiff::Timestamp;
 use serde_json::{Value, json};
-use zeroize::Zeroizing;
 
-use self::{
-    keys::{KeyBackups, Restored},
-    plan::Plan,
-    timelock::Candidate,
-};
+use self::{keys::KeyBackups, plan::Plan, steps::Recovery, timelock::Candidate};
 use crate::{
-    access::Access,
-    applied::as_applied,
-    backup::{place::Place, saved::Saved},
-    beside::{self, Beside},
-    card::person,
+    backup::place::Place,
+    beside::Beside,
     cluster::{Cluster, GroupName, Target},
     confirm,
-    group_answer::{GroupAnswer, Stop},
-    moving::hold::Hold,
-    output::{Output, in_words},
+    group_answer::GroupAnswer,
+    output::Output,
     passphrase::Passphrase,
-    policy::confirm::{Order, QUESTION},
+    policy::confirm::QUESTION,
     progress::Progress,
-    ready,
-    rulings::held::time,
-    signer::{Refused, Signer},
-    suspension::{Mark, Suspension},
-    token::Tokens,
+    suspension::Mark,
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -50,10 +38,6 @@ pub const EXAMPLES: &str = "Examples:
 Install the operator first, and make sure that the old members run nowhere. The command checks the backup before it changes
 anything. The members stay halted until you confirm that the cancels and stops since the backup were repeated. They then move
 all coins once to their own address, which takes an hour on the main network. Run the command again after an interruption.";
-
-/// For a member's volume and image to come.
-const STARTS_WITHIN: Duration = Duration::from_secs(600);
-const LOOKS_FOR_FREEZE: Duration = Duration::from_secs(15);
 
 #[derive(Args, Debug)]
 pub struct Recover {
@@ -68,7 +52,8 @@ pub struct Recover {
     /// The folder with the backups of the keys
     #[arg(long, value_name = "FOLDER", default_value = "keys")]
     keys: PathBuf,
-    /// Instead of --keys, if the members' Secrets are in the cluster: your own manifest of the SignerGroup
+    /// Instead of --keys, if the members' Secrets are in the cluster: your manifest of the SignerGroup. It only says
+    /// which members may have sealed the backup; the settings come from the backup and --patch
     #[arg(long, value_name = "FILE", conflicts_with = "keys")]
     config: Option<PathBuf>,
     #[command(flatten)]
@@ -94,15 +79,6 @@ pub struct Recover {
     output: Output,
 }
 
-/// A recovery that the person has agreed to.
-struct Recovery<'a> {
-    cluster: &'a Cluster,
-    plan: &'a Plan,
-    reason: String,
-    timeout: Duration,
-    progress: &'a Progress,
-}
-
 impl Recover {
     pub async fn run(self) -> Result<()> {
         let (name, progress) = (self.group.required()?, Progress::new());
@@ -116,11 +92,11 @@ impl Recover {
         progress.done(format!("the backup {} is undamaged, and a member has sealed it", chosen.0.about.name));
         let cluster = self.target.connect(&name).await?;
         let mut plan = Plan::make(chosen, &cluster, self.patch.as_ref(), self.policy.as_deref()).await?;
-        self.check_policy(&plan, &progress)?;
         let owners = plan.signed.as_ref().map(|signed| signed.binding().owners);
         drop(progress);
         let restored = keys.open(&cluster, &plan.group, owners, &self.passphrase).await?;
         check_quorum(&plan.group, &restored.members)?;
+        self.check_policy(&cluster, &plan, &restored.members).await?;
         let needed = needed_but_suspended(&plan, &restored.members)?;
         plan.show()?;
         if !needed.is_empty() {
@@ -146,7 +122,7 @@ impl Recover {
         let has_new_tokens = recovery.make_objects(&restored).await?;
         let members = recovery.start(&restored.members).await?;
         let has_moved = recovery.give_history(&members).await?;
-        recovery.release(&members, self.yes).await?;
+        recovery.lift_halts(&members, self.yes).await?;
         let has_moved = has_moved?;
         if !has_moved && !about.before_move {
             recovery.wait(&members).await?;
@@ -185,247 +161,47 @@ Next:
         Ok(())
     }
 
-    fn check_policy(&self, plan: &Plan, progress: &Progress) -> Result<()> {
+    /// Members that an earlier run has confirmed keep their timelock themselves.
+    async fn check_policy(&self, cluster: &Cluster, plan: &Plan, with_keys: &[String]) -> Result<()> {
         let Some(signed) = &plan.signed else { return Ok(()) };
+        let starting = with_keys.iter().filter(|name| !stays_suspended(&plan.group, name));
+        let members = starting.map(|name| Beside::new(cluster, &plan.group, name));
+        let is_confirmed = async |member: Beside| {
+            let view = member.ask::<GroupAnswer>(&["policy", "status"]).await;
+            view.is_ok_and(|view| view.signed_policy.is_some_and(|policy| policy.confirmed))
+        };
+        if plan.new_group.is_none() && !join_all(members.map(is_confirmed)).await.contains(&false) {
+            return Ok(());
+        }
         let (policy, followed) = (Candidate::new(signed, self.policy.is_some()), &plan.saved.about.policies);
         policy.check_is_followed(followed)?;
-        match policy.running_timelock(followed, Timestamp::now().as_second().unsigned_abs()) {
+        match policy
+            .running_timelock((followed, plan.saved.about.time), Timestamp::now().as_second().unsigned_abs())
+        {
             Some(why) if !self.end_delay => bail!(why),
-            Some(_) => progress.warn("this recovery ends the timelock of the policy"),
+            Some(_) => Progress::new().warn("this recovery ends the timelock of the policy"),
             None => {}
         }
         Ok(())
     }
 }
 
-impl Recovery<'_> {
-    /// Returns whether the tokens are new.
-    async fn make_objects(&self, restored: &Restored) -> Result<bool> {
-        let (cluster, Plan { group, new_group, new_policy, saved, .. }) = (self.cluster, self.plan);
-        cluster.make_namespace().await?;
-        let policy = new_policy.clone().map(as_applied).transpose()?;
-        let new_group = new_group.clone().map(|group| (group, PostParams::default()));
-        create::<GroupPolicy>(cluster, policy.as_ref(), true).await?;
-        create::<SignerGroup>(cluster, new_group.as_ref(), true).await?;
-        for secret in &restored.secrets {
-            crate::keys::create(cluster, secret).await?;
-        }
-        self.progress.done(format!(
-            "the keys of {} in namespace {}",
-            restored.members.join(", "),
-            cluster.namespace
-        ));
-        let mut has_new_tokens = false;
-        // Tokens are in no backup, where a withdrawn one would live on.
-        if let Some(tokens) = &group.spec.api.tokens_secret_ref
-            && cluster.api::<Secret>().get_metadata_opt(&tokens.name).await?.is_none()
-        {
-            let access = Access::to(group, saved.about.group_id)?;
-            access.make(group_of(&group.spec).context("the group was checked")?.network(), &[])?;
-            let members = group.spec.members.iter().map(|member| member.name.as_str());
-            let administered = Vec::from_iter(members.filter(|member| access.admin_token(member).is_ok()));
-            let person = access.name().unwrap_or_else(|| person(None));
-            let secret = Tokens::first(&tokens.name, person, &access, &administered)?;
-            crate::keys::create(cluster, &secret).await?;
-            self.progress.done(format!("tokens for the API; yours are in {}", access.folder.display()));
-            has_new_tokens = true;
-        }
-        create::<GroupPolicy>(cluster, policy.as_ref(), false).await?;
-        create::<SignerGroup>(cluster, new_group.as_ref(), false).await?;
-        self.progress.done("the policy and the group");
-        Ok(has_new_tokens)
-    }
-
-    /// Starts the members one after another, and tells each what must not be paid. So each quorum has a member that knows
-    /// it, wherever this command is interrupted. Returns those that run.
-    async fn start(&self, with_keys: &[String]) -> Result<Vec<Beside>> {
-        let group = &self.cluster.groups().get(&self.plan.group.name_any()).await?;
-        let mut local =
-            Vec::from_iter(group.spec.members.iter().filter_map(|it| Some((&it.name, it.local.as_ref()?))));
-        local.sort_by_key(|(_, local)| local.suspend);
-        let mut started = Vec::new();
-        for (name, local) in local {
-            if !with_keys.contains(name) || local.suspend && !Mark::RECOVERING.has(group, name) {
-                self.progress
-                    .warn(format!("going on without {name}, which is suspended or has no keys here"));
-                continue;
-            }
-            let (member, suspension) = (
-                Beside::new(self.cluster, group, name),
-                Suspension::of(self.cluster, group, name, Mark::RECOVERING),
-            );
-            suspension.set(false).await?;
-            match self.brief(&member).await {
-                Ok(()) => started.push(member),
-                Err(error) if beside::is_forbidden(&error) => return Err(error),
-                // It ran before this command, perhaps in a group that pays.
-                Err(error) if !local.suspend => {
-                    return Err(error.context(format!(
-                        "could not tell {name} what was cancelled: repair it, or suspend it"
-                    )));
-                }
-                Err(error) => {
-                    self.progress.warn(format!("going on without {name}: {}", in_words(&error)));
-                    suspension.set(true).await?;
-                    let stops = async || Ok(member.is_ready().await?.map(|_| format!("{name} to stop")));
-                    self.progress.wait(self.timeout, stops).await?;
-                }
-            }
-        }
-        check_quorum(group, &Vec::from_iter(started.iter().map(|it| it.member.clone())))?;
-        Ok(started)
-    }
-
-    async fn brief(&self, member: &Beside) -> Result<()> {
-        let (Saved { about, history, .. }, name) = (&self.plan.saved, &member.member);
-        let starts = async || match member.ask::<GroupAnswer>(&["predecessor", "status"]).await {
-            Ok(view) => view.history().map(|_| None),
-            Err(error) if beside::is_forbidden(&error) => Err(error),
-            Err(_) => {
-                let status =
-                    self.cluster.groups().get(&self.plan.group.name_any()).await?.status.unwrap_or_default();
-                if let Some(refused) =
-                    ready::condition(&status, "Valid").filter(|it| it.reason == "WalletTaken")
-                {
-                    return Ok(Some(format!("the operator to accept the group: {}", refused.message)));
-                }
-                let why = status.members.into_iter().find(|it| it.name == *name).and_then(|it| it.message);
-                Ok(Some(format!("{name} to start{}", why.map(|why| format!(": {why}")).unwrap_or_default())))
-            }
-        };
-        self.progress.wait(self.timeout.min(STARTS_WITHIN), starts).await?;
-        if about.before_move {
-            Hold::AfterRecovery.set(member).await?;
-        } else if !Hold::Repeats.was_lifted_at(&member.ask(&["halt", "status"]).await?) {
-            Hold::Repeats.set(member).await?;
-        }
-        history.give_cancelled(member, &self.reason).await?;
-        let mut signer = Signer::of(self.cluster, &self.plan.group, name, &Zeroizing::default());
-        for Stop { ruling, by, .. } in &about.stops {
-            match signer.post::<Value>("/v1/rulings", ruling).await {
-                Err(error) if error.downcast_ref().is_some_and(is_needless) => {
-                    self.progress.warn(format!("{name} does not need a stop of {by}: {error}"));
-                }
-                Err(error) => return Err(error),
-                Ok(_) => {}
-            }
-        }
-        self.progress.done(format!("{name} runs, and knows what was cancelled or stopped"));
-        Ok(())
-    }
-
-    /// Returns whether the group has moved, which it may have done after the backup. The inner error names a gap.
-    async fn give_history(&self, members: &[Beside]) -> Result<Result<bool>> {
-        let (Plan { saved, signed, group, .. }, mut unknown, mut has_moved) = (self.plan, None, false);
-        for member in members {
-            let view = saved.history.give(member, &self.reason, self.timeout, self.progress).await?;
-            has_moved |= view.has_moved();
-            match view.history()?.lacks_through {
-                Some(lacks) => unknown = unknown.max(Some((lacks, view.virtual_daa))),
-                None => self.progress.done(format!("{} knows all that the group has paid", member.member)),
-            }
-            if let Some(signed) = signed {
-                let order = Order {
-                    signed,
-                    reason: &self.reason,
-                    ends_delay: false,
-                    timeout: self.timeout.min(STARTS_WITHIN),
-                };
-                order.give(self.cluster, group, &member.member, self.progress).await?;
-            }
-        }
-        let Some((lacks, daa_score)) = unknown else {
-            return Ok(Ok(has_moved || saved.history.summary.moved));
-        };
-        let now = (daa_score, Timestamp::now().as_second().unsigned_abs());
-        let when = |score| time(time_of(score, (saved.about.daa_score, saved.about.time), now));
-        let (from, through) = saved
-            .history
-            .summary
-            .through
-            .map_or(("its beginning".to_owned(), 0), |score| (format!("about {}", when(score)), score));
-        Ok(Err(anyhow!(
-            "nothing shows what the group paid from {from} to about {} (DAA scores {through} to {lacks}): the backup ends \
-             before the Kaspa node's memory begins.\nThe members hold every request, unless members in other clusters know \
-             that time. If you have a later backup, run this command with it. Otherwise see \"Everything was restored or \
-             lost\" in docs/runbook.md",
-            when(lacks)
-        )))
-    }
-
-    /// Lets the members sign once a person has repeated what the backup cannot know.
-    async fn release(&self, members: &[Beside], yes: bool) -> Result<()> {
-        let (name, mut held) = (self.plan.group.name_any(), Vec::new());
-        for member in members {
-            let view: GroupAnswer = member.ask(&["halt", "status"]).await?;
-            match &view.halt {
-                Some(_) if Hold::Repeats.is_only_halt_of(&view) => held.push(member),
-                Some(halt) => self.progress.warn(format!("{} stays halted: {}", member.member, halt.text)),
-                None => {}
-            }
-        }
-        self.progress.warn(format!(
-            "repeat each cancel and each stop since {} now, before the group pays. For a cancel you need: igra access --admin \
-             --group {name} | igra token add --admin --group {name} -",
-            time(self.plan.saved.about.cancels_until)
-        ));
-        let hash = self.plan.signed.as_ref().map(|signed| signed.hash());
-        if hash.is_some() && self.plan.saved.about.policies.iter().any(|it| it.baseline == hash) {
-            self.progress.warn("the owners have signed a newer policy: apply it now, before the group pays");
-        }
-        if !held.is_empty() {
-            let answer = self.progress.ask(|| confirm::ask("Have all of them been repeated?", yes));
-            answer.ok().context("the members stay halted: run this command again when they have been")?;
-        }
-        for member in held {
-            Hold::Repeats.lift(member).await?;
-        }
-        Ok(())
-    }
-
-    /// A frozen group never becomes ready, and a guardian may repeat a freeze at any time.
-    async fn wait(&self, members: &[Beside]) -> Result<()> {
-        let (group, name) = (&self.plan.group, self.plan.group.name_any());
-        let are_all =
-            members.len() == group.spec.members.iter().filter(|member| member.local.is_some()).count();
-        let kind = if are_all { "Ready" } else { "Available" };
-        let frozen = async {
-            for member in members.iter().cycle() {
-                let view = member.ask::<GroupAnswer>(&["predecessor", "status"]).await;
-                if view.is_ok_and(|view| view.stops.iter().any(Stop::is_freeze)) {
-                    break;
-                }
-                tokio::time::sleep(LOOKS_FOR_FREEZE).await;
-            }
-        };
-        tokio::select! {
-            ready = ready::wait_for(kind, self.cluster, &name, self.timeout, self.progress) => drop(ready?),
-            () = frozen => self.progress.warn("the group is frozen, and pays nothing until its policy lifts that"),
-        }
-        Ok(())
-    }
-}
-
-/// Whether the policy has lifted a stop or dropped its guardian, or the payment has ended.
-fn is_needless(refused: &Refused) -> bool {
-    [403, 409, 410].contains(&refused.status)
-        && refused.details["why"] != igra_core::Ignored::TooMany.as_str()
-}
-
 /// The members with keys that a person had suspended, if there is no quorum without them.
 fn needed_but_suspended(plan: &Plan, with_keys: &[String]) -> Result<Vec<String>> {
     let group = &plan.group;
-    let stays = |name: &String| {
-        let member = group.spec.members.iter().find(|it| it.name == *name);
-        member.and_then(|it| it.local.as_ref()).is_some_and(|it| it.suspend)
-            && !Mark::RECOVERING.has(group, name)
-    };
-    let (suspended, others): (Vec<_>, Vec<_>) = with_keys.iter().cloned().partition(stays);
+    let (suspended, others): (Vec<_>, Vec<_>) =
+        with_keys.iter().cloned().partition(|name| stays_suspended(group, name));
     match check_quorum(group, &others) {
         Ok(()) => Ok(Vec::new()),
         Err(_) if plan.new_group.is_some() => Ok(suspended),
         Err(error) => Err(error.context("first set `local.suspend` to false for enough members")),
     }
+}
+
+/// Whether a person has suspended the member, and not this command.
+fn stays_suspended(group: &SignerGroup, name: &str) -> bool {
+    let local = group.spec.members.iter().find(|it| it.name == name).and_then(|it| it.local.as_ref());
+    local.is_some_and(|it| it.suspend) && !Mark::RECOVERING.has(group, name)
 }
 
 /// Members in other clusters count as running.
@@ -442,35 +218,6 @@ fn check_quorum(group: &SignerGroup, local: &[String]) -> Result<()> {
     Ok(())
 }
 
-async fn create<K: Resource<DynamicType = ()>>(
-    cluster: &Cluster,
-    object: Option<&(Value, PostParams)>,
-    dry_run: bool,
-) -> Result<()> {
-    let Some((object, params)) = object else { return Ok(()) };
-    let params = PostParams { dry_run, ..params.clone() };
-    let made = cluster.untyped::<K>().create(&params, &serde_json::from_value(object.clone())?).await;
-    made.map(drop).with_context(|| format!("could not make the {}", K::kind(&())))
-}
-
-/// The time of a DAA score, on the line through two known scores with their times.
-fn time_of(score: u64, (then, at): (u64, u64), (now, utc): (u64, u64)) -> u64 {
-    let seconds_each = utc.saturating_sub(at) as f64 / now.saturating_sub(then).max(1) as f64;
-    (at as f64 + (score as f64 - then as f64) * seconds_each) as u64
-}
-
 fn object(text: &str) -> Result<Value> {
     Ok(Value::Object(serde_json::from_str(text)?))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_score_before_or_after_the_backup_gets_its_time() {
-        let times = [900, 1_000, 1_500].map(|score| time_of(score, (1_000, 5_000), (2_000, 5_100)));
-
-        assert_eq!(times, [4_990, 5_000, 5_050]);
-    }
 }

@@ -46,7 +46,6 @@ pub struct Signer {
     token_is_new_until: Option<SystemTime>,
 }
 
-#[derive(Clone)]
 enum Route {
     Pod { pods: Box<Api<Pod>>, pod: String, port: u16 },
     Direct(Url),
@@ -177,12 +176,6 @@ impl Signer {
             connection: None,
             token_is_new_until: None,
         }
-    }
-
-    /// A second client for the same member.
-    pub fn with_token(&self, token: Option<Zeroizing<String>>) -> Self {
-        let (member, route) = (self.member.clone(), self.route.clone());
-        Self { member, route, token, connection: None, token_is_new_until: None }
     }
 
     /// Makes calls wait until the signer knows a token that was made at this time.

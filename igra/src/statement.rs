@@ -166,11 +166,13 @@ impl Statement {
     ) -> Result<()> {
         let mut writer = Writer::begin(BufWriter::new(stdout()), self.output, &head)?;
         let mut totals = Totals::of(&head);
+        let mut unnamed = 0;
         let closing = loop {
             let path = format!("/v1/feed?after={start}&until={until}&limit={PAGE}&gaps=true");
             let mut page: Page = signer.get(&path).await?;
             reach.check(&page)?;
             complete(&mut page, &path, &mut others, progress).await;
+            unnamed += page.items.iter().filter(|item| item.lacks_request()).count();
             for item in &page.items {
                 totals.add(item)?;
                 writer.item(item, totals.balance)?;
@@ -190,6 +192,9 @@ impl Statement {
             start = page.next;
         };
         writer.end(&head, &totals, closing)?;
+        if unnamed > 0 {
+            progress.warn(format!("{unnamed} payments have no source, id or memo: the members that were asked know them only from the chain"));
+        }
         progress.done(format!(
             "{} items from {} to {}, by {}",
             totals.items,

@@ -205,7 +205,7 @@ impl Payment {
 }
 
 /// The sources that any member has or remembers. Fails if no member answers.
-async fn known_sources(signers: &mut [Signer]) -> Result<BTreeSet<String>> {
+pub async fn known_sources(signers: &mut [Signer]) -> Result<BTreeSet<String>> {
     let mut groups = join_all(signers.iter_mut().map(|signer| signer.get::<Value>("/v1/group"))).await;
     if groups.iter().all(Result::is_err) {
         groups.pop().transpose()?;

@@ -18,6 +18,7 @@ impl Init {
         cluster: &Cluster,
         progress: &Progress,
         wallet: Option<&Group>,
+        is_new: bool,
     ) -> Result<()> {
         let timeout: Duration = self.timeout.into();
         let mut group = cluster.groups().get(&self.name).await?;
@@ -34,11 +35,12 @@ impl Init {
             .is_some_and(|status| status.has(ConditionType::Ready, ConditionStatus::True));
         let has_owners = self.owners.is_some() || self.old.as_ref().is_some_and(|old| old.owners.is_some());
         if has_owners && (!is_ready || self.old.is_some()) {
-            self.confirm_policy(cluster, &group, progress).await?;
+            self.confirm_policy(cluster, &group, is_new, progress).await?;
         }
-        let is_taken_over = group.spec.expected_address.is_some() && !is_ready;
-        let knows_history = !is_taken_over || self.complete_history(cluster, &group, progress).await?;
-        if !timeout.is_zero() && !is_suspended && !sweeps_for_long && knows_history {
+        if group.spec.expected_address.is_some() && !is_ready {
+            self.complete_history(cluster, &group, progress).await?;
+        }
+        if !timeout.is_zero() && !is_suspended && !sweeps_for_long {
             group = ready::wait(cluster, &self.name, timeout, progress).await?;
         }
         let status = group.status.unwrap_or_default();

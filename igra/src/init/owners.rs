@@ -18,7 +18,7 @@ use crate::{
     confirm, group_file, keys,
     output::Output,
     policy::{
-        confirm::{Order, QUESTION, check_for, local_members, show},
+        confirm::{Order, QUESTION, check_for, local_members, show, would_skip_timelock},
         file::{self, Document},
     },
     progress::Progress,
@@ -134,14 +134,20 @@ Next:
         &self,
         cluster: &Cluster,
         group: &SignerGroup,
+        is_new: bool,
         progress: &Progress,
     ) -> Result<()> {
         let signed = file::complete(&self.policy_file())?;
         show(&signed);
+        let skipped =
+            if is_new { Vec::new() } else { would_skip_timelock(cluster, group, &signed, progress).await };
         confirm::ask(QUESTION, self.yes)?;
         let order =
             Order { signed: &signed, reason: "igra init", ends_delay: false, timeout: self.timeout.into() };
         for (member, local) in local_members(cluster, group, progress).await? {
+            if skipped.contains(&member.name) {
+                continue;
+            }
             match local.suspend || group.spec.suspend || order.timeout.is_zero() {
                 true => progress.warn(format!("when {} runs, give it igra policy confirm", member.name)),
                 false => order.give(cluster, group, &member.name, progress).await?,

@@ -12,6 +12,7 @@ use crate::{
     cluster::Cluster,
     confirm,
     group_answer::GroupAnswer,
+    output::in_words,
     progress::Progress,
 };
 
@@ -20,13 +21,13 @@ const REASON: &str = "igra init: no signer has paid from this wallet";
 
 impl Init {
     /// Only a person can answer: a script that runs again after the loss of all PVCs would repeat an answer that has become
-    /// false. Returns whether the members know the history.
+    /// false.
     pub(super) async fn complete_history(
         &self,
         cluster: &Cluster,
         group: &SignerGroup,
         progress: &Progress,
-    ) -> Result<bool> {
+    ) -> Result<()> {
         let local = group.spec.members.iter().filter(|it| it.local.as_ref().is_some_and(|it| !it.suspend));
         if !std::io::stdin().is_terminal() || self.timeout.is_zero() || group.spec.suspend {
             progress.warn(format!(
@@ -36,7 +37,7 @@ impl Init {
                 cluster.namespace,
                 group.name_any()
             ));
-            return Ok(false);
+            return Ok(());
         }
         let mut lacking = Vec::new();
         for member in local.map(|member| Beside::new(cluster, group, &member.name)) {
@@ -46,7 +47,13 @@ impl Init {
                 Err(error) if beside::is_forbidden(&error) => Err(error),
                 Ok(_) | Err(_) => Ok(Some(format!("{} to start and to read the chain", member.member))),
             };
-            progress.wait(*self.timeout, reads).await?;
+            if let Err(error) = progress.wait(*self.timeout, reads).await {
+                progress.warn(format!(
+                    "members may hold all requests until you have answered a question: {}",
+                    in_words(&error)
+                ));
+                return Ok(());
+            }
             if look().await?.history()?.lacks_through.is_some() {
                 lacking.push(member);
             }
@@ -58,6 +65,6 @@ impl Init {
             member.run(&["predecessor", "complete", "--reason", REASON]).await?;
             progress.done(format!("{} knows that the wallet has paid no request", member.member));
         }
-        Ok(true)
+        Ok(())
     }
 }

@@ -14,7 +14,7 @@ pub enum Hold {
     /// The group came back from a backup that is older than the move.
     AfterRecovery,
     /// Nobody has confirmed yet that the cancels and stops since the backup were repeated.
-    Repeats,
+    AwaitsRepeatedCancels,
 }
 
 impl Hold {
@@ -51,7 +51,7 @@ impl Hold {
                 "the backup lacks what the predecessor has cancelled: run igra move",
                 "igra move, after a recovery",
             ),
-            Self::Repeats => (
+            Self::AwaitsRepeatedCancels => (
                 "repeat the cancels and stops since the backup, and run igra recover again",
                 "igra recover: cancels and stops were repeated",
             ),

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail, ensure};
+use futures::future::join_all;
 use igra_core::SessionState;
 use igra_events::event_key;
 use serde_json::{Value, json};
@@ -13,7 +14,9 @@ use crate::{
     follow::{Event, is_done},
     output::in_words,
     progress::Progress,
-    signer::Refused,
+    reach::Reached,
+    signer::{Refused, Signer},
+    why::known_sources,
 };
 
 /// The id of a replacement that has none of its own. It depends on the old id alone, so a request is replaced only once.
@@ -30,11 +33,13 @@ pub async fn void(
 ) -> Result<()> {
     ensure!(old != new, "the replacement of {old} needs another id");
     let (source, progress) = (desk.source.name.clone(), Progress::new());
-    for former in desk.former_sources().await {
-        let events = earlier::ask_all(desk, &former, old).await?;
-        if let Some(event) = events.iter().find(|event| event.state != SessionState::Void) {
-            bail!(earlier::under_former_source(old, &former, event));
-        }
+    // The void of an id under one source says nothing about the same id under another.
+    for other in known_sources(&mut desk.signers).await?.into_iter().filter(|name| *name != source) {
+        let events = earlier::ask_all(desk, &other, old).await?;
+        ensure!(
+            events.iter().all(|event| event.state == SessionState::Void),
+            "the source {other} has the id {old} too, and it is not void there: see igra why {old} --source {other}"
+        );
     }
     let events = earlier::ask_all(desk, &source, old).await?;
     // With a mistyped id, the real request would stay open.
@@ -43,22 +48,24 @@ pub async fn void(
         "no member knows a request {old} of the source {source}. If the id is right, first run: igra cancel {old} --source \
          {source} --reason REASON"
     );
-    let needed = desk.signers.len().min(2);
-    if !is_void(old, &events, needed)? {
-        match cancel(desk, members, old, new).await {
-            Ok(()) => progress.done(format!("{old} is cancelled")),
-            Err(_) if events.iter().any(awaits_void) => {}
-            Err(error) => {
-                return Err(error.context(format!(
-                    "could not cancel {old}: let the members' administrators cancel it, and run this command again"
-                )));
-            }
-        }
+    // A majority has an honest member, because fewer than half may be faulty.
+    let needed = desk.members / 2 + 1;
+    if !is_void(old, &events, needed)?
+        && events.iter().filter(|event| awaits_void(event)).count() < desk.members
+    {
+        let cancelled = cancel(desk, members, (old, new), &progress).await?;
+        ensure!(
+            cancelled.max(events.iter().filter(|event| awaits_void(event)).count()) >= needed,
+            "too few members have cancelled {old}, so it may still be paid: let their administrators cancel it, and run this \
+             command again"
+        );
     }
     let awaited = async || {
         Ok(match earlier::ask_all(desk, &source, old).await {
             Ok(events) if is_void(old, &events, needed)? => None,
-            Ok(_) => Some(format!("the void of {old} to be final, which takes an hour on the main network")),
+            Ok(_) => Some(format!(
+                "{needed} members to show {old} as void, which takes an hour on the main network"
+            )),
             Err(error) => Some(format!("a member to respond ({})", in_words(&error))),
         })
     };
@@ -67,7 +74,7 @@ pub async fn void(
     Ok(())
 }
 
-/// Fails if a member says that it was paid. Two members must show the void if there are two, because one may be faulty.
+/// Fails if a member says that it was paid.
 fn is_void(id: &str, events: &[Event], needed: usize) -> Result<bool> {
     if let Some(paid) = events.iter().find(|event| is_done(event.state)) {
         let transaction = paid.transaction.as_deref().unwrap_or("of another member");
@@ -82,15 +89,42 @@ fn awaits_void(event: &Event) -> bool {
         || event.denial.as_ref().is_some_and(|denial| denial.code == "cancelled")
 }
 
-async fn cancel(desk: &Desk, members: &Members, old: &str, new: &str) -> Result<()> {
+/// Returns the number of members that have taken the cancel.
+async fn cancel(
+    desk: &mut Desk,
+    members: &Members,
+    (old, new): (&str, &str),
+    progress: &Progress,
+) -> Result<usize> {
     let path = format!("/v1/events/{}/forbid", event_key(desk.wallet.network, &desk.source.name, old));
-    for mut signer in members.administered(&desk.signers).await? {
-        match signer.post::<Value>(&path, &json!({"reason": format!("replaced by {new}")})).await {
-            Err(error) if !Refused::is(&error, "nothing_to_do") => return Err(error.context(signer.member)),
-            Ok(_) | Err(_) => {}
+    let mut administered;
+    // Behind a URL a member tells its own name, so it could ask for the admin token of another one.
+    let signers = if members.direct.url.is_empty() {
+        let (cluster, group) = members.target.group(members.group.as_deref()).await?;
+        let group = Reached::of(cluster, group)?;
+        group.warn_of_remote_members(progress, &format!("may have to cancel {old} too"));
+        administered =
+            group.administered(&[]).inspect_err(|error| progress.warn(in_words(error))).unwrap_or_default();
+        &mut administered
+    } else {
+        &mut desk.signers
+    };
+    let order = json!({"reason": format!("replaced by {new}")});
+    let answers = join_all(signers.iter_mut().map(|signer| signer.post::<Value>(&path, &order))).await;
+    let mut cancelled = 0;
+    for (Signer { member, .. }, answer) in signers.iter().zip(answers) {
+        match answer {
+            Err(error) if Refused::is(&error, "group_moved") => return Err(error),
+            Err(error) if !Refused::is(&error, "nothing_to_do") => {
+                progress.warn(format!("{member}: {}", in_words(&error)))
+            }
+            Ok(_) | Err(_) => {
+                progress.done(format!("{member} has cancelled {old}"));
+                cancelled += 1;
+            }
         }
     }
-    Ok(())
+    Ok(cancelled)
 }
 
 #[cfg(test)]

@@ -68,24 +68,12 @@ impl Confirm {
         let mut missed = Vec::new();
         let members = local_members(&cluster, &group, &progress).await?;
         show(&signed);
-        confirm::ask(QUESTION, self.yes)?;
-        let mut statuses = Vec::new();
-        for (member, _) in &members {
-            let status =
-                Beside::new(&cluster, &group, &member.name).ask::<GroupAnswer>(&["policy", "status"]).await;
-            statuses.push(status.ok().and_then(|status| status.signed_policy));
+        if !self.end_delay {
+            missed = would_skip_timelock(&cluster, &group, &signed, &progress).await;
         }
-        let timelock = statuses.iter().flatten().filter_map(|status| status.delayed_until).max();
-        for ((member, _), status) in members.into_iter().zip(statuses) {
-            // A new database has no earlier policy that could hold payments back.
-            let is_new = status.is_none_or(|status| !status.confirmed && status.delayed_until.is_none());
-            if let Some(until) = timelock.filter(|_| is_new && !self.end_delay) {
-                progress.warn(format!(
-                    "{} would skip the timelock, which runs at other members until {}. Wait until then, or add --end-delay",
-                    member.name,
-                    time(until)
-                ));
-                missed.push(member.name.as_str());
+        confirm::ask(QUESTION, self.yes)?;
+        for (member, _) in members {
+            if missed.contains(&member.name) {
                 continue;
             }
             let order = Order {
@@ -96,7 +84,7 @@ impl Confirm {
             };
             if let Err(error) = order.give(&cluster, &group, &member.name, &progress).await {
                 progress.warn(in_words(&error));
-                missed.push(member.name.as_str());
+                missed.push(member.name.clone());
             }
         }
         ensure!(
@@ -141,6 +129,46 @@ impl Order<'_> {
         progress.done(format!("the policy is confirmed at {member}"));
         Ok(())
     }
+}
+
+/// The local members that must not get a confirmation yet, each with a warning. A new database has no earlier policy, so it
+/// would allow at once what the timelock holds at the other members.
+pub async fn would_skip_timelock(
+    cluster: &Cluster,
+    group: &SignerGroup,
+    signed: &SignedPolicy,
+    progress: &Progress,
+) -> Vec<String> {
+    if signed.owners().delay.is_none() {
+        return Vec::new();
+    }
+    let (mut unproven, mut known) = (Vec::new(), Vec::new());
+    for member in group.spec.members.iter().filter(|member| member.local.is_some()) {
+        let answer =
+            Beside::new(cluster, group, &member.name).ask::<GroupAnswer>(&["policy", "status"]).await;
+        match answer.ok().and_then(|answer| answer.signed_policy) {
+            Some(status) if status.confirmed || status.delayed_until.is_some() => {
+                known.push(status.delayed_until)
+            }
+            Some(_) | None => unproven.push(member.name.clone()),
+        }
+    }
+    let Some(timelock) = known.into_iter().max() else {
+        progress.warn(
+            "no member here knows whether the timelock of this policy has ended, and a new database applies the policy at \
+             once. If the timelock may still run, stop now and confirm after its end",
+        );
+        return Vec::new();
+    };
+    let Some(until) = timelock else { return Vec::new() };
+    for member in &unproven {
+        progress.warn(format!(
+            "{member} has a new database or does not respond, and could skip the timelock. Confirm the policy after {}. \
+             `igra policy confirm --end-delay` would end the timelock at all members",
+            time(until)
+        ));
+    }
+    unproven
 }
 
 /// Fails unless the policy counts for this group.

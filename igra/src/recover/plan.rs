@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 
 use super::keys::KeyBackups;
 use crate::{
+    applied::as_applied,
     backup::{
         place::Place,
         saved::{self, Damaged, Saved},
@@ -70,7 +71,7 @@ impl Plan {
         let mut group = saved.group.clone();
         patch.into_iter().for_each(|patch| json_patch::merge(&mut group["spec"], patch));
         let found = cluster.groups().get_opt(group["metadata"]["name"].as_str().unwrap_or_default()).await?;
-        let new_group = found.is_none().then(|| suspended(group));
+        let new_group = found.is_none().then(|| as_applied(group)).transpose()?.map(suspended);
         let group = found.map_or_else(|| serde_path_to_error::deserialize(json!(new_group)), Ok);
         let group: SignerGroup = group.map_err(|error| anyhow!("the SignerGroup is not valid: {error}"))?;
         patch.into_iter().try_for_each(|patch| check_patch(&group, patch, &cluster.namespace))?;
@@ -98,11 +99,12 @@ impl Plan {
         if let Some((file, found)) = policy_file.zip(found.as_ref()) {
             ensure!(
                 found.spec == wanted.spec,
-                "another GroupPolicy {name} is there: first run kubectl apply -f {}",
+                "another GroupPolicy {name} is there: leave out --policy if that one is newer, or run kubectl apply -f {}",
                 file.display()
             );
         }
-        let (new_policy, policy) = (found.is_none().then_some(policy), found.unwrap_or(wanted));
+        let (new_policy, policy) =
+            (found.is_none().then(|| as_applied(policy)).transpose()?, found.unwrap_or(wanted));
         let (rules, signed) = (rules_of(&policy)?, signed_policy(&policy.spec).transpose()?);
         if let Some(signed) = &signed {
             check_for(signed, &group).context("give the owners' newest policy with --policy")?;

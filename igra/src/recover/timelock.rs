@@ -11,18 +11,15 @@ use crate::{backup::saved::Followed, rulings::held::time};
 /// The signed policy with which the group would be recovered.
 pub struct Candidate {
     hash: Digest,
-    /// Its timelock cannot have ended before this time. `None` if the owners have no timelock.
-    earliest_end: Option<u64>,
+    /// The owners' timelock in seconds, if they have one.
+    delay: Option<u64>,
     /// Whether the person named it with `--policy`.
     is_named: bool,
 }
 
 impl Candidate {
     pub fn new(signed: &SignedPolicy, is_named: bool) -> Self {
-        // The serial is the time of the signing.
-        let earliest_end =
-            signed.owners().delay.map(|it| signed.binding().serial.saturating_add(it.seconds()));
-        Self { hash: signed.hash(), earliest_end, is_named }
+        Self { hash: signed.hash(), delay: signed.owners().delay.map(|delay| delay.seconds()), is_named }
     }
 
     /// Fails if the members had another policy at the time of the backup, unless the person has chosen this one.
@@ -39,25 +36,25 @@ impl Candidate {
     }
 
     /// Why the policy's timelock may still run, and how to keep it. Backups of earlier releases list no policies.
-    pub fn running_timelock(&self, followed: &[Followed], now: u64) -> Option<String> {
-        let earliest_end = self.earliest_end?;
+    pub fn running_timelock(&self, (followed, saved_at): (&[Followed], u64), now: u64) -> Option<String> {
+        let delay = self.delay?;
         let same = || followed.iter().filter(|it| it.hash == self.hash);
-        let runs = |end: u64| (now < end).then(|| format!("runs until {}. Wait until then", time(end)));
-        let cause = if followed.is_empty() {
-            runs(earliest_end)?
+        let runs = |end: u64| (now < end).then(|| format!("may run until {}. Wait until then", time(end)));
+        let cause = if followed.is_empty() && !self.is_named {
+            runs(saved_at.saturating_add(delay))?
         } else if same().next().is_some() {
             runs(same().filter_map(|it| it.delayed_until).max()?)?
         } else if followed.iter().any(|it| it.baseline == Some(self.hash)) {
             return None;
         } else {
-            "is unknown to the backup, and may still run. Ask the owners when it was applied".to_owned()
+            "is unknown to the backup, and may still run. If the owners applied it long enough ago, add --end-delay".to_owned()
         };
         let is_over = |it: &Followed| it.delayed_until.is_none_or(|end| end <= now);
         let earlier = followed.iter().find_map(|it| if is_over(it) { Some(it.hash) } else { it.baseline });
         let earlier = earlier.map_or("the policy before it".to_owned(), |hash| format!("the policy {hash}"));
         Some(format!(
             "a recovery would end the timelock of this policy, which {cause}.\nOr recover with {earlier} as --policy, and \
-             apply the newest one before you let the members pay: its timelock then starts again.\nOr add --end-delay to \
+             apply the newest one when the command asks for it: its timelock then starts again.\nOr add --end-delay to \
              allow at once what it loosens"
         ))
     }
@@ -73,7 +70,7 @@ mod tests {
     const SETTLED: Followed = Followed { hash: OLD, baseline: None, delayed_until: None };
 
     fn candidate(hash: Digest, is_named: bool) -> Candidate {
-        Candidate { hash, earliest_end: Some(800), is_named }
+        Candidate { hash, delay: Some(700), is_named }
     }
 
     #[test]
@@ -86,24 +83,25 @@ mod tests {
 
     #[test]
     fn a_timelock_that_ran_at_the_backup_holds_until_its_end() {
-        let at = |now| candidate(NEW, false).running_timelock(&[IN_TIMELOCK], now);
+        let at = |now| candidate(NEW, false).running_timelock((&[IN_TIMELOCK], 100), now);
 
         assert!(at(899).unwrap().contains(&OLD.to_string()));
         assert_eq!(at(900), None);
-        assert_eq!(candidate(OLD, true).running_timelock(&[IN_TIMELOCK], 0), None);
+        assert_eq!(candidate(OLD, true).running_timelock((&[IN_TIMELOCK], 100), 0), None);
     }
 
     #[test]
     fn a_policy_that_is_newer_than_the_backup_may_still_be_in_its_timelock() {
-        assert!(candidate(NEW, true).running_timelock(&[SETTLED], u64::MAX).is_some());
-        assert_eq!(candidate(OLD, false).running_timelock(&[SETTLED], 0), None);
-        let without_timelock = Candidate { earliest_end: None, ..candidate(NEW, true) };
-        assert_eq!(without_timelock.running_timelock(&[SETTLED], 0), None);
+        assert!(candidate(NEW, true).running_timelock((&[SETTLED], 100), u64::MAX).is_some());
+        assert_eq!(candidate(OLD, false).running_timelock((&[SETTLED], 100), 0), None);
+        let without_timelock = Candidate { delay: None, ..candidate(NEW, true) };
+        assert_eq!(without_timelock.running_timelock((&[SETTLED], 100), 0), None);
     }
 
     #[test]
-    fn with_a_backup_of_an_earlier_release_the_timelock_counts_from_the_signing() {
-        assert!(candidate(NEW, false).running_timelock(&[], 799).is_some());
-        assert_eq!(candidate(NEW, false).running_timelock(&[], 800), None);
+    fn with_a_backup_of_an_earlier_release_the_timelock_counts_from_the_backup() {
+        assert!(candidate(NEW, false).running_timelock((&[], 100), 799).is_some());
+        assert_eq!(candidate(NEW, false).running_timelock((&[], 100), 800), None);
+        assert!(candidate(NEW, true).running_timelock((&[], 100), 800).is_some());
     }
 }

@@ -76,7 +76,7 @@ impl Admin {
             ))?,
             head: IntGauge::with_opts(opts(
                 "head_timestamp_seconds",
-                "The time of the origin's newest block, or 0.",
+                "The time of the origin's newest block when another one last became deep enough, or 0.",
             ))?,
         };
         let registry = Registry::new();

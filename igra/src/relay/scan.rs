@@ -15,6 +15,7 @@ use super::{
     state::{Pending, State},
     tally::Tally,
 };
+use crate::progress::Progress;
 
 /// The hash of `Dispatch(address,uint32,bytes32,bytes)`.
 const DISPATCH: &str = "0x769f711d20c679153d382254f59892613b58a97cc876b249134ac25c80f9c814";
@@ -36,7 +37,7 @@ pub struct Route {
 /// A block that was deep enough has left the chain.
 #[derive(Debug, thiserror::Error)]
 #[error(
-    "block {0} is no longer the one that was read: the origin had a reorganisation deeper than --depth, or this node is of \
+    "block {0} is no longer the one that was read: the origin had a reorganisation below its finalized block or deeper than --depth, or this node is of \
      another chain. Undone messages may have been delivered: see \"A relay has stopped\" in docs/runbook.md"
 )]
 pub struct Undone(u64);
@@ -52,7 +53,7 @@ pub struct Scanner {
     /// The last block that was deep enough.
     deep: Option<u64>,
     head: u64,
-    /// The time of the newest block. A node without peers goes on answering, with an old one.
+    /// The time of the newest block when `deep` last moved. A node without peers goes on answering, and finality can stall.
     pub head_time: u64,
     /// The Mailbox's domain, once both contracts were found.
     domain: Option<u32>,
@@ -86,7 +87,15 @@ impl Scanner {
             Some(depth) => head.number.checked_sub(depth),
             None => Some(self.origin.finalized().await?.number.min(head.number)),
         };
-        (self.deep, self.head, self.head_time) = (deep, head.number, head.timestamp);
+        if self.depth.is_none() && self.deep.is_none() && deep == Some(head.number) {
+            Progress::new().warn(
+                "the origin's node calls its newest block finalized: if that can be undone, give --depth",
+            );
+        }
+        if deep != self.deep || deep.is_none() {
+            self.head_time = head.timestamp;
+        }
+        (self.deep, self.head) = (deep, head.number);
         self.tally.rewind_if_short(&mut self.origin, state, head).await?;
         let has_room =
             state.messages.values().filter(|message| message.waits.is_none()).count() < MAX_UNTRIED;

@@ -36,14 +36,15 @@ async fn play(stage: &Stage) -> Result<String> {
         .await?;
     shell.refused(&RECOVER.replace("copy", "reverted"), "members followed the policy").await?;
     shell.refused(RECOVER, "a recovery would end the timelock").await?;
-    let told = shell.run(&format!("{RECOVER} --policy {POLICY} 2>&1")).await?;
+    shell.kill_at(&format!("{RECOVER} --policy {POLICY}"), "the owners have signed a newer policy").await?;
+    let told = fs::read_to_string(shell.folder.join("killed.log"))?;
     ensure!(told.contains("suspended at the time of the backup: gamma"), "{told}");
-    ensure!(told.contains("the owners have signed a newer policy"), "{told}");
 
     shell.run("kubectl apply --server-side -f looser.yaml").await?;
     let spec = shell.run("kubectl get grouppolicy vault -n vault -o jsonpath={.spec.above}").await?;
     ensure!(["", "[]"].contains(&spec.trim()), "the apply has kept a removed field: {spec}");
     fleet.condition("Valid", "True", 30).await?;
+    shell.run(RECOVER).await?;
     timelock_runs(shell).await?;
     shell.refused("igra pay landlord 80 --id large --group vault --timeout 10s", "not known yet").await?;
     shell.run("igra pay landlord 1 --id small --group vault").await?;
