@@ -448,7 +448,7 @@ mod tests {
     fn only_a_mainnet_group_that_tolerates_no_faulty_member_gets_a_warning() {
         let warns = |(needed, members)| size_warning(Network::Mainnet, needed, members).is_some();
 
-        assert!([(1, 1), (2, 3), (3, 5), (1, 4)].into_iter().all(warns));
+        assert!([(2, 3), (3, 5), (2, 5)].into_iter().all(warns));
         assert!(![(3, 4), (4, 5), (3, 3)].into_iter().any(warns));
         assert_eq!(size_warning(Network::Simnet, 2, 3), None);
     }
