@@ -26,7 +26,7 @@ const EVENTS: [(&str, &str, Option<u64>, Option<&str>); 10] = [
     ("held", "held", Some(1_999), Some("volume_exceeded")),
     ("cancelled", "denied", Some(904), Some("cancelled")),
     ("cancelled-and-closed", "denied", None, Some("cancelled")),
-    ("expired", "expired", None, Some("deadline_passed")),
+    ("expired", "held", None, Some("history_missing")),
     ("voided", "void", Some(901), None),
 ];
 
@@ -53,6 +53,12 @@ fn every_event_is_as_its_program_left_it() {
             // Only a running signer has the request of an event that has ended.
             if ["paid", "void"].contains(&state) {
                 old.as_object_mut().unwrap().retain(|field, _| !OF_THE_REQUEST.contains(&field.as_str()));
+            }
+            // Until its node is synced, a signer cannot rule out that the request was paid in a gap. It has the note.
+            if id == "expired" {
+                let notes = json!(core.closed_events(None, 100));
+                assert!(notes.to_string().contains(old["event"].as_str().unwrap()), "{place}: {notes}");
+                old.as_object_mut().unwrap().retain(|field, _| field != "state" && field != "denial");
             }
             frozen::assert_kept(&old, &new, &place);
         }

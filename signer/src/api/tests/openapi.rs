@@ -107,8 +107,8 @@ fn an_answer_that_the_description_does_not_allow_is_noticed() {
     let schema = json!({ "$ref": "#/components/schemas/Receipt" });
     let fits = |answer: Value| igra_test_kit::schema::misfit(&document, &schema, &answer).is_none();
     let key = "00".repeat(32);
-    assert!(fits(json!({ "event": key, "state": "paid", "source": "desk" })));
-    assert!(!fits(json!({ "event": key, "state": "rich", "source": "desk" })));
-    assert!(!fits(json!({ "state": "paid", "source": "desk" })));
-    assert!(!fits(json!({ "event": "00", "state": "paid", "source": "desk" })));
+    assert!(fits(json!({ "event": key, "state": "paid", "source": "desk", "final": true })));
+    assert!(!fits(json!({ "event": key, "state": "rich", "source": "desk", "final": true })));
+    assert!(!fits(json!({ "state": "paid", "source": "desk", "final": true })));
+    assert!(!fits(json!({ "event": "00", "state": "paid", "source": "desk", "final": true })));
 }

@@ -291,7 +291,7 @@ impl World {
     /// Tells each member that the group paid nothing in the time that no node shows, and waits until all are ready.
     pub async fn complete_history(&self) {
         for signer in 0..self.fleet.signers.len() {
-            self.until_group(signer, |group| group["history"]["lacksThrough"].is_number()).await;
+            self.until_group(signer, |group| group["history"]["decided"] == true).await;
         }
         for signer in &self.fleet.signers {
             signer.command(&["predecessor", "complete", "--reason", "no signer ran"]).await.unwrap();
