@@ -47,7 +47,8 @@ mod core {
         SourceRules, SourceSettings, Stays, Step, StopView, StoreWarnings, StoredEnd, StoredTransaction,
         SubmitOutcome, SuccessorView, Timing, To, TransactionFee, Trouble, UnixSeconds, Verdict,
         VerifiedEvent, VoidReason, Volume, VolumeScope, VolumeWindow, Waits, WalletUpdate, anchor_rule,
-        carriers, inspect, is_swept, is_washed, killer, may_begin, may_leave, may_sweep, unswept, unwashed,
+        carriers, coins_are_explained, inspect, is_swept, is_washed, killer, may_begin, may_leave, may_sweep,
+        unswept, unwashed,
     };
 }
 
@@ -69,6 +70,8 @@ mod core_messages {
 
 mod core_rules {
     use igra_core::rules::{Rule, Rules, Strict};
+
+    const _: Rule = Rule::CoinsCompared;
 }
 
 mod crds {

@@ -124,7 +124,7 @@ pub use gate::anchor::anchor_rule_with_parents;
 pub use gate::anchor::{AnchorConflict, Earlier, anchor_rule};
 pub use messages::{EndedEvent, MessageKind};
 #[allow(deprecated, reason = "the old names are exported")]
-pub use old_names::{Signs, is_washed, unwashed};
+pub use old_names::{Signs, coins_are_explained, is_washed, unwashed};
 #[doc(hidden)]
 pub use parts::promises::parents::Parents;
 pub use records::*;

@@ -1,4 +1,4 @@
-//! Names of release 8ba3da8 that have other names now.
+//! Released names that have other names now, or no use in the core.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,6 +8,7 @@ use igra_tx::Outpoint;
 use crate::{
     facts::recovery::sweep_rule::{FinalCoin, Moves, Stays, is_swept, unswept},
     messages::{Header, MAX_ENVELOPE_BYTES, TooLarge, sign_message},
+    rules::Rule,
     step::StoreWarnings,
     values::DenialCode,
 };
@@ -62,4 +63,27 @@ impl Stays {
     pub fn Unwashed(coins: BTreeSet<Outpoint>) -> Self {
         Self::Unswept(coins)
     }
+}
+
+#[allow(non_upper_case_globals, reason = "it stands for a variant")]
+impl Rule {
+    /// The same as [`Rule::GapDoubted`].
+    #[deprecated(note = "use `GapDoubted`")]
+    pub const CoinsCompared: Self = Self::GapDoubted;
+}
+
+#[doc(hidden)]
+#[deprecated(
+    note = "unchanged UTXOs do not show that nothing was paid in a gap, so signers do not compare them"
+)]
+pub fn coins_are_explained(
+    known: &BTreeSet<Outpoint>,
+    shown: &BTreeSet<Outpoint>,
+    is_spent: impl Fn(&Outpoint) -> bool,
+    is_harmless: impl Fn(&Outpoint) -> bool,
+    is_witness: impl Fn(&Outpoint) -> bool,
+) -> bool {
+    known.difference(shown).all(is_spent)
+        && shown.difference(known).all(is_harmless)
+        && shown.iter().any(is_witness)
 }
