@@ -185,7 +185,7 @@ spec:
                 description: |-
                   `pending` until a member has answered, `denied` if none took it, `refused` once none can ever pay it, `unknown` if
                   the members here cannot say whether it was or will be paid, `conflict` if its id came before with another
-                  request, `voiding` while a void is not final, and otherwise its state in the signers' API.
+                  request, `voiding` while a void is not final, `moved` if only the successor can still pay it, and otherwise its state in the signers' API.
                 type: string
               transaction:
                 description: The id of its transaction. It can change until the state is `settled`.

@@ -80,7 +80,7 @@ pub struct PaymentRequestStatus {
     pub observed_generation: Option<i64>,
     /// `pending` until a member has answered, `denied` if none took it, `refused` once none can ever pay it, `unknown` if
     /// the members here cannot say whether it was or will be paid, `conflict` if its id came before with another
-    /// request, `voiding` while a void is not final, and otherwise its state in the signers' API.
+    /// request, `voiding` while a void is not final, `moved` if only the successor can still pay it, and otherwise its state in the signers' API.
     #[serde(default)]
     pub state: String,
     /// The key of the event, once the group has one with this id.

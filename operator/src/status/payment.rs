@@ -10,8 +10,9 @@ use serde::Deserialize;
 use super::{stamp::stamped, summary::summarised};
 use crate::fetch::strict;
 
-// Five states of the operator, and six of `SessionState` in the core, whose names are stable.
+// Six states of the operator, and six of `SessionState` in the core, whose names are stable.
 const CONFLICT: &str = "conflict";
+const MOVED: &str = "moved";
 const PENDING: &str = "pending";
 const REFUSED: &str = "refused";
 const UNKNOWN: &str = "unknown";
@@ -77,6 +78,8 @@ struct Denial {
 
 #[derive(Deserialize)]
 struct Explanation {
+    #[serde(default)]
+    reason: String,
     text: String,
 }
 
@@ -110,7 +113,7 @@ pub fn status(request: &PaymentRequest, heard: Heard, now: Timestamp) -> Payment
         VOID => (ConditionStatus::False, Reason::Void, message),
         REFUSED => (ConditionStatus::False, Reason::Refused, message),
         CONFLICT => (ConditionStatus::Unknown, Reason::Conflict, message),
-        UNKNOWN => (ConditionStatus::Unknown, Reason::NotKnown, message),
+        UNKNOWN | MOVED => (ConditionStatus::Unknown, Reason::NotKnown, message),
         DENIED if new.event.is_none() => (ConditionStatus::Unknown, Reason::Refused, message),
         PENDING => (ConditionStatus::Unknown, Reason::Pending, message),
         _ => (ConditionStatus::Unknown, Reason::UnderWay, message),
@@ -131,6 +134,15 @@ fn next_state(
     let about = |state, event| PaymentRequestStatus { event: Some(event), ..with(state, None) };
     let is_over = now > request.spec.deadline.0;
     match heard {
+        // The signatures name the old group, so the operator cannot pass the request on.
+        Heard::Known(Event { event, explanation, .. }) if explanation.reason == MOVED => {
+            let message = format!(
+                "{} This group will not pay it, and does not see whether its successor does. Replace this resource by one \
+                 with the same id, signed for the successor",
+                explanation.text
+            );
+            (about(MOVED, event), message)
+        }
         Heard::Known(Event { event, state, kind, transaction, denial, explanation }) => {
             // A void goes through the same states as a payment, and must not look like one.
             let is_voiding = kind.as_deref() == Some(VOID) && state != VOID;
@@ -246,7 +258,7 @@ fn is_for_good(status: &PaymentRequestStatus) -> bool {
 
 /// Whether something keeps the request from being paid, for now or for ever.
 pub(super) fn needs_attention(status: &PaymentRequestStatus) -> bool {
-    [HELD, DENIED, EXPIRED, VOIDING, VOID, REFUSED, CONFLICT, UNKNOWN].contains(&status.state.as_str())
+    [HELD, DENIED, EXPIRED, VOIDING, VOID, REFUSED, CONFLICT, UNKNOWN, MOVED].contains(&status.state.as_str())
 }
 
 /// The longer nothing has changed, the less often the signers are asked.
@@ -314,6 +326,19 @@ mod tests {
             status(&after(Value::Null, "too_few_approvals"), heard, Timestamp::UNIX_EPOCH).state,
             VOIDING
         );
+    }
+
+    #[test]
+    fn an_open_request_of_a_group_that_has_moved_says_so_and_is_not_called_unpaid() {
+        for state in [HELD, "verified", EXPIRED] {
+            let event = json!({"event": "e", "state": state, "explanation": {"reason": "moved", "text": ""}});
+            let heard = Heard::Known(serde_json::from_value(event).unwrap());
+
+            let status = status(&after(Value::Null, "too_few_approvals"), heard, Timestamp::UNIX_EPOCH);
+
+            assert_eq!((status.state.as_str(), status.conditions[0].status.as_str()), (MOVED, "Unknown"));
+            assert!(needs_attention(&status));
+        }
     }
 
     #[test]
