@@ -117,7 +117,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: 'The rules for a group''s payments: what it may pay, and who may ask. This version has 93 fields'
+        description: 'The rules for a group''s payments: what it may pay, and who may ask. This version has 94 fields'
         properties:
           metadata:
             properties:
@@ -160,6 +160,13 @@ spec:
                   - amount
                   type: object
                 maxItems: 16
+                type: array
+              administrators:
+                description: Names from `approvers`. Each of them alone can cancel any payment request, and resume halted members.
+                items:
+                  maxLength: 40
+                  type: string
+                maxItems: 32
                 type: array
               amount:
                 description: The smallest and the largest payment.
@@ -1017,7 +1024,7 @@ spec:
                 description: |-
                   `pending` until a member has answered, `denied` if none took it, `refused` once none can ever pay it, `unknown` if
                   the members here cannot say whether it was or will be paid, `conflict` if its id came before with another
-                  request, `voiding` while a void is not final, and otherwise its state in the signers' API.
+                  request, `voiding` while a void is not final, `moved` if only the successor can still pay it, and otherwise its state in the signers' API.
                 type: string
               transaction:
                 description: The id of its transaction. It can change until the state is `settled`.

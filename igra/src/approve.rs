@@ -20,10 +20,10 @@ use crate::{
     desk::{Desk, From},
     earlier, follow, group_file, manifest,
     output::in_words,
-    own_key,
+    own_key::{self, KeyFile},
     pay::send,
     progress::Progress,
-    rulings::{Contact, GroupFile, KeyFile},
+    rulings::{Contact, GroupFile},
 };
 
 pub const EXAMPLES: &str = "Examples:

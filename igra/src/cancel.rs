@@ -2,13 +2,14 @@
 
 use anyhow::{Result, bail, ensure};
 use clap::Args;
-use futures::future::join_all;
 use igra_core::SessionState;
-use serde_json::{Value, json};
+use igra_events::command::Command;
 
 use crate::{
+    admin::{self, Failures},
     confirm,
-    output::{Output, in_words},
+    output::Output,
+    own_key::KeyFile,
     progress::Progress,
     reach::Reach,
     signer::Refused,
@@ -17,13 +18,18 @@ use crate::{
 
 pub const EXAMPLES: &str = "Examples:
   igra cancel invoice-17 --reason \"sent twice by mistake\"
+  igra cancel invoice-17 --reason \"unknown invoice\" --sign-with anna.key
 
 A cancel ends in a void: a transaction that marks the request as never to be paid. Until the void is final, a payment that
 members have signed may still go through. `igra pay --replaces` waits for that before it sends a new request.
-With --source or --key, it also cancels a payment that no member knows yet. The command needs an administrator's
-tokens: see `igra access --help`.";
+With --source or --key, it also cancels a payment that no member knows yet.
+
+You can cancel a request that you have signed. For any other, the policy must name your key under `administrators`, or you
+need admin tokens (`igra access --admin`), which a group with owners does not accept.";
 
 #[derive(Args, Debug)]
+// `--key` says that the payment is given by its key.
+#[command(mut_arg("key", |key| key.long("sign-with")))]
 pub struct Cancel {
     #[command(flatten)]
     which: Which,
@@ -36,6 +42,8 @@ pub struct Cancel {
     /// Do not ask before cancelling a payment that no member knows
     #[arg(long)]
     yes: bool,
+    #[command(flatten)]
+    key_file: KeyFile,
     #[command(flatten)]
     reach: Reach,
     #[arg(long, value_enum, default_value_t)]
@@ -56,8 +64,10 @@ impl Cancel {
         }
         ensure_unpaid(&payment)?;
         // A member that does not know the event must not take it later.
-        let (path, order) = (format!("/v1/events/{}/forbid", payment.key), json!({"reason": self.reason}));
-        let answers = join_all(signers.iter_mut().map(|signer| signer.post::<Value>(&path, &order))).await;
+        let command = Command::Cancel { event: payment.key, reason: self.reason.clone() };
+        let commands = signers.iter_mut().map(|signer| (signer, command.clone())).collect();
+        let answers =
+            admin::send(commands, group.wallet.group, || self.key_file.read(Some(&group.access))).await?;
         if answers.iter().any(|answer| answer.as_ref().is_err_and(|error| Refused::is(error, "group_moved")))
         {
             let successor = group.successor().await.unwrap_or_else(|| "SUCCESSOR".to_owned());
@@ -65,14 +75,11 @@ impl Cancel {
                 "the group is moving or has moved, and its successor may pay it: run this command with --group {successor}"
             );
         }
-        let mut missed = Vec::new();
+        let mut failures = Failures::default();
         for (signer, answer) in signers.iter().zip(answers) {
             match answer {
-                Err(error) if !Refused::is(&error, "nothing_to_do") => {
-                    progress.warn(format!("{}: {}", signer.member, in_words(&error)));
-                    missed.push(signer.member.clone());
-                }
-                Ok(_) | Err(_) => progress.done(format!("{} has the order", signer.member)),
+                Ok(()) => progress.done(format!("{} has the order", signer.member)),
+                Err(error) => failures.add(&signer.member, error, &progress),
             }
         }
         let payment = payment.ask_again(signers).await;
@@ -82,8 +89,7 @@ impl Cancel {
             group.warn_of_remote_members(&progress, "may still pay it");
             progress.warn("it is not void yet, and may still be paid. To send it under a new id, use igra pay --replaces");
         }
-        ensure!(missed.is_empty(), "the order has not reached {}: run this command again", missed.join(", "));
-        Ok(())
+        failures.check("did not cancel it")
     }
 }
 

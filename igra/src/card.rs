@@ -1,16 +1,17 @@
 //! `igra access`: makes a person's tokens and approver key, and prints the card with which the group lets them in.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, path::PathBuf};
 
 use anyhow::{Context, Result, ensure};
 use clap::Args;
 use igra_config::{Role, TokenEntry, TokenHash};
 use serde::{Deserialize, Serialize};
 
-use crate::{access::Access, progress::Progress, reach::Reach};
+use crate::{access::Access, group_file, progress::Progress, reach::Reach, request::Wallet};
 
 pub const EXAMPLES: &str = "Examples:
   igra access --name bo > bo.yaml
+  igra access --name bo --config treasury-group.yaml > bo.yaml
   igra access --admin | igra token add --admin -
 
 Your tokens and your approver key are made in ~/.config/igra, unless they are there, and never leave this machine. The
@@ -21,12 +22,15 @@ pub struct NewCard {
     /// Your name in the group's records [default: the one that you gave last, or your login]
     #[arg(long, value_name = "NAME")]
     name: Option<String>,
-    /// Also make an administrator's token for each member of this cluster, for `cancel` and `resume`
+    /// Also make an administrator's token for each member of this cluster, for `cancel` and `resume` in a group without owners
     #[arg(long)]
     admin: bool,
     /// Encrypt your approver key. Each command that signs then asks for its passphrase
     #[arg(long)]
     encrypt: bool,
+    /// The SignerGroup's manifest, if the group does not run yet. `igra init --owners` writes it
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["group", "namespace", "context"])]
+    config: Option<PathBuf>,
     #[command(flatten)]
     reach: Reach,
 }
@@ -47,19 +51,33 @@ pub struct Card {
 
 impl NewCard {
     pub async fn run(self) -> Result<()> {
-        let group = self.reach.open().await?;
+        let (group, wallet) = match &self.config {
+            Some(file) => {
+                let (group, wallet) = group_file::resource(file)?;
+                (group, Wallet { network: wallet.network(), group: wallet.id() })
+            }
+            None => {
+                let (_, group) = self.reach.find().await?;
+                let wallet = Wallet::of(&group)?;
+                (group, wallet)
+            }
+        };
+        let access = Access::to(&group, wallet.group)?;
         let name = match self.name {
             Some(name) => checked(name)?,
-            None => group.access.name().unwrap_or_else(|| person(None)),
+            None => access.name().unwrap_or_else(|| person(None)),
         };
-        let administered = if self.admin { group.local() } else { Vec::new() };
-        group.access.make(group.wallet.network, &administered)?;
-        group.access.keep_name(&name)?;
-        let card = Card::of(name, group.wallet.group.to_string(), &group.access, &administered)?;
+        let local = group.spec.members.iter().filter(|member| self.admin && member.local.is_some());
+        let administered = Vec::from_iter(local.map(|member| member.name.as_str()));
+        access.make(wallet.network, &administered)?;
+        access.keep_name(&name)?;
+        let card = Card::of(name, wallet.group.to_string(), &access, &administered)?;
         if self.encrypt {
-            group.access.encrypt_key()?;
+            access.encrypt_key()?;
         }
-        Progress::new().done(format!("your tokens and your key are in {}", group.access.folder.display()));
+        let progress = Progress::new();
+        progress.done(format!("your tokens and your key are in {}", access.folder.display()));
+        progress.done(format!("your entry for the policy's `approvers`: {}", card.approver()));
         print!("{}", serde_yaml::to_string(&card)?);
         Ok(())
     }
@@ -77,6 +95,11 @@ impl Card {
             halt_token: TokenHash::of(access.halt_token()?.as_bytes()),
             admin_tokens: administered.iter().map(admin).collect::<Result<_>>()?,
         })
+    }
+
+    /// The entry for the policy's `approvers`.
+    pub fn approver(&self) -> String {
+        format!("{{name: {}, scheme: schnorr, publicKey: {}}}", self.name, self.approver_key)
     }
 
     /// The entries for the group's file of tokens.

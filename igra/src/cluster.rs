@@ -195,6 +195,6 @@ fn listing_failed(error: kube::Error) -> anyhow::Error {
     }
 }
 
-fn is_forbidden(error: &anyhow::Error) -> bool {
+pub fn is_forbidden(error: &anyhow::Error) -> bool {
     matches!(error.downcast_ref(), Some(kube::Error::Api(status)) if status.is_forbidden())
 }

@@ -163,14 +163,9 @@ impl Init {
             true => None,
             false => Some(members::from_files(&self.entry, &places).await?),
         };
+        let is_key_holder = joined.iter().flatten().any(|member| member.keys == KeysAre::Hidden);
         if let Some(group) = cluster.groups().get_opt(&self.name).await? {
             self.compare(&group)?;
-            for member in
-                group.spec.members.iter().filter(|member| member.local.is_some() && owners.is_some())
-            {
-                let found = keys::find(&cluster, &keys::secret_name(&self.name, &member.name)).await?;
-                found.map(|found| places.check_pin(&member.name, found.owners)).transpose()?;
-            }
             progress.done(format!("the group {} is there already, and was not changed", self.name));
             self.warn_of_other_settings(&group, &progress)?;
             let wallet = joined.as_ref().map(|members| self.wallet(members)).transpose()?;
@@ -185,8 +180,23 @@ impl Init {
                 );
                 members::complete_backups(members, &self.public(wallet, members), &places, &progress)?;
             }
+            if let Some(wallet) = wallet.as_ref().filter(|_| is_key_holder) {
+                self.tell_key_holder(wallet, &cluster.namespace);
+                return Ok(());
+            }
+            for member in
+                group.spec.members.iter().filter(|member| member.local.is_some() && owners.is_some())
+            {
+                let found = keys::find(&cluster, &keys::secret_name(&self.name, &member.name)).await?;
+                found.map(|found| places.check_pin(&member.name, found.owners)).transpose()?;
+            }
             return self.finish(&cluster, &progress, wallet.as_ref(), false).await;
         }
+        ensure!(
+            !is_key_holder,
+            "you may not read the Secrets of all members, so you cannot create the group: run this command after a person \
+             with the Role igra-founder has run it"
+        );
         if cluster.make_namespace().await? {
             progress.done(format!("namespace {}", cluster.namespace));
         }

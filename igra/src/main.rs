@@ -9,6 +9,7 @@
 extern crate anstream;
 
 mod access;
+mod admin;
 mod applied;
 mod approve;
 mod audit;
@@ -29,6 +30,7 @@ mod halt;
 mod history;
 mod init;
 mod join;
+mod keygen;
 mod keys;
 mod manifest;
 mod members;
@@ -111,6 +113,9 @@ enum Command {
     /// Stop all payments, as a guardian, until a policy lifts that.
     #[command(after_help = rulings::stop::FREEZE_EXAMPLES)]
     Freeze(rulings::stop::Freeze),
+    /// Create the key of an owner, a guardian or an administrator.
+    #[command(after_help = keygen::EXAMPLES)]
+    Keygen(keygen::Keygen),
     /// Sign a policy as one of its owners, or confirm it at the members.
     #[command(subcommand)]
     Policy(policy::Policy),
@@ -166,6 +171,7 @@ fn main() -> ExitCode {
         Command::Held(held) => block_on(held.run()),
         Command::Refuse(refuse) => block_on(refuse.run()),
         Command::Freeze(freeze) => block_on(freeze.run()),
+        Command::Keygen(keygen) => keygen.run(),
         Command::Policy(policy) => block_on(policy.run()),
         Command::Owners(owners) => block_on(owners.run()),
         Command::Halt(halt) => block_on(halt.run()),
@@ -209,7 +215,8 @@ mod tests {
 
     #[test]
     fn every_command_takes_the_group_as_an_option() {
-        let (cli, needs_no_group) = (Cli::command(), ["completions", "policy", "sign", "owners", "relay"]);
+        let (cli, needs_no_group) =
+            (Cli::command(), ["completions", "policy", "sign", "owners", "relay", "keygen"]);
         let inner = ["policy", "owners"]
             .into_iter()
             .flat_map(|name| cli.find_subcommand(name).unwrap().get_subcommands());

@@ -6,6 +6,7 @@ use anyhow::{Context, Result, ensure};
 use igra_keys::{Backup, Entry, PublicWallet};
 
 use crate::{
+    cluster::is_forbidden,
     keys::{self, KeyPlaces, Provided, State, secret_name},
     progress::Progress,
 };
@@ -22,6 +23,8 @@ pub enum KeysAre {
     InAnotherCluster,
     /// The group is made again from backups, and this member's is missing.
     Missing,
+    /// This person may not look at the member's Secret.
+    Hidden,
 }
 
 /// The members with these names. Makes their keys, unless a backup shows that the group has existed before.
@@ -154,8 +157,10 @@ pub fn complete_backups(
 async fn locate(entries: Vec<Entry>, places: &KeyPlaces<'_>) -> Result<Vec<Joined>> {
     let mut members = Vec::new();
     for entry in entries {
-        let keys = match keys::find(places.cluster, &secret_name(places.group, &entry.name)).await? {
-            Some(secret) => {
+        let keys = match keys::find(places.cluster, &secret_name(places.group, &entry.name)).await {
+            Err(error) if is_forbidden(&error) => KeysAre::Hidden,
+            Err(error) => return Err(error),
+            Ok(Some(secret)) => {
                 ensure!(
                     secret.public_key.as_ref() == Some(&entry.public_key),
                     "this cluster has other keys for {} than its entry: has somebody changed the entry?",
@@ -164,8 +169,8 @@ async fn locate(entries: Vec<Entry>, places: &KeyPlaces<'_>) -> Result<Vec<Joine
                 places.check_pin(&entry.name, secret.owners)?;
                 KeysAre::Here
             }
-            None if entry.addresses.is_empty() => KeysAre::Missing,
-            None => KeysAre::InAnotherCluster,
+            Ok(None) if entry.addresses.is_empty() => KeysAre::Missing,
+            Ok(None) => KeysAre::InAnotherCluster,
         };
         members.push(Joined { entry, keys });
     }

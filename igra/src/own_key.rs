@@ -1,15 +1,32 @@
 //! Reads the key with which a person signs, and asks for its passphrase if it is encrypted.
 
-use std::{env, io::IsTerminal, path::Path};
+use std::{
+    env,
+    io::IsTerminal,
+    path::{Path, PathBuf},
+};
 
 use anyhow::{Result, ensure};
-use clap::ValueEnum;
+use clap::{Args, ValueEnum};
 use igra_config::ApproverScheme;
 use igra_keys::{ApproverKey, KeyError, Secret, read_password};
 use zeroize::Zeroizing;
 
+use crate::access::Access;
+
 /// Names a file with the passphrase, for scripts.
 pub const PASSPHRASE_FILE: &str = "IGRA_KEY_PASSPHRASE_FILE";
+
+/// The key with which a person signs.
+#[derive(Args, Debug)]
+pub struct KeyFile {
+    /// The file of your key [default: the approver.key of your access]
+    #[arg(long, value_name = "FILE")]
+    pub key: Option<PathBuf>,
+    /// The scheme of that key, as the policy has it
+    #[arg(long, value_enum, default_value_t, requires = "key")]
+    pub scheme: Scheme,
+}
 
 /// How a key signs. The policy says that under `approvers`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
@@ -17,6 +34,16 @@ pub enum Scheme {
     #[default]
     Schnorr,
     Ed25519,
+}
+
+impl KeyFile {
+    /// The named key, or else the one of this access.
+    pub fn read(&self, access: Option<&Access>) -> Result<Option<ApproverKey>> {
+        match &self.key {
+            Some(key) => read(key, self.scheme).map(Some),
+            None => access.map_or(Ok(None), Access::approver),
+        }
+    }
 }
 
 impl From<Scheme> for ApproverScheme {

@@ -56,6 +56,9 @@ pub struct Set {
     /// The group [default: the only one]
     #[arg(long, value_name = "NAME")]
     group: Option<String>,
+    /// Pin only this member, if other people hold the other backups; repeat it for more [default: all of this cluster]
+    #[arg(long, value_name = "NAME")]
+    member: Vec<String>,
     /// The folder with the backups of the keys
     #[arg(long, value_name = "FOLDER", default_value = "keys")]
     backup: PathBuf,
@@ -106,7 +109,30 @@ impl Set {
         check_for(&signed, &group)?;
         self.check_applied(&cluster, &group, &signed).await?;
         let mut members = Vec::new();
-        for (member, local) in local_members(&cluster, &group, &progress).await? {
+        let (chosen, others): (Vec<_>, Vec<_>) =
+            (local_members(&cluster, &group, &progress).await?.into_iter())
+                .partition(|(member, _)| self.member.is_empty() || self.member.contains(&member.name));
+        for name in &self.member {
+            ensure!(
+                chosen.iter().any(|(member, _)| member.name == *name),
+                "this cluster runs no member {name}"
+            );
+        }
+        let mut left = Vec::new();
+        for (MemberSpec { name, .. }, local) in others {
+            let is_away = Mark::PINNING.has(&group, name);
+            ensure!(
+                !is_away,
+                "{name} is stopped for its pin: wait until its key holder has finished this command"
+            );
+            let found = keys::find(&cluster, &local.key_secret_ref.name).await?;
+            left.extend(
+                found
+                    .is_none_or(|found| found.owners != Some(signed.binding().owners))
+                    .then_some(name.as_str()),
+            );
+        }
+        for (member, local) in chosen {
             members.push(self.prepare(&cluster, &group, (member, local), signed.binding().owners).await?);
         }
         // A member that an interrupted run left stopped comes first, so that two are never away.
@@ -128,12 +154,19 @@ impl Set {
         if self.output == Output::Json {
             println!(
                 "{}",
-                json!({"owners": signed.binding().owners, "policy": signed.hash(), "pinned": names})
+                json!({"owners": signed.binding().owners, "policy": signed.hash(), "pinned": names, "left": left})
             );
             return Ok(());
         }
+        let standing = match left.is_empty() {
+            true => "All members of this cluster have these owners".to_owned(),
+            false => format!(
+                "Still without these owners: {}. Their key holders must run this command too",
+                left.join(", ")
+            ),
+        };
         println!(
-            "All members of this cluster have these owners. Replace every older copy of the backups in {}: it would bring back \
+            "{standing}. Replace every older copy of the backups in {}: it would bring back \
              a key without them.",
             self.backup.display()
         );
@@ -177,7 +210,8 @@ impl Set {
             "the keySecretRef of {name} must name the Secret {secret}"
         );
         let file = self.backup.join(format!("{secret}.yaml"));
-        let backup = Backup::read(&file).context("name the folder of the backups with --backup")?;
+        let backup = Backup::read(&file)
+            .context("name the folder of the backups with --backup, or your own member with --member")?;
         ensure!(
             (&backup.public_key, &backup.transport_id) == (&member.public_key, &member.transport_id),
             "{} has other keys than the member {name}",

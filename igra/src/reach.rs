@@ -80,11 +80,12 @@ impl Reached {
         Ok(self.chosen(named)?.into_iter().map(signer).collect())
     }
 
-    /// The signers of these members, each with its administrator's token.
+    /// The signers of these members, each with its admin token if this person has one.
     pub fn administered(&self, named: &[String]) -> Result<Vec<Signer>> {
         let signer = |member| {
-            let signer = Signer::of(&self.cluster, &self.group, member, &self.access.admin_token(member)?);
-            Ok(signer.with_token_of(self.access.admin_token_made(member)))
+            let made = self.access.admin_token_made(member);
+            let token = if made.is_some() { self.access.admin_token(member) } else { self.access.token() };
+            Ok(Signer::of(&self.cluster, &self.group, member, &token?).with_token_of(made))
         };
         self.chosen(named)?.into_iter().map(signer).collect()
     }

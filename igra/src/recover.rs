@@ -4,6 +4,7 @@
 
 mod keys;
 mod plan;
+mod requests;
 mod steps;
 mod timelock;
 
@@ -123,6 +124,7 @@ impl Recover {
         let members = recovery.start(&restored.members).await?;
         let has_moved = recovery.give_history(&members).await?;
         recovery.lift_halts(&members, self.yes).await?;
+        requests::give(&place, about.time, &members, progress).await;
         let has_moved = has_moved?;
         if !has_moved && !about.before_move {
             recovery.wait(&members).await?;

@@ -89,6 +89,11 @@ impl Source {
         })
     }
 
+    /// The key with which this person signs requests, if the source needs signatures.
+    pub fn key(&self) -> Option<&ApproverKey> {
+        self.signer.as_ref().map(|(_, key)| key)
+    }
+
     /// The request in the form that approvers sign, with this person's signature if the source needs any.
     pub fn sign(&self, wallet: Wallet, request: Request) -> Result<RequestJson> {
         request.check(wallet.network)?;

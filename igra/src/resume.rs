@@ -1,19 +1,31 @@
 //! `igra resume`: shows why the members of this cluster are halted, and lets them go on.
 
-use anyhow::{Result, ensure};
+use anyhow::Result;
 use clap::Args;
 use futures::future::join_all;
-use serde_json::{Value, json};
+use igra_events::command::Command;
+use serde_json::Value;
 
-use crate::{confirm, output::in_words, progress::Progress, reach::Reach};
+use crate::{
+    admin::{self, Failures},
+    confirm,
+    own_key::KeyFile,
+    progress::Progress,
+    reach::Reach,
+};
 
 pub const EXAMPLES: &str = "Examples:
   igra resume --reason \"the desk has a new key\"
+  igra resume --reason \"the drill is over\" --key anna.key
 
 An alarm can halt a member too, so the command shows each member's reasons and asks first. It clears only those that it has
-shown. It needs an administrator's tokens: see `igra access --help`.";
+shown.
+
+The policy must name your key under `administrators`, or you need admin tokens (`igra access --admin`), which a group with
+owners does not accept.";
 
 #[derive(Args, Debug)]
+#[command(mut_arg("key", |key| key.visible_alias("sign-with")))]
 pub struct Resume {
     /// Why the cause is gone; it is kept forever
     #[arg(long, value_name = "TEXT")]
@@ -25,6 +37,8 @@ pub struct Resume {
     #[arg(long)]
     yes: bool,
     #[command(flatten)]
+    key_file: KeyFile,
+    #[command(flatten)]
     reach: Reach,
 }
 
@@ -33,33 +47,30 @@ impl Resume {
         let (group, progress) = (self.reach.open().await?, Progress::new());
         let mut signers = group.administered(&self.member)?;
         let views = join_all(signers.iter_mut().map(|signer| signer.get::<Value>("/v1/group"))).await;
-        let (mut halted, mut missed) = (Vec::new(), Vec::new());
-        let mut miss = |member: &str, error: anyhow::Error| {
-            progress.warn(format!("{member}: {}", in_words(&error)));
-            missed.push(member.to_owned());
-        };
+        let (mut halted, mut failures) = (Vec::new(), Failures::default());
         for (signer, view) in signers.iter_mut().zip(views) {
             match view.map(|view| view["halt"]["text"].as_str().map(str::to_owned)) {
                 Ok(Some(text)) => {
                     progress.warn(format!("{} is halted: {text}", signer.member));
-                    halted.push((signer, text));
+                    halted.push((signer, Command::Resume { halt: text, reason: self.reason.clone() }));
                 }
                 Ok(None) => progress.done(format!("{} is not halted", signer.member)),
-                Err(error) => miss(&signer.member, error),
+                Err(error) => failures.add(&signer.member, error, &progress),
             }
         }
         if !halted.is_empty() {
             confirm::ask("Is each of these causes gone?", self.yes)?;
         }
-        for (signer, text) in halted {
-            match signer.post::<Value>("/v1/halt/clear", &json!({"reason": self.reason, "halt": text})).await
-            {
-                Ok(_) => progress.done(format!("{} goes on", signer.member)),
-                Err(error) => miss(&signer.member, error),
+        let members = Vec::from_iter(halted.iter().map(|(signer, _)| signer.member.clone()));
+        let answers =
+            admin::send(halted, group.wallet.group, || self.key_file.read(Some(&group.access))).await?;
+        for (member, answer) in members.iter().zip(answers) {
+            match answer {
+                Ok(()) => progress.done(format!("{member} goes on")),
+                Err(error) => failures.add(member, error, &progress),
             }
         }
         group.warn_of_remote_members(&progress, "may still be halted");
-        ensure!(missed.is_empty(), "{} may still be halted: run this command again", missed.join(", "));
-        Ok(())
+        failures.check("may still be halted")
     }
 }

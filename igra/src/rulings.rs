@@ -22,26 +22,9 @@ use k8s_openapi::jiff::Timestamp;
 use serde_json::Value;
 
 use crate::{
-    access::Access,
-    desk::Members,
-    group_file,
-    output::in_words,
-    own_key::{self, Scheme},
-    progress::Progress,
-    reach::Reached,
-    signer::Signer,
+    access::Access, desk::Members, group_file, output::in_words, own_key::KeyFile, progress::Progress,
+    reach::Reached, signer::Signer,
 };
-
-/// The key with which a person signs.
-#[derive(Args, Debug)]
-pub struct KeyFile {
-    /// The file of your key [default: the approver.key of your access]
-    #[arg(long, value_name = "FILE")]
-    pub key: Option<PathBuf>,
-    /// The scheme of that key, as the policy has it
-    #[arg(long, value_enum, default_value_t, requires = "key")]
-    pub scheme: Scheme,
-}
 
 /// Where the group's public keys are.
 #[derive(Args, Debug)]
@@ -82,12 +65,8 @@ impl Contact {
     }
 
     fn key(&self, file: &KeyFile) -> Result<ApproverKey> {
-        match (&file.key, &self.access) {
-            (Some(key), _) => Some(own_key::read(key, file.scheme)?),
-            (None, Some(access)) => access.approver()?,
-            (None, None) => None,
-        }
-        .context("you have no approver key for this group here: name its file with --key")
+        file.read(self.access.as_ref())?
+            .context("you have no approver key for this group here: name its file with --key")
     }
 
     fn sign(&self, says: Says, key: &ApproverKey) -> Ruling {

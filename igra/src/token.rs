@@ -117,9 +117,8 @@ impl Token {
                 let orders = if card.admin_tokens.is_empty() { "" } else { ", and give every order" };
                 progress.done(format!("{name} can send requests, look and halt{orders}; {DELAY}"));
                 progress.done(format!(
-                    "for a source that needs signatures, add {name} to its approvers, and this to those of the policy: \
-                     {{name: {name}, scheme: schnorr, publicKey: {}}}",
-                    card.approver_key
+                    "for a source that needs signatures, add {name} to its approvers, and this to those of the policy: {}",
+                    card.approver()
                 ));
             }
             Action::List { output } => list(&tokens.entries()?, output),

@@ -1,5 +1,5 @@
-# The rights that people need for `igra`, in the namespace of a group (docs/guides/people.md). None of the first two
-# can read a member's keys.
+# The rights that people need for `igra`, in the namespace of a group (docs/guides/people.md). `igra-user` and
+# `igra-token-keeper` cannot read a member's keys.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -43,3 +43,21 @@ rules:
 - apiGroups: [""]
   resources: [pods/exec]
   verbs: [get, create]
+---
+# One for each person who holds the keys of one member. It cannot read the other members' keys.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: igra-key-holder-alpha
+rules:
+- apiGroups: [igra.dev]
+  resources: [signergroups, grouppolicies]
+  verbs: [get, list]
+- apiGroups: [""]
+  resources: [secrets]
+  verbs: [create]
+- apiGroups: [""]
+  resources: [secrets]
+  # GROUP-MEMBER
+  resourceNames: [treasury-alpha]
+  verbs: [get]

@@ -9,6 +9,8 @@ mod audit;
 mod auth;
 mod backups;
 mod budgets;
+mod challenges;
+mod commands;
 mod connection;
 mod cursor;
 mod error;
@@ -16,6 +18,7 @@ mod feed;
 mod folder;
 mod frame;
 mod handlers;
+mod imported;
 mod intake;
 mod limit;
 mod moving;
@@ -37,7 +40,7 @@ mod without_token;
 
 use std::{future::Future, num::NonZeroU32, sync::Arc, time::Duration};
 
-use axum::{Router, extract::DefaultBodyLimit, http::StatusCode, middleware};
+use axum::{Extension, Router, extract::DefaultBodyLimit, http::StatusCode, middleware};
 use igra_config::Cidr;
 use igra_events::Verifier;
 use tokio::net::{TcpListener, UnixListener};
@@ -154,6 +157,7 @@ impl Api {
 
     fn routes(self) -> Router {
         routes::router()
+            .layer(Extension(Arc::new(challenges::Challenges::new())))
             .layer(DefaultBodyLimit::max(MAX_BODY_BYTES))
             .layer(TimeoutLayer::with_status_code(StatusCode::REQUEST_TIMEOUT, REQUEST_TIMEOUT))
             .layer(middleware::from_fn_with_state(self.metrics.clone(), frame::count_failure))

@@ -11,12 +11,13 @@ mod feed;
 mod items;
 mod keeper;
 mod messages;
+mod requests;
 mod rows;
 mod state;
 #[cfg(test)]
 mod tests;
 
-use igra_core::{AuditEntry, AuditFact, Family, StoredEnd, StoredTransaction, VerifiedEvent};
+use igra_core::{Family, StoredEnd, StoredTransaction};
 use igra_group::{Group, Network, Sompi};
 use igra_tx::{EventKey, Outpoint, Script, TransactionId};
 use tokio::sync::{Semaphore, watch};
@@ -77,16 +78,6 @@ impl Books {
     /// Notes that the node shows nothing up to this block, before the core hears of that.
     pub(crate) fn note_unread(&self, to: Moment) -> Result<(), BooksError> {
         Ok(self.store.write_books(vec![(rows::UNREAD.to_vec(), Some(rows::encode(&to)))])?)
-    }
-
-    /// The request or message of an event, as this member took it last.
-    pub(crate) fn asked(&self, event: &EventKey) -> Result<Option<VerifiedEvent>, BooksError> {
-        let Some(number) = self.value::<u64>(&rows::taken_key(event))? else { return Ok(None) };
-        let value = self.store.reader().value(Family::Audit, &AuditEntry::key(number))?;
-        Ok(match value.as_deref().and_then(AuditEntry::read).map(|entry| entry.fact) {
-            Some(AuditFact::Taken { event, .. }) => Some(event.into_owned()),
-            _ => None,
-        })
     }
 
     /// Waits until the books go beyond a place. Returns false at once if too many wait already.

@@ -11,6 +11,7 @@ mod keygen;
 mod moving;
 mod orders;
 mod owners;
+mod requests;
 mod run;
 mod table;
 mod test;

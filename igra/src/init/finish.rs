@@ -11,6 +11,22 @@ use super::Init;
 use crate::{cluster::Cluster, output::Output, progress::Progress, ready};
 
 impl Init {
+    /// Ends the run of a person who has only completed their own key backup.
+    pub(super) fn tell_key_holder(&self, wallet: &Group, namespace: &str) {
+        let (id, address) = (wallet.id(), wallet.wallet().address().to_string());
+        match self.output {
+            Output::Json => {
+                println!(
+                    "{}",
+                    json!({"namespace": namespace, "group": self.name, "groupId": id, "address": address})
+                );
+            }
+            Output::Text => println!(
+                "\nThe group's address: {address}\n\nCompare it with the other key holders, and move your backup offline."
+            ),
+        }
+    }
+
     /// Waits until the group is ready, compares its address with the one that was computed here, and says what to do
     /// next.
     pub(super) async fn finish(

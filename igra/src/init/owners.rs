@@ -70,6 +70,10 @@ impl Init {
         self.policy.clone().unwrap_or_else(|| format!("{}-policy.yaml", self.name).into())
     }
 
+    fn group_file(&self) -> PathBuf {
+        self.policy_file().with_file_name(format!("{}-group.yaml", self.name))
+    }
+
     fn write_draft(&self, owners: &Owners, group: &SignerGroup, access: &Access) -> Result<()> {
         let wallet = group_of(&group.spec).context("these arguments give no valid group")?;
         let mut policy = self.first_policy(access)?;
@@ -90,7 +94,7 @@ impl Init {
 
     /// Owners and approvers get the group's public keys from this file.
     fn write_group(&self, group: &SignerGroup) -> Result<PathBuf> {
-        let file = self.policy_file().with_file_name(format!("{}-group.yaml", self.name));
+        let file = self.group_file();
         std::fs::write(&file, serde_yaml::to_string(group)?)
             .with_context(|| format!("could not write {}", file.display()))?;
         Ok(file)
@@ -107,9 +111,12 @@ impl Init {
 The group is not made yet: {lacks} more of its owners must sign its policy.
 
 Next:
-1. Put the rules into {file}. Each later change needs the owners again.
-2. Each owner: igra policy sign {file} --key KEY
-3. Run this command again."
+1. Each approver but you: igra access --name NAME --config {}
+2. Put the rules and the approvers into {file}. Name `administrators`, or cancel and resume need kubectl exec.
+   Each later change needs the owners again.
+3. Each owner: igra policy sign {file} --key KEY
+4. Run this command again.",
+                self.group_file().display()
             ),
         }
     }

@@ -3,12 +3,11 @@
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail, ensure};
-use futures::future::join_all;
 use igra_core::SessionState;
-use igra_events::event_key;
-use serde_json::{Value, json};
+use igra_events::{command::Command, event_key};
 
 use crate::{
+    admin::{self, Failures},
     desk::{Desk, Members},
     earlier,
     follow::{Event, is_done},
@@ -53,11 +52,11 @@ pub async fn void(
     if !is_void(old, &events, needed)?
         && events.iter().filter(|event| awaits_void(event)).count() < desk.members
     {
-        let cancelled = cancel(desk, members, (old, new), &progress).await?;
+        let (cancelled, failures) = cancel(desk, members, (old, new), &progress).await?;
         ensure!(
             cancelled.max(events.iter().filter(|event| awaits_void(event)).count()) >= needed,
-            "too few members have cancelled {old}, so it may still be paid: let their administrators cancel it, and run this \
-             command again"
+            "too few members have cancelled {old}, so it may still be paid. {}",
+            failures.advice()
         );
     }
     let awaited = async || {
@@ -89,46 +88,46 @@ fn awaits_void(event: &Event) -> bool {
         || event.denial.as_ref().is_some_and(|denial| denial.code == "cancelled")
 }
 
-/// Returns the number of members that have taken the cancel.
+/// Returns the number of members that have taken the cancel, and those that have not.
 async fn cancel(
     desk: &mut Desk,
     members: &Members,
     (old, new): (&str, &str),
     progress: &Progress,
-) -> Result<usize> {
-    let path = format!("/v1/events/{}/forbid", event_key(desk.wallet.network, &desk.source.name, old));
+) -> Result<(usize, Failures)> {
+    let event = event_key(desk.wallet.network, &desk.source.name, old);
+    let command = Command::Cancel { event, reason: format!("replaced by {new}") };
     let mut administered;
     // Behind a URL a member tells its own name, so it could ask for the admin token of another one.
     let signers = if members.direct.url.is_empty() {
         let (cluster, group) = members.target.group(members.group.as_deref()).await?;
         let group = Reached::of(cluster, group)?;
         group.warn_of_remote_members(progress, &format!("may have to cancel {old} too"));
-        administered =
-            group.administered(&[]).inspect_err(|error| progress.warn(in_words(error))).unwrap_or_default();
+        administered = group.administered(&[])?;
         &mut administered
     } else {
         &mut desk.signers
     };
-    let order = json!({"reason": format!("replaced by {new}")});
-    let answers = join_all(signers.iter_mut().map(|signer| signer.post::<Value>(&path, &order))).await;
-    let mut cancelled = 0;
+    let commands = signers.iter_mut().map(|signer| (signer, command.clone())).collect();
+    let answers = admin::send(commands, desk.wallet.group, || Ok(desk.source.key())).await?;
+    let (mut cancelled, mut failures) = (0, Failures::default());
     for (Signer { member, .. }, answer) in signers.iter().zip(answers) {
         match answer {
             Err(error) if Refused::is(&error, "group_moved") => return Err(error),
-            Err(error) if !Refused::is(&error, "nothing_to_do") => {
-                progress.warn(format!("{member}: {}", in_words(&error)))
-            }
-            Ok(_) | Err(_) => {
+            Err(error) => failures.add(member, error, progress),
+            Ok(()) => {
                 progress.done(format!("{member} has cancelled {old}"));
                 cancelled += 1;
             }
         }
     }
-    Ok(cancelled)
+    Ok((cancelled, failures))
 }
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
 
     fn verdict(states: &[&str]) -> Result<bool> {

@@ -213,9 +213,12 @@ impl Recovery<'_> {
             }
         }
         self.await_newest_policy(&held).await?;
+        let rights = match self.plan.signed {
+            Some(_) => "the key of one of the policy's `administrators`".to_owned(),
+            None => format!("igra access --admin --group {name} | igra token add --admin --group {name} -"),
+        };
         self.progress.warn(format!(
-            "repeat each cancel and each stop since {} now, before the group pays. For a cancel you need: igra access --admin \
-             --group {name} | igra token add --admin --group {name} -",
+            "repeat each cancel and each stop since {} now, before the group pays. For a cancel you need: {rights}",
             time(self.plan.saved.about.cancels_until)
         ));
         if !held.is_empty() {

@@ -38,6 +38,8 @@ pub struct Item {
     id: Option<String>,
     recipient: Option<String>,
     memo: Option<String>,
+    /// Where a deposit came from, if it is not new money.
+    origin: Option<String>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
@@ -151,7 +153,11 @@ impl<W: Write> Writer<W> {
         let Item { source, id, recipient, memo, event, transaction, .. } = item;
         let [source, id, recipient, memo, event] =
             [source, id, recipient, memo, event].map(|it| it.as_deref().unwrap_or(""));
-        let (kind, moved) = (json!(item.kind), kas(amount(item.amount_sompi.as_deref())?));
+        // The predecessor's statement has this money as a deposit already, and as a transfer out.
+        let is_inherited = item.origin.as_deref() == Some("predecessor");
+        let (kind, memo) =
+            if is_inherited { (Kind::Transfer, "from the predecessor") } else { (item.kind, memo) };
+        let (kind, moved) = (json!(kind), kas(amount(item.amount_sompi.as_deref())?));
         let (came, left) =
             if item.kind == Kind::Deposit { (moved.as_str(), "") } else { ("", moved.as_str()) };
         let (time, kind, balance) =

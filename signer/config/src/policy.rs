@@ -484,6 +484,7 @@ restrictions:
             ("wait: 59m", "wait: 1h", "restrictions.above.1.wait"),
             ("wait: 59m", "wait: 59m, wiat: 1m", "restrictions.above.1.wiat"),
             ("guardians: [anna]", "guardians: [bo]", "restrictions.guardians"),
+            ("guardians: [anna]", "administrators: [bo]", "restrictions.administrators"),
             ("guardians: [anna]", "guardians:", "restrictions.guardians"),
         ] {
             let text = SAMPLE.replace(from, to);

@@ -7,6 +7,7 @@
 
 mod approvals;
 mod bytes;
+pub mod command;
 mod error;
 mod evm;
 pub mod history;

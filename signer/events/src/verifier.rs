@@ -86,12 +86,15 @@ impl Verifier {
     /// Fails if a yes or a stop has the key of an approver, and not that person's signature. The core decides whether it
     /// counts, because it also knows the people of the baseline.
     pub fn check_ruling(&self, ruling: &Ruling) -> Result<(), VerifyError> {
-        let Some(person) = self.approvers.iter().find(|person| person.public_key == ruling.public_key) else {
-            return Ok(());
-        };
+        let Some(person) = self.approver(&ruling.public_key) else { return Ok(()) };
         let message = "the signature is not for this content and this group";
         let refusal = || VerifyError::at(VerifyCode::InvalidSignature, "signature", message);
         ruling.is_signed_by(person, self.group).then_some(()).ok_or_else(refusal)
+    }
+
+    /// The policy's approver with this key.
+    pub fn approver(&self, public_key: &str) -> Option<&Approver> {
+        self.approvers.iter().find(|person| person.public_key == public_key)
     }
 
     /// Verifies what a client sends now, and makes the evidence that peers will get.

@@ -31,6 +31,10 @@ pub struct Restrictions {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 1024))]
     pub lifted: Vec<Digest>,
+    /// Names from `approvers`. Each of them alone can cancel any payment request, and resume halted members.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 32), inner(length(max = 40)))]
+    pub administrators: Vec<String>,
 }
 
 /// What a payment of more than an amount needs: people, time, or both.
@@ -65,6 +69,7 @@ enum Stored {
     Above(Above),
     Guardian(String),
     Lifted(Digest),
+    Administrator(String),
 }
 
 impl Restrictions {
@@ -80,16 +85,23 @@ impl Restrictions {
 
     /// Each rule as a sentence, for those who sign it.
     pub fn sentences(&self) -> Vec<String> {
-        let Self { above, guardians, lifted } = self;
+        let Self { above, guardians, lifted, administrators } = self;
         let guardians =
             guardians.iter().map(|name| format!("{name} alone may refuse a payment, or freeze the group"));
         let lifted = lifted.iter().map(|stop| format!("the stop {stop} is lifted"));
-        above.iter().map(ToString::to_string).chain(guardians).chain(lifted).collect()
+        let administrators =
+            administrators.iter().map(|name| format!("{name} alone may cancel any request, and end a halt"));
+        above.iter().map(ToString::to_string).chain(guardians).chain(lifted).chain(administrators).collect()
     }
 
     /// The approvers that a rule names.
     pub fn names(&self) -> BTreeSet<&String> {
-        self.above.iter().flat_map(|line| &line.approvers).chain(&self.guardians).collect()
+        self.above
+            .iter()
+            .flat_map(|line| &line.approvers)
+            .chain(&self.guardians)
+            .chain(&self.administrators)
+            .collect()
     }
 
     /// Checks that each rule can be met, with these approvers and the shortest deadline of a source in seconds.
@@ -97,7 +109,7 @@ impl Restrictions {
     /// # Errors
     /// The key of the first mistake, and what is wrong there.
     pub fn check(&self, approvers: &BTreeSet<&String>, deadline: u64) -> Result<(), (String, String)> {
-        let Self { above, guardians, lifted: _ } = self;
+        let Self { above, guardians, lifted: _, administrators } = self;
         let check_names = |key: String, names: &[String]| {
             let mut seen = BTreeSet::new();
             match names.iter().find(|name| !approvers.contains(name) || !seen.insert(*name)) {
@@ -113,7 +125,8 @@ impl Restrictions {
             check_names(format!("above.{at}.approvers"), &line.approvers)?;
             line.check(deadline).map_err(|(key, what)| (format!("above.{at}.{key}"), what))?;
         }
-        check_names("guardians".to_owned(), guardians)
+        check_names("guardians".to_owned(), guardians)?;
+        check_names("administrators".to_owned(), administrators)
     }
 }
 
@@ -153,12 +166,11 @@ impl fmt::Display for Above {
 
 impl BorshSerialize for Restrictions {
     fn serialize<W: io::Write>(&self, writer: &mut W) -> io::Result<()> {
-        let Self { above, guardians, lifted } = self.clone();
+        let Self { above, guardians, lifted, administrators } = self.clone();
         let rules = above.into_iter().map(Stored::Above).chain(guardians.into_iter().map(Stored::Guardian));
-        BorshSerialize::serialize(
-            &Vec::from_iter(rules.chain(lifted.into_iter().map(Stored::Lifted))),
-            writer,
-        )
+        let rules = rules.chain(lifted.into_iter().map(Stored::Lifted));
+        let rules = rules.chain(administrators.into_iter().map(Stored::Administrator));
+        BorshSerialize::serialize(&Vec::from_iter(rules), writer)
     }
 }
 
@@ -170,6 +182,7 @@ impl BorshDeserialize for Restrictions {
                 Stored::Above(line) => all.above.push(line),
                 Stored::Guardian(name) => all.guardians.push(name),
                 Stored::Lifted(stop) => all.lifted.push(stop),
+                Stored::Administrator(name) => all.administrators.push(name),
             }
         }
         Ok(all)

@@ -201,6 +201,8 @@ pub struct GroupAnswer {
     signed_policy: Option<igra_core::SignedPolicyView>,
     /// The guardians' stops that are in force at this member, the freezes first.
     stops: Vec<igra_core::StopView>,
+    /// The public keys whose signed commands this member obeys now.
+    administrators: BTreeSet<String>,
     /// The address for which each name stands. During a delay it has only those on which both policies agree.
     recipient_names: std::collections::BTreeMap<String, String>,
     /// What this member knows of the group's past.
@@ -360,6 +362,7 @@ impl GroupAnswer {
             interventions,
             signed_policy,
             stops,
+            administrators,
             recipient_names,
             history,
         } = view;
@@ -397,6 +400,7 @@ impl GroupAnswer {
             interventions,
             signed_policy,
             stops,
+            administrators,
             recipient_names,
             history,
         }

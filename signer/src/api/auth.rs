@@ -224,8 +224,8 @@ impl IntoResponse for Refused {
                 ApiError::new(StatusCode::FORBIDDEN, "forbidden", message).into_response()
             }
             Self::Owned => {
-                let message = "this member has owners, so it takes no order but halt over the network: run igra-signer \
-                               beside the signer";
+                let message = "this member has owners, so it accepts no admin token. The policy's `administrators` can cancel \
+                               and resume with signed commands; other commands need igra-signer in the member's pod";
                 ApiError::new(StatusCode::FORBIDDEN, "forbidden", message).into_response()
             }
             Self::Closed => {

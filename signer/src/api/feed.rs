@@ -7,10 +7,10 @@ use axum::{
     extract::{Query, State, rejection::QueryRejection},
     http::StatusCode,
 };
-use igra_core::UnixSeconds;
+use igra_core::{GroupView, UnixSeconds};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tokio::time::{Instant, timeout_at};
+use tokio::time::{Instant, timeout, timeout_at};
 
 use super::{Api, answers::sompi, auth::MayRead, cursor, error::ApiError};
 use crate::{
@@ -24,6 +24,8 @@ const DEFAULT_PAGE: usize = 100;
 const LARGEST_PAGE: usize = 2_000;
 /// In seconds. It must stay below `REQUEST_TIMEOUT`, and the example clients ask for all of it.
 const LONGEST_WAIT: u64 = 8;
+/// How long a response waits for the books to read the audit log.
+const BOOKS_WITHIN: Duration = Duration::from_secs(3);
 
 /// The query of `GET /v1/feed`.
 #[derive(Debug, Deserialize)]
@@ -90,6 +92,19 @@ pub async fn list(
         gaps,
         through: UnixSeconds(excerpt.through),
     }))
+}
+
+/// The books, once they have all that this member's audit log has now, and the group at that moment.
+pub(super) async fn caught_up(api: &Api) -> Result<(Arc<Books>, GroupView), ApiError> {
+    let books = api.handle.books().ok_or(NoAnswer::Stopping)?;
+    let group = api.handle.group().await?;
+    let head = group.members.iter().find(|member| member.index == group.me).and_then(|me| me.audit);
+    timeout(BOOKS_WITHIN, books.until_entry(head.map_or(0, |head| head.number))).await.map_err(|_| {
+        let message = "the member's books have not read all of its audit log yet";
+        ApiError::new(StatusCode::SERVICE_UNAVAILABLE, "late", message)
+            .with("withinMs", BOOKS_WITHIN.as_millis() as u64)
+    })?;
+    Ok((books, group))
 }
 
 /// Reads the books on another thread.

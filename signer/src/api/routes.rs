@@ -8,14 +8,15 @@ use axum::{
     routing::{self, MethodRouter},
 };
 use igra_config::Role;
+use igra_events::command::{Challenge, SignedCommand};
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde_json::Value;
 
 use super::{
     Api,
     answers::{EventAnswer, GroupAnswer, HaltAnswer, Identity, Page, Receipt},
-    audit, backups, budgets, feed, handlers, moving, openapi, orders, owners, request_state, rpc, rulings,
-    store, tls, unpaid, without_token,
+    audit, backups, budgets, commands, feed, handlers, imported, moving, openapi, orders, owners,
+    request_state, rpc, rulings, store, tls, unpaid, without_token,
 };
 use crate::{
     events::{RequestJson, Submission},
@@ -99,6 +100,21 @@ pub fn all() -> Vec<Route> {
         .gives::<rulings::Taken>(),
         Route::get("/v1/rulings", rulings::list, Read, "The stops, and which members have them")
             .gives::<rulings::Stops>(),
+        Route::post(
+            "/v1/commands/challenge",
+            commands::challenge,
+            Everybody,
+            "A nonce for one signed command",
+        )
+        .gives::<Challenge>(),
+        Route::post(
+            "/v1/commands",
+            commands::take,
+            Everybody,
+            "Cancels a request or clears a halt, by a signature",
+        )
+        .takes::<SignedCommand>()
+        .gives::<commands::Obeyed>(),
         Route::post("/v1/halt", orders::halt, Halt, "Halts this member: it approves and signs nothing")
             .takes::<orders::Order>()
             .gives::<HaltAnswer>(),
@@ -150,6 +166,14 @@ pub fn all() -> Vec<Route> {
             .gives::<backups::Last>(),
         Route::get("/v1/backups", backups::last, Read, "When the last backup of the group was saved")
             .gives::<backups::Last>(),
+        Route::post(
+            "/v1/requests/import",
+            imported::import,
+            AtTheSocket,
+            "Gives the feed the ids of earlier requests",
+        )
+        .takes::<imported::Import>()
+        .gives::<imported::Imported>(),
         Route::post("/v1/store/backup", store::back_up, AtTheSocket, "Copies the store into a new folder")
             .takes::<store::BackUp>()
             .gives::<store::BackUp>(),

@@ -1,7 +1,5 @@
 //! Answers JSON-RPC 2.0, for relayers and for clients that send many payments at once.
 
-use std::time::Duration;
-
 use axum::{
     Json,
     body::{Body, to_bytes},
@@ -21,16 +19,14 @@ use igra_events::{
 use igra_tx::EventKey;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json, value::RawValue};
-use tokio::time::timeout;
 
 use super::{
     Api,
     auth::{MayRead, MaySubmit, Refused},
     error::ApiError,
-    feed::in_books,
+    feed::{caught_up, in_books},
     handlers::{answers, unknown_event},
 };
-use crate::node::NoAnswer;
 
 /// Room for a full batch of requests with long memos, or of messages with merkle proofs.
 const MAX_BODY_BYTES: usize = 256 * 1024;
@@ -39,8 +35,6 @@ const MAX_BODY_BYTES: usize = 256 * 1024;
 const CONCURRENT_CALLS: usize = 8;
 /// In one answer to `hyperlane.taken`.
 const MAX_MESSAGES: usize = 200;
-/// How long that answer waits for the books.
-const BOOKS_WITHIN: Duration = Duration::from_secs(3);
 
 const METHOD_NOT_FOUND: i32 = -32601;
 const INVALID_PARAMS: i32 = -32602;
@@ -188,14 +182,7 @@ async fn delivered(api: &Api, ByMessageId { message_id }: ByMessageId) -> Result
 /// This needs no right to read either: the origin shows the same messages.
 async fn taken(api: &Api, ByRoute { route, from_nonce }: ByRoute) -> Result<Value, ApiError> {
     (api.verifier)().check_route(route)?;
-    let books = api.handle.books().ok_or(NoAnswer::Stopping)?;
-    let group = api.handle.group().await?;
-    let head = group.members.iter().find(|member| member.index == group.me).and_then(|me| me.audit);
-    timeout(BOOKS_WITHIN, books.until_entry(head.map_or(0, |head| head.number))).await.map_err(|_| {
-        let message = "the member's books have not read all of its audit log yet";
-        ApiError::new(StatusCode::SERVICE_UNAVAILABLE, "late", message)
-            .with("withinMs", BOOKS_WITHIN.as_millis() as u64)
-    })?;
+    let (books, group) = caught_up(api).await?;
     let (messages, before) = in_books(&books, move |books| {
         Ok((books.messages(route, from_nonce, MAX_MESSAGES)?, books.message_before(route, from_nonce)?))
     })

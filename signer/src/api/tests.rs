@@ -244,6 +244,7 @@ impl Loop {
             successor: None,
             signed_policy: None,
             stops: vec![],
+            administrators: Default::default(),
             recipient_names: BTreeMap::new(),
             history: Default::default(),
             predecessor: None,

@@ -1,6 +1,6 @@
 //! Takes a booked transaction apart into items: what it paid, what it cost, and what it brought.
 
-use igra_core::{StoredTransaction, UnixSeconds};
+use igra_core::{StoredEnd, StoredTransaction, UnixSeconds};
 use igra_group::Sompi;
 use igra_tx::{EventKey, Payment, ProposalKind, TransactionId};
 use schemars::JsonSchema;
@@ -30,6 +30,16 @@ pub(crate) struct Item {
     pub id: Option<String>,
     pub recipient: Option<String>,
     pub memo: Option<String>,
+    /// Where a deposit came from, if it is not new money. Do not credit such a deposit to a customer.
+    pub origin: Option<Origin>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[schemars(rename = "FeedOrigin")]
+pub(crate) enum Origin {
+    /// The group's predecessor has moved its balance here.
+    Predecessor,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema, strum::IntoStaticStr)]
@@ -79,7 +89,7 @@ impl Books {
         let (mut items, mut payments) = (Vec::new(), Vec::new());
         for event in &stored.events {
             let end = self.end(event)?.filter(|end| end.transaction == place.transaction);
-            let payment = end.and_then(|end| end.payment);
+            let payment = end.as_ref().and_then(|end| end.payment.clone());
             let item = match stored.kind {
                 Some(ProposalKind::Void) => Item::new(ItemKind::Void, Some(Sompi::ZERO), place, booked),
                 _ => {
@@ -87,7 +97,7 @@ impl Books {
                     Item::new(ItemKind::Paid, payment.as_ref().map(|it| it.amount), place, booked)
                 }
             };
-            items.push(self.of_event(item, event, payment.as_ref())?);
+            items.push(self.of_event(item, event, end.as_ref())?);
         }
         let fee = self.fee(&stored, booked, &payments);
         if !stored.spends.is_empty() && fee != Some(Sompi::ZERO) {
@@ -98,12 +108,13 @@ impl Books {
         let explained = stored.received().saturating_add(named);
         let rest = Some(Sompi(explained.0.abs_diff(spent.0)));
         let kind = if explained > spent { ItemKind::Deposit } else { ItemKind::Transfer };
-        items.extend((explained != spent).then(|| Item::new(kind, rest, place, booked)));
+        let origin = stored.is_inherited.then_some(Origin::Predecessor);
+        items.extend((explained != spent).then(|| Item { origin, ..Item::new(kind, rest, place, booked) }));
         Ok(items)
     }
 
-    fn of_event(&self, item: Item, event: &EventKey, payment: Option<&Payment>) -> Result<Item, BooksError> {
-        let asked = self.asked(event)?;
+    fn of_event(&self, item: Item, event: &EventKey, end: Option<&StoredEnd>) -> Result<Item, BooksError> {
+        let (asked, payment) = (self.asked(event)?, end.and_then(|end| end.payment.as_ref()));
         Ok(Item {
             key: format!("{}:{event}", <&str>::from(item.kind)),
             event: Some(*event),
@@ -111,7 +122,9 @@ impl Books {
             id: asked.as_ref().and_then(|asked| asked.evidence.request_id()),
             recipient: payment.and_then(|payment| payment.recipient.to_address(self.network)),
             // Other members may have paid another request with this id.
-            memo: asked.filter(|asked| Some(&asked.payment) == payment).map(|asked| asked.memo),
+            memo: asked
+                .filter(|asked| end.is_some_and(|end| end.fits(&asked.payment)))
+                .map(|asked| asked.memo),
             ..item
         })
     }
@@ -146,6 +159,7 @@ impl Item {
             id: None,
             recipient: None,
             memo: None,
+            origin: None,
         }
     }
 }

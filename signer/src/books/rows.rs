@@ -18,6 +18,8 @@ pub(super) const UNREAD: &[u8] = b"=unread";
 pub(super) const BOOKED: u8 = b'b';
 /// By coin: its amount, until the transaction that spends it is booked. It is 0 for a coin of others.
 const COIN: u8 = b'c';
+/// By event: its request, from the audit log of another database.
+const IMPORTED: u8 = b'i';
 /// By route, nonce and id: a Hyperlane message that was taken.
 const MESSAGE: u8 = b'm';
 /// By place: the time of the log's entry about a transaction, until that place is final.
@@ -130,6 +132,10 @@ pub(super) fn sighted_key(transaction: &TransactionId) -> Vec<u8> {
 
 pub(super) fn taken_key(event: &EventKey) -> Vec<u8> {
     [&[TAKEN], event.as_bytes().as_slice()].concat()
+}
+
+pub(super) fn imported_key(event: &EventKey) -> Vec<u8> {
+    [&[IMPORTED], event.as_bytes().as_slice()].concat()
 }
 
 pub(super) fn encode(value: &impl BorshSerialize) -> Vec<u8> {

@@ -35,6 +35,7 @@ pub const PREDECESSOR_EXAMPLES: &str = "Examples:
   igra-signer predecessor status
   igra-signer predecessor history --reason \"from alpha's signer, by hand\" paid.jsonl
   igra-signer predecessor cancelled --reason \"from alpha's signer, by hand\" paid.jsonl
+  igra-signer predecessor requests audit.jsonl
   igra-signer predecessor release --reason \"the ledger of what the old group paid was compared by hand\"
 
 A signer whose group has a predecessor approves and signs nothing until the predecessor's coins have moved here. If it waits for
@@ -78,6 +79,9 @@ pub enum Predecessor {
     /// Reads only the requests in that output that were cancelled or ran out of time. This works at any time.
     #[command(after_help = PREDECESSOR_EXAMPLES)]
     Cancelled(Import),
+    /// Reads the payment requests in an audit log, so that the feed shows their source, id and memo.
+    #[command(after_help = PREDECESSOR_EXAMPLES)]
+    Requests(Requests),
     /// Says that the group paid nothing that this signer does not know, so that its history counts as complete.
     #[command(after_help = PREDECESSOR_EXAMPLES)]
     Complete(Order),
@@ -124,6 +128,15 @@ pub struct ImportAll {
     /// Take the events, but do not tell the signer that they are all
     #[arg(long)]
     incomplete: bool,
+}
+
+#[derive(Debug, Args)]
+pub struct Requests {
+    #[command(flatten)]
+    whom: Whom,
+    /// An audit log with one JSON entry a line, or - for standard input
+    #[arg(value_name = "FILE")]
+    file: PathBuf,
 }
 
 /// A page of `GET /v1/history`.
@@ -181,6 +194,10 @@ impl Predecessor {
         let fields = ["predecessor", "history", "virtualDaa", "interventions", "stops"];
         match self {
             Self::Status(status) => status.show(&fields),
+            Self::Requests(Requests { whom, file }) => {
+                eprintln!("{} requests taken", super::requests::import(&whom, open(&file)?)?);
+                Ok(())
+            }
             Self::Release(order) => order.give("/v1/predecessor/release", &fields),
             Self::Complete(Order { whom, why }) => {
                 let group = whom.get("/v1/group")?;
@@ -277,12 +294,7 @@ fn write_line(out: &mut impl Write, line: &Line) -> anyhow::Result<()> {
 /// score up to which they are.
 fn import(whom: &Whom, file: &Path, wanted: Wanted, reason: &str) -> anyhow::Result<(GroupId, Option<u64>)> {
     let shown = file.display();
-    let lines: Box<dyn BufRead> = match file.as_os_str() == "-" {
-        true => Box::new(stdin().lock()),
-        false => {
-            Box::new(BufReader::new(File::open(file).with_context(|| format!("could not open {shown}"))?))
-        }
-    };
+    let lines = open(file)?;
     let mut lines = lines.lines().enumerate().map(|(index, line)| {
         let line = line.with_context(|| format!("could not read {shown}"))?;
         let number = index + 1;
@@ -331,6 +343,14 @@ fn import(whom: &Whom, file: &Path, wanted: Wanted, reason: &str) -> anyhow::Res
         }
     }
     bail!("the end of {shown} is missing, and perhaps events as well: print it again")
+}
+
+fn open(file: &Path) -> anyhow::Result<Box<dyn BufRead>> {
+    if file.as_os_str() == "-" {
+        return Ok(Box::new(stdin().lock()));
+    }
+    let opened = File::open(file).with_context(|| format!("could not open {}", file.display()))?;
+    Ok(Box::new(BufReader::new(opened)))
 }
 
 /// Whether it is the history of the signer's group, and not of its predecessor. Fails if it is neither.

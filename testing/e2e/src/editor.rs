@@ -55,7 +55,7 @@ async fn signs_alone(vault: &Vault<'_>) -> Result<String> {
     his["spec"]["destinations"] = json!({"allow": [vault.thief]});
     fs::write(&file, serde_yaml::to_string(&his)?)?;
     let sign = format!(
-        "igra policy sign his.yaml --old {POLICY} --key anna/signing.key --yes; {KUBECTL} replace -f his.yaml"
+        "igra policy sign his.yaml --old {POLICY} --key anna.key --yes; {KUBECTL} replace -f his.yaml"
     );
     vault.shell.run(&sign).await?;
     is_invalid(vault, "1 more of its owners must sign").await?;

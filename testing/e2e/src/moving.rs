@@ -116,9 +116,8 @@ async fn a_backup_from_before_the_move_loses_no_cancel(
 async fn with_owners(stage: &Stage) -> Result<String> {
     let (Vault { shell, landlord, thief, .. }, _) = &Vault::found(stage).await?;
     let pay = |group: &str, id: &str| format!("igra pay {landlord} 1 --group {group} --id {id}");
-    let sign = |file: &str| {
-        format!("for owner in anna bo; do igra policy sign {file} --key $owner/signing.key --yes; done")
-    };
+    let sign =
+        |file: &str| format!("for owner in anna bo; do igra policy sign {file} --key $owner.key --yes; done");
     shell.run(&pay("vault", "before")).await?;
     let (init, move_) = commands(shell)?;
     shell.run(&format!("{init}\n{}\n{init}", sign("vault2-policy.yaml"))).await?;
@@ -133,7 +132,7 @@ async fn with_owners(stage: &Stage) -> Result<String> {
     shell.refused(&format!("igra pay {thief} 1 --group vault2"), "does not allow payments to").await?;
 
     shell
-        .run("igra freeze --group vault2 --key cy/signing.key --reason stolen; igra backup vault2 --to copy")
+        .run("igra freeze --group vault2 --key cy.key --reason stolen; igra backup vault2 --to copy")
         .await?;
     shell.lose_namespace().await?;
     // One member's keys are not at hand at first.

@@ -96,9 +96,9 @@ async fn a_new_volume_needs_the_owners_file(stage: &Stage, shell: &Shell<'_>) ->
 pub(crate) async fn name_owners(shell: &Shell<'_>, delay: Option<&str>) -> Result<Vec<Value>> {
     let mut keys = Vec::new();
     for name in ["anna", "bo", "cy"] {
-        let entry = shell.run(&commands(shell, "1. Name the owners")?.replace("anna", name)).await?;
-        let entry: Value = serde_yaml::from_str(&entry).context("keygen prints YAML")?;
-        keys.push(json!({"name": name, "scheme": "schnorr", "publicKey": entry["members"][0]["publicKey"]}));
+        let keygen = commands(shell, "1. Name the owners")?.replace("testnet-10", "simnet --no-passphrase");
+        let entry = shell.run(&keygen.replace("anna", name)).await?;
+        keys.extend(serde_yaml::from_str::<Vec<Value>>(&entry).context("keygen prints YAML")?);
     }
     let mut owners = json!({"threshold": 2, "keys": keys});
     delay.into_iter().for_each(|delay| owners["delay"] = delay.into());

@@ -56,7 +56,8 @@ pub async fn a_colleague_gets_in_and_out(stage: &Stage) -> Result<String> {
     })
     .await?;
     refused(&mut bo.igra(&["why", "e2e-nothing"]), "no member here knows").await?;
-    refused(&mut bo.igra(&["resume", "--reason", "mine"]), "`igra access --admin` makes it").await?;
+    let cancel = ["cancel", "e2e-not-bos", "--source", "treasury-api", "--reason", "mine", "--yes"];
+    refused(&mut bo.igra(&cancel), "`igra access --admin` makes it").await?;
 
     let token = output(&mut owner(stage, &["token", "new", "till", "--role", "submit"])).await?;
     refused(&mut owner(stage, &["token", "new", "till", "--role", "read"]), "has another token").await?;

@@ -58,7 +58,7 @@ async fn sign_without_approval_tier(shell: &Shell<'_>) -> Result<()> {
     let mut policy: Value = serde_yaml::from_str(&fs::read_to_string(shell.folder.join(POLICY))?)?;
     policy["spec"].as_object_mut().context("a policy has a spec")?.remove("above");
     fs::write(shell.folder.join("looser.yaml"), serde_yaml::to_string(&policy)?)?;
-    let sign = format!("igra policy sign looser.yaml --old {POLICY} --key $owner/signing.key --yes");
+    let sign = format!("igra policy sign looser.yaml --old {POLICY} --key $owner.key --yes");
     shell.run(&format!("for owner in anna bo; do {sign}; done")).await.map(drop)
 }
 

@@ -96,9 +96,7 @@ impl<'a> Vault<'a> {
     }
 
     pub async fn pays_after_yes(&self, event: &str) -> Result<String> {
-        self.shell
-            .run(&format!("igra approve --event {event} --group vault --key bo/signing.key --yes"))
-            .await?;
+        self.shell.run(&format!("igra approve --event {event} --group vault --key bo.key --yes")).await?;
         Ok(format!("transaction {}", self.shell.has_coins(&self.landlord, 1).await?.concat()))
     }
 }

@@ -41,7 +41,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: 'The rules for a group''s payments: what it may pay, and who may ask. This version has 93 fields'
+        description: 'The rules for a group''s payments: what it may pay, and who may ask. This version has 94 fields'
         properties:
           metadata:
             properties:
@@ -84,6 +84,13 @@ spec:
                   - amount
                   type: object
                 maxItems: 16
+                type: array
+              administrators:
+                description: Names from `approvers`. Each of them alone can cancel any payment request, and resume halted members.
+                items:
+                  maxLength: 40
+                  type: string
+                maxItems: 32
                 type: array
               amount:
                 description: The smallest and the largest payment.

@@ -74,7 +74,7 @@ impl PolicyFile {
     }
 
     fn restrictions_loosen(&self, old: &Self) -> Vec<String> {
-        let Restrictions { above, guardians, lifted } = &self.restrictions;
+        let Restrictions { above, guardians, lifted, administrators } = &self.restrictions;
         let (before, guardians) = (&old.restrictions, self.keys(guardians));
         let is_kept = |line: &Above| {
             let mut wider = above.iter().filter(|new| new.amount.0 <= line.amount.0);
@@ -89,6 +89,8 @@ impl PolicyFile {
         let lines = before.above.iter().filter(|line| !is_kept(line));
         let gone = before.guardians.iter().filter(|name| !old.keys([*name]).is_subset(&guardians));
         let ended = lifted.iter().filter(|stop| !before.lifted.contains(stop));
+        let known = old.keys(&before.administrators);
+        let promoted = administrators.iter().filter(|name| !self.keys([*name]).is_subset(&known));
         lines
             .map(|line| format!("it is no longer so that {line}"))
             .chain(
@@ -97,6 +99,7 @@ impl PolicyFile {
                 }),
             )
             .chain(ended.map(|stop| format!("the stop {stop} is lifted at once")))
+            .chain(promoted.map(|name| format!("{name} becomes an administrator, who can end a halt alone")))
             .collect()
     }
 
@@ -289,6 +292,7 @@ internalFees: {{maxSompi: 8000, seconds: 3600}}
             ("[anna]", "[anna, bo]", line),
             ("approvers: [anna], approvals: 1, ", "", line),
             ("[bo]", "[]", "bo is no guardian any more, so the stops of that key end at once"),
+            ("[bo]", "[bo], administrators: [bo]", "bo becomes an administrator, who can end a halt alone"),
             ("[bo]", &format!("[bo], lifted: [{stop}]"), &format!("the stop {stop} is lifted at once")),
         ] {
             let (old, new) = (with(strict), with(&strict.replace(from, to)));

@@ -28,6 +28,8 @@ pub struct StoredTransaction {
     pub kind: Option<ProposalKind>,
     /// The events that the group pays or voids with it.
     pub events: Vec<EventKey>,
+    /// Whether it moves the predecessor's coins to this group.
+    pub is_inherited: bool,
 }
 
 /// What the store has of an event that has ended.
@@ -77,11 +79,15 @@ impl StoredTransaction {
 
     /// Reads the value under that key.
     pub fn read(value: &[u8]) -> Option<Self> {
-        let ChainRecord { daa_score, spends, pays, link, by_group, is_final, .. } = decode(value)?;
+        let ChainRecord { daa_score, spends, pays, link, by_group, is_final, by_predecessor, .. } =
+            decode(value)?;
+        let is_inherited =
+            by_predecessor && link.as_ref().is_some_and(|link| link.kind == ProposalKind::Migrate);
         let link = link.filter(|_| by_group);
         Some(Self {
             daa_score,
             is_final,
+            is_inherited,
             spends: if by_group { spends } else { Vec::new() },
             pays,
             kind: link.as_ref().map(|link| link.kind),
@@ -96,6 +102,12 @@ impl StoredTransaction {
 }
 
 impl StoredEnd {
+    /// Whether this payment was made, as far as the store knows. The chain does not show the payload.
+    pub fn fits(&self, asked: &Payment) -> bool {
+        let from_chain = Payment { payload: UNKNOWN_PAYLOAD, ..asked.clone() };
+        self.payment.as_ref().is_some_and(|paid| paid == asked || *paid == from_chain)
+    }
+
     /// Reads the value under an event's key in [`Family::Tombstone`].
     pub fn read(value: &[u8]) -> Option<Self> {
         let Tombstone { transaction, payment, .. } = decode(value)?;

@@ -40,7 +40,8 @@ fn guarded() -> Policy {
         public_key: public_key(name),
     };
     let line = Above { amount: Kas(Sompi(3 * KAS)), approvals: 2, approvers: names(&PEOPLE), wait: None };
-    let restrictions = Restrictions { above: vec![line], guardians: names(&PEOPLE[..2]), lifted: Vec::new() };
+    let restrictions =
+        Restrictions { above: vec![line], guardians: names(&PEOPLE[..2]), ..Default::default() };
     Policy { restrictions, people: PEOPLE.map(person).to_vec(), ..policy() }
 }
 

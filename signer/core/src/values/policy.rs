@@ -245,6 +245,12 @@ impl Policy {
         self.with_key(public_key).filter(|person| self.restrictions.guardians.contains(&person.name))
     }
 
+    /// Whether this is the key of an administrator.
+    pub(crate) fn is_administrator(&self, public_key: &str) -> bool {
+        let mut administrators = self.restrictions.administrators.iter().filter_map(|name| self.person(name));
+        administrators.any(|person| person.public_key == public_key)
+    }
+
     /// The person with this key, if a line of `above` counts their yes.
     pub(crate) fn answerer(&self, public_key: &str) -> Option<&Approver> {
         let lines = &self.restrictions.above;

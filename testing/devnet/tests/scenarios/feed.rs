@@ -62,6 +62,30 @@ async fn every_member_has_the_same_feed_and_a_statement_ends_with_the_coins_at_t
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_new_database_gets_ids_and_memos_from_an_audit_log() {
+    let mut world = World::start(Plan::default()).await;
+    let mut rent = world.request("rent", AMOUNT);
+    rent["memo"] = json!("Müller");
+    world.fleet.signers[0].api.post_event(&rent).await.unwrap();
+    world.paid_at("rent", 2).await;
+    world.fleet.signers[2].kill().await.unwrap();
+    fs::remove_dir_all(&world.fleet.signers[2].data_dir).unwrap();
+    world.fleet.signers[2].start().unwrap();
+    world.ready().await;
+    assert_eq!(items(&world, 2, 2).await[1]["id"], json!(null));
+    let import = "igra-signer predecessor requests --config gamma/config.yaml";
+    world.shell("igra-signer audit --config alpha/config.yaml --output json > log").await;
+    let refusal = world.shell(&format!("sed s/Müller/Meier/ log | {import} - 2>&1 || true")).await;
+    assert!(refusal.contains("is not an audit entry"), "{refusal}");
+
+    world.shell(&format!("{import} log; {import} log")).await;
+
+    let paid = items(&world, 2, 2).await.remove(1);
+    assert_eq!([&paid["source"], &paid["id"], &paid["memo"]], [&rent["source"], &rent["id"], &rent["memo"]]);
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_member_that_slept_longer_than_its_node_remembers_names_that_time() {
     let mut world = World::start_on(Node::start(World::forgetful()).await.unwrap(), Plan::default()).await;
     let cursor = world

@@ -3,6 +3,7 @@
 mod batch;
 mod books;
 mod bridge;
+mod commands;
 mod far;
 mod feed;
 mod fees;

@@ -30,7 +30,11 @@ async fn a_funded_group_gets_owners_while_it_pays_and_then_follows_only_them() {
 
     // The editor loosens `policy.yaml`, signs it as the one owner whose key he has, and alters the owners' file.
     world.fleet.change_policy(|policy| policy.amount.max_sompi = Some(TOO_MUCH)).unwrap();
-    world.shell("igra policy sign alpha/policy.yaml --old signed-policy.yaml --out his.yaml --key bo/signing.key --yes").await;
+    world
+        .shell(
+            "igra policy sign alpha/policy.yaml --old signed-policy.yaml --out his.yaml --key bo.key --yes",
+        )
+        .await;
     let altered = first.replace(&AMOUNT.0.to_string(), &TOO_MUCH.0.to_string());
     for (file, cause) in
         [(read(&world, "his.yaml"), "2 owners must sign, and it has 1"), (altered, "did not sign")]
@@ -38,7 +42,7 @@ async fn a_funded_group_gets_owners_while_it_pays_and_then_follows_only_them() {
         is_refused_everywhere(&world, &file, cause).await;
     }
     let cancel = world.fleet.signers[0].api.cancel(&World::key("beside-0"), "mine now").await.unwrap();
-    assert!(cancel.body["message"].as_str().unwrap().contains("takes no order but halt"), "{}", cancel.body);
+    assert!(cancel.body["message"].as_str().unwrap().contains("accepts no admin token"), "{}", cancel.body);
     world.fleet.signers[0].stop().await.unwrap();
     world.fleet.signers[0].start().unwrap();
     world.ready().await;
@@ -210,15 +214,21 @@ async fn with_signed_policy() -> World {
 }
 
 async fn with_delay(delay: Option<&str>) -> World {
+    with_rules(delay, |_| ()).await
+}
+
+pub async fn with_rules(delay: Option<&str>, rules: impl Fn(&mut PolicyFile)) -> World {
     let mut world = World::prepare(World::node().await, Plan::default()).await;
     world.fleet.require_approval().unwrap();
     world.fleet.change_policy(|policy| policy.amount.max_sompi = Some(AMOUNT)).unwrap();
+    world.fleet.change_policy(rules).unwrap();
     world.begin(&[FUNDS; 3]).await;
     let mut keys = Vec::new();
     for name in ["anna", "bo", "cy"] {
-        let entry = world.shell(&commands(GUIDE, "1. Name the owners").replace("anna", name)).await;
-        let entry: Value = serde_yaml::from_str(&entry).unwrap();
-        keys.push(json!({"name": name, "scheme": "schnorr", "publicKey": entry["members"][0]["publicKey"]}));
+        let keygen = commands(GUIDE, "1. Name the owners").replace("testnet-10", "simnet --no-passphrase");
+        keys.extend(
+            serde_yaml::from_str::<Vec<Value>>(&world.shell(&keygen.replace("anna", name)).await).unwrap(),
+        );
     }
     let mut owners = json!({"threshold": 2, "keys": keys});
     delay.into_iter().for_each(|delay| owners["delay"] = delay.into());
@@ -231,7 +241,7 @@ async fn with_delay(delay: Option<&str>) -> World {
     world
 }
 
-async fn pin(world: &mut World, member: usize) {
+pub async fn pin(world: &mut World, member: usize) {
     follow(world, "Pin", member).await;
     world.fleet.signers[member].stop().await.unwrap();
     world.fleet.signers[member].start().unwrap();
@@ -243,7 +253,7 @@ async fn pin(world: &mut World, member: usize) {
     assert!(!world.fleet.signers[member].api.is_ready().await);
 }
 
-async fn confirm(world: &World, member: usize) {
+pub async fn confirm(world: &World, member: usize) {
     follow(world, "Confirm", member).await;
     world.until_group(member, |group| group["signedPolicy"]["confirmed"] == true).await;
 }
@@ -274,7 +284,7 @@ async fn answer_to(world: &World, id: &str, amount: Sompi) -> Value {
 }
 
 /// Runs the commands of a section for this member. Nobody is there to be asked.
-async fn follow(world: &World, section: &str, member: usize) {
+pub async fn follow(world: &World, section: &str, member: usize) {
     let commands =
         commands(GUIDE, section).replace("alpha/", &format!("{}/", world.fleet.signers[member].name));
     let hashes = match path(world, SIGNED_POLICY_FILE).exists() {
@@ -284,7 +294,7 @@ async fn follow(world: &World, section: &str, member: usize) {
     world.shell(&(hashes + &commands.replace("policy sign", "policy sign --yes"))).await;
 }
 
-fn hash(world: &World) -> String {
+pub fn hash(world: &World) -> String {
     signed(world).hash().to_string()
 }
 

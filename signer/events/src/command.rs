@@ -1,0 +1,101 @@
+//! Signed admin commands, with which a person cancels a request or clears a halt without an admin token.
+//!
+//! A signature covers the group, the member and a challenge from that member, so it is valid at one member, once.
+
+use borsh::BorshSerialize;
+use igra_group::{GroupId, tagged_hash};
+use igra_tx::EventKey;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::request::encoded;
+
+const COMMAND_TAG: &str = "igra.dev 2026 command v1";
+
+/// What a member is told to do. The order of the variants is signed, so a new one goes last.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[non_exhaustive]
+pub enum Command {
+    /// Never pay this request, even if it has not arrived yet.
+    Cancel {
+        /// The key of the request's event.
+        event: EventKey,
+        /// 1 to 500 bytes without control characters, kept forever.
+        reason: String,
+    },
+    /// Clear the halt.
+    Resume {
+        /// The halt's present text. A halt with any other text stays.
+        halt: String,
+        /// 1 to 500 bytes without control characters, kept forever.
+        reason: String,
+    },
+}
+
+/// A value that a member hands out to be signed with a command.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Challenge {
+    /// The name of the member.
+    pub member: String,
+    /// Valid for one command within a minute, unless the member restarts.
+    pub nonce: String,
+}
+
+/// A command with its signature.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[non_exhaustive]
+pub struct SignedCommand {
+    /// The person's key, as the policy has it under `approvers`.
+    pub public_key: String,
+    /// The response of the member to `POST /v1/commands/challenge`.
+    pub challenge: Challenge,
+    /// What the member is told to do.
+    pub command: Command,
+    /// The signature of [`Command::hash`], in hex.
+    #[serde(with = "hex")]
+    #[schemars(with = "String")]
+    pub signature: [u8; 64],
+}
+
+impl Command {
+    /// The hash that a person signs.
+    pub fn hash(&self, group: GroupId, challenge: &Challenge) -> [u8; 32] {
+        tagged_hash(COMMAND_TAG, &encoded(&(group, challenge, self)))
+    }
+}
+
+impl Challenge {
+    /// A challenge of this member.
+    pub fn new(member: String, nonce: String) -> Self {
+        Self { member, nonce }
+    }
+}
+
+impl SignedCommand {
+    /// Joins a command and its signature, without checking it.
+    pub fn new(public_key: String, challenge: Challenge, command: Command, signature: [u8; 64]) -> Self {
+        Self { public_key, challenge, command, signature }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_signed_bytes_are_as_the_reference_says() {
+        let text = |text: &str| [&(text.len() as u32).to_le_bytes()[..], text.as_bytes()].concat();
+        let challenge = Challenge::new("alpha".to_owned(), "n".to_owned());
+        let cancel = Command::Cancel { event: EventKey::from_bytes([9; 32]), reason: "r".to_owned() };
+        let resume = Command::Resume { halt: "h".to_owned(), reason: "r".to_owned() };
+
+        for (command, fields) in [(cancel, [vec![0], vec![9; 32]]), (resume, [vec![1], text("h")])] {
+            let bytes = [vec![7; 32], text("alpha"), text("n"), fields.concat(), text("r")].concat();
+            let expected = blake3::derive_key("igra.dev 2026 command v1", &bytes);
+            assert_eq!(command.hash(GroupId::from_bytes([7; 32]), &challenge), expected);
+        }
+    }
+}

@@ -1,0 +1,122 @@
+//! The routes for signed admin commands. The policy says whose signature counts, so they work at a member with owners,
+//! which does not trust admin tokens.
+
+use std::sync::Arc;
+
+use axum::{Extension, Json, body::Bytes, extract::State, http::StatusCode};
+use igra_core::Input;
+use igra_events::{
+    SignedRequest,
+    command::{Challenge, Command, SignedCommand},
+};
+use igra_group::{Approver, PublicKey};
+use igra_tx::EventKey;
+use schemars::JsonSchema;
+use serde::Serialize;
+
+use super::{
+    Api,
+    challenges::Challenges,
+    error::ApiError,
+    feed::{caught_up, in_books},
+    moving::read,
+    orders::{nothing_to_do, refuse_if_moved, with_caller},
+};
+use crate::node::Priority;
+
+/// The response to a signed command. It shows nothing of the group, because the caller has no token.
+#[derive(Serialize, JsonSchema)]
+pub(super) struct Obeyed {
+    /// The name of this member.
+    member: String,
+    /// The name under which the command is recorded.
+    by: String,
+}
+
+pub(super) async fn challenge(
+    State(api): State<Api>,
+    Extension(challenges): Extension<Arc<Challenges>>,
+) -> Json<Challenge> {
+    Json(Challenge::new(api.identity.member.clone(), challenges.issue()))
+}
+
+pub(super) async fn take(
+    State(api): State<Api>,
+    Extension(challenges): Extension<Arc<Challenges>>,
+    body: Bytes,
+) -> Result<Json<Obeyed>, ApiError> {
+    let shape = "{\"publicKey\": \"…\", \"challenge\": {…}, \"command\": {…}, \"signature\": \"…\"}";
+    let signed: SignedCommand = read(&body, shape)?;
+    // Anybody may call, so a false signature does not get as far as the loop.
+    let person = signatory(&api, &signed)?;
+    if signed.challenge.member != api.identity.member || !challenges.redeem(&signed.challenge.nonce) {
+        let message = "the challenge is used, expired or from another member: get a new one, and sign again";
+        return Err(ApiError::new(StatusCode::CONFLICT, "challenge_invalid", message));
+    }
+    let api = api.with_priority(Priority::Order);
+    let is_administrator = api.handle.group().await?.administrators.contains(&person.public_key);
+    let name = Some(person.name.as_str());
+    match signed.command {
+        Command::Cancel { event, reason } => {
+            if !is_administrator && !has_requested(&api, &person, event).await? {
+                return Err(not_an_administrator(
+                    &person,
+                    ", nor did this key sign a request with this id here",
+                ));
+            }
+            let by = with_caller(name, &reason)?;
+            tracing::warn!(%event, by, "a signed command cancels an event");
+            let obeyed = api.handle.order(Input::Forbid { event, by }).await?;
+            refuse_if_moved(&api).await?;
+            obeyed
+        }
+        Command::Resume { .. } if !is_administrator => return Err(not_an_administrator(&person, "")),
+        Command::Resume { halt, reason } => {
+            api.handle
+                .order(Input::ClearHalt { reason: with_caller(name, &reason)?, read: Some(halt) })
+                .await?
+        }
+        _ => return Err(ApiError::bad_request("malformed_request", "command", "unknown command")),
+    }
+    .map_err(|why| nothing_to_do(&why))?;
+    Ok(Json(Obeyed { member: api.identity.member.clone(), by: person.name }))
+}
+
+/// The approver who has signed the command.
+fn signatory(api: &Api, signed: &SignedCommand) -> Result<Approver, ApiError> {
+    let person = (api.verifier)().approver(&signed.public_key).cloned();
+    let person = person.ok_or_else(|| forbidden("the policy does not have this key under `approvers`"))?;
+    let hash = signed.command.hash(api.identity.group, &signed.challenge);
+    if !has_signed(&person, &hash, &signed.signature) {
+        let message = "the signature is not for this command, this challenge and this group";
+        return Err(ApiError::bad_request("invalid_signature", "signature", message));
+    }
+    Ok(person)
+}
+
+/// Whether the request that this member has accepted carries the person's signature. A name is not enough, because a
+/// later policy may give it to another key.
+async fn has_requested(api: &Api, person: &Approver, event: EventKey) -> Result<bool, ApiError> {
+    let asked = in_books(&caught_up(api).await?.0, move |books| books.taken(&event)).await?;
+    let signed = asked.and_then(|asked| SignedRequest::decode(&asked.evidence.bytes).ok());
+    Ok(signed.is_some_and(|SignedRequest { request, approvals }| {
+        let hash = request.hash(api.identity.network, api.identity.group);
+        approvals.iter().any(|approval| has_signed(person, &hash, &approval.signature))
+    }))
+}
+
+fn has_signed(person: &Approver, hash: &[u8; 32], signature: &[u8; 64]) -> bool {
+    PublicKey::of(person).is_some_and(|key| key.verifies(hash, signature))
+}
+
+fn not_an_administrator(person: &Approver, more: &str) -> ApiError {
+    forbidden(format!(
+        "{} is not among the policy's `administrators`{more}. A new administrator counts only when the owners' timelock \
+         has ended",
+        person.name
+    ))
+}
+
+fn forbidden(message: impl Into<String>) -> ApiError {
+    ApiError::new(StatusCode::FORBIDDEN, "forbidden", message).with("field", "publicKey")
+}

@@ -1,0 +1,30 @@
+//! Finds the request behind a payment. The chain shows neither its source, nor its id, nor its memo.
+
+use igra_core::{AuditEntry, AuditFact, Family, VerifiedEvent};
+use igra_tx::EventKey;
+
+use super::{Books, BooksError, rows};
+
+impl Books {
+    /// The request or message of an event, from this member's audit log or from an imported one.
+    pub(crate) fn asked(&self, event: &EventKey) -> Result<Option<VerifiedEvent>, BooksError> {
+        self.taken(event)?.map_or_else(|| self.value(&rows::imported_key(event)), |taken| Ok(Some(taken)))
+    }
+
+    /// The request or message of an event, as this member took it last.
+    pub(crate) fn taken(&self, event: &EventKey) -> Result<Option<VerifiedEvent>, BooksError> {
+        let Some(number) = self.value::<u64>(&rows::taken_key(event))? else { return Ok(None) };
+        let value = self.store.reader().value(Family::Audit, &AuditEntry::key(number))?;
+        Ok(match value.as_deref().and_then(AuditEntry::read).map(|entry| entry.fact) {
+            Some(AuditFact::Taken { event, .. }) => Some(event.into_owned()),
+            _ => None,
+        })
+    }
+
+    /// Keeps requests from the audit log of a lost database.
+    pub(crate) fn import(&self, events: &[VerifiedEvent]) -> Result<(), BooksError> {
+        let row =
+            |event: &VerifiedEvent| (rows::imported_key(&event.payment.event), Some(rows::encode(event)));
+        Ok(self.store.write_books(events.iter().map(row).collect())?)
+    }
+}
