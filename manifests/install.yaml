@@ -162,7 +162,7 @@ spec:
                 maxItems: 16
                 type: array
               administrators:
-                description: Names from `approvers`. Each of them alone can cancel any payment request, and resume halted members.
+                description: Names from `approvers`. In a group with owners, each of them alone can cancel any payment, and resume halted members.
                 items:
                   maxLength: 40
                   type: string

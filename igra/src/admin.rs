@@ -65,8 +65,8 @@ impl Failures {
     pub fn advice(&self) -> &'static str {
         let refusals = || self.0.iter().filter_map(|(_, error)| error.downcast_ref::<Refused>());
         if refusals().any(|refused| refused.status == 403) {
-            "This needs a key that the policy names under `administrators`: see --sign-with of `igra cancel` and `igra resume`. \
-             In a group without owners an admin token works too: `igra access --admin` makes it"
+            "With owners, this needs a key that the policy names under `administrators`: see --sign-with of `igra cancel` and \
+             `igra resume`. Without owners it needs an admin token: `igra access --admin` makes it"
         } else if refusals().any(|refused| matches!(refused.status, 400 | 401)) {
             "Fix the cause that is shown above"
         } else {
@@ -77,7 +77,7 @@ impl Failures {
 
 async fn with_token(signer: &mut Signer, command: &Command) -> Result<()> {
     let (path, body) = match command {
-        Command::Cancel { event, reason } => {
+        Command::Cancel { event, reason, .. } => {
             (format!("/v1/events/{event}/forbid"), json!({"reason": reason}))
         }
         Command::Resume { halt, reason } => {
@@ -91,6 +91,11 @@ async fn with_token(signer: &mut Signer, command: &Command) -> Result<()> {
 async fn signed(signer: &mut Signer, command: Command, group: GroupId, key: &ApproverKey) -> Result<()> {
     let mut attempt = async || {
         let challenge: Challenge = signer.post("/v1/commands/challenge", &json!({})).await?;
+        // A faulty member could pass the signature on, and so resume a member that should stay halted.
+        ensure!(
+            challenge.member == signer.member,
+            "it has sent a challenge of another member: each URL must name one member"
+        );
         let signature = key.sign(&command.hash(group, &challenge));
         let signed = SignedCommand::new(key.public_key(), challenge, command.clone(), signature);
         signer.post::<Value>("/v1/commands", &signed).await.map(drop)

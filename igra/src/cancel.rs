@@ -3,7 +3,7 @@
 use anyhow::{Result, bail, ensure};
 use clap::Args;
 use igra_core::SessionState;
-use igra_events::command::Command;
+use igra_events::{command::Command, event_key};
 
 use crate::{
     admin::{self, Failures},
@@ -13,7 +13,7 @@ use crate::{
     progress::Progress,
     reach::Reach,
     signer::Refused,
-    why::{Payment, Which},
+    why::{Payment, Which, known_sources},
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -24,8 +24,8 @@ A cancel ends in a void: a transaction that marks the request as never to be pai
 members have signed may still go through. `igra pay --replaces` waits for that before it sends a new request.
 With --source or --key, it also cancels a payment that no member knows yet.
 
-You can cancel a request that you have signed. For any other, the policy must name your key under `administrators`, or you
-need admin tokens (`igra access --admin`), which a group with owners does not accept.";
+You can cancel a request that you have signed. For any other you need admin tokens (`igra access --admin`). With owners,
+the policy must name your key under `administrators` instead.";
 
 #[derive(Args, Debug)]
 // `--key` says that the payment is given by its key.
@@ -64,7 +64,12 @@ impl Cancel {
         }
         ensure_unpaid(&payment)?;
         // A member that does not know the event must not take it later.
-        let command = Command::Cancel { event: payment.key, reason: self.reason.clone() };
+        let id = &self.which.payment;
+        let sources = known_sources(signers).await?.into_iter();
+        let mut requests = sources.map(|source| (source, id.clone()));
+        let request =
+            requests.find(|(source, id)| event_key(group.wallet.network, source, id) == payment.key);
+        let command = Command::Cancel { event: payment.key, reason: self.reason.clone(), request };
         let commands = signers.iter_mut().map(|signer| (signer, command.clone())).collect();
         let answers =
             admin::send(commands, group.wallet.group, || self.key_file.read(Some(&group.access))).await?;

@@ -13,7 +13,7 @@ use clap::{ArgGroup, Args};
 use igra_config::{Owners, TokenHash};
 use igra_crds::{GroupPolicy, SignerGroup, TOKENS_FILE};
 use igra_group::{Depths, Group, Member, MemberKey, Network, Quorum, SignatureScheme, Threshold};
-use igra_keys::{Entry, PublicWallet};
+use igra_keys::{Backup, Entry, PublicWallet};
 use igra_operator::validate::{group_of, rules_as_signed};
 use k8s_openapi::api::core::v1::Secret;
 use kube::{Api, Resource, ResourceExt, api::PostParams};
@@ -163,7 +163,7 @@ impl Init {
             true => None,
             false => Some(members::from_files(&self.entry, &places).await?),
         };
-        let is_key_holder = joined.iter().flatten().any(|member| member.keys == KeysAre::Hidden);
+        let has_hidden_secrets = joined.iter().flatten().any(|member| member.keys == KeysAre::Hidden);
         if let Some(group) = cluster.groups().get_opt(&self.name).await? {
             self.compare(&group)?;
             progress.done(format!("the group {} is there already, and was not changed", self.name));
@@ -180,7 +180,16 @@ impl Init {
                 );
                 members::complete_backups(members, &self.public(wallet, members), &places, &progress)?;
             }
-            if let Some(wallet) = wallet.as_ref().filter(|_| is_key_holder) {
+            if let Some(wallet) = wallet.as_ref().filter(|_| has_hidden_secrets) {
+                for own in joined.iter().flatten().filter(|member| member.keys == KeysAre::Here) {
+                    let name = &own.entry.name;
+                    let is_complete =
+                        Backup::read(&places.backup(name)).is_ok_and(|backup| backup.wallet.is_some());
+                    ensure!(
+                        is_complete,
+                        "the backup of {name} is not complete: name its folder with --backup"
+                    );
+                }
                 self.tell_key_holder(wallet, &cluster.namespace);
                 return Ok(());
             }
@@ -193,7 +202,7 @@ impl Init {
             return self.finish(&cluster, &progress, wallet.as_ref(), false).await;
         }
         ensure!(
-            !is_key_holder,
+            !has_hidden_secrets,
             "you may not read the Secrets of all members, so you cannot create the group: run this command after a person \
              with the Role igra-founder has run it"
         );

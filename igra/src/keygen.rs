@@ -2,18 +2,12 @@
 
 use std::path::PathBuf;
 
-use anyhow::Result;
+use anyhow::{Result, ensure};
 use clap::Args;
 use igra_group::{Approver, ApproverScheme, Network};
-use igra_keys::Secret;
+use igra_keys::{ApproverKey, Secret};
 
-use crate::{
-    card::checked,
-    output::Output,
-    own_key::{self, Scheme},
-    passphrase::Passphrase,
-    progress::Progress,
-};
+use crate::{card::checked, output::Output, own_key, passphrase::Passphrase, progress::Progress};
 
 pub const EXAMPLES: &str = "Examples:
   igra keygen --name anna --network mainnet --out anna.key
@@ -42,17 +36,25 @@ pub struct Keygen {
 impl Keygen {
     pub fn run(self) -> Result<()> {
         let (name, file) = (checked(self.name)?, self.out.display());
-        let public_key = if self.out.exists() {
-            let key = own_key::read(&self.out, Scheme::Schnorr)?;
+        let secret = if self.out.exists() {
+            let secret = own_key::secret(&self.out)?;
+            ensure!(
+                secret.network().is_none_or(|it| it == self.network),
+                "{file} is a key for another network"
+            );
             Progress::new().warn(format!("{file} exists, so this is the entry of that key"));
-            key.public_key()
+            secret
         } else {
+            let is_exposed = self.no_passphrase && self.network == Network::Mainnet;
+            ensure!(!is_exposed, "keys for mainnet need a passphrase: leave --no-passphrase out");
             let passphrase = (!self.no_passphrase).then(Passphrase::for_new_key).transpose()?;
             let secret = Secret::generate(self.network);
             secret.write_with(&self.out, passphrase.as_deref().map(String::as_str))?;
             Progress::new().done(format!("your key is in {file}: keep a copy offline"));
-            igra_keys::ApproverKey::from_secret(ApproverScheme::Schnorr, &secret, "the new key")?.public_key()
+            secret
         };
+        let public_key =
+            ApproverKey::from_secret(ApproverScheme::Schnorr, &secret, &file.to_string())?.public_key();
         let entry = Approver { name, scheme: ApproverScheme::Schnorr, public_key };
         match self.output {
             Output::Json => std::println!("{}", serde_json::to_string(&entry)?),

@@ -2,7 +2,7 @@
 
 use anyhow::{Result, ensure};
 use clap::Args;
-use igra_crds::SignerGroup;
+use igra_crds::{ConditionStatus, ConditionType, SignerGroup};
 use kube::api::ListParams;
 
 use crate::{
@@ -80,10 +80,10 @@ impl Reached {
         Ok(self.chosen(named)?.into_iter().map(signer).collect())
     }
 
-    /// The signers of these members, each with its admin token if this person has one.
+    /// The signers of these members, each with its admin token if this person has one and the group accepts it.
     pub fn administered(&self, named: &[String]) -> Result<Vec<Signer>> {
         let signer = |member| {
-            let made = self.access.admin_token_made(member);
+            let made = self.access.admin_token_made(member).filter(|_| !has_owners(&self.group));
             let token = if made.is_some() { self.access.admin_token(member) } else { self.access.token() };
             Ok(Signer::of(&self.cluster, &self.group, member, &token?).with_token_of(made))
         };
@@ -107,4 +107,12 @@ impl Reached {
                 .warn(format!("{} runs in another cluster and {consequence}: tell its owner", member.name));
         }
     }
+}
+
+/// Whether all members of this cluster are pinned to owners.
+pub fn has_owners(group: &SignerGroup) -> bool {
+    group
+        .status
+        .as_ref()
+        .is_some_and(|status| status.has(ConditionType::OwnersRequired, ConditionStatus::True))
 }

@@ -122,9 +122,9 @@ impl Recover {
         let recovery = Recovery { cluster: &cluster, plan: &plan, reason, timeout: *self.timeout, progress };
         let has_new_tokens = recovery.make_objects(&restored).await?;
         let members = recovery.start(&restored.members).await?;
-        let has_moved = recovery.give_history(&members).await?;
+        let ids = requests::give(&place, about.time, &members, progress);
+        let has_moved = tokio::join!(recovery.give_history(&members), ids).0?;
         recovery.lift_halts(&members, self.yes).await?;
-        requests::give(&place, about.time, &members, progress).await;
         let has_moved = has_moved?;
         if !has_moved && !about.before_move {
             recovery.wait(&members).await?;

@@ -16,13 +16,12 @@ use crate::{
 
 pub const EXAMPLES: &str = "Examples:
   igra resume --reason \"the desk has a new key\"
-  igra resume --reason \"the drill is over\" --key anna.key
+  igra resume --reason \"the drill is over\" --sign-with anna.key
 
 An alarm can halt a member too, so the command shows each member's reasons and asks first. It clears only those that it has
 shown.
 
-The policy must name your key under `administrators`, or you need admin tokens (`igra access --admin`), which a group with
-owners does not accept.";
+You need admin tokens (`igra access --admin`). With owners, the policy must name your key under `administrators` instead.";
 
 #[derive(Args, Debug)]
 #[command(mut_arg("key", |key| key.visible_alias("sign-with")))]

@@ -18,7 +18,7 @@ use crate::{
     card::{Card, checked},
     output::Output,
     progress::Progress,
-    reach::Reach,
+    reach::{Reach, has_owners},
     request::Wallet,
 };
 
@@ -111,6 +111,11 @@ impl Token {
                 ensure!(
                     !admin || !card.admin_tokens.is_empty(),
                     "this card has no administrator's tokens: {name} makes one with `igra access --admin`"
+                );
+                ensure!(
+                    !admin || !has_owners(&group),
+                    "a group with owners accepts no admin token: add {name} to the policy's `administrators`, and use a card \
+                     without --admin"
                 );
                 card.entries().iter().try_for_each(|entry| tokens.add(entry))?;
                 tokens.write().await?;

@@ -182,6 +182,32 @@ fn sign(folder: &TempDir, arguments: &str, who: &str) -> Result<(Value, String),
     }
 }
 
+#[test]
+fn owners_hear_when_nobody_could_resume_without_exec() {
+    let folder = folder();
+    let owners: Value = serde_json::from_str(&read(&folder, "owners.yaml")).unwrap();
+    write(
+        &folder,
+        "owners.yaml",
+        &json!({"threshold": 2, "delay": "1h", "keys": owners["keys"]}).to_string(),
+    );
+    let name = |names: &[&str]| {
+        let policy = json!({"approvers": owners["keys"], "restrictions": {"administrators": names}});
+        write(&folder, "policy.yaml", &policy.to_string());
+    };
+    name(&["anna"]);
+    sign(&folder, &format!("{FIRST} --out last.yaml"), "anna").unwrap();
+    write(&folder, "last.yaml", &dated(&folder, "last.yaml", 1).to_yaml());
+    ["anna", "bo"].into_iter().for_each(|owner| drop(sign(&folder, "last.yaml", owner).unwrap()));
+
+    for (names, warns) in [(&["anna", "bo"][..], false), (&["bo"], true), (&[], true)] {
+        name(names);
+        let arguments = format!("policy.yaml --old last.yaml --out {}.yaml", names.len());
+        let (_, shown) = sign(&folder, &arguments, "anna").unwrap();
+        assert_eq!(shown.contains("only a person who may exec"), warns, "{shown}");
+    }
+}
+
 /// A folder in which both owners signed `last.yaml` long ago.
 fn with_last_policy() -> TempDir {
     let folder = folder();

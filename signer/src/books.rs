@@ -4,7 +4,7 @@
 //! order, so a place in the books means the same at each of them. The keeper also compares the sum of the books with the
 //! node's coins. Time in which the two may differ is a gap, and is never passed over in silence.
 //!
-//! No member's decision depends on the books. Relays read from them which messages a member has taken.
+//! No payment depends on the books. Relays read from them which messages a member has taken, and the API who may cancel.
 
 mod clock;
 mod feed;

@@ -84,7 +84,7 @@ The group's address: {address}
 
 Next:
 1. Copy the backups in {backup} to safe places offline.
-2. If you are an administrator, stay one for new members:
+2. Without owners, each holder of admin tokens needs them for the new members:
    igra access --admin --group {name} | igra token add --admin --group {name} -
 3. Move the coins. Until then {old} pays, and {name} does not:
    igra move {old} --to {name}",

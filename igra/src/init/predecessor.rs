@@ -7,7 +7,10 @@ use igra_group::Group;
 use igra_operator::validate::{group_of, rules_as_signed, signed_policy};
 use serde_json::{Value, json};
 
-use crate::{cluster::Target, keys};
+use crate::{
+    cluster::{Target, is_forbidden},
+    keys,
+};
 
 /// The fields of a SignerGroup that are about its own wallet, or about this moment.
 const NOT_INHERITED: [&str; 5] = ["scriptOrder", "expectedAddress", "restartRevision", "suspend", "paused"];
@@ -35,7 +38,11 @@ impl Predecessor {
             "the GroupPolicy of {name} is not one that its owners have signed: first apply their last one"
         );
         for local in group.spec.members.iter().filter_map(|member| member.local.as_ref()) {
-            let pin = keys::find(&cluster, &local.key_secret_ref.name).await?.and_then(|found| found.owners);
+            let pin = match keys::find(&cluster, &local.key_secret_ref.name).await {
+                // A key holder sees only their own Secret, and cannot create the group.
+                Err(error) if is_forbidden(&error) => continue,
+                found => found?.and_then(|found| found.owners),
+            };
             ensure!(pin.is_none() || pin == signed.as_ref().map(|signed| signed.owners().hash()), edited);
         }
         ensure!(signed.is_none() || rules_as_signed(&policy.spec).is_ok(), edited);

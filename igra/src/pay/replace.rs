@@ -96,7 +96,8 @@ async fn cancel(
     progress: &Progress,
 ) -> Result<(usize, Failures)> {
     let event = event_key(desk.wallet.network, &desk.source.name, old);
-    let command = Command::Cancel { event, reason: format!("replaced by {new}") };
+    let request = Some((desk.source.name.clone(), old.to_owned()));
+    let command = Command::Cancel { event, reason: format!("replaced by {new}"), request };
     let mut administered;
     // Behind a URL a member tells its own name, so it could ask for the admin token of another one.
     let signers = if members.direct.url.is_empty() {

@@ -163,7 +163,7 @@ pub async fn would_skip_timelock(
     let Some(until) = timelock else { return Vec::new() };
     for member in &unproven {
         progress.warn(format!(
-            "{member} has a new database or does not respond, and could skip the timelock. Confirm the policy after {}. \
+            "{member} has a new database or does not respond, and could skip the timelock. Confirm the policy after {}, once no member is halted. \
              `igra policy confirm --end-delay` would end the timelock at all members",
             time(until)
         ));

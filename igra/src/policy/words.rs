@@ -1,5 +1,7 @@
 //! Puts a signed policy into words. Owners sign what they read here, so no field may be left out.
 
+use std::collections::BTreeSet;
+
 use igra_config::{
     ApiSource, Approver, Binding, FeeRule, PolicyFile, SharedSettings, SignedPolicy, SourceKind, SourceRule,
 };
@@ -60,7 +62,32 @@ pub(super) fn warnings(signed: &SignedPolicy, rules: &PolicyFile, old: Option<&S
         .iter()
         .flat_map(|old| old.restrictions.above.iter().filter_map(|line| former_line(line, rules, old)));
     let idle = rules.restrictions.above.iter().flat_map(|line| idle_line(line, rules));
-    settings.transport_ids.keys().filter_map(warning).chain(gaps).chain(lines).chain(idle).collect()
+    let administrators = without_administrator(rules, before.as_ref());
+    settings
+        .transport_ids
+        .keys()
+        .filter_map(warning)
+        .chain(gaps)
+        .chain(lines)
+        .chain(idle)
+        .chain(administrators)
+        .collect()
+}
+
+/// A removed administrator stops counting at once, and a new one only after the timelock.
+fn without_administrator(rules: &PolicyFile, during_timelock: Option<&PolicyFile>) -> Option<String> {
+    let keys = |policy: &PolicyFile| {
+        let people = policy.restrictions.administrators.iter().filter_map(|name| policy.approver(name));
+        BTreeSet::from_iter(people.map(|person| person.public_key.clone()))
+    };
+    let need = "only a person who may exec in the members' pods can end a halt";
+    if keys(rules).is_empty() {
+        return Some(format!("Note: it names no `administrators`, so {need}."));
+    }
+    let has_gap = during_timelock.is_some_and(|old| keys(old).is_disjoint(&keys(rules)));
+    has_gap.then(|| {
+        format!("Warning: it keeps no administrator of the last policy, so until the delay ends, {need}.")
+    })
 }
 
 /// During the delay, a payment must still meet the lines of the policy before.

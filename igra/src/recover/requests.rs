@@ -6,8 +6,10 @@ use std::{
     io::{BufRead, BufReader, BufWriter, Write},
 };
 
-use anyhow::Result;
+use anyhow::{Context, Result};
 use flate2::read::GzDecoder;
+use futures::future::join_all;
+use igra_tx::EventKey;
 use k8s_openapi::jiff::Timestamp;
 use serde::Deserialize;
 use tempfile::NamedTempFile;
@@ -16,34 +18,35 @@ use crate::{
     backup::place::Place, beside::Beside, history::temporary_file, output::in_words, progress::Progress,
 };
 
-/// A recovered feed begins where the Kaspa node has pruned, about 30 hours back. The rest is for requests that were held.
-const RECENT_SECONDS: u64 = 14 * 86_400;
+/// A recovered feed reaches back about 30 hours, but a payment in it may have been held for days.
+const RECENT_SECONDS: u64 = 7 * 86_400;
 
 /// The fields of an audit entry that say whether it is needed.
 #[derive(Deserialize)]
 struct Entry {
     time: Option<Timestamp>,
     fact: String,
-    event: Option<String>,
+    event: Option<EventKey>,
 }
 
 /// Only warns of a failure, because payments do not depend on it.
 pub async fn give(place: &Place, backup_time: u64, members: &[Beside], progress: &Progress) {
-    let given = async {
-        let (file, count) = collect(place, backup_time.saturating_sub(RECENT_SECONDS), progress).await?;
-        for member in members {
-            progress.doing(format!("giving {} the ids of {count} requests", member.member));
-            member.feed(&["predecessor", "requests", "-"], file.reopen()?).await?;
-        }
-        anyhow::Ok(count)
+    let warn = |whose: &str, error: anyhow::Error| {
+        progress.warn(format!("{whose} will not show the ids of earlier payments: {}", in_words(&error)));
     };
-    match given.await {
-        Ok(count) => progress.done(format!("the source, id and memo of {count} recent requests")),
-        Err(error) => progress.warn(format!(
-            "statements lack the ids of earlier payments until this command is run again: {}",
-            in_words(&error)
-        )),
+    let (file, count) = match collect(place, backup_time.saturating_sub(RECENT_SECONDS), progress).await {
+        Ok(collected) => collected,
+        Err(error) => return warn("the members", error),
+    };
+    let give = async |member: &Beside| match async {
+        member.feed(&["predecessor", "requests", "-"], file.reopen()?).await
     }
+    .await
+    {
+        Ok(()) => progress.done(format!("{} has the ids of {count} recent requests", member.member)),
+        Err(error) => warn(&member.member, error),
+    };
+    join_all(members.iter().map(give)).await;
 }
 
 /// Writes one audit entry for each request, and an empty line. Reads the logs of all members, because one that was down
@@ -55,9 +58,10 @@ async fn collect(place: &Place, since: u64, progress: &Progress) -> Result<(Name
             let folder = format!("audit/{member}/{log}");
             for name in place.list(&folder).await?.1.iter().rev() {
                 progress.doing(format!("reading the audit log of {member}: {} requests", seen.len()));
-                let Some(file) = place.get(&format!("{folder}/{name}")).await? else { continue };
-                match copy_requests(&file, &mut seen, &mut lines) {
-                    Ok(earliest) if earliest < since => break,
+                let file =
+                    place.get(&format!("{folder}/{name}")).await.and_then(|file| file.context("it is gone"));
+                match file.and_then(|file| copy_requests(&file, &mut seen, &mut lines)) {
+                    Ok(latest) if latest < since => break,
                     Ok(_) => {}
                     Err(error) => progress.warn(format!("{place}/{folder}/{name}: {}", in_words(&error))),
                 }
@@ -68,18 +72,18 @@ async fn collect(place: &Place, since: u64, progress: &Progress) -> Result<(Name
     Ok((lines.into_inner().map_err(|error| error.into_error())?, seen.len()))
 }
 
-/// Returns the time of the file's earliest entry.
-fn copy_requests(file: &NamedTempFile, seen: &mut BTreeSet<String>, out: &mut impl Write) -> Result<u64> {
-    let mut earliest = u64::MAX;
+/// Returns the time of the file's latest entry.
+fn copy_requests(file: &NamedTempFile, seen: &mut BTreeSet<EventKey>, out: &mut impl Write) -> Result<u64> {
+    let mut latest = 0;
     for line in BufReader::new(GzDecoder::new(file.reopen()?)).lines() {
         let line = line?;
         let Entry { time, fact, event } = serde_json::from_str(&line)?;
-        earliest = time.map_or(earliest, |time| earliest.min(time.as_second().unsigned_abs()));
+        latest = time.map_or(latest, |time| latest.max(time.as_second().unsigned_abs()));
         if fact == "taken" && event.is_some_and(|event| seen.insert(event)) {
             writeln!(out, "{line}")?;
         }
     }
-    Ok(earliest)
+    Ok(latest)
 }
 
 #[cfg(test)]
@@ -89,6 +93,10 @@ mod tests {
 
     use super::*;
     use crate::backup::place::{content_of, file_with};
+
+    fn key(name: &str) -> String {
+        blake3::hash(name.as_bytes()).to_string()
+    }
 
     #[tokio::test]
     async fn recent_requests_come_once_from_all_logs_although_one_file_is_damaged() {
@@ -104,7 +112,7 @@ mod tests {
         ] {
             let mut gzip = GzEncoder::new(temporary_file().unwrap(), Compression::fast());
             let time = Timestamp::from_second(second).unwrap();
-            writeln!(gzip, "{}", json!({"time": time, "fact": fact, "event": event})).unwrap();
+            writeln!(gzip, "{}", json!({"time": time, "fact": fact, "event": key(event)})).unwrap();
             place.put(&format!("audit/{name}"), &gzip.finish().unwrap()).await.unwrap();
         }
         place.put("audit/beta/1/3", &file_with("damaged").unwrap()).await.unwrap();
@@ -114,7 +122,7 @@ mod tests {
         let text = String::from_utf8(content_of(&file).unwrap()).unwrap();
         let entries = serde_json::Deserializer::from_str(&text).into_iter::<Value>();
         let events = Vec::from_iter(entries.map(|entry| entry.unwrap()["event"].take()));
-        assert_eq!(events, ["shared", "on the border", "only at beta"]);
+        assert_eq!(events, ["shared", "on the border", "only at beta"].map(key));
         assert!(text.ends_with("\n\n"));
     }
 }

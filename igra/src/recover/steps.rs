@@ -214,7 +214,8 @@ impl Recovery<'_> {
         }
         self.await_newest_policy(&held).await?;
         let rights = match self.plan.signed {
-            Some(_) => "the key of one of the policy's `administrators`".to_owned(),
+            Some(_) => "a token (igra token add), and the key of the requester or of a policy administrator. Or run igra-signer \
+                        forbid in each member's pod".to_owned(),
             None => format!("igra access --admin --group {name} | igra token add --admin --group {name} -"),
         };
         self.progress.warn(format!(

@@ -59,6 +59,8 @@ pub struct Totals {
     /// None if some time is not accounted for.
     pub balance: Option<Sompi>,
     deposits: u128,
+    /// The part of the deposits that the predecessor has moved here.
+    inherited: u128,
     payments: u128,
     fees: u128,
     transfers: u128,
@@ -74,6 +76,10 @@ impl Item {
     /// Whether the member knows this payment only from the chain.
     pub fn lacks_request(&self) -> bool {
         self.kind == Kind::Paid && self.source.is_none()
+    }
+
+    fn is_inherited(&self) -> bool {
+        self.origin.as_deref() == Some("predecessor")
     }
 
     pub fn key(&self) -> &str {
@@ -99,6 +105,7 @@ impl Totals {
             Kind::Fee => &mut self.fees,
             Kind::Transfer => &mut self.transfers,
         } += u128::from(amount.0);
+        self.inherited += if item.is_inherited() { u128::from(amount.0) } else { 0 };
         self.items += 1;
         if let Some(balance) = &mut self.balance {
             let after = if item.kind == Kind::Deposit {
@@ -154,9 +161,8 @@ impl<W: Write> Writer<W> {
         let [source, id, recipient, memo, event] =
             [source, id, recipient, memo, event].map(|it| it.as_deref().unwrap_or(""));
         // The predecessor's statement has this money as a deposit already, and as a transfer out.
-        let is_inherited = item.origin.as_deref() == Some("predecessor");
         let (kind, memo) =
-            if is_inherited { (Kind::Transfer, "from the predecessor") } else { (item.kind, memo) };
+            if item.is_inherited() { (Kind::Transfer, "from the predecessor") } else { (item.kind, memo) };
         let (kind, moved) = (json!(kind), kas(amount(item.amount_sompi.as_deref())?));
         let (came, left) =
             if item.kind == Kind::Deposit { (moved.as_str(), "") } else { ("", moved.as_str()) };
@@ -166,7 +172,7 @@ impl<W: Write> Writer<W> {
     }
 
     pub fn end(mut self, head: &Head, totals: &Totals, closing: Option<Sompi>) -> Result<()> {
-        let Totals { deposits, payments, fees, transfers, .. } = totals;
+        let Totals { deposits, inherited, payments, fees, transfers, .. } = totals;
         match self.format {
             // The sums have no rows, or a spreadsheet's sum of a column would count everything twice.
             Format::Csv => self.balance(head.to, "closing", closing, "")?,
@@ -174,6 +180,7 @@ impl<W: Write> Writer<W> {
                 let fields = json!({
                     "depositsSompi": deposits.to_string(), "paymentsSompi": payments.to_string(),
                     "feesSompi": fees.to_string(), "transfersSompi": transfers.to_string(),
+                    "inheritedSompi": inherited.to_string(),
                     "closingSompi": closing.map(|balance| balance.0.to_string()),
                 });
                 writeln!(self.out, "\n],{}}}", inside(&fields))?;

@@ -40,6 +40,10 @@ impl RequestSource {
         })
     }
 
+    pub fn is_enough_alone(&self, name: &str) -> bool {
+        self.needed == 1 && self.approvers.contains_key(name)
+    }
+
     /// The signatures that approvers of this source have made, under the names that this policy gives them.
     pub fn known_approvals(&self, signed: &SignedRequest, hash: &[u8; 32]) -> Vec<Approval> {
         let of = |(name, key): (&String, &PublicKey)| {

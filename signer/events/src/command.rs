@@ -23,6 +23,9 @@ pub enum Command {
         event: EventKey,
         /// 1 to 500 bytes without control characters, kept forever.
         reason: String,
+        /// The source and the id that give this key. With them, a requester can cancel at a member that has not
+        /// accepted the request.
+        request: Option<(String, String)>,
     },
     /// Clear the halt.
     Resume {
@@ -89,11 +92,18 @@ mod tests {
     fn the_signed_bytes_are_as_the_reference_says() {
         let text = |text: &str| [&(text.len() as u32).to_le_bytes()[..], text.as_bytes()].concat();
         let challenge = Challenge::new("alpha".to_owned(), "n".to_owned());
-        let cancel = Command::Cancel { event: EventKey::from_bytes([9; 32]), reason: "r".to_owned() };
+        let cancel = Command::Cancel {
+            event: EventKey::from_bytes([9; 32]),
+            reason: "r".to_owned(),
+            request: Some(("s".to_owned(), "i".to_owned())),
+        };
         let resume = Command::Resume { halt: "h".to_owned(), reason: "r".to_owned() };
 
-        for (command, fields) in [(cancel, [vec![0], vec![9; 32]]), (resume, [vec![1], text("h")])] {
-            let bytes = [vec![7; 32], text("alpha"), text("n"), fields.concat(), text("r")].concat();
+        for (command, fields) in [
+            (cancel, [vec![0], vec![9; 32], text("r"), vec![1], text("s"), text("i")].concat()),
+            (resume, [vec![1], text("h"), text("r")].concat()),
+        ] {
+            let bytes = [vec![7; 32], text("alpha"), text("n"), fields].concat();
             let expected = blake3::derive_key("igra.dev 2026 command v1", &bytes);
             assert_eq!(command.hash(GroupId::from_bytes([7; 32]), &challenge), expected);
         }

@@ -97,6 +97,17 @@ impl Verifier {
         self.approvers.iter().find(|person| person.public_key == public_key)
     }
 
+    /// Whether this approver's signature is all that a request of the source needs.
+    pub fn may_request_alone(&self, person: &Approver, source: &str) -> bool {
+        self.requests.get(source).is_some_and(|source| source.is_enough_alone(&person.name))
+    }
+
+    /// Whether the policy has a bridge with this name.
+    pub fn is_bridge(&self, source: &str) -> bool {
+        let names = self.hyperlane.iter().map(|(name, _)| name);
+        names.chain(self.layerzero.iter().map(|(name, _)| name)).any(|name| name == source)
+    }
+
     /// Verifies what a client sends now, and makes the evidence that peers will get.
     pub fn verify_submission(
         &self,

@@ -31,7 +31,7 @@ pub struct Restrictions {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 1024))]
     pub lifted: Vec<Digest>,
-    /// Names from `approvers`. Each of them alone can cancel any payment request, and resume halted members.
+    /// Names from `approvers`. In a group with owners, each of them alone can cancel any payment, and resume halted members.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 32), inner(length(max = 40)))]
     pub administrators: Vec<String>,
@@ -89,8 +89,9 @@ impl Restrictions {
         let guardians =
             guardians.iter().map(|name| format!("{name} alone may refuse a payment, or freeze the group"));
         let lifted = lifted.iter().map(|stop| format!("the stop {stop} is lifted"));
-        let administrators =
-            administrators.iter().map(|name| format!("{name} alone may cancel any request, and end a halt"));
+        let administrators = administrators.iter().map(|name| {
+            format!("{name} alone may cancel any payment for good, also of a bridge, and end a halt")
+        });
         above.iter().map(ToString::to_string).chain(guardians).chain(lifted).chain(administrators).collect()
     }
 

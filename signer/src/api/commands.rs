@@ -8,6 +8,7 @@ use igra_core::Input;
 use igra_events::{
     SignedRequest,
     command::{Challenge, Command, SignedCommand},
+    event_key,
 };
 use igra_group::{Approver, PublicKey};
 use igra_tx::EventKey;
@@ -40,7 +41,7 @@ pub(super) async fn challenge(
     Json(Challenge::new(api.identity.member.clone(), challenges.issue()))
 }
 
-pub(super) async fn take(
+pub(super) async fn execute(
     State(api): State<Api>,
     Extension(challenges): Extension<Arc<Challenges>>,
     body: Bytes,
@@ -57,12 +58,9 @@ pub(super) async fn take(
     let is_administrator = api.handle.group().await?.administrators.contains(&person.public_key);
     let name = Some(person.name.as_str());
     match signed.command {
-        Command::Cancel { event, reason } => {
-            if !is_administrator && !has_requested(&api, &person, event).await? {
-                return Err(not_an_administrator(
-                    &person,
-                    ", nor did this key sign a request with this id here",
-                ));
+        Command::Cancel { event, reason, request } => {
+            if !is_administrator && !is_requester(&api, &person, event, request).await? {
+                return Err(not_an_administrator(&person, ", nor the requester of this payment"));
             }
             let by = with_caller(name, &reason)?;
             tracing::warn!(%event, by, "a signed command cancels an event");
@@ -96,11 +94,23 @@ fn signatory(api: &Api, signed: &SignedCommand) -> Result<Approver, ApiError> {
 
 /// Whether the request that this member has accepted carries the person's signature. A name is not enough, because a
 /// later policy may give it to another key.
-async fn has_requested(api: &Api, person: &Approver, event: EventKey) -> Result<bool, ApiError> {
-    let asked = in_books(&caught_up(api).await?.0, move |books| books.taken(&event)).await?;
-    let signed = asked.and_then(|asked| SignedRequest::decode(&asked.evidence.bytes).ok());
-    Ok(signed.is_some_and(|SignedRequest { request, approvals }| {
-        let hash = request.hash(api.identity.network, api.identity.group);
+///
+/// A member that has refused or missed the request cannot know that. It obeys a person who may send requests of that source
+/// alone, because such a person could use up the id anyway.
+async fn is_requester(
+    api: &Api,
+    person: &Approver,
+    event: EventKey,
+    request: Option<(String, String)>,
+) -> Result<bool, ApiError> {
+    let ((books, _), network) = (caught_up(api).await?, api.identity.network);
+    let Some(accepted) = in_books(&books, move |books| books.accepted_request(&event)).await? else {
+        return Ok(request.is_some_and(|(source, id)| {
+            event_key(network, &source, &id) == event && (api.verifier)().may_request_alone(person, &source)
+        }));
+    };
+    Ok(SignedRequest::decode(&accepted.evidence.bytes).is_ok_and(|SignedRequest { request, approvals }| {
+        let hash = request.hash(network, api.identity.group);
         approvals.iter().any(|approval| has_signed(person, &hash, &approval.signature))
     }))
 }
@@ -111,8 +121,8 @@ fn has_signed(person: &Approver, hash: &[u8; 32], signature: &[u8; 64]) -> bool 
 
 fn not_an_administrator(person: &Approver, more: &str) -> ApiError {
     forbidden(format!(
-        "{} is not among the policy's `administrators`{more}. A new administrator counts only when the owners' timelock \
-         has ended",
+        "{} is not among the policy's `administrators`{more}. They count only under a confirmed policy of owners, \
+         and new ones only after its timelock",
         person.name
     ))
 }

@@ -20,7 +20,7 @@ pub(super) struct Import {
 /// The response to an import.
 #[derive(Serialize, JsonSchema)]
 pub(super) struct Imported {
-    /// The number of requests that were stored.
+    /// The number of requests that were stored. One whose source and id do not give its key is left out.
     imported: usize,
 }
 
@@ -31,19 +31,17 @@ pub(super) async fn import(
     body: Bytes,
 ) -> Result<Json<Imported>, ApiError> {
     let Import { requests } = read(&body, "{\"requests\": [\"…\"]}")?;
-    let has_own_key = |event: &VerifiedEvent| {
-        let id = event.evidence.request_id();
-        id.is_none_or(|id| event_key(api.identity.network, &event.source.0, &id) == event.payment.event)
-    };
-    let decode = |text: &String| borsh::from_slice(&hex::decode(text).ok()?).ok().filter(has_own_key);
-    let events: Vec<VerifiedEvent> = requests.iter().map(decode).collect::<Option<_>>().ok_or_else(|| {
-        ApiError::bad_request(
-            "malformed_request",
-            "requests",
-            "a request is damaged, or from another network",
-        )
-    })?;
+    let decode = |text: &String| borsh::from_slice(&hex::decode(text).ok()?).ok();
+    let events: Option<Vec<VerifiedEvent>> = requests.iter().map(decode).collect();
+    let mut events = events
+        .ok_or_else(|| ApiError::bad_request("malformed_request", "requests", "a request is damaged"))?;
+    let verifier = (api.verifier)();
+    events.retain(|event| match event.evidence.request_id() {
+        Some(id) => event_key(api.identity.network, &event.source.0, &id) == event.payment.event,
+        None => verifier.is_bridge(&event.source.0),
+    });
+    let imported = events.len();
     let books = api.handle.books().ok_or(NoAnswer::Stopping)?;
     in_books(&books, move |books| books.import(&events)).await?;
-    Ok(Json(Imported { imported: requests.len() }))
+    Ok(Json(Imported { imported }))
 }

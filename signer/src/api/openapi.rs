@@ -14,11 +14,12 @@ use super::routes::{self, Callers, Route};
 use crate::events::VerifyCode;
 
 /// Codes of refusals that are in no other list.
-const OWN_CODES: [&str; 26] = [
+const OWN_CODES: [&str; 27] = [
     "audit_unreadable",
     "backup_failed",
     "body_too_large",
     "busy",
+    "challenge_invalid",
     "disk_nearly_full",
     "event_replayed",
     "payment_unknown",

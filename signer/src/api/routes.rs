@@ -109,7 +109,7 @@ pub fn all() -> Vec<Route> {
         .gives::<Challenge>(),
         Route::post(
             "/v1/commands",
-            commands::take,
+            commands::execute,
             Everybody,
             "Cancels a request or clears a halt, by a signature",
         )

@@ -12,9 +12,12 @@ use crate::{api::MAX_BODY_BYTES, audit::Line, cli::ask::Whom};
 const BATCH_BYTES: usize = MAX_BODY_BYTES - 1_024;
 
 /// Reads up to the first empty line, because `kubectl exec` cannot always close standard input. Returns the number of
-/// requests.
-pub(super) fn import(whom: &Whom, lines: impl BufRead) -> anyhow::Result<usize> {
-    let send = |requests: Vec<String>| whom.post("/v1/requests/import", json!({"requests": requests}));
+/// requests that the member has stored.
+pub(super) fn import(whom: &Whom, lines: impl BufRead) -> anyhow::Result<u64> {
+    let send = |requests: Vec<String>| {
+        let response = whom.post("/v1/requests/import", json!({"requests": requests}))?;
+        response["imported"].as_u64().context("the response has no count")
+    };
     let (mut batch, mut count) = (Vec::<String>::new(), 0);
     for (number, line) in (1_u64..).zip(lines.lines()) {
         let line = line.context("could not read the audit log")?;
@@ -32,11 +35,9 @@ pub(super) fn import(whom: &Whom, lines: impl BufRead) -> anyhow::Result<usize> 
         }
         let request = hex::encode(borsh::to_vec(&event)?);
         if batch.iter().chain([&request]).map(String::len).sum::<usize>() > BATCH_BYTES {
-            send(std::mem::take(&mut batch))?;
+            count += send(std::mem::take(&mut batch))?;
         }
         batch.push(request);
-        count += 1;
     }
-    send(batch)?;
-    Ok(count)
+    Ok(count + send(batch)?)
 }

@@ -99,7 +99,9 @@ impl PolicyFile {
                 }),
             )
             .chain(ended.map(|stop| format!("the stop {stop} is lifted at once")))
-            .chain(promoted.map(|name| format!("{name} becomes an administrator, who can end a halt alone")))
+            .chain(promoted.map(|name| {
+                format!("{name} becomes an administrator, who can cancel payments and end a halt")
+            }))
             .collect()
     }
 
@@ -292,7 +294,11 @@ internalFees: {{maxSompi: 8000, seconds: 3600}}
             ("[anna]", "[anna, bo]", line),
             ("approvers: [anna], approvals: 1, ", "", line),
             ("[bo]", "[]", "bo is no guardian any more, so the stops of that key end at once"),
-            ("[bo]", "[bo], administrators: [bo]", "bo becomes an administrator, who can end a halt alone"),
+            (
+                "[bo]",
+                "[bo], administrators: [bo]",
+                "bo becomes an administrator, who can cancel payments and end a halt",
+            ),
             ("[bo]", &format!("[bo], lifted: [{stop}]"), &format!("the stop {stop} is lifted at once")),
         ] {
             let (old, new) = (with(strict), with(&strict.replace(from, to)));

@@ -80,9 +80,12 @@ impl<R: Rules> Coordinator<R> {
     }
 
     /// A member that has just started waits for its edge, which may bring a later policy. Rules that it cannot read never
-    /// become its baseline.
+    /// become its baseline. Nor do any while it is halted, or thieves of the owners' keys could name an administrator,
+    /// wait, and end the halt that stops them.
     pub(crate) fn end_of_delay(&self) -> Option<Millis> {
-        self.policy.end_of_delay(self.setup.now).filter(|_| self.readiness.has_read_policy())
+        self.policy
+            .end_of_delay(self.setup.now)
+            .filter(|_| self.readiness.has_read_policy() && !self.readiness.is_halted())
     }
 
     fn make_baseline(&mut self) {

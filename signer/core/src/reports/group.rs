@@ -78,8 +78,7 @@ pub struct GroupView {
     pub signed_policy: Option<SignedPolicyView>,
     /// The guardians' stops that are in force, the freezes first.
     pub stops: Vec<StopView>,
-    /// The public keys that may sign admin commands. A new one waits for the owners' timelock, or thieves of the owners'
-    /// keys could end the halt that stops them.
+    /// The public keys that may sign admin commands.
     pub administrators: BTreeSet<String>,
     /// The address for which each name stands.
     pub recipient_names: BTreeMap<String, String>,
@@ -169,9 +168,7 @@ impl<R: Rules> Coordinator<R> {
             successor: self.successor_view(),
             signed_policy: self.signed_policy_view(),
             stops: self.stops(),
-            administrators: (self.policy.rules.people.iter().map(|person| person.public_key.clone()))
-                .filter(|key| self.facts().policies().all(|policy| policy.is_administrator(key)))
-                .collect(),
+            administrators: self.administrators(),
             recipient_names: self.recipient_names(),
             history: self.history_view(),
         }

@@ -87,6 +87,14 @@ impl<R: Rules> Coordinator<R> {
         counts
     }
 
+    /// The keys that the newest policy and the baseline both name as administrators. An editor must not be able to end a
+    /// halt, so there are none unless owners have signed the policy, and it is confirmed.
+    pub(crate) fn administrators(&self) -> BTreeSet<String> {
+        let is_trusted = self.readiness.owned.is_some() && !self.readiness.awaits_policy();
+        let counts = |key: &String| is_trusted && self.facts().policies().all(|it| it.is_administrator(key));
+        self.policy.rules.people.iter().map(|person| person.public_key.clone()).filter(counts).collect()
+    }
+
     /// The address of each name on which the newest policy and the baseline agree. People pay by these, so a member
     /// whose policy nobody has confirmed shows none.
     pub(crate) fn recipient_names(&self) -> BTreeMap<String, String> {

@@ -63,6 +63,45 @@ fn code(signer: &Signer, event: &VerifiedEvent) -> Option<DenialCode> {
     signer.coordinator.session(&key(event))?.denial.map(|denial| denial.code)
 }
 
+fn administered_by(name: &str) -> Policy {
+    let scheme = igra_group::ApproverScheme::Schnorr;
+    let people = vec![igra_group::Approver { name: name.to_owned(), scheme, public_key: name.to_owned() }];
+    let restrictions =
+        igra_group::Restrictions { administrators: vec![name.to_owned()], ..Default::default() };
+    Policy { people, restrictions, ..policy() }
+}
+
+#[test]
+fn administrators_count_only_under_a_confirmed_policy_of_owners() {
+    let policy = administered_by("anna");
+    let mut signer = Signer::with_policy(1, Q2, policy.clone());
+    assert!(signer.coordinator.view().administrators.is_empty());
+    deliver(&mut signer, 1, &policy);
+    assert!(signer.coordinator.view().administrators.is_empty());
+
+    confirm(&mut signer, 1);
+    restart(&mut signer, 1, &policy);
+
+    assert_eq!(signer.coordinator.view().administrators, ["anna".to_owned()].into());
+}
+
+#[test]
+fn a_timelock_does_not_end_during_a_halt_so_its_policy_names_nobody_who_can_resume() {
+    let mut signer = with_baseline(&policy());
+    deliver(&mut signer, 2, &administered_by("thief"));
+    signer.take(Input::Halt { reason: "unknown policy".to_owned() });
+
+    pass(&mut signer, 2 * DELAY);
+    restart(&mut signer, 2, &administered_by("thief"));
+    pass(&mut signer, 2 * DELAY);
+    assert!(signer.coordinator.view().administrators.is_empty());
+
+    let read = Some("unknown policy".to_owned());
+    signer.take(Input::ClearHalt { reason: "the owners did sign it".to_owned(), read });
+    pass(&mut signer, 1);
+    assert_eq!(signer.coordinator.view().administrators, ["thief".to_owned()].into());
+}
+
 #[test]
 fn what_a_policy_loosens_is_held_for_one_delay_and_then_goes_on_by_itself() {
     let mut signer = with_baseline(&at_most(2));

@@ -1,7 +1,7 @@
 //! Tests signed admin commands at real members.
 
 use igra_config::{Approver, ApproverScheme, PolicyFile};
-use igra_devnet::http_client;
+use igra_devnet::{Fleet, http_client};
 use igra_events::command::{Challenge, Command, SignedCommand};
 use igra_signer::keys::{ApproverKey, test_keys::schnorr_key};
 use serde_json::{Value, json};
@@ -75,18 +75,29 @@ async fn a_requester_replaces_its_own_request_while_a_member_is_down_and_a_colle
     let held = world.fleet.request("held", world.recipient(), AMOUNT);
     world.fleet.signers[0].api.post_event(&held).await.unwrap();
     world.until("held", 1, |view| view["state"] == "held").await;
-    let cancel = |id| Command::Cancel { event: World::key(id).parse().unwrap(), reason: "no".to_owned() };
-    for id in ["held", "unsent"] {
-        assert_eq!(send(&world, 0, &sign(&world, 0, COLLEAGUE, cancel(id)).await).await["code"], "forbidden");
+    let cancel = |id: &str, named: &str| Command::Cancel {
+        event: World::key(id).parse().unwrap(),
+        reason: "no".to_owned(),
+        request: Some((Fleet::SOURCE.to_owned(), named.to_owned())),
+    };
+    for (id, named) in [("held", "held"), ("unsent", "another")] {
+        assert_eq!(
+            send(&world, 0, &sign(&world, 0, COLLEAGUE, cancel(id, named)).await).await["code"],
+            "forbidden"
+        );
     }
 
     crate::lists::pay(&world, "@ 2 --replaces held --access .").await.unwrap();
 
     world.until("held", 0, |view| view["state"] == "void").await;
-    for member in [0, 1] {
-        send(&world, member, &sign(&world, member, ADMINISTRATOR, cancel("unsent")).await).await;
+    // No member has accepted these. The administrator does not need to know an id.
+    for (key, id, named) in [(ADMINISTRATOR, "unsent", ""), (COLLEAGUE, "refused", "refused")] {
+        for member in [0, 1] {
+            let response = send(&world, member, &sign(&world, member, key, cancel(id, named)).await).await;
+            assert_eq!(response["by"], name(key), "{response}");
+        }
+        world.until(id, 0, |view| view["state"] == "void").await;
     }
-    world.until("unsent", 0, |view| view["state"] == "void").await;
     assert_eq!(world.coins_of_recipient().await.len(), 1);
     world.stop().await;
 }
@@ -132,17 +143,7 @@ async fn send(world: &World, member: usize, signed: &SignedCommand) -> Value {
 
 async fn post(world: &World, member: usize, path: &str, body: Value) -> Value {
     let url = world.fleet.signers[member].api.url() + path;
-    // A pooled connection would not survive the restart of a member.
-    http_client()
-        .post(url)
-        .header("connection", "close")
-        .json(&body)
-        .send()
-        .await
-        .unwrap()
-        .json()
-        .await
-        .unwrap()
+    http_client().post(url).json(&body).send().await.unwrap().json().await.unwrap()
 }
 
 fn key(byte: u8) -> ApproverKey {
