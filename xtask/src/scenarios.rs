@@ -27,7 +27,11 @@ const TWO_CLUSTERS: &str = "members in two clusters pay together";
 const MONITORS: &str = "the Prometheus operator accepts the monitors";
 
 /// The names of those that need an S3 server.
-const WITH_S3: [&str; 2] = ["a lost group is recovered", "a million payments are saved and given back"];
+const WITH_S3: [&str; 3] = [
+    "the lifecycle of a production group",
+    "a lost group is recovered",
+    "a million payments are saved and given back",
+];
 
 #[derive(Args, Debug, Default)]
 pub struct E2e {

@@ -59,6 +59,24 @@ impl<'a> Shell<'a> {
         Ok(())
     }
 
+    /// Writes `NAME.kubeconfig`, for an account that has only this one of the sample Roles.
+    pub async fn create_account(&self, name: &str, role: &str) -> Result<()> {
+        let (group, roles) = (self.group, self.stage.environment.samples.join("roles.yaml"));
+        self.run(&format!(
+            "sed s/treasury/{group}/ {roles:?} | kubectl apply -n {group} -f -
+             kubectl create serviceaccount {name} -n {group}
+             kubectl create rolebinding {name} -n {group} --role {role} --serviceaccount {group}:{name}
+             token=$(kubectl create token {name} -n {group})
+             kubectl config view --minify --flatten > {name}.kubeconfig
+             export KUBECONFIG={name}.kubeconfig
+             kubectl config set-credentials {name} --token $token
+             kubectl config set-context --current --user {name} --namespace {group}
+             for try in $(seq 50); do kubectl auth can-i list signergroups && break; sleep 0.2; done"
+        ))
+        .await
+        .map(drop)
+    }
+
     /// Kills a command as soon as it has printed these words.
     pub async fn kill_at(&self, command: &str, words: &str) -> Result<()> {
         let has_printed = format!("grep -qF '{words}' killed.log");
