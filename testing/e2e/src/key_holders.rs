@@ -3,7 +3,7 @@
 use std::fs;
 
 use anyhow::{Result, ensure};
-use serde_json::Value;
+use serde_yaml::Value;
 
 use crate::{fleet::MEMBERS, owners::name_owners, shell::Shell, stage::Stage};
 
