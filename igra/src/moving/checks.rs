@@ -2,14 +2,14 @@
 
 use std::path::Path;
 
-use anyhow::{Result, bail, ensure};
+use anyhow::{Context, Result, bail, ensure};
 use igra_group::Group;
 use igra_keys::Backup;
 use igra_operator::validate::{rules_as_signed, signed_policy};
 use kube::ResourceExt;
 
 use super::propose::policy_of;
-use crate::{group_answer::GroupAnswer, keys::secret_name, progress::Progress, reach::Reached};
+use crate::{group_answer::GroupAnswer, keys::secret_name, reach::Reached};
 
 /// An editor could have changed the successor's SignerGroup, so the backups of the keys must agree with its wallet.
 pub fn successor((old, new): (&Reached, &Reached), wallet: &Group, keys: &Path) -> Result<()> {
@@ -22,21 +22,10 @@ pub fn successor((old, new): (&Reached, &Reached), wallet: &Group, keys: &Path) 
         !new.local().is_empty(),
         "this cluster runs no member of {to}, so nothing here shows its address: see docs/guides/history.md"
     );
-    let files = new.local().into_iter().map(|member| keys.join(format!("{}.yaml", secret_name(&to, member))));
-    let (present, absent): (Vec<_>, Vec<_>) = files.partition(|file| file.exists());
-    ensure!(
-        !present.is_empty(),
-        "{} has no backup of the new keys: name their folder with --keys",
-        keys.display()
-    );
-    for file in absent {
-        Progress::new().warn(format!(
-            "{} is not here: go on only if its holder has that backup, and has run igra init with it",
-            file.display()
-        ));
-    }
-    for file in present {
-        let backup = Backup::read(&file)?;
+    for member in new.local() {
+        let file = keys.join(format!("{}.yaml", secret_name(&to, member)));
+        let backup =
+            Backup::read(&file).context("name the folder with the backups of the new keys with --keys")?;
         let address = wallet.wallet().address().to_string();
         ensure!(
             backup.wallet.is_some_and(|known| known.address == address),
