@@ -112,11 +112,11 @@ impl Token {
                     !admin || !card.admin_tokens.is_empty(),
                     "this card has no administrator's tokens: {name} makes one with `igra access --admin`"
                 );
-                ensure!(
-                    !admin || !has_owners(&group),
-                    "a group with owners accepts no admin token: add {name} to the policy's `administrators`, and use a card \
-                     without --admin"
-                );
+                if admin && has_owners(&group) {
+                    progress.warn(format!(
+                        "members with owners accept no admin token: add {name} to the policy's `administrators`"
+                    ));
+                }
                 card.entries().iter().try_for_each(|entry| tokens.add(entry))?;
                 tokens.write().await?;
                 let orders = if card.admin_tokens.is_empty() { "" } else { ", and give every order" };
