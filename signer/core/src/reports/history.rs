@@ -42,7 +42,7 @@ pub struct HistoryView {
 }
 
 impl<R: Rules> Coordinator<R> {
-    /// Whether the group moves to its successor, so that this member pays nothing more.
+    /// Whether this member pays nothing, because of a migration that is accepted or can still become final.
     pub fn has_moved(&self) -> bool {
         self.readiness.has_moved()
     }
@@ -103,7 +103,8 @@ impl<R: Rules> Coordinator<R> {
         }
     }
 
-    /// Closed, cancelled and expired events in the order of their keys, after the given one.
+    /// Closed, cancelled and expired events in the order of their keys, after the given one. The repeat of another
+    /// source's request is listed without its cancel, which a reader would void.
     pub fn closed_events(&self, after: Option<EventKey>, limit: usize) -> Vec<ClosedEvent> {
         let range = (after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded);
         // These stay open while they wait for their void, which can take a week.
@@ -112,14 +113,17 @@ impl<R: Rules> Coordinator<R> {
             let cancelled = session.objection.cancelled.clone();
             let has_expired =
                 || self.facts().is_overdue(event) || self.facts().state_of(event) == SessionState::Expired;
-            (cancelled.is_some() || has_expired())
-                .then_some((*event, ClosedEvent { event: *event, payload, first_seen, cancelled }))
+            (cancelled.is_some() || has_expired()).then(|| {
+                let cancelled =
+                    cancelled.filter(|_| self.facts().repeat_of_other_source(&session.event).is_none());
+                (*event, ClosedEvent { event: *event, payload, first_seen, cancelled })
+            })
         });
         let mut events: BTreeMap<EventKey, ClosedEvent> = ruled_out.take(limit).collect();
         for (event, note) in self.archive.closed_after(after, limit) {
-            let Closed { payload, seen: first_seen, objection, .. } = note;
-            let closed = ClosedEvent { event, payload, first_seen, cancelled: objection.cancelled };
-            events.entry(event).or_insert(closed);
+            let Closed { payload, seen: first_seen, objection, denial, .. } = note;
+            let cancelled = objection.cancelled.filter(|_| denial.code != DenialCode::IdOfOtherSource);
+            events.entry(event).or_insert(ClosedEvent { event, payload, first_seen, cancelled });
         }
         events.into_values().take(limit).collect()
     }

@@ -164,6 +164,24 @@ fn the_repeat_of_a_paid_id_gets_no_void_because_that_would_invite_a_new_id() {
 }
 
 #[test]
+fn a_cancelled_repeat_gets_no_void_after_a_recovery_either() {
+    for wait_ms in [0, 61_000] {
+        let (mut signer, repeat) = (has_paid(), request("counter", "7"));
+        signer.take_and_sign(Input::Policy(with_sources(&["counter"])));
+        approves(&mut signer, &repeat);
+        signer.take(Input::Forbid { event: key(&repeat), by: "anna".to_owned() });
+        signer.now.utc.0 += wait_ms / 50;
+        signer.after(wait_ms);
+        let (mut recovered, closed) = (Signer::new(1, Q2), signer.coordinator.closed_events(None, 9));
+        assert_eq!(closed.len(), 1);
+
+        recovered.take(Input::ClosedElsewhere { closed, reason: "a backup".to_owned() });
+
+        assert_eq!(recovered.coordinator.facts().void_reason(&key(&repeat)), None, "after {wait_ms} ms");
+    }
+}
+
+#[test]
 fn of_two_requests_for_one_invoice_that_both_expire_the_first_gets_its_void() {
     let mut twins = [request("desk", "7"), request("counter", "7")];
     twins.sort_by_key(key);
