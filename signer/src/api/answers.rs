@@ -365,6 +365,7 @@ impl GroupAnswer {
             administrators,
             recipient_names,
             history,
+            cancelled_keys: _,
         } = view;
         Self {
             group,

@@ -25,6 +25,9 @@ use super::{
 };
 use crate::node::Priority;
 
+/// A key that fewer than a quorum of members have cancelled never gets its void, so requesters may add only this many.
+const MAX_CANCELLED_KEYS: usize = 256;
+
 /// The response to a signed command. It shows nothing of the group, because the caller has no token.
 #[derive(Serialize, JsonSchema)]
 pub(super) struct Obeyed {
@@ -105,9 +108,16 @@ async fn is_requester(
 ) -> Result<bool, ApiError> {
     let ((books, _), network) = (caught_up(api).await?, api.identity.network);
     let Some(accepted) = in_books(&books, move |books| books.accepted_request(&event)).await? else {
-        return Ok(request.is_some_and(|(source, id)| {
+        let owns_id = request.is_some_and(|(source, id)| {
             event_key(network, &source, &id) == event && (api.verifier)().may_request_alone(person, &source)
-        }));
+        });
+        if owns_id && api.handle.group().await?.cancelled_keys >= MAX_CANCELLED_KEYS {
+            return Err(forbidden(format!(
+                "this member has not accepted the request, and {MAX_CANCELLED_KEYS} such cancels still wait for their \
+                 void. Until some are void, only an administrator can add another"
+            )));
+        }
+        return Ok(owns_id);
     };
     Ok(SignedRequest::decode(&accepted.evidence.bytes).is_ok_and(|SignedRequest { request, approvals }| {
         let hash = request.hash(network, api.identity.group);

@@ -234,6 +234,7 @@ impl Loop {
             spendable: Sompi(7),
             live_sessions: self.events.len(),
             held_sessions: 0,
+            cancelled_keys: 0,
             final_events: 0,
             stopped: self.stopped,
             halt: self.stopped.then(halt),

@@ -54,6 +54,8 @@ pub struct GroupView {
     pub live_sessions: usize,
     /// Events that wait until a limit has room.
     pub held_sessions: usize,
+    /// Cancelled events of which only the key is known, and whose void is not final.
+    pub cancelled_keys: usize,
     /// Events that have ended since the beginning.
     pub final_events: u64,
     /// Whether this signer is halted, so that it makes no promises.
@@ -156,6 +158,7 @@ impl<R: Rules> Coordinator<R> {
             spendable: self.chain.spendable_sum(&self.setup.group),
             live_sessions: self.open_count(),
             held_sessions: self.events.held.iter().filter(held).count(),
+            cancelled_keys: self.events.cancelled.len(),
             final_events: self.archive.count(Family::Tombstone),
             stopped: self.readiness.is_halted(),
             halt: self.readiness.halt.clone(),

@@ -1,4 +1,4 @@
-//! Shows whom a held payment waits for, the names of recipients, and the stops that are in force.
+//! Shows whom a held payment waits for, the policy's administrators, the names of recipients, and the stops that are in force.
 
 use igra_group::Digest;
 use schemars::JsonSchema;

@@ -102,6 +102,25 @@ async fn a_requester_replaces_its_own_request_while_a_member_is_down_and_a_colle
     world.stop().await;
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_requester_cannot_fill_one_member_with_cancels_of_invented_ids() {
+    let world = owned().await;
+    let cancel = async |key: u8, id: String| {
+        let (event, request) = (World::key(&id).parse().unwrap(), Some((Fleet::SOURCE.to_owned(), id)));
+        let command = Command::Cancel { event, reason: "no".to_owned(), request };
+        send(&world, 0, &sign(&world, 0, key, command).await).await
+    };
+    for number in 0..256 {
+        assert_eq!(cancel(COLLEAGUE, format!("invented-{number}")).await["by"], name(COLLEAGUE));
+    }
+
+    let refusal = cancel(COLLEAGUE, "one-more".to_owned()).await;
+
+    assert!(refusal["message"].as_str().unwrap().contains("only an administrator"), "{refusal}");
+    assert_eq!(cancel(ADMINISTRATOR, "one-more".to_owned()).await["by"], name(ADMINISTRATOR));
+    world.stop().await;
+}
+
 /// A group with owners and a timelock. It holds payments above 10 KAS for the colleague, who may also send requests.
 async fn owned() -> World {
     let rules = |policy: &mut PolicyFile| {
