@@ -38,7 +38,7 @@ pub struct Held {
 impl Held {
     pub async fn run(self) -> Result<()> {
         let mut contact = Contact::open(&self.members, &self.group_file).await?;
-        let stops = contact.stops(UnixSeconds(now().0.saturating_sub(FRESH_SECONDS))).await?;
+        let stops = contact.stops(UnixSeconds(now().0.saturating_sub(FRESH_SECONDS)), None).await?;
         let (mut held, mut after) = (Vec::new(), Some(String::new()));
         while let Some(query) = after.as_ref().filter(|_| held.len() < MAX_SHOWN) {
             let page: Page =

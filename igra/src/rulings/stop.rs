@@ -117,8 +117,10 @@ impl Freeze {
         progress.done(format!("{} took the stop {hash}", contact.send(&ruling, progress).await?.join(", ")));
         let began = Instant::now();
         let stop = loop {
-            let stops =
-                contact.stops(UnixSeconds(0)).await.context("could not see whether the stop is sure")?;
+            let stops = contact
+                .stops(UnixSeconds(0), Some(&ruling))
+                .await
+                .context("could not see whether the stop is sure")?;
             let stop = stops
                 .into_iter()
                 .find(|stop| stop.hash == hash && stop.ruling.public_key == ruling.public_key);
@@ -139,7 +141,7 @@ impl Freeze {
     async fn report(&self, contact: &mut Contact, stop: &Stop, progress: &Progress) -> Result<()> {
         progress.done(stop.standing());
         if self.output == Output::Text {
-            let all = contact.stops(UnixSeconds(0)).await.unwrap_or_default();
+            let all = contact.stops(UnixSeconds(0), Some(&stop.ruling)).await.unwrap_or_default();
             let same = all.iter().filter(|other| other.ruling.says.event() == stop.ruling.says.event());
             let hashes = BTreeSet::from_iter(same.chain([stop]).map(|stop| stop.hash));
             println!("To end it, the policy needs:\n  lifted: {}", json!(hashes));

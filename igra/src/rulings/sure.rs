@@ -16,6 +16,7 @@ use serde::{Deserialize, Serialize};
 use tokio::time::timeout;
 
 use super::Contact;
+use crate::signer::Signer;
 
 /// One member that hangs must not keep a guardian waiting.
 const PATIENCE: Duration = Duration::from_secs(3);
@@ -42,6 +43,12 @@ struct Shown {
     messages: Vec<String>,
 }
 
+/// The answer of `POST /v1/rulings`. Signers of earlier releases show nothing.
+#[derive(Deserialize)]
+struct Taken {
+    shown: Option<Shown>,
+}
+
 #[derive(Deserialize)]
 struct Named {
     by: String,
@@ -51,9 +58,11 @@ struct Named {
 impl Contact {
     /// The stops that any member shows, the freezes first. A member's message counts if it is not older than `since`,
     /// because a policy may have lifted the stop there afterwards. Fails if no member answers.
-    pub(super) async fn stops(&mut self, since: UnixSeconds) -> Result<Vec<Stop>> {
+    ///
+    /// A guardian who has just signed the stop `own` needs no token.
+    pub(super) async fn stops(&mut self, since: UnixSeconds, own: Option<&Ruling>) -> Result<Vec<Stop>> {
         let asked = self.signers.iter_mut().map(async |signer| {
-            let answer = timeout(PATIENCE, signer.get::<Shown>("/v1/rulings")).await;
+            let answer = timeout(PATIENCE, shown_by(signer, own)).await;
             answer.with_context(|| format!("{} does not answer", signer.member))?
         });
         let (shown, mut errors): (Vec<_>, Vec<_>) =
@@ -63,6 +72,15 @@ impl Contact {
         }
         Ok(stops(shown.into_iter().flatten().collect(), &self.group, since))
     }
+}
+
+async fn shown_by(signer: &mut Signer, own: Option<&Ruling>) -> Result<Shown> {
+    if let Some(own) = own
+        && let Ok(Taken { shown: Some(shown) }) = signer.post("/v1/rulings", own).await
+    {
+        return Ok(shown);
+    }
+    signer.get("/v1/rulings").await
 }
 
 fn stops(shown: Vec<Shown>, group: &Group, since: UnixSeconds) -> Vec<Stop> {

@@ -17,6 +17,9 @@ pub(super) struct Taken {
     hash: Digest,
     /// False if this member had it already.
     new: bool,
+    /// For a stop: the response of `GET /v1/rulings`, so that a guardian without a token sees which members have it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    shown: Option<Stops>,
 }
 
 /// The stops that are in force at this member.
@@ -44,19 +47,25 @@ pub(super) async fn take(State(api): State<Api>, body: Bytes) -> Result<Json<Tak
         refuse_if_moved(&api).await?;
     }
     match taken {
-        Ok(()) => Ok(Json(Taken { hash, new: true })),
-        Err(Ignored::Duplicate) => Ok(Json(Taken { hash, new: false })),
+        Ok(()) | Err(Ignored::Duplicate) => {
+            let shown = if is_stop { Some(stops(&api).await?) } else { None };
+            Ok(Json(Taken { hash, new: taken.is_ok(), shown }))
+        }
         Err(why) => Err(refusal(&why, is_stop)),
     }
 }
 
 pub(super) async fn list(_: MayRead, State(api): State<Api>) -> Result<Json<Stops>, ApiError> {
+    stops(&api).await.map(Json)
+}
+
+async fn stops(api: &Api) -> Result<Stops, ApiError> {
     let (stops, proofs) = api.handle.stops().await?;
-    Ok(Json(Stops {
+    Ok(Stops {
         member: api.identity.member.clone(),
         stops,
         messages: proofs.iter().map(hex::encode).collect(),
-    }))
+    })
 }
 
 fn refusal(why: &Ignored, is_stop: bool) -> ApiError {

@@ -89,6 +89,27 @@ async fn a_freeze_at_one_member_binds_all_across_restarts_until_a_policy_lifts_i
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_guardian_without_a_valid_token_learns_that_the_freeze_is_sure() {
+    let mut world = prepared().await;
+    world
+        .shell("igra-signer token --name shop --role read --add-to tokens.yaml; echo stale > cy/api.token")
+        .await;
+    let tokens = (igra_config::Auth::Tokens, Some(world.fleet.folder().join("tokens.yaml")));
+    for signer in &world.fleet.signers {
+        signer.change_config(|config| (config.api.auth, config.api.tokens_file) = tokens.clone()).unwrap();
+    }
+    world.fleet.start_signers().unwrap();
+    world.ready().await;
+
+    for guardian in ["anna", "cy"] {
+        let told = follow(&world, "Freeze the group", "", (guardian, 0)).await;
+
+        assert!(told.contains("it is sure") && told.contains("lifted"), "{told}");
+    }
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_guardian_is_told_if_a_stop_is_not_sure_or_not_allowed_and_can_use_tls() {
     let mut world = guarded().await;
     let (proxy, port) = tls_proxy(&world, world.fleet.signers[0].api.api()).await;
