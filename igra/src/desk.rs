@@ -6,7 +6,8 @@ use anyhow::{Context, Result, ensure};
 use clap::Args;
 use futures::future::join_all;
 use igra_config::PolicyFile;
-use igra_group::{GroupId, Network};
+use igra_group::{GroupId, Network, Quorum, Threshold};
+use igra_operator::validate::group_of;
 use serde::Deserialize;
 
 use crate::{
@@ -65,6 +66,8 @@ pub struct Desk {
     pub signers: Vec<Signer>,
     /// The number of local members or of URLs, also those that do not answer.
     pub members: usize,
+    /// How many members may lie, according to the SignerGroup. 0 without Kubernetes.
+    liars: u8,
     pub group: String,
     /// `None` without Kubernetes.
     pub namespace: Option<String>,
@@ -144,7 +147,17 @@ impl From {
         let source = Source::choose(&rules, self.source.as_deref(), access.approver()?)?;
         let signers = Signer::ready_ones(&cluster, &group, &access.token()?)?;
         let members = group.spec.members.iter().filter(|member| member.local.is_some()).count();
-        Ok(Desk { wallet, rules, source, signers, members, group: name, namespace: Some(cluster.namespace) })
+        let liars = group_of(&group.spec).map_or(0, |it| it.quorum().tolerates_lying(it.threshold()));
+        Ok(Desk {
+            wallet,
+            rules,
+            source,
+            signers,
+            members,
+            liars,
+            group: name,
+            namespace: Some(cluster.namespace),
+        })
     }
 
     async fn at_urls(&self, rules: Rules) -> Result<Desk> {
@@ -153,7 +166,7 @@ impl From {
         let (signers, wallet) = self.members.direct.reach().await?;
         let name = self.members.group.clone().unwrap_or_else(|| wallet.group.to_string()[..8].to_owned());
         let members = self.members.direct.url.len();
-        Ok(Desk { wallet, rules, source, signers, members, group: name, namespace: None })
+        Ok(Desk { wallet, rules, source, signers, members, liars: 0, group: name, namespace: None })
     }
 }
 
@@ -177,6 +190,16 @@ impl Desk {
 
     async fn views(&mut self) -> Vec<GroupAnswer> {
         join_all(self.signers.iter_mut().map(GroupAnswer::of)).await.into_iter().flatten().collect()
+    }
+
+    /// How many members must say a thing, so that an honest one is among them. The strictest answer counts.
+    pub async fn witnesses(&mut self) -> usize {
+        let network = self.wallet.network;
+        let liars = |view: &GroupAnswer| {
+            let threshold = Threshold::new(network, view.threshold, view.members.len()).ok()?;
+            Some(Quorum::new(threshold, Some(view.quorum)).ok()?.tolerates_lying(threshold))
+        };
+        usize::from(self.views().await.iter().filter_map(liars).fold(self.liars, u8::max)) + 1
     }
 
     /// The group whose place this one has taken. Fails while its coins have not come, because it may still pay.

@@ -14,6 +14,8 @@ use crate::{output::in_words, progress::Progress, signer::Signer};
 #[serde(default, rename_all = "camelCase")]
 pub struct GroupAnswer {
     pub member: String,
+    pub threshold: u8,
+    pub quorum: u8,
     history: Option<HistoryView>,
     pub node_synced: bool,
     pub virtual_daa: u64,
@@ -118,6 +120,13 @@ impl GroupAnswer {
     /// The predecessor, once its coins have come.
     pub fn succeeded(&self) -> Option<GroupId> {
         self.predecessor.as_ref().filter(|it| it.begun.is_some()).map(|it| it.group)
+    }
+}
+
+impl Signed {
+    /// A new database cannot tell whether the policy's timelock has ended.
+    pub fn knows_timelock(&self) -> bool {
+        self.confirmed || self.delayed_until.is_some()
     }
 }
 

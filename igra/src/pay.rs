@@ -36,7 +36,8 @@ The same command pays only once, however often you run it: a payment is known by
 address, amount and memo, and a second equal payment fails.
 
 --replaces cancels a request, waits until its void is final, and only then sends the new one. That takes an hour on the main
-network, and the cancel needs an administrator's tokens. If the old request is paid after all, the command fails.
+network. The new id is made from the old one, so a request is replaced only once. If the old request is paid after all, the
+command fails. You can replace a request that you have signed; any other needs admin tokens, or an administrator's cancel first.
 
 A list has a head and one payment in each line:
   id,address,amount,memo
@@ -57,8 +58,8 @@ pub struct Pay {
     /// The payment's own name. Another payment of the same amount to the same address needs another one
     #[arg(long, value_name = "ID")]
     id: Option<String>,
-    /// Cancel this request, and pay when it is void. Without --id, the new one is ID-replaced
-    #[arg(long, value_name = "ID", conflicts_with_all = ["file", "manifest"])]
+    /// Cancel this request, and pay when it is void. The new request gets the id ID-replaced
+    #[arg(long, value_name = "ID", conflicts_with_all = ["file", "manifest", "id"])]
     replaces: Option<String>,
     /// What the payment is for
     #[arg(long, value_name = "TEXT", default_value = "")]
@@ -112,8 +113,8 @@ impl Pay {
         // Another member would take it, and then the members would contradict each other.
         let is_other = |event: &Event| event.likeness(&request, desk.wallet.network) == Likeness::Other;
         let is_taken = known.iter().any(is_other);
-        if let Some(old) = self.replaces.as_ref().filter(|_| !is_taken) {
-            replace::void(&mut desk, &self.from.members, (old, id), timeout).await?;
+        if let Some(old) = self.replaces.as_deref().filter(|_| !is_taken) {
+            replace::void(&mut desk, &self.from.members, old, timeout).await?;
         }
         if known.iter().any(|event| is_done(event.state)) {
             let event = earlier::confirmed(&desk, &request, known)?;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, bail, ensure};
 use igra_core::SessionState;
-use igra_events::{command::Command, event_key};
+use igra_events::{command::Command, event_key, limits::ID_BYTES};
 
 use crate::{
     admin::{self, Failures},
@@ -18,19 +18,14 @@ use crate::{
     why::known_sources,
 };
 
-/// The id of a replacement that has none of its own. It depends on the old id alone, so a request is replaced only once.
+/// The id of a replacement. It depends on the old id alone, so a request is replaced only once.
 pub fn id_after(old: &str) -> String {
-    format!("{old}-replaced")
+    let readable = format!("{old}-replaced");
+    if readable.len() <= ID_BYTES { readable } else { format!("{}-replaced", blake3::hash(old.as_bytes())) }
 }
 
 /// Returns when the old request can never be paid.
-pub async fn void(
-    desk: &mut Desk,
-    members: &Members,
-    (old, new): (&str, &str),
-    timeout: Duration,
-) -> Result<()> {
-    ensure!(old != new, "the replacement of {old} needs another id");
+pub async fn void(desk: &mut Desk, members: &Members, old: &str, timeout: Duration) -> Result<()> {
     let (source, progress) = (desk.source.name.clone(), Progress::new());
     // The void of an id under one source says nothing about the same id under another.
     for other in known_sources(&mut desk.signers).await?.into_iter().filter(|name| *name != source) {
@@ -47,12 +42,14 @@ pub async fn void(
         "no member knows a request {old} of the source {source}. If the id is right, first run: igra cancel {old} --source \
          {source} --reason REASON"
     );
-    // A majority has an honest member, because fewer than half may be faulty.
-    let needed = desk.members / 2 + 1;
-    if !is_void(old, &events, needed)?
-        && events.iter().filter(|event| awaits_void(event)).count() < desk.members
-    {
-        let (cancelled, failures) = cancel(desk, members, (old, new), &progress).await?;
+    let needed = desk.witnesses().await.max(desk.members / 2 + 1);
+    ensure!(
+        needed <= desk.members,
+        "{needed} members must show that {old} is void, because one alone could lie: name that many with --url"
+    );
+    // An expired request needs the cancel too: a member that has only a record of it starts no void.
+    if !is_void(old, &events, needed)? {
+        let (cancelled, failures) = cancel(desk, members, old, &progress).await?;
         ensure!(
             cancelled.max(events.iter().filter(|event| awaits_void(event)).count()) >= needed,
             "too few members have cancelled {old}, so it may still be paid. {}",
@@ -92,12 +89,12 @@ fn awaits_void(event: &Event) -> bool {
 async fn cancel(
     desk: &mut Desk,
     members: &Members,
-    (old, new): (&str, &str),
+    old: &str,
     progress: &Progress,
 ) -> Result<(usize, Failures)> {
     let event = event_key(desk.wallet.network, &desk.source.name, old);
     let request = Some((desk.source.name.clone(), old.to_owned()));
-    let command = Command::Cancel { event, reason: format!("replaced by {new}"), request };
+    let command = Command::Cancel { event, reason: format!("replaced by {}", id_after(old)), request };
     let mut administered;
     // Behind a URL a member tells its own name, so it could ask for the admin token of another one.
     let signers = if members.direct.url.is_empty() {
@@ -135,6 +132,13 @@ mod tests {
         let event =
             |state| serde_json::from_value(json!({"event": "11".repeat(32), "state": state})).unwrap();
         is_void("old", &Vec::from_iter(states.iter().map(event)), 2)
+    }
+
+    #[test]
+    fn a_long_id_gets_a_replacement_of_its_own_that_fits() {
+        let [first, second] = ["a", "b"].map(|end| id_after(&format!("{}{end}", "x".repeat(ID_BYTES - 1))));
+
+        assert!(first != second && first.len() <= ID_BYTES, "{first}");
     }
 
     #[test]

@@ -1,6 +1,7 @@
 //! Tests of cancelled events: a payment can be cancelled until it is in the chain, and not afterwards.
 
-use igra_devnet::Seen;
+use igra_devnet::{Seen, http_client};
+use serde_json::json;
 
 use crate::{
     lists::{pay, received},
@@ -92,7 +93,31 @@ async fn a_replacement_is_paid_once_and_only_after_the_void() {
     assert_eq!(replaced.unwrap()["id"], "one-replaced");
     assert_eq!(pay(&world, "@ 7 --replaces one").await.unwrap()["paidEarlier"], true);
     assert!(pay(&world, "@ 8 --replaces one").await.unwrap_err().contains("another payment"));
+    assert!(pay(&world, "@ 7 --replaces one --id two").await.unwrap_err().contains("cannot be used with"));
     assert!(pay(&world, "@ 9 --replaces one-replaced").await.unwrap_err().contains("so it is not replaced"));
+    assert_eq!(received(&world).await, ["7"]);
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_request_that_expired_before_a_recovery_is_replaced_but_not_on_the_word_of_one_member() {
+    let world = World::start(Plan { quorum: Some(3), ..Plan::default() }).await;
+    let closed =
+        json!({"event": World::key("old"), "payload": "11".repeat(32), "firstSeen": 1, "cancelled": null});
+    let history = json!({"events": [], "closed": [closed], "reason": "a backup"});
+    for signer in &world.fleet.signers {
+        let url = format!("{}/v1/predecessor/history", signer.api.url());
+        http_client().post(url).json(&history).send().await.unwrap().error_for_status().unwrap();
+    }
+    world.until("old", 0, |view| view["state"] == "expired").await;
+    let (to, url) = (world.recipient(), world.fleet.signers[0].api.url());
+    let at_one = format!("! igra pay {to} 7 --replaces old --policy alpha/policy.yaml --url {url} 2>&1");
+    let told = world.shell(&at_one).await;
+    assert!(told.contains("2 members must show that old is void"), "{told}");
+
+    let replaced = pay(&world, "@ 7 --replaces old").await;
+
+    assert_eq!(replaced.unwrap()["id"], "old-replaced");
     assert_eq!(received(&world).await, ["7"]);
     world.stop().await;
 }
