@@ -56,7 +56,17 @@ impl Cancel {
         let signers = &mut group.administered(&self.member)?;
         let key = self.which.key(group.wallet.network, signers).await?;
         let payment = Payment::ask(key, self.which.source.clone(), signers).await;
+        let (id, sources) = (&self.which.payment, known_sources(signers).await?);
         if payment.events().next().is_none() {
+            // A void invites a new id, although it says nothing about the same id under another source.
+            for source in sources.iter().filter(|_| self.which.source.is_some()) {
+                let other = Payment::ask(event_key(group.wallet.network, source, id), None, signers).await;
+                ensure!(
+                    other.events().all(|event| event.state == SessionState::Void),
+                    "only the source {source} has the id {id}: see igra why {id} --source {source}. To cancel the id \
+                     under your source all the same, give its key: {key} --key"
+                );
+            }
             progress.warn(
                 "no member that answers knows this payment, so a wrong id or source would not be noticed",
             );
@@ -64,9 +74,7 @@ impl Cancel {
         }
         ensure_unpaid(&payment)?;
         // A member that does not know the event must not take it later.
-        let id = &self.which.payment;
-        let sources = known_sources(signers).await?.into_iter();
-        let mut requests = sources.map(|source| (source, id.clone()));
+        let mut requests = sources.into_iter().map(|source| (source, id.clone()));
         let request =
             requests.find(|(source, id)| event_key(group.wallet.network, source, id) == payment.key);
         let command = Command::Cancel { event: payment.key, reason: self.reason.clone(), request };
