@@ -28,7 +28,7 @@ use self::{
 use crate::{
     access::Access,
     cluster::{Cluster, GroupName, Target},
-    group_answer::{GroupAnswer, Stop},
+    group_answer::{GroupAnswer, Signed, Stop},
     history::{self, History},
     moving::hold::{self, Hold},
     output::{Output, in_words},
@@ -218,8 +218,9 @@ impl Source {
 }
 
 fn followed(view: &GroupAnswer) -> Option<Followed> {
-    let signed = view.signed_policy.as_ref()?;
-    Some(Followed { hash: signed.hash, baseline: signed.baseline, delayed_until: signed.delayed_until })
+    let &Signed { hash, baseline, delayed_until, .. } =
+        view.signed_policy.as_ref().filter(|it| it.knows_timelock())?;
+    Some(Followed { hash, baseline, delayed_until, halted: view.halt.is_some() })
 }
 
 /// The stops of the members, and those of the earlier backup that still hold.

@@ -5,11 +5,13 @@ use std::{
     path::Path,
 };
 
-use anyhow::{Context, Result};
-use igra_config::Config;
+use anyhow::{Context, Result, ensure};
+use igra_config::{Config, text};
 use igra_crds::{SignerGroup, SignerGroupSpec};
 use igra_group::Group;
 use igra_operator::validate::{group_of, local_nodes};
+use serde::Deserialize;
+use serde_yaml::{Deserializer, Value};
 
 use crate::policy::file::read_yaml;
 
@@ -18,7 +20,7 @@ pub type Nodes = BTreeMap<String, BTreeSet<String>>;
 
 /// The group that a SignerGroup or a `config.yaml` describes, and the nodes of the members that it runs.
 pub fn read(file: &Path) -> Result<(Group, Nodes)> {
-    if read_yaml(file)?.1["kind"].is_string() {
+    if !manifests(file)?.is_empty() {
         return resource(file).map(|(group, wallet)| (wallet, nodes_of(&group.spec)));
     }
     // The variables of this shell are not those of the member.
@@ -32,9 +34,20 @@ pub fn read(file: &Path) -> Result<(Group, Nodes)> {
 /// A SignerGroup's manifest, and the group that it describes.
 pub fn resource(file: &Path) -> Result<(SignerGroup, Group)> {
     let invalid = || format!("{} is not a valid SignerGroup", file.display());
-    let resource: SignerGroup = serde_yaml::from_value(read_yaml(file)?.1).with_context(invalid)?;
+    let mut groups = manifests(file)?;
+    groups.retain(|manifest| manifest["kind"] == "SignerGroup");
+    ensure!(groups.len() == 1, "{} must have one SignerGroup, and has {}", file.display(), groups.len());
+    let resource: SignerGroup = serde_yaml::from_value(groups.remove(0)).with_context(invalid)?;
     let group = group_of(&resource.spec).with_context(invalid)?;
     Ok((resource, group))
+}
+
+/// The Kubernetes resources in a file, up to the first document that is not YAML.
+pub fn manifests(file: &Path) -> Result<Vec<Value>> {
+    let (content, _) = read_yaml(file)?;
+    let text = text::decode(&content);
+    let documents = Deserializer::from_str(&text).map_while(|document| Value::deserialize(document).ok());
+    Ok(documents.filter(|document| document["kind"].is_string()).collect())
 }
 
 pub fn nodes_of(spec: &SignerGroupSpec) -> Nodes {

@@ -14,6 +14,7 @@ use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
 use futures::future::join_all;
 use igra_crds::SignerGroup;
+use igra_group::Digest;
 use igra_operator::validate::group_of;
 use k8s_openapi::jiff::Timestamp;
 use serde_json::{Value, json};
@@ -62,6 +63,9 @@ pub struct Recover {
     /// A GroupPolicy that is newer than the one in the backup
     #[arg(long, value_name = "FILE")]
     policy: Option<PathBuf>,
+    /// Keep the members halted until you have applied the signed policy with this hash. Its timelock then starts again
+    #[arg(long, value_name = "HASH", conflicts_with = "end_delay")]
+    await_policy: Option<Digest>,
     /// Allow at once what the policy loosens, although its timelock may still run
     #[arg(long)]
     end_delay: bool,
@@ -94,6 +98,10 @@ impl Recover {
         let cluster = self.target.connect(&name).await?;
         let mut plan = Plan::make(chosen, &cluster, self.patch.as_ref(), self.policy.as_deref()).await?;
         let owners = plan.signed.as_ref().map(|signed| signed.binding().owners);
+        ensure!(
+            owners.is_some() || self.await_policy.is_none(),
+            "--await-policy needs a policy that owners have signed"
+        );
         drop(progress);
         let restored = keys.open(&cluster, &plan.group, owners, &self.passphrase).await?;
         check_quorum(&plan.group, &restored.members)?;
@@ -108,10 +116,12 @@ impl Recover {
             confirm::ask("Start them too?", self.yes)?;
             plan.resume(&needed);
         }
-        confirm::ask(
-            if owners.is_some() { QUESTION } else { "Is that the policy that should count?" },
-            self.yes,
-        )?;
+        let question = match (owners, self.await_policy) {
+            (Some(_), None) => QUESTION,
+            (Some(_), Some(_)) => "Was that the owners' policy before the one that you will apply?",
+            (None, _) => "Is that the policy that should count?",
+        };
+        confirm::ask(question, self.yes)?;
         if !plan.saved.about.halts.is_empty() {
             confirm::ask("Is the cause of each halt gone?", self.yes)?;
         }
@@ -124,7 +134,7 @@ impl Recover {
         let members = recovery.start(&restored.members).await?;
         let ids = requests::give(&place, about.time, &members, progress);
         let has_moved = tokio::join!(recovery.give_history(&members), ids).0?;
-        recovery.lift_halts(&members, self.yes).await?;
+        recovery.lift_halts(&members, self.await_policy, self.yes).await?;
         let has_moved = has_moved?;
         if !has_moved && !about.before_move {
             recovery.wait(&members).await?;

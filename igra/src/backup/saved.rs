@@ -69,6 +69,9 @@ pub struct Followed {
     /// The earlier policy that a payment had to fit too, and until when.
     pub baseline: Option<Digest>,
     pub delayed_until: Option<u64>,
+    /// A timelock does not end at a halted member.
+    #[serde(default)]
+    pub halted: bool,
 }
 
 #[derive(Serialize, Deserialize)]

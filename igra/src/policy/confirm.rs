@@ -9,6 +9,7 @@ use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
 use igra_config::SignedPolicy;
 use igra_crds::{LocalMember, MemberSpec, SignerGroup};
+use igra_group::Digest;
 use igra_operator::validate::group_of;
 use kube::ResourceExt;
 
@@ -17,7 +18,7 @@ use crate::{
     beside::{self, Beside},
     cluster::{Cluster, Target},
     confirm,
-    group_answer::GroupAnswer,
+    group_answer::{GroupAnswer, Signed},
     keys::{self, secret_name},
     output::in_words,
     progress::Progress,
@@ -147,28 +148,34 @@ pub async fn would_skip_timelock(
         let answer =
             Beside::new(cluster, group, &member.name).ask::<GroupAnswer>(&["policy", "status"]).await;
         match answer.ok().and_then(|answer| answer.signed_policy) {
-            Some(status) if status.confirmed || status.delayed_until.is_some() => {
-                known.push(status.delayed_until)
-            }
+            Some(status) if status.knows_timelock() => known.push(status),
             Some(_) | None => unproven.push(member.name.clone()),
         }
     }
-    let Some(timelock) = known.into_iter().max() else {
+    known.retain(|status| status.owners == signed.binding().owners);
+    if known.is_empty() {
         progress.warn(
             "no member here knows whether the timelock of this policy has ended, and a new database applies the policy at \
              once. If the timelock may still run, stop now and confirm after its end",
         );
         return Vec::new();
-    };
-    let Some(until) = timelock else { return Vec::new() };
+    }
+    let Some(end) = end_of_timelock(signed.hash(), &known) else { return Vec::new() };
     for member in &unproven {
         progress.warn(format!(
-            "{member} has a new database or does not respond, and could skip the timelock. Confirm the policy after {}, once no member is halted. \
-             `igra policy confirm --end-delay` would end the timelock at all members",
-            time(until)
+            "{member} has a new database or does not respond, and could skip the timelock. Confirm the policy after {end}, once no member is halted. \
+             `igra policy confirm --end-delay` would end the timelock at all members"
         ));
     }
     unproven
+}
+
+/// When the timelock of a policy ends, in words. `None` if the members that have the policy say that it has ended.
+fn end_of_timelock(policy: Digest, known: &[Signed]) -> Option<String> {
+    match known.iter().filter(|status| status.hash == policy).map(|status| status.delayed_until).max() {
+        Some(until) => until.map(|until| time(until).to_string()),
+        None => Some("its timelock, which begins when the other members get this policy".to_owned()),
+    }
 }
 
 /// Fails unless the policy counts for this group.
@@ -210,4 +217,25 @@ pub fn show(signed: &SignedPolicy) {
         signed.signed_by().join(", "),
         words::owners(signed)
     );
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_member_that_still_has_the_earlier_policy_does_not_show_that_a_timelock_has_ended() {
+        let [old, new] = [1, 2].map(|byte| Digest([byte; 32]));
+        let at = |hash, delayed_until| Signed {
+            owners: old,
+            hash,
+            confirmed: true,
+            delayed_until,
+            baseline: None,
+        };
+
+        assert!(end_of_timelock(new, &[at(old, None)]).is_some());
+        assert_eq!(end_of_timelock(new, &[at(new, None), at(new, Some(900))]), Some(time(900).to_string()));
+        assert_eq!(end_of_timelock(new, &[at(old, None), at(new, None)]), None);
+    }
 }

@@ -28,6 +28,11 @@ pub struct Restored {
 impl KeyBackups {
     /// For a group whose Secrets were made without `igra`, and are in the cluster again.
     pub fn described_by(manifest: &Path) -> Result<Self> {
+        ensure!(
+            !manifest.with_file_name("backup.json").exists(),
+            "{} is part of a backup, so it cannot show that the backup is genuine: give your own manifest with --config",
+            manifest.display()
+        );
         let described = Some(group_file::read(manifest)?.0);
         Ok(Self { folder: manifest.to_owned(), backups: Vec::new(), described })
     }
@@ -41,11 +46,13 @@ impl KeyBackups {
             let (file, prefix) = (file?.path(), format!("{group}-"));
             let member =
                 file.file_name().and_then(|name| name.to_str()?.strip_prefix(&prefix)?.strip_suffix(".yaml"));
-            // `igra init --owners` writes the last two, perhaps into this folder.
-            if member
-                .is_some_and(|name| keys::member_name(name).is_ok() && !["policy", "group"].contains(&name))
-            {
-                backups.push(Backup::read(&file)?);
+            if member.is_none_or(|name| keys::member_name(name).is_err()) {
+                continue;
+            }
+            match Backup::read(&file) {
+                // `igra init` and `igra move` write manifests with such names, perhaps into this folder.
+                Err(_) if group_file::manifests(&file).is_ok_and(|found| !found.is_empty()) => {}
+                backup => backups.push(backup?),
             }
         }
         ensure!(!backups.is_empty(), "{} has no file {group}-MEMBER.yaml: {advice}", folder.display());
@@ -127,5 +134,39 @@ impl KeyBackups {
             cluster.namespace
         );
         Ok(restored)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    const GROUP: &str = include_str!("../../../manifests/samples/group.yaml");
+    const POLICY: &str = include_str!("../../../manifests/samples/policy.yaml");
+
+    #[test]
+    fn a_manifest_may_have_other_resources_but_must_not_come_from_the_backup() {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("all.yaml");
+        fs::write(&file, format!("{POLICY}---\n{GROUP}")).unwrap();
+        assert_eq!(KeyBackups::described_by(&file).unwrap().members().len(), 3);
+
+        fs::write(folder.path().join("backup.json"), "{}").unwrap();
+
+        assert!(KeyBackups::described_by(&file).err().unwrap().to_string().contains("part of a backup"));
+    }
+
+    #[test]
+    fn manifests_among_the_backups_are_skipped_and_a_damaged_backup_is_not() {
+        let folder = tempfile::tempdir().unwrap();
+        let error = || format!("{:#}", KeyBackups::find(folder.path(), "till").err().unwrap());
+        fs::write(folder.path().join("till-move.yaml"), POLICY).unwrap();
+        assert!(error().contains("has no file till-MEMBER.yaml"), "{}", error());
+
+        fs::write(folder.path().join("till-alpha.yaml"), "member: [").unwrap();
+
+        assert!(error().contains("till-alpha.yaml"), "{}", error());
     }
 }

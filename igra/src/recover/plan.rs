@@ -99,7 +99,8 @@ impl Plan {
         if let Some((file, found)) = policy_file.zip(found.as_ref()) {
             ensure!(
                 found.spec == wanted.spec,
-                "another GroupPolicy {name} is there: leave out --policy if that one is newer, or run kubectl apply -f {}",
+                "another GroupPolicy {name} is there: leave out --policy if that one is newer, or run kubectl apply -f {}. \
+                 If Flux or Argo CD has created it, suspend them first",
                 file.display()
             );
         }

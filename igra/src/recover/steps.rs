@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, anyhow};
 use igra_crds::{GroupPolicy, SignerGroup};
+use igra_group::Digest;
 use igra_operator::validate::group_of;
 use k8s_openapi::{api::core::v1::Secret, jiff::Timestamp};
 use kube::{Resource, ResourceExt};
@@ -202,7 +203,12 @@ impl Recovery<'_> {
     }
 
     /// Lets the members sign once a person has repeated what the backup cannot know.
-    pub async fn lift_halts(&self, members: &[Beside], yes: bool) -> Result<()> {
+    pub async fn lift_halts(
+        &self,
+        members: &[Beside],
+        newest_policy: Option<Digest>,
+        yes: bool,
+    ) -> Result<()> {
         let (name, mut held) = (self.plan.group.name_any(), Vec::new());
         for member in members {
             let view: GroupAnswer = member.ask(&["halt", "status"]).await?;
@@ -212,7 +218,7 @@ impl Recovery<'_> {
                 None => {}
             }
         }
-        self.await_newest_policy(&held).await?;
+        self.await_newest_policy(&held, newest_policy).await?;
         let rights = match self.plan.signed {
             Some(_) => "a token (igra token add), and the key of the requester or of a policy administrator. Or run igra-signer \
                         forbid in each member's pod".to_owned(),
@@ -233,8 +239,11 @@ impl Recovery<'_> {
     }
 
     /// A recovery with the earlier policy must not pay without what the newest one has tightened.
-    async fn await_newest_policy(&self, members: &[&Beside]) -> Result<()> {
-        let is_outdated = |hash| self.plan.saved.about.policies.iter().any(|it| it.baseline == Some(hash));
+    async fn await_newest_policy(&self, members: &[&Beside], newest: Option<Digest>) -> Result<()> {
+        let is_outdated = |hash| match newest {
+            Some(newest) => hash != newest,
+            None => self.plan.saved.about.policies.iter().any(|it| it.baseline == Some(hash)),
+        };
         if !self.plan.signed.as_ref().is_some_and(|signed| is_outdated(signed.hash())) {
             return Ok(());
         }

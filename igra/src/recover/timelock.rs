@@ -42,6 +42,8 @@ impl Candidate {
         let runs = |end: u64| (now < end).then(|| format!("may run until {}. Wait until then", time(end)));
         let cause = if followed.is_empty() && !self.is_named {
             runs(saved_at.saturating_add(delay))?
+        } else if same().any(is_kept_by_halt) {
+            "a halt kept from ending. If you do not know why, the owners' keys may be stolen".to_owned()
         } else if same().next().is_some() {
             runs(same().filter_map(|it| it.delayed_until).max()?)?
         } else if followed.iter().any(|it| it.baseline == Some(self.hash)) {
@@ -49,15 +51,20 @@ impl Candidate {
         } else {
             "is unknown to the backup, and may still run. If the owners applied it long enough ago, add --end-delay".to_owned()
         };
-        let is_over = |it: &Followed| it.delayed_until.is_none_or(|end| end <= now);
+        let is_over = |it: &Followed| !is_kept_by_halt(it) && it.delayed_until.is_none_or(|end| end <= now);
         let earlier = followed.iter().find_map(|it| if is_over(it) { Some(it.hash) } else { it.baseline });
         let earlier = earlier.map_or("the policy before it".to_owned(), |hash| format!("the policy {hash}"));
         Some(format!(
-            "a recovery would end the timelock of this policy, which {cause}.\nOr recover with {earlier} as --policy, and \
-             apply the newest one when the command asks for it: its timelock then starts again.\nOr add --end-delay to \
-             allow at once what it loosens"
+            "a recovery would end the timelock of this policy, which {cause}.\nOr start from {earlier} (give it \
+             with --policy, unless the backup has it), add --await-policy {}, and apply the newest policy when the command \
+             asks for it: its timelock then starts again.\nOr add --end-delay to allow at once what it loosens",
+            self.hash
         ))
     }
+}
+
+fn is_kept_by_halt(followed: &Followed) -> bool {
+    followed.halted && followed.delayed_until.is_some()
 }
 
 #[cfg(test)]
@@ -66,8 +73,9 @@ mod tests {
 
     const OLD: Digest = Digest([1; 32]);
     const NEW: Digest = Digest([2; 32]);
-    const IN_TIMELOCK: Followed = Followed { hash: NEW, baseline: Some(OLD), delayed_until: Some(900) };
-    const SETTLED: Followed = Followed { hash: OLD, baseline: None, delayed_until: None };
+    const IN_TIMELOCK: Followed =
+        Followed { hash: NEW, baseline: Some(OLD), delayed_until: Some(900), halted: false };
+    const SETTLED: Followed = Followed { hash: OLD, baseline: None, delayed_until: None, halted: false };
 
     fn candidate(hash: Digest, is_named: bool) -> Candidate {
         Candidate { hash, delay: Some(700), is_named }
@@ -88,6 +96,18 @@ mod tests {
         assert!(at(899).unwrap().contains(&OLD.to_string()));
         assert_eq!(at(900), None);
         assert_eq!(candidate(OLD, true).running_timelock((&[IN_TIMELOCK], 100), 0), None);
+    }
+
+    #[test]
+    fn a_timelock_that_a_halt_kept_from_ending_holds_whatever_the_time() {
+        let halted = |followed| [followed, Followed { halted: true, ..followed }];
+
+        let why = candidate(NEW, false).running_timelock((&halted(IN_TIMELOCK)[1..], 100), u64::MAX).unwrap();
+
+        assert!(why.contains("a halt") && why.contains(&format!("start from the policy {OLD}")), "{why}");
+        assert!(candidate(NEW, true).running_timelock((&halted(IN_TIMELOCK), 100), u64::MAX).is_some());
+        assert_eq!(candidate(OLD, true).running_timelock((&halted(IN_TIMELOCK), 100), u64::MAX), None);
+        assert_eq!(candidate(OLD, false).running_timelock((&halted(SETTLED), 100), 0), None);
     }
 
     #[test]

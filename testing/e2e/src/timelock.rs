@@ -21,11 +21,12 @@ pub async fn survives_a_recovery(stage: &Stage) -> Result<String> {
 async fn play(stage: &Stage) -> Result<String> {
     let (Vault { shell, fleet, landlord, .. }, _) = &Vault::found(stage).await?;
     sign_without_approval_tier(shell).await?;
-    let is_in_force = "kubectl wait grouppolicy vault -n vault --for=condition=Programmed --timeout 3m";
-    shell.run(&format!("kubectl apply -f looser.yaml; {is_in_force}")).await?;
-    timelock_runs(shell).await?;
     let suspend = json!([{"op": "add", "path": "/spec/members/2/local/suspend", "value": true}]);
     shell.run(&format!("kubectl patch signergroup vault -n vault --type json --patch '{suspend}'")).await?;
+    shell.run("kubectl wait pod vault-gamma-0 -n vault --for=delete --timeout 1m; igra backup vault --to before").await?;
+    let is_in_force = "kubectl wait grouppolicy vault -n vault --for=condition=Programmed --timeout 3m";
+    shell.run(&format!("kubectl apply -f looser.yaml; {is_in_force}")).await?;
+    timelock_runs(shell, ["alpha", "beta"]).await?;
     shell.run("igra backup vault --to copy").await?;
     shell.run(&format!("kubectl apply -f {POLICY}; igra backup vault --to reverted")).await?;
     shell.lose_namespace().await?;
@@ -36,7 +37,13 @@ async fn play(stage: &Stage) -> Result<String> {
         .await?;
     shell.refused(&RECOVER.replace("copy", "reverted"), "members followed the policy").await?;
     shell.refused(RECOVER, "a recovery would end the timelock").await?;
-    shell.kill_at(&format!("{RECOVER} --policy {POLICY}"), "the owners have signed a newer policy").await?;
+    // This backup knows nothing of the newer policy.
+    let recover = RECOVER.replace("copy", "before");
+    let advice = shell
+        .run(&format!("{recover} --policy looser.yaml 2>&1 | grep -Eo -- '--await-policy \\w+'"))
+        .await?;
+    let recover = format!("{recover} {}", advice.trim());
+    shell.kill_at(&recover, "the owners have signed a newer policy").await?;
     let told = fs::read_to_string(shell.folder.join("killed.log"))?;
     ensure!(told.contains("suspended at the time of the backup: gamma"), "{told}");
 
@@ -44,8 +51,8 @@ async fn play(stage: &Stage) -> Result<String> {
     let spec = shell.run("kubectl get grouppolicy vault -n vault -o jsonpath={.spec.above}").await?;
     ensure!(["", "[]"].contains(&spec.trim()), "the apply has kept a removed field: {spec}");
     fleet.condition("Valid", "True", 30).await?;
-    shell.run(RECOVER).await?;
-    timelock_runs(shell).await?;
+    shell.run(&recover).await?;
+    timelock_runs(shell, ["alpha", "gamma"]).await?;
     shell.refused("igra pay landlord 80 --id large --group vault --timeout 10s", "not known yet").await?;
     shell.run("igra pay landlord 1 --id small --group vault").await?;
     shell.has_coins(landlord, 1).await?;
@@ -62,8 +69,8 @@ async fn sign_without_approval_tier(shell: &Shell<'_>) -> Result<()> {
     shell.run(&format!("for owner in anna bo; do {sign}; done")).await.map(drop)
 }
 
-async fn timelock_runs(shell: &Shell<'_>) -> Result<()> {
-    for member in ["alpha", "gamma"] {
+async fn timelock_runs(shell: &Shell<'_>, members: [&str; 2]) -> Result<()> {
+    for member in members {
         let ask =
             format!("kubectl exec -n vault vault-{member}-0 -- igra-signer policy status --output json");
         until(&format!("the timelock runs at {member}"), 180, async || {
