@@ -34,7 +34,6 @@ use crate::{
     progress::Progress,
     reach::Reached,
     ready,
-    rulings::held::time,
     signer::Signer,
 };
 
@@ -178,14 +177,7 @@ impl Moving {
             progress.done(format!("the policy of {} names the successor", old.name));
         }
         let views = old.look().await;
-        if let Some(until) = views
-            .iter()
-            .filter(|it| !it.has_moved())
-            .filter_map(|it| it.signed_policy.as_ref()?.delayed_until)
-            .max()
-        {
-            bail!("the owners' delay holds the move until {}: run this command again then", time(until));
-        }
+        checks::timelock_has_ended(&views)?;
         if !has_begun {
             for view in waiting.iter().filter(|it| it.succeeded().is_none() && Hold::of(it).is_none()) {
                 Hold::BeforeMove.set(&new.beside(view)).await?;

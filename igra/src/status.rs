@@ -216,7 +216,7 @@ fn print_money(Inside { seen, .. }: &Inside) {
     }
 }
 
-fn print_holds(Seen { signed_policy, stops, history, successor, .. }: &Seen) {
+fn print_holds(Seen { signed_policy, stops, history, successor, halt, .. }: &Seen) {
     if history["moved"] == true {
         println!(
             "moved    to {}, and pays nothing more",
@@ -224,7 +224,8 @@ fn print_holds(Seen { signed_policy, stops, history, successor, .. }: &Seen) {
         );
     }
     if let Some(until) = signed_policy["delayedUntil"].as_u64() {
-        println!("delay    what the newest policy loosens is held until {}", time(until));
+        let halted = if halt.is_some() { ", and for as long as the halt lasts" } else { "" };
+        println!("delay    what the newest policy loosens is held until {}{halted}", time(until));
     }
     for stop in stops.iter().filter(|stop| stop["ruling"]["says"]["stop"]["event"].is_null()) {
         let [by, reason] = [&stop["by"], &stop["ruling"]["says"]["stop"]["reason"]]

@@ -9,7 +9,7 @@ use igra_operator::validate::{rules_as_signed, signed_policy};
 use kube::ResourceExt;
 
 use super::propose::policy_of;
-use crate::{group_answer::GroupAnswer, keys::secret_name, reach::Reached};
+use crate::{group_answer::GroupAnswer, keys::secret_name, reach::Reached, rulings::held::time};
 
 /// An editor could have changed the successor's SignerGroup, so the backups of the keys must agree with its wallet.
 pub fn successor((old, new): (&Reached, &Reached), wallet: &Group, keys: &Path) -> Result<()> {
@@ -73,6 +73,22 @@ pub fn can_begin((old, quorum): (&[GroupAnswer], u8), new: &[GroupAnswer]) -> Re
     Ok(())
 }
 
+/// Fails while the timelock of the policy that names the successor runs at an old member.
+pub fn timelock_has_ended(old: &[GroupAnswer]) -> Result<()> {
+    let waiting = old.iter().filter(|it| !it.has_moved());
+    let ends = waiting.filter_map(|it| Some((it, it.signed_policy.as_ref()?.delayed_until?)));
+    match ends.max_by_key(|(it, until)| (it.halt.is_some(), *until)) {
+        Some((GroupAnswer { member, halt: Some(_), .. }, _)) => bail!(
+            "the owners' delay holds the move, and does not end at {member} because that member is halted: resume or \
+             suspend it, and run this command again"
+        ),
+        Some((_, until)) => {
+            bail!("the owners' delay holds the move until {}: run this command again then", time(until))
+        }
+        None => Ok(()),
+    }
+}
+
 /// What a person should know before the move.
 pub async fn warnings(groups: (&Reached, &Reached), old: &[GroupAnswer]) -> Result<Vec<String>> {
     let (before, after) = (policy_of(groups.0).await?.spec, policy_of(groups.1).await?.spec);
@@ -87,6 +103,13 @@ pub async fn warnings(groups: (&Reached, &Reached), old: &[GroupAnswer]) -> Resu
     let timelock = |spec| signed_policy(spec)?.ok()?.owners().delay.map(|delay| delay.seconds());
     if timelock(&after) < timelock(&before) {
         warnings.push("the new group's owners have a shorter timelock, or none".to_owned());
+    }
+    let certificate = |group: &Reached| group.group.spec.api.tls_secret_ref.clone().map(|secret| secret.name);
+    if let Some(secret) = certificate(groups.1).filter(|it| Some(it) == certificate(groups.0).as_ref()) {
+        warnings.push(format!(
+            "both groups use the certificate in the Secret {secret}: clients refuse it unless it names {}-api too",
+            groups.1.group.name_any()
+        ));
     }
     if old.iter().all(|it| it.history().is_ok_and(|history| history.incomplete.is_some())) {
         warnings.push(

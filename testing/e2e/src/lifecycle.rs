@@ -177,7 +177,11 @@ async fn a_member_is_replaced(bank: &Bank<'_>, client: &Client<'_>) -> Result<()
     shell.run("cp firm-move.yaml git/policy.yaml").await?;
     bank.deliver_policy().await?;
     bank.request_by_git(INHERITED, GROUP, "1h").await?;
-    shell.refused(move_, "the owners' delay holds the move").await?;
+    let told = shell.run(&format!("! {move_} 2>&1")).await?;
+    ensure!(
+        told.contains("the owners' delay holds the move") && told.contains("names firm2-api too"),
+        "{told}"
+    );
     bank.is_paid(LARGER).await?;
     until("the timelock to allow the move", 120, async || {
         Ok(shell.run(move_).await.map_err(|error| format!("{error:#}")))

@@ -120,11 +120,17 @@ async fn with_owners(stage: &Stage) -> Result<String> {
         |file: &str| format!("for owner in anna bo; do igra policy sign {file} --key $owner.key --yes; done");
     shell.run(&pay("vault", "before")).await?;
     let (init, move_) = commands(shell)?;
+    shell.run("sed s/24h/1h/ owners.yaml > hasty.yaml").await?;
+    let init = format!("{init} --owners hasty.yaml");
     shell.run(&format!("{init}\n{}\n{init}", sign("vault2-policy.yaml"))).await?;
     let told = shell.run(&move_).await?;
     ensure!(told.contains("igra policy sign vault-move.yaml"), "{told}");
     shell.run(&format!("{}; kubectl apply -f vault-move.yaml", sign("vault-move.yaml"))).await?;
-    shell.refused(&move_, "the owners' delay holds the move").await?;
+    let told = shell.run(&format!("! {move_} 2>&1")).await?;
+    ensure!(
+        told.contains("the owners' delay holds the move") && told.contains("a shorter timelock"),
+        "{told}"
+    );
     shell
         .run(&format!("igra policy confirm vault-move.yaml --group vault --end-delay --yes; {move_}"))
         .await?;
