@@ -27,9 +27,10 @@ const TWO_CLUSTERS: &str = "members in two clusters pay together";
 const MONITORS: &str = "the Prometheus operator accepts the monitors";
 
 /// The names of those that need an S3 server.
-const WITH_S3: [&str; 3] = [
+const WITH_S3: [&str; 4] = [
     "the lifecycle of a production group",
     "a lost group is recovered",
+    "plain manifests and a locked bucket",
     "a million payments are saved and given back",
 ];
 

@@ -24,6 +24,7 @@ mod moving;
 pub mod node;
 pub mod owners;
 mod people;
+mod plain;
 pub mod process;
 pub mod progress;
 pub mod proxy;

@@ -1,6 +1,8 @@
 //! Runs SeaweedFS as an S3 server that pods can reach.
 
-use std::{fs, path::Path};
+pub mod strict;
+
+use std::{fs, net::SocketAddr, path::Path};
 
 use anyhow::Result;
 use igra_ports::free_port_on;
@@ -18,11 +20,17 @@ pub struct S3 {
     _server: Child,
     /// The files that it leaves in `/tmp` when it is killed.
     sockets: Vec<String>,
+    /// Where it serves plain HTTP.
+    address: SocketAddr,
 }
 
 impl S3 {
     /// Starts the server with an empty bucket, and writes `s3.env` for its clients into the folder.
     pub async fn start(environment: &Environment, folder: &Path) -> Result<Self> {
+        Self::start_with(environment, folder, &[]).await
+    }
+
+    async fn start_with(environment: &Environment, folder: &Path, options: &[String]) -> Result<Self> {
         let (ip, data) = (environment.host_ip, folder.join("s3-server"));
         fs::create_dir_all(&data)?;
         let mut weed = Command::new(environment.s3_server()?);
@@ -34,22 +42,23 @@ impl S3 {
             "-volume.minFreeSpace=100MiB",
         ]);
         weed.args(["-volume.max=32", &format!("-ip={ip}"), &format!("-dir={}", data.display())])
+            .args(options)
             .envs(CREDENTIALS);
         let (mut sockets, mut addresses) = (Vec::new(), Vec::new());
         for part in ["filer", "s3", "master", "volume"] {
             let (http, grpc) = (free_port_on(ip)?, free_port_on(ip)?.port());
             weed.args([format!("-{part}.port={}", http.port()), format!("-{part}.port.grpc={grpc}")]);
             sockets.extend([format!("{part}-{}", http.port()), format!("{part}-grpc-{grpc}")]);
-            addresses.push(format!("http://{http}"));
+            addresses.push(http);
         }
-        let server =
-            Self { _server: process::keep(weed.current_dir(&data), &folder.join("s3-server.log"))?, sockets };
-        let (http, filer, s3) = (http_client()?, &addresses[0], &addresses[1]);
+        let child = process::keep(weed.current_dir(&data), &folder.join("s3-server.log"))?;
+        let server = Self { _server: child, sockets, address: addresses[1] };
+        let (http, filer, s3) = (http_client()?, addresses[0], &format!("http://{}", server.address));
         until("the S3 server answers", 90, async || {
             Ok(http.get(s3).send().await.map_err(|error| error.to_string()))
         })
         .await?;
-        http.post(format!("{filer}/buckets/{BUCKET}/")).send().await?.error_for_status()?;
+        http.post(format!("http://{filer}/buckets/{BUCKET}/")).send().await?.error_for_status()?;
         let settings = CREDENTIALS.into_iter().chain([("AWS_ENDPOINT_URL", s3.as_str())]);
         fs::write(
             folder.join("s3.env"),

@@ -11,7 +11,7 @@ use crate::{
     fleet::{self, Fleet, MEMBERS, Wish, condition_of},
     hanging,
     host::{HostProcess, Signal},
-    key_holders, leader, lifecycle, mistakes, monitors, moving, owners, people, process,
+    key_holders, leader, lifecycle, mistakes, monitors, moving, owners, people, plain, process,
     progress::Progress,
     recovery, rolling, runbook, sources,
     stage::{GROUP, OPERATOR_NAMESPACE, Stage},
@@ -36,6 +36,7 @@ pub async fn test(environment: Environment, all: bool, only: Option<&str>) -> Re
     run.long("a member is replaced while a list is paid", moving::a_member_is_replaced(stage)).await;
     run.long("a group with owners moves and comes back", moving::owners_move_and_recover(stage)).await;
     run.long("a recovery keeps the owners' timelock", timelock::survives_a_recovery(stage)).await;
+    run.long("plain manifests and a locked bucket", plain::comes_back_from_a_locked_bucket(stage)).await;
     run.long("three key holders share a cluster", key_holders::each_keeps_one_key(stage)).await;
     run.long("the lifecycle of a production group", lifecycle::a_group_lives_through_everything(stage)).await;
     // It is a benchmark, and takes too long for a run of all.

@@ -1,0 +1,132 @@
+//! Loses and recovers a group that was made with `keygen` and plain manifests, and backs up to a strict S3 server.
+
+use std::fs;
+
+use anyhow::{Result, ensure};
+use serde_json::{Value, json};
+
+use crate::{
+    fleet::{self, MEMBERS, PublicMember, Wish},
+    recipient,
+    s3::strict::{LOCKED_BUCKET, StrictS3},
+    shell::Shell,
+    stage::Stage,
+};
+
+const GROUP: &str = "plain";
+const WITH_S3: &str = "set -a; . ./s3.env; AWS_CA_BUNDLE=ca.crt";
+/// The guardian has no token.
+const FREEZE: &str = "IGRA_HOME=cy igra freeze --group plain --key cy.key --reason stolen --output json";
+
+pub async fn comes_back_from_a_locked_bucket(stage: &Stage) -> Result<String> {
+    let (shell, shop) = (&Shell::new(stage, GROUP)?, &recipient::new_address());
+    let s3 = StrictS3::start(shell).await?;
+    let pay = |id: &str| format!("igra pay {shop} 1 --group plain --source treasury-api --id {id} 2>&1");
+    let before = async {
+        found(shell, shop).await?;
+        shell.run(&pay("first")).await?;
+        let cancel = "igra cancel first --source other --group plain --reason mistake --yes";
+        shell.refused(cancel, "only the source treasury-api has the id first").await?;
+        back_up(shell, &s3).await?;
+        shell.run(FREEZE).await
+    };
+    stage.with_more_blocks(before).await?;
+    shell.lose_namespace().await?;
+
+    create_secrets(shell).await?;
+    let recover =
+        format!("igra recover plain --from s3://{LOCKED_BUCKET}/igra --config all.yaml --yes --timeout 5m");
+    let stop = shell
+        .run(&format!(
+            "{WITH_S3}; {recover} > recover.log 2>&1 &
+             until grep -q 'repeat each cancel' recover.log; do kill -0 $! || {{ cat recover.log >&2; exit 1; }}; sleep 0.1; done
+             {FREEZE} || {{ kill $!; exit 1; }}
+             wait $! && grep -q 'the group is frozen' recover.log || {{ cat recover.log >&2; exit 1; }}"
+        ))
+        .await?;
+    let lift = json!({"spec": {"lifted": [serde_json::from_str::<Value>(&stop)?["hash"]]}});
+    let after = format!(
+        "kubectl patch grouppolicy plain -n plain --type merge --patch '{lift}'
+         kubectl wait signergroup plain -n plain --for=condition=Ready --timeout 4m
+         {}; {}",
+        pay("first"),
+        pay("second")
+    );
+    let told = stage.with_more_blocks(shell.run(&after)).await?;
+    ensure!(told.contains("first was paid earlier"), "{told}");
+    shell.has_coins(shop, 2).await?;
+    shell.lose_namespace().await?;
+    Ok("backed up over a private CA and without bulk deletes; a repeated freeze ended both commands"
+        .to_owned())
+}
+
+/// Writes the policy and the group into `all.yaml`, as `kustomize build` would, and applies it.
+async fn found(shell: &Shell<'_>, shop: &str) -> Result<()> {
+    let (environment, node) = (&shell.stage.environment, &shell.stage.node);
+    let mut members: Vec<PublicMember> = Vec::new();
+    for name in MEMBERS {
+        let keygen =
+            format!("igra-signer keygen --member {name} --network simnet --out {name} --output json");
+        members.push(serde_json::from_str(&shell.run(&keygen).await?)?);
+    }
+    let guardian = shell.run("igra keygen --name cy --network simnet --no-passphrase --out cy.key").await?;
+    let wish =
+        Wish { namespace: GROUP, name: GROUP, node: &node.endpoint(), recipient: shop, members: &MEMBERS };
+    let mut policy: Value = serde_yaml::from_str(&fleet::policy(environment, &wish)?)?;
+    let spec = &mut policy["spec"];
+    (spec["approvers"], spec["guardians"]) = (serde_yaml::from_str(&guardian)?, json!(["cy"]));
+    spec["sources"] =
+        json!([spec["sources"][0], {"name": "other", "deadline": "24h", "api": {"trustIngress": true}}]);
+    let group = fleet::group(environment, &wish, &members)?;
+    fs::write(shell.folder.join("all.yaml"), format!("{}---\n{group}", serde_yaml::to_string(&policy)?))?;
+    create_secrets(shell).await?;
+    shell
+        .run(
+            r#"igra access --name desk --config all.yaml
+               hash=$(cat $IGRA_HOME/*/api.token | tr -d '\n' | sha256sum | cut -c-64)
+               echo "tokens: [{name: desk, hash: 'sha256:$hash', roles: [submit, read]}]" > tokens.yaml
+               kubectl create secret generic plain-tokens -n plain --from-file tokens.yaml
+               kubectl apply -f all.yaml
+               kubectl wait signergroup plain -n plain --for=condition=Ready --timeout 4m"#,
+        )
+        .await?;
+    node.fund(&shell.fleet().await?.address()?, "100").await?;
+    node.mine(150).await
+}
+
+async fn create_secrets(shell: &Shell<'_>) -> Result<()> {
+    shell.stage.kubectl.restricted_namespace(GROUP).await?;
+    for name in MEMBERS {
+        shell.run(&format!("kubectl create secret generic plain-{name} -n plain --from-file {name}")).await?;
+    }
+    Ok(())
+}
+
+async fn back_up(shell: &Shell<'_>, s3: &StrictS3) -> Result<()> {
+    let backup = format!("igra backup plain --to s3://{LOCKED_BUCKET}/igra");
+    shell
+        .refused(&format!("{WITH_S3}; unset AWS_CA_BUNDLE; {backup}"), "a private CA in AWS_CA_BUNDLE")
+        .await?;
+    let by_proxy = format!("{WITH_S3}; AWS_ENDPOINT_URL={}", s3.proxy_url);
+    shell
+        .refused(
+            &format!("{by_proxy}; unset AWS_CHECKSUM_ALGORITHM; {backup}"),
+            "needs AWS_CHECKSUM_ALGORITHM=sha256",
+        )
+        .await?;
+    let first = shell.run(&format!("{by_proxy}; {backup} --output json")).await?;
+    let first = serde_json::from_str::<Value>(&first)?["name"].take();
+    let told = shell.run(&format!("{by_proxy}; {backup} --keep 1 2>&1")).await?;
+    ensure!(!told.contains("old backups stay"), "{told}");
+    let recover =
+        format!("igra recover plain --from s3://{LOCKED_BUCKET}/igra --config all.yaml --at {first}");
+    shell.refused(&format!("{WITH_S3}; {recover}"), "has no finished backup").await?;
+    shell
+        .run(&format!(
+            "kubectl create secret generic plain-s3 -n plain --from-env-file s3.env
+             kubectl create configmap plain-s3-ca -n plain --from-file ca.crt
+             {backup} --schedule @hourly"
+        ))
+        .await
+        .map(drop)
+}
