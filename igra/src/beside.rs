@@ -1,4 +1,4 @@
-//! Runs `igra-signer` in a member's pod, as `kubectl exec` does. A member with owners takes its orders only there.
+//! Runs `igra-signer` in a member's pod, as `kubectl exec` does. A member with owners takes most admin commands only there.
 
 use std::{io::Read, pin::pin, time::Duration};
 

@@ -43,7 +43,8 @@ pub(super) fn says_the_same(spec: &GroupPolicySpec, rules: &PolicyFile, problems
         Ok((0, signed)) => problems.policy(
             FIELD,
             format!(
-                "the owners signed other rules (the difference is in {}): undo the change, or let them run igra policy sign",
+                "the owners signed other rules (the difference is in {}): undo the change, or let them run igra policy sign. \
+                 If `kubectl apply` has kept a field that your file lacks, use `kubectl replace`",
                 differing_fields(&signed, rules).join(", ")
             ),
         ),

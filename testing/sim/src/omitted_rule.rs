@@ -52,6 +52,7 @@ pub enum OmittedRule {
     /// A successor group pays at once.
     AwaitsPredecessorOff,
     /// A gap that no member can fill neither holds events nor causes a quarantine.
+    #[value(alias = "coins-compared-off")]
     GapDoubtedOff,
     /// A signer that was released without its history pays every request.
     UnknownHeldOff,
