@@ -61,11 +61,12 @@ impl Cancel {
             // A void invites a new id, although it says nothing about the same id under another source.
             for source in sources.iter().filter(|_| self.which.source.is_some()) {
                 let other = Payment::ask(event_key(group.wallet.network, source, id), None, signers).await;
-                ensure!(
-                    other.events().all(|event| event.state == SessionState::Void),
-                    "only the source {source} has the id {id}: see igra why {id} --source {source}. To cancel the id \
-                     under your source all the same, give its key: {key} --key"
-                );
+                if other.events().any(|event| event.state != SessionState::Void) {
+                    progress.warn(format!(
+                        "the source {source} has the id {id}, and this cancel does not affect it there. Before you give \
+                         the payment a new id, see igra why {id} --source {source}"
+                    ));
+                }
             }
             progress.warn(
                 "no member that answers knows this payment, so a wrong id or source would not be noticed",

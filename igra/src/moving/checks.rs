@@ -119,3 +119,27 @@ pub async fn warnings(groups: (&Reached, &Reached), old: &[GroupAnswer]) -> Resu
     }
     Ok(warnings)
 }
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    fn member(name: &str, delayed_until: Option<u64>, halt: &Value) -> GroupAnswer {
+        let hash = "11".repeat(32);
+        let policy = json!({"owners": hash, "hash": hash, "confirmed": true, "delayedUntil": delayed_until});
+        serde_json::from_value(json!({"member": name, "halt": halt, "signedPolicy": policy})).unwrap()
+    }
+
+    #[test]
+    fn a_timelock_that_only_a_halt_keeps_from_ending_names_the_member() {
+        let (running, halted) = (&Value::Null, &json!({"text": "alarm"}));
+        let error = |old: &[GroupAnswer]| timelock_has_ended(old).unwrap_err().to_string();
+
+        assert!(timelock_has_ended(&[member("alpha", None, running), member("beta", None, halted)]).is_ok());
+        assert!(error(&[member("alpha", Some(9), running)]).contains(&time(9).to_string()));
+        let both = error(&[member("gamma", Some(5), halted), member("alpha", Some(9), running)]);
+        assert!(both.contains("does not end at gamma"), "{both}");
+    }
+}

@@ -39,11 +39,12 @@ impl Candidate {
     pub fn running_timelock(&self, (followed, saved_at): (&[Followed], u64), now: u64) -> Option<String> {
         let delay = self.delay?;
         let same = || followed.iter().filter(|it| it.hash == self.hash);
-        let runs = |end: u64| (now < end).then(|| format!("may run until {}. Wait until then", time(end)));
+        let runs =
+            |end: u64| (now < end).then(|| format!("may run until {}. You can wait until then", time(end)));
         let cause = if followed.is_empty() && !self.is_named {
             runs(saved_at.saturating_add(delay))?
         } else if same().any(is_kept_by_halt) {
-            "a halt kept from ending. If you do not know why, the owners' keys may be stolen".to_owned()
+            "a halt has kept from ending. If no owner knows this policy, their keys are stolen: never apply it".to_owned()
         } else if same().next().is_some() {
             runs(same().filter_map(|it| it.delayed_until).max()?)?
         } else if followed.iter().any(|it| it.baseline == Some(self.hash)) {
@@ -55,8 +56,8 @@ impl Candidate {
         let earlier = followed.iter().find_map(|it| if is_over(it) { Some(it.hash) } else { it.baseline });
         let earlier = earlier.map_or("the policy before it".to_owned(), |hash| format!("the policy {hash}"));
         Some(format!(
-            "a recovery would end the timelock of this policy, which {cause}.\nOr start from {earlier} (give it \
-             with --policy, unless the backup has it), add --await-policy {}, and apply the newest policy when the command \
+            "a recovery would end the timelock of this policy, which {cause}.\nTo keep the timelock, start from {earlier} \
+             (give it with --policy, unless the backup has it), add --await-policy {}, and apply the newest policy when the command \
              asks for it: its timelock then starts again.\nOr add --end-delay to allow at once what it loosens",
             self.hash
         ))

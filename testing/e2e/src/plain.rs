@@ -25,8 +25,8 @@ pub async fn comes_back_from_a_locked_bucket(stage: &Stage) -> Result<String> {
     let before = async {
         found(shell, shop).await?;
         shell.run(&pay("first")).await?;
-        let cancel = "igra cancel first --source other --group plain --reason mistake --yes";
-        shell.refused(cancel, "only the source treasury-api has the id first").await?;
+        let cancel = "igra cancel first --source other --group plain --reason mistake < /dev/null";
+        shell.refused(cancel, "the source treasury-api has the id first").await?;
         back_up(shell, &s3).await?;
         shell.run(FREEZE).await
     };
