@@ -331,6 +331,11 @@ impl<R: Rules> World<R> {
                     successors.checks.says_final(&self.chain, member, &transaction);
                 }
             }
+            Effect::Note(Note::TagDrawn { tag }) => {
+                if let Some(successors) = &mut self.successors {
+                    successors.checks.own.announced(Some(*tag.as_bytes()));
+                }
+            }
             Effect::Note(_) => {}
         }
     }

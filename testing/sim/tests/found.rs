@@ -155,3 +155,17 @@ fn a_certified_void_is_signed_when_its_reason_is_known_again() {
     let chances = [(Fault::PaymentForEach, 1_000), (Fault::Kill, 30), (Fault::Loss, 100)].into();
     ends(&Scenario { events: 2, gossip_loss: 600, chances, ..Scenario::quiet(shape(3, 2, 3)) }, 12);
 }
+
+/// Seed 3505. A successor's only member first reads its wallet after the coins have come, and sweeps them.
+#[test]
+fn the_sweep_of_a_successor_that_has_nobody_to_tell_its_tag_is_needed() {
+    let scenario = Scenario {
+        events: 2,
+        deposits: 4,
+        restart_ms: 4_000,
+        moves_ms: 12_000,
+        chances: [(Fault::Kill, 100)].into(),
+        ..Scenario::quiet(shape(1, 1, 1))
+    };
+    ends(&scenario, 24);
+}
