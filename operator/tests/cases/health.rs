@@ -55,7 +55,8 @@ async fn in_its_words(stage: &Stage) -> Result<()> {
             })
             .await?;
 
-            // A changed count alone must not be written. The next write must have the new check.
+            // A changed count must not be written. The other members are still starting, which may cause writes.
+            let before = serde_json::to_value(&group.status)?["members"][0]["message"].take();
             let only = WatchParams::default().fields("metadata.name=treasury");
             let version = group.metadata.resource_version.context("a group has a version")?;
             let groups = ground.api::<SignerGroup>();
@@ -65,9 +66,14 @@ async fn in_its_words(stage: &Stage) -> Result<()> {
             }
             signer.says("successor", "warn", "kaspasim:qz waits for its administrator's confirmation");
             look_again(&ground, &signer).await?;
-            let written = writes.try_next().await?.context("the watch ended")?;
-            let WatchEvent::Modified(group) = written else { anyhow::bail!("{written:?}") };
-            let status = serde_json::to_value(group.status)?;
+            let status = loop {
+                let written = writes.try_next().await?.context("the watch ended")?;
+                let WatchEvent::Modified(group) = written else { anyhow::bail!("{written:?}") };
+                let status = serde_json::to_value(group.status)?;
+                if status["members"][0]["message"] != before {
+                    break status;
+                }
+            };
             let expected = "successor: kaspasim:qz waits for its administrator's confirmation";
             ensure!(status["members"][0]["message"] == expected, "{status}");
             Ok(())
