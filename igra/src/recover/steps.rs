@@ -218,7 +218,7 @@ impl Recovery<'_> {
                 None => {}
             }
         }
-        self.await_newest_policy(&held, newest_policy).await?;
+        self.await_newest_policy(members, newest_policy).await?;
         let rights = match self.plan.signed {
             Some(_) => "a token (igra token add), and the key of the requester or of a policy administrator. Or run igra-signer \
                         forbid in each member's pod".to_owned(),
@@ -238,8 +238,9 @@ impl Recovery<'_> {
         Ok(())
     }
 
-    /// A recovery with the earlier policy must not pay without what the newest one has tightened.
-    async fn await_newest_policy(&self, members: &[&Beside], newest: Option<Digest>) -> Result<()> {
+    /// A recovery with the earlier policy must not pay without what the newest one has tightened. That includes
+    /// members that stay halted for another reason, because nothing asks for the policy when that halt ends.
+    async fn await_newest_policy(&self, members: &[Beside], newest: Option<Digest>) -> Result<()> {
         let is_outdated = |hash| match newest {
             Some(newest) => hash != newest,
             None => self.plan.saved.about.policies.iter().any(|it| it.baseline == Some(hash)),

@@ -47,7 +47,22 @@ async fn play(stage: &Stage) -> Result<String> {
     let told = fs::read_to_string(shell.folder.join("killed.log"))?;
     ensure!(told.contains("suspended at the time of the backup: gamma"), "{told}");
 
+    // Members that stay halted for another reason need the newer policy too.
+    let at_both = |command| {
+        format!(
+            "for member in alpha gamma; do kubectl exec -n vault vault-$member-0 -- igra-signer {command}; done"
+        )
+    };
+    shell.run(&at_both("halt --reason audit")).await?;
+    shell
+        .refused(
+            &recover.replace("--timeout 5m", "--timeout 20s"),
+            "in vain for alpha to get the newer policy",
+        )
+        .await?;
+
     shell.run("kubectl apply --server-side -f looser.yaml").await?;
+    shell.run(&at_both("halt clear --reason audited")).await?;
     let spec = shell.run("kubectl get grouppolicy vault -n vault -o jsonpath={.spec.above}").await?;
     ensure!(["", "[]"].contains(&spec.trim()), "the apply has kept a removed field: {spec}");
     fleet.condition("Valid", "True", 30).await?;
