@@ -18,7 +18,7 @@ use crate::progress::{say, shown};
 use crate::setup::{self, Scope, Tools};
 use crate::signals;
 use lanes::Lane;
-use steps::{Report, STEPS, Step};
+use steps::{Needs, Report, STEPS, Step};
 
 /// The table at the end shows this many characters of an error.
 const MAX_REASON_CHARS: usize = 200;
@@ -105,7 +105,7 @@ impl Test {
 
     /// The long tests and scenarios keep both cores busy, so side by side they would miss their deadlines.
     fn lane_of(&self, step: &Step) -> Option<Lane> {
-        step.lane.map(|lane| if self.all && lane == Lane::Kubernetes { Lane::Tests } else { lane })
+        step.lane.map(|lane| if self.all && step.needs == Needs::Cluster { Lane::Tests } else { lane })
     }
 
     /// Whether a step needs a cluster, and this user can make one.
