@@ -120,7 +120,7 @@ impl Freeze {
             let stops = contact
                 .stops(UnixSeconds(0), Some(&ruling))
                 .await
-                .context("could not see whether the stop is sure")?;
+                .context("could not see whether the stop is sure; that needs a token or a correct clock")?;
             let stop = stops
                 .into_iter()
                 .find(|stop| stop.hash == hash && stop.ruling.public_key == ruling.public_key);

@@ -43,7 +43,7 @@ struct Shown {
     messages: Vec<String>,
 }
 
-/// The answer of `POST /v1/rulings`. Signers of earlier releases show nothing.
+/// The answer of `POST /v1/rulings`. Signers of earlier releases show nothing, nor does one whose clock differs much.
 #[derive(Deserialize)]
 struct Taken {
     shown: Option<Shown>,

@@ -1,7 +1,7 @@
 //! The routes for yeses and stops. Their signatures are all the authority that they need.
 
 use axum::{Json, body::Bytes, extract::State, http::StatusCode};
-use igra_core::{Ignored, Input, MAX_REASON_BYTES, MAX_STOPS, Ruling, StopView};
+use igra_core::{Ignored, Input, MAX_REASON_BYTES, MAX_STOPS, Ruling, Says, StopView};
 use igra_group::Digest;
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -9,6 +9,10 @@ use serde::Serialize;
 use super::{
     Api, auth::MayRead, error::ApiError, handlers::unknown_event, moving::read, orders::refuse_if_moved,
 };
+use crate::node::utc_now;
+
+/// For this long a stop lets its sender read the stops. Every reader has a copy of it, and may lose their token later.
+const FRESH_SECONDS: u64 = 15 * 60;
 
 /// The answer to a ruling.
 #[derive(Serialize, JsonSchema)]
@@ -17,7 +21,7 @@ pub(super) struct Taken {
     hash: Digest,
     /// False if this member had it already.
     new: bool,
-    /// For a stop: the response of `GET /v1/rulings`, so that a guardian without a token sees which members have it.
+    /// For a stop that was just signed: the response of `GET /v1/rulings`, so that its guardian needs no token.
     #[serde(skip_serializing_if = "Option::is_none")]
     shown: Option<Stops>,
 }
@@ -42,13 +46,15 @@ pub(super) async fn take(State(api): State<Api>, body: Bytes) -> Result<Json<Tak
     // Anybody may call, so a false signature does not get as far as the loop.
     (api.verifier)().check_ruling(&ruling)?;
     let (hash, is_stop) = (ruling.says.hash(api.identity.group), ruling.says.is_stop());
+    let is_fresh =
+        matches!(ruling.says, Says::Stop { time, .. } if time.0.abs_diff(utc_now().0) <= FRESH_SECONDS);
     let taken = api.handle.order(Input::Ruling(ruling)).await?;
     if is_stop {
         refuse_if_moved(&api).await?;
     }
     match taken {
         Ok(()) | Err(Ignored::Duplicate) => {
-            let shown = if is_stop { Some(stops(&api).await?) } else { None };
+            let shown = if is_fresh { Some(stops(&api).await?) } else { None };
             Ok(Json(Taken { hash, new: taken.is_ok(), shown }))
         }
         Err(why) => Err(refusal(&why, is_stop)),

@@ -1,9 +1,11 @@
 //! Tests held payments and stops by the commands of `docs/guides/held.md`, with people who have only a key and a URL.
 
-use std::{fs, net::SocketAddr, sync::Arc};
+use std::{fs, net::SocketAddr, sync::Arc, time::UNIX_EPOCH};
 
 use igra_config::{Approver, ApproverScheme};
+use igra_core::{Ruling, Says, UnixSeconds};
 use igra_group::Sompi;
+use igra_keys::ApproverKey;
 use rustls::{
     ServerConfig,
     pki_types::{CertificateDer, PrivateKeyDer, pem::PemObject},
@@ -90,21 +92,38 @@ async fn a_freeze_at_one_member_binds_all_across_restarts_until_a_policy_lifts_i
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_guardian_without_a_valid_token_learns_that_the_freeze_is_sure() {
-    let mut world = prepared().await;
-    world
-        .shell("igra-signer token --name shop --role read --add-to tokens.yaml; echo stale > cy/api.token")
-        .await;
-    let tokens = (igra_config::Auth::Tokens, Some(world.fleet.folder().join("tokens.yaml")));
-    for signer in &world.fleet.signers {
-        signer.change_config(|config| (config.api.auth, config.api.tokens_file) = tokens.clone()).unwrap();
-    }
-    world.fleet.start_signers().unwrap();
-    world.ready().await;
+    let world = with_tokens().await;
+    world.shell("echo stale > cy/api.token").await;
 
     for guardian in ["anna", "cy"] {
         let told = follow(&world, "Freeze the group", "", (guardian, 0)).await;
 
         assert!(told.contains("it is sure") && told.contains("lifted"), "{told}");
+    }
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_copy_of_a_stop_replaces_a_token_only_for_minutes() {
+    let world = with_tokens().await;
+    let key =
+        ApproverKey::read(ApproverScheme::Schnorr, &world.fleet.folder().join("anna/approver.key")).unwrap();
+    let now = UNIX_EPOCH.elapsed().unwrap().as_secs();
+    let url = world.fleet.signers[0].api.url();
+
+    for (time, shows) in
+        [(now, true), (now - 600, true), (now - 1_000, false), (now + 86_400, false), (0, false)]
+    {
+        let says = Says::Stop { time: UnixSeconds(time), reason: "stolen".to_owned(), event: None };
+        let signature = key.sign(&says.hash(world.fleet.group.id()).0);
+        let body = json!(Ruling { public_key: key.public_key(), says, signature });
+        let post = format!("curl --silent -H content-type:application/json --data '{body}' {url}/v1/rulings");
+        for is_new in [true, false] {
+            let response: Value = serde_json::from_str(&world.shell(&post).await).unwrap();
+
+            assert_eq!(response["new"], is_new, "{response}");
+            assert_eq!(response["shown"].is_object(), shows, "{response}");
+        }
     }
     world.stop().await;
 }
@@ -190,6 +209,19 @@ async fn an_approver_signs_a_request_with_nothing_but_a_key() {
 async fn guarded() -> World {
     let mut world = prepared().await;
     world.begin(&[FUNDS; 3]).await;
+    world
+}
+
+/// A running group whose API needs a token, which no guardian has.
+async fn with_tokens() -> World {
+    let mut world = prepared().await;
+    world.shell("igra-signer token --name shop --role read --add-to tokens.yaml").await;
+    let tokens = (igra_config::Auth::Tokens, Some(world.fleet.folder().join("tokens.yaml")));
+    for signer in &world.fleet.signers {
+        signer.change_config(|config| (config.api.auth, config.api.tokens_file) = tokens.clone()).unwrap();
+    }
+    world.fleet.start_signers().unwrap();
+    world.ready().await;
     world
 }
 
