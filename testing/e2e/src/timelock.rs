@@ -27,6 +27,7 @@ async fn play(stage: &Stage) -> Result<String> {
     let is_in_force = "kubectl wait grouppolicy vault -n vault --for=condition=Programmed --timeout 3m";
     shell.run(&format!("kubectl apply -f looser.yaml; {is_in_force}")).await?;
     timelock_runs(shell, ["alpha", "beta"]).await?;
+    init_does_not_confirm_at_gamma(shell).await?;
     shell.run("igra backup vault --to copy").await?;
     shell.run(&format!("kubectl apply -f {POLICY}; igra backup vault --to reverted")).await?;
     shell.lose_namespace().await?;
@@ -82,6 +83,16 @@ async fn sign_without_approval_tier(shell: &Shell<'_>) -> Result<()> {
     fs::write(shell.folder.join("looser.yaml"), serde_yaml::to_string(&policy)?)?;
     let sign = format!("igra policy sign looser.yaml --old {POLICY} --key $owner.key --yes");
     shell.run(&format!("for owner in anna bo; do {sign}; done")).await.map(drop)
+}
+
+/// A member that does not respond may have a new database, where a confirmation would skip the timelock.
+async fn init_does_not_confirm_at_gamma(shell: &Shell<'_>) -> Result<()> {
+    let init = "igra init vault --network simnet --threshold 2 --members alpha,beta,gamma --node $NODE --owners owners.yaml \
+                --storage 1Gi --no-passphrase --approver desk --policy looser.yaml --yes --timeout 0s";
+    let told = shell.run(&format!("{init} 2>&1")).await?;
+    ensure!(told.contains("gamma has a new database or does not respond"), "{told}");
+    ensure!(told.contains("when beta runs") && !told.contains("when gamma runs"), "{told}");
+    Ok(())
 }
 
 async fn timelock_runs(shell: &Shell<'_>, members: [&str; 2]) -> Result<()> {
