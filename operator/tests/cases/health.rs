@@ -73,6 +73,9 @@ async fn in_its_words(stage: &Stage) -> Result<()> {
                 if status["members"][0]["message"] != before {
                     break status;
                 }
+                // The conditions repeat the member's message.
+                let (text, message) = (status.to_string(), before.as_str().context("alpha has a message")?);
+                ensure!(text.matches("the sweeps of").count() == text.matches(message).count(), "{text}");
             };
             let expected = "successor: kaspasim:qz waits for its administrator's confirmation";
             ensure!(status["members"][0]["message"] == expected, "{status}");
