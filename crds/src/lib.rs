@@ -4,6 +4,7 @@
 #![deny(missing_docs)]
 
 mod bridges;
+pub mod convert;
 mod group;
 mod network;
 mod old_names;

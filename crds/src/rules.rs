@@ -3,7 +3,7 @@
 
 use kube::core::{Message, Reason, Rule};
 
-use crate::DepthsSpec;
+use igra_group::Depths;
 
 const MAX_OF_M_AND_MAJORITY: &str = "[self.threshold, size(self.members) / 2 + 1].max()";
 
@@ -107,7 +107,7 @@ pub(crate) fn tokens_apart_from_keys() -> Rule {
 
 /// The default may be written down later. Every other change is refused.
 pub(crate) fn depths_immutable() -> Rule {
-    let DepthsSpec { coin, deposit, settled, final_ } = DepthsSpec::DEFAULT;
+    let Depths { coin, deposit, settled, final_ } = Depths::default();
     let default = |of: &str| {
         let of = format!("{of}.depths");
         format!(

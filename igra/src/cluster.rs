@@ -1,5 +1,9 @@
 //! Connects to the cluster of the kubeconfig, and finds the group that a command is about.
 
+pub mod apply;
+pub mod ready;
+pub mod suspension;
+
 use anyhow::{Context, Result, anyhow, bail};
 use clap::Args;
 use igra_crds::{GroupPolicy, SignerGroup};
@@ -24,7 +28,7 @@ pub struct GroupName {
 
 /// Where the group is.
 #[derive(Args, Clone, Debug)]
-pub struct Target {
+pub struct ClusterFlags {
     /// The group's namespace [default: the one that has the group]
     #[arg(short, long, value_name = "NAMESPACE", global = true)]
     pub namespace: Option<String>,
@@ -51,7 +55,7 @@ impl GroupName {
     }
 }
 
-impl Target {
+impl ClusterFlags {
     /// Connects to the given namespace, or to this one.
     pub async fn connect(&self, otherwise: &str) -> Result<Cluster> {
         let namespace = self.namespace.clone().unwrap_or_else(|| otherwise.to_owned());

@@ -1,27 +1,6 @@
-//! `igra policy`: the commands for a policy that owners sign.
+//! Reads, describes and confirms policies that owners sign.
 
-pub mod confirm;
+pub mod confirmation;
+pub mod describe;
 pub mod file;
-mod sign;
-pub mod words;
-
-use clap::Subcommand;
-
-#[derive(Debug, Subcommand)]
-pub enum Policy {
-    /// Sign a policy as one of its owners. This needs no cluster.
-    #[command(after_help = sign::EXAMPLES)]
-    Sign(sign::Sign),
-    /// Tell the members of this cluster that this is the newest policy of their owners.
-    #[command(after_help = confirm::EXAMPLES)]
-    Confirm(confirm::Confirm),
-}
-
-impl Policy {
-    pub async fn run(self) -> anyhow::Result<()> {
-        match self {
-            Self::Sign(sign) => sign.run(),
-            Self::Confirm(confirm) => confirm.run().await,
-        }
-    }
-}
+pub mod group_file;

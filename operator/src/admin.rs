@@ -10,9 +10,11 @@ use axum::{Router, extract::State, http::StatusCode, routing::get};
 use tokio::net::TcpListener;
 
 use crate::{
-    fetch::{Cache, Scopes},
-    fleet::{self, Facts},
-    metrics::Metrics,
+    cluster::cache::{Cache, Scopes},
+    metrics::{
+        Metrics,
+        fleet::{self, Facts},
+    },
 };
 
 #[derive(Clone)]

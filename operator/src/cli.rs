@@ -1,5 +1,9 @@
 //! The command line of `igra-operator`.
 
+pub(crate) mod check;
+pub(crate) mod crd_files;
+pub(crate) mod plan;
+
 use std::{net::SocketAddr, path::PathBuf, time::Duration};
 
 use anyhow::Context as _;
@@ -14,7 +18,8 @@ use tracing_subscriber::{
     util::SubscriberInitExt,
 };
 
-use crate::{Election, Options, SignerImages, check::check, crd_files, plan, run};
+use self::check::check;
+use crate::{Election, Options, SignerImages, run};
 
 /// Runs Kaspa threshold-signing groups (SignerGroups) on Kubernetes.
 #[derive(Debug, Parser)]

@@ -6,7 +6,7 @@ use kube::Client;
 
 use crate::{
     SignerImages,
-    fetch::{Cache, Scopes},
+    cluster::cache::{Cache, Scopes},
     metrics::Metrics,
 };
 

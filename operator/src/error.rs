@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use strum::{IntoStaticStr, VariantArray};
 
-use crate::build::kind::Kind;
+use crate::group::build::kind::Kind;
 
 /// Why the operator could not read or write an object in the cluster.
 #[derive(Debug, thiserror::Error)]

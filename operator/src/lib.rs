@@ -5,50 +5,27 @@
 #![deny(missing_docs)]
 
 pub mod admin;
-pub mod apply;
-pub mod build;
-mod check;
 pub mod cli;
+mod cluster;
 mod context;
-mod converge;
-mod crd_files;
-pub mod differ;
-mod election;
 mod error;
-mod fetch;
-mod fleet;
-mod health;
-mod http;
-mod images;
-pub mod members;
+mod group;
 mod metrics;
 mod old_names;
-mod payments;
-mod plan;
-mod pod;
-mod policy_change;
-pub mod quantity;
-mod reconcile;
-mod report;
-mod restored;
-pub mod rights;
-pub mod rollout;
+mod payment_request;
 mod run;
 #[cfg(test)]
 mod samples;
-mod signers;
-pub mod status;
-pub mod storage;
-mod suspend;
-mod suspended;
-pub mod validate;
-mod wallets;
 
 use std::sync::{Mutex, MutexGuard};
 
-pub use election::Election;
+pub use self::{
+    cluster::rights,
+    group::{apply, build, differ, members, quantity, rollout, status, storage, validate},
+};
+pub use crate::cluster::election::Election;
+pub use crate::group::images::SignerImages;
 pub use error::{Class, Error};
-pub use images::SignerImages;
 pub use run::{CONCURRENCY, Options, run};
 
 /// The field manager of everything that the operator writes.

@@ -1,16 +1,15 @@
 //! The operator's own metrics, `igra_operator_*`. The values of labels come only from our enums and from the names of
 //! groups.
 
+pub(crate) mod fleet;
+
 use prometheus::{
     Encoder, Histogram, HistogramOpts, IntCounter, IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry,
     TextEncoder, core::Collector, proto::MetricFamily,
 };
 
-use crate::{
-    Class,
-    build::kind::Kind,
-    fleet::{ByGroup, Facts},
-};
+use self::fleet::{ByGroup, Facts};
+use crate::{Class, group::build::kind::Kind};
 
 pub(crate) struct Metrics {
     registry: Registry,

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use igra_crds::{Reason, SignerGroupStatus};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 
-use crate::{
+use crate::group::{
     build::{Intent, TEMPLATE, claim, claim_name, live_config_name},
     quantity::is_larger,
     validate::{Storage, ValidGroup},

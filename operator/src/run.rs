@@ -24,14 +24,16 @@ use serde::de::DeserializeOwned;
 use crate::{
     Error, SignerImages,
     admin::Admin,
+    cluster::{
+        cache::{Watches, found::Key, resources::Resources},
+        election::{Candidate, Election},
+        rights::{self, Right},
+    },
     context::Operator,
-    election::{Candidate, Election},
-    fetch::{Resources, Watches, found::Key},
+    group::reconcile::{reconcile_group, reconcile_policy},
     locked,
     metrics::Metrics,
-    payments::reconcile_payment,
-    reconcile::{reconcile_group, reconcile_policy},
-    rights::{self, Right},
+    payment_request::reconcile_payment,
 };
 
 /// How many groups are reconciled at the same time.

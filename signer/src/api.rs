@@ -3,43 +3,23 @@
 //! Every refusal has the same form: code, message, timestamp, request id, details. Nothing here decides about money.
 //! Events are verified under the newest policy, and go to the loop through its handle.
 
-mod admin;
-mod answers;
-mod audit;
-mod auth;
-mod backups;
-mod budgets;
-mod challenges;
-mod commands;
-mod connection;
-mod cursor;
+mod books;
 mod error;
-mod feed;
-mod folder;
-mod frame;
-mod handlers;
-mod imported;
+pub(crate) mod folder;
 mod intake;
-mod limit;
-mod moving;
-mod openapi;
-mod orders;
-mod owners;
-mod request_state;
+pub(crate) mod page;
 mod routes;
-mod rpc;
-mod rulings;
-mod serve;
+pub(crate) mod server;
 pub mod socket;
-mod store;
 #[cfg(test)]
 pub(crate) mod tests;
-pub(crate) mod tls;
-mod unpaid;
-mod without_token;
 
 use std::{future::Future, num::NonZeroU32, sync::Arc, time::Duration};
 
+use self::{
+    routes::challenges,
+    server::{admin_port, frame, rate_limit, serve, tls},
+};
 use axum::{Extension, Router, extract::DefaultBodyLimit, http::StatusCode, middleware};
 use igra_config::Cidr;
 use igra_events::Verifier;
@@ -47,19 +27,20 @@ use tokio::net::{TcpListener, UnixListener};
 use tower_http::timeout::TimeoutLayer;
 
 use crate::{
+    handle::{ApiHandle, queues::Priority},
+    health::Health,
     metrics::Metrics,
-    node::{ApiHandle, Health, Priority},
 };
 
-pub use answers::{EventAnswer, Identity};
-pub use auth::{Access, Tokens};
-pub(crate) use auth::{MayLook, Refused};
-pub use openapi::document;
-use {connection::Limits, serve::Bounds};
-pub(crate) use {feed::in_books, folder::Folder};
+pub use self::server::auth::{Access, Tokens};
+use self::server::{connection::Limits, serve::Bounds};
+pub use igra_api::{document, events::EventAnswer};
 
 /// Largest body, in bytes: as much as peers take for the evidence of an event.
 pub const MAX_BODY_BYTES: usize = igra_core::MAX_EVIDENCE_BYTES;
+
+/// The largest body of JSON-RPC: room for a full batch of requests with long memos, or of messages with merkle proofs.
+const MAX_BATCH_BYTES: usize = 256 * 1024;
 
 /// How long a request may take, including the arrival of its body.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
@@ -74,6 +55,9 @@ const ADMIN_CONNECTIONS: usize = 256;
 
 /// How many of these may wait for one client address. A higher burst limit raises this number.
 const WAITING_FROM_ONE: usize = 32;
+
+/// The identity of this signer.
+pub type Identity = igra_api::group::Identity<&'static str>;
 
 /// Returns the verifier of the newest policy.
 pub type NewestVerifier = Arc<dyn Fn() -> Arc<Verifier> + Send + Sync>;
@@ -130,11 +114,12 @@ impl Api {
             limits: LIMITS,
             tls,
         };
-        let (limiter, layer) = limit::layer(rate, self.metrics.clone());
-        let routes = self.routes().layer(layer).layer(middleware::from_fn(frame::frame));
+        let (limiter, layer) = rate_limit::layer(rate, self.metrics.clone());
+        let member = middleware::from_fn_with_state(self.identity.clone(), frame::refuse_misdirected);
+        let routes = self.routes().layer(layer).layer(member).layer(middleware::from_fn(frame::frame));
         tokio::select! {
             () = serve::serve(listener, routes, bounds, shutdown) => {}
-            () = limit::forget_idle(limiter) => {}
+            () = rate_limit::forget_idle(limiter) => {}
         }
     }
 
@@ -172,7 +157,7 @@ pub async fn serve_admin(
     metrics: Metrics,
     shutdown: impl Future<Output = ()> + Send + 'static,
 ) {
-    let routes = admin::routes(health, metrics)
+    let routes = admin_port::routes(health, metrics)
         .layer(TimeoutLayer::with_status_code(StatusCode::REQUEST_TIMEOUT, REQUEST_TIMEOUT))
         .layer(middleware::from_fn(frame::frame));
     let bounds = Bounds {

@@ -24,7 +24,7 @@ use tokio::sync::{Semaphore, watch};
 
 pub(crate) use clock::Stretch;
 pub(crate) use feed::{Excerpt, Start, Wanted};
-pub(crate) use items::{Deposit, Item};
+pub(crate) use items::Deposit;
 pub(crate) use keeper::{Keeper, Progress};
 pub(crate) use rows::{Moment, Place, Sighting};
 use state::State;

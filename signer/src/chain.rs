@@ -20,7 +20,10 @@ mod history;
 mod lagging;
 mod metrics;
 mod pages;
+mod place;
+mod purpose;
 mod rpc;
+mod server_state;
 mod submit;
 mod timeouts;
 mod trial;
@@ -37,6 +40,7 @@ use tokio::{
     task::JoinSet,
 };
 
+pub(crate) use self::place::Place;
 pub use birthday::{CLOCKS_DIFFER, READ_BEFORE};
 pub use breaker::{Breaker, BreakerSettings, BreakerState, Permit};
 pub use clock::{CLOCK_TOLERANCE, shows_time};
@@ -46,10 +50,7 @@ pub use rpc::Node;
 pub use submit::{Submission, Submitter};
 pub use trial::{Trial, try_node};
 pub use watched::WatchedCoins;
-pub(crate) use {
-    accepted::Place,
-    witness::{Witness, Witnessed},
-};
+pub(crate) use witness::{Witness, Witnessed};
 
 use metrics::HealthWriter;
 use watch::Watch;

@@ -1,10 +1,10 @@
 //! The command line.
 
 mod approve;
-mod ask;
 mod audit;
 mod budgets;
 mod config;
+mod connect;
 mod debug;
 mod halt;
 mod keygen;
@@ -17,13 +17,17 @@ mod table;
 mod test;
 mod token;
 mod unpaid;
+mod way;
 
 use std::process::ExitCode;
 
 use clap::{CommandFactory, Parser, Subcommand, ValueEnum};
 use clap_complete::{Shell, generate};
+use igra_api::routes;
 
-pub use ask::{Token, Way};
+pub use self::connect::Token;
+use self::connect::wait_for;
+pub use way::Way;
 
 #[cfg(test)]
 pub(crate) use {
@@ -139,20 +143,20 @@ pub fn main() -> ExitCode {
         Command::Config(config) => config.run(),
         Command::Openapi => table::say_json(&crate::api::document()),
         Command::Approve(approve) => approve.run(),
-        Command::Budget(budget) => budget.run(),
-        Command::Simulate(simulate) => simulate.run(),
+        Command::Budget(budget) => wait_for(budget.run()),
+        Command::Simulate(simulate) => wait_for(simulate.run()),
         Command::Audit(audit) => audit.run(),
-        Command::Cancel(order) => order.give("cancel"),
-        Command::Forbid(order) => order.give("forbid"),
-        Command::Lost(order) => order.give("lost"),
-        Command::Paid(order) => order.give("paid"),
-        Command::Unpaid(order) => order.run(),
-        Command::Halt(halt) => halt.run(),
-        Command::Quarantine(quarantine) => quarantine.run(),
+        Command::Cancel(order) => wait_for(order.give(routes::CANCEL)),
+        Command::Forbid(order) => wait_for(order.give(routes::FORBID)),
+        Command::Lost(order) => wait_for(order.give(routes::LOST)),
+        Command::Paid(order) => wait_for(order.give(routes::PAID)),
+        Command::Unpaid(order) => wait_for(order.run()),
+        Command::Halt(halt) => wait_for(halt.run()),
+        Command::Quarantine(quarantine) => wait_for(quarantine.run()),
         Command::Pin(pin) => pin.run(),
-        Command::Policy(policy) => policy.run(),
-        Command::Successor(successor) => successor.run(),
-        Command::Predecessor(predecessor) => predecessor.run(),
+        Command::Policy(policy) => wait_for(policy.run()),
+        Command::Successor(successor) => wait_for(successor.run()),
+        Command::Predecessor(predecessor) => wait_for(predecessor.run()),
         Command::Debug(debug) => debug.run(),
         Command::Test(test) => test.run(),
         Command::Completions { shell } => {

@@ -25,6 +25,11 @@ pub fn day(at: UnixSeconds) -> String {
     time(at).chars().take("2026-11-22".len()).collect()
 }
 
+/// The wall clock.
+pub fn utc_now() -> UnixSeconds {
+    UnixSeconds(UNIX_EPOCH.elapsed().map_or(0, |since| since.as_secs()))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

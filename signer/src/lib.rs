@@ -1,22 +1,30 @@
 //! The signer: the program that each member of a group runs, with its key and its store.
 //!
 //! `igra-core` decides what may be paid. The modules here are the edges: they turn what happens outside into inputs for
-//! the core, and carry out its effects. The loop in [`node`] connects them. Edges do not know each other.
+//! the core, and carry out its effects. `app` starts them, and the loop in `runtime` connects them. Edges do not know each other.
 #![deny(missing_docs)]
 
 pub mod api;
+mod app;
 pub mod audit;
 mod books;
 pub mod chain;
 pub mod cli;
 mod date;
 pub mod disk;
+mod error;
+mod exit;
 pub mod gossip;
+mod handle;
+mod health;
 pub mod log;
+mod memory;
 pub mod metrics;
 pub mod node;
 mod old_names;
-mod page;
+mod policy;
+mod runtime;
 pub mod store;
+mod watched_file;
 
 pub use {igra_events as events, igra_keys as keys};

@@ -109,6 +109,12 @@ fn filter(level: &str) -> Result<EnvFilter, LogError> {
     EnvFilter::try_new(directives).map_err(|source| LogError::Level { level: level.to_owned(), source })
 }
 
+/// The error and its causes in one line.
+pub fn in_one_line(error: &dyn std::error::Error) -> String {
+    let causes = std::iter::successors(error.source(), |error| error.source());
+    causes.fold(error.to_string(), |so_far, cause| format!("{so_far}: {cause}"))
+}
+
 #[cfg(test)]
 pub(crate) mod tests {
     use super::*;

@@ -2,7 +2,7 @@
 
 use igra_core::StoreWarnings;
 
-use crate::{node::ApiHandle, store::Store};
+use crate::{handle::ApiHandle, store::Store};
 
 /// The same as [`ApiHandle`].
 #[deprecated(note = "use `ApiHandle`")]

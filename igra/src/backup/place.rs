@@ -15,7 +15,7 @@ use object_store::{
 use tempfile::NamedTempFile;
 use tokio::io::{AsyncWriteExt, copy, copy_buf};
 
-use crate::{history::temporary_file, web};
+use crate::{backup::history::temporary_file, web};
 
 /// Large files go in parts of this size. S3 takes none below 5 MiB.
 const PART_BYTES: usize = 8 * 1024 * 1024;

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context, Result, bail, ensure};
+use igra_core::StopView;
 use igra_group::{Digest, GroupId, TransportId};
 use igra_keys::BackupSeal;
 use k8s_openapi::jiff::Timestamp;
@@ -12,10 +13,7 @@ use serde_json::{Value, value::RawValue};
 use tempfile::NamedTempFile;
 
 use super::place::{Place, content_of, file_with, hash_of};
-use crate::{
-    group_answer::Stop,
-    history::{History, Summary},
-};
+use crate::backup::history::{History, Summary};
 
 pub const FORMAT: u32 = 1;
 
@@ -53,7 +51,7 @@ pub struct About {
     pub address: String,
     /// The members of the cluster in which it was made.
     pub members: Vec<String>,
-    pub stops: Vec<Stop>,
+    pub stops: Vec<StopView>,
     /// For each halted member, the reasons.
     pub halts: BTreeMap<String, String>,
     /// The signed policies that the members followed. They may have refused the GroupPolicy in the cluster.

@@ -10,7 +10,7 @@ use super::{
     place::Place,
     saved::{self, About, Damaged, Saved},
 };
-use crate::history::History;
+use crate::backup::history::History;
 
 const GROUP: GroupId = GroupId::from_bytes([7; 32]);
 const ADDRESS: &str = "kaspasim:ours";
@@ -119,15 +119,6 @@ async fn a_forged_a_renamed_a_foreign_and_a_later_backup_are_refused_with_their_
     assert!(renamed.is::<Damaged>() && renamed.to_string().contains(&old), "{renamed}");
     assert!(foreign.to_string().contains("is a backup of the wallet kaspasim:theirs"), "{foreign}");
     assert!(later.to_string().contains("a later version"), "{later}");
-}
-
-#[test]
-fn a_backup_counts_only_if_a_later_run_could_not_save_more() {
-    use igra_core::Incomplete::{Assumed, Gap, Released};
-    let counts = |told: &[_]| super::check_counts(told, 2, &crate::progress::Progress::new()).is_ok();
-
-    assert!(counts(&[Some(Gap), None]) && counts(&[Some(Released), Some(Gap)]));
-    assert!(!counts(&[None]) && !counts(&[Some(Gap), Some(Assumed)]));
 }
 
 #[test]

@@ -4,9 +4,11 @@ use std::{fs, path::Path};
 
 use anyhow::{Context, Result, anyhow, ensure};
 use igra_config::{PolicyFile, SignedPolicy, text};
-use igra_crds::GroupPolicy;
+use igra_crds::{
+    GroupPolicy,
+    convert::{rules_of, signed_policy},
+};
 use igra_group::Restrictions;
-use igra_operator::validate::{rules_of, signed_policy};
 use serde_json::json;
 use serde_yaml::Value;
 

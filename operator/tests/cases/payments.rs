@@ -264,8 +264,8 @@ fn refusal(status: u16, code: &str) -> Reply {
 
 fn paid() -> Reply {
     let event = json!({
-        "event": "e", "state": "paid", "kind": "pay", "amountSompi": "100000000", "transaction": "t",
-        "explanation": {"text": ""},
+        "event": "ee".repeat(32), "state": "paid", "kind": "pay", "amountSompi": "100000000", "transaction": "77".repeat(32),
+        "explanation": {"reason": "paid", "text": ""},
     });
     (200, event)
 }

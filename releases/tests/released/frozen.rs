@@ -49,12 +49,21 @@ pub fn output(command: &mut Command) -> String {
 /// Fails unless every field of the old value is in the new one, with the same content. The new one may have more.
 pub fn assert_kept(old: &Value, new: &Value, place: &str) {
     match (old, new) {
-        (Value::Object(old), Value::Object(_)) => {
-            old.iter().for_each(|(key, old)| assert_kept(old, &new[key], &format!("{place}.{key}")));
+        (Value::Object(old), Value::Object(new)) => {
+            for (key, old) in old {
+                let place = format!("{place}.{key}");
+                assert_kept(old, new.get(key).unwrap_or_else(|| panic!("{place} is gone")), &place);
+            }
         }
         (Value::Array(old), Value::Array(new)) if old.len() == new.len() => {
             old.iter().zip(new).for_each(|(old, new)| assert_kept(old, new, &format!("{place}[]")));
         }
         _ => assert_eq!(new, old, "{place}: today (left) and in the release (right)"),
     }
+}
+
+#[test]
+#[should_panic(expected = "group.halt is gone")]
+fn a_null_field_that_disappears_is_noticed() {
+    assert_kept(&serde_json::json!({"halt": null}), &serde_json::json!({}), "group");
 }

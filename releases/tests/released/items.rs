@@ -384,3 +384,31 @@ mod tx_kaspa {
 mod tx_payload {
     use igra_tx::payload::{FORMAT_VERSION, Link, MAGIC, MAX_BYTES, MAX_TAGS, encode, read};
 }
+
+/// `cargo-semver-checks` does not follow an item into another crate, so these keep their shape here.
+#[allow(clippy::type_complexity, reason = "the types are the point")]
+mod moved_to_another_crate {
+    use igra_config::{ConfigError, PolicyFile, SignedPolicy};
+    use igra_core::{Explanation, SessionView};
+    use igra_crds::{GroupPolicySpec, Reason, SignerGroupSpec};
+    use igra_group::{Group, MemberIndex};
+    use igra_operator::{status::payment::Event, validate};
+    use igra_signer::{
+        api::{EventAnswer, Identity},
+        node::CheckStatus,
+    };
+
+    const _: fn(&GroupPolicySpec) -> Result<PolicyFile, validate::Problem> = validate::rules_of;
+    const _: fn(&GroupPolicySpec) -> Option<Result<SignedPolicy, ConfigError>> = validate::signed_policy;
+    const _: fn(&GroupPolicySpec) -> bool = validate::is_unlimited;
+    const _: fn(&GroupPolicySpec) -> Option<&'static str> = validate::pays_nothing;
+    const _: fn(&SignerGroupSpec) -> Option<(&str, &[String])> = |spec| validate::local_nodes(spec).next();
+    const _: fn(String, String, Reason) -> validate::Problem =
+        |field, what, reason| validate::Problem { field, what, reason };
+    const _: fn(&str) -> serde_json::Result<Event> = |text| serde_json::from_str(text);
+    const _: fn(&Group, MemberIndex) -> Option<Identity> = Identity::new;
+    const _: fn(&Identity) -> &'static str = |identity| identity.version;
+    const _: fn(SessionView, &Identity) -> EventAnswer = EventAnswer::new;
+    const _: fn(EventAnswer, Explanation) -> EventAnswer = EventAnswer::explained;
+    const _: fn(CheckStatus) = |(CheckStatus::Pass | CheckStatus::Warn | CheckStatus::Fail)| ();
+}

@@ -1,5 +1,6 @@
 //! Tests that today's programs open everything that a release wrote, and still have all of its names.
 
+mod client;
 mod commands;
 mod examples;
 mod frozen;

@@ -248,3 +248,21 @@ impl GroupConfigBuilder {
         Ok(self.0)
     }
 }
+
+impl Config {
+    /// The part that every member of the group shares.
+    pub fn group_config(&self) -> GroupConfig {
+        GroupConfig {
+            network: self.network,
+            signature_scheme: self.signature_scheme,
+            threshold: self.threshold,
+            quorum: self.quorum,
+            depths: self.depths,
+            dust_sompi: self.dust_sompi,
+            predecessor: self.predecessor.clone(),
+            members: self.members.clone(),
+            script_order: self.script_order.clone(),
+            expected_address: self.expected_address.clone(),
+        }
+    }
+}

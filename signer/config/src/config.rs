@@ -1,16 +1,12 @@
 //! Defines `config.yaml`. It says which member this signer is, which group it belongs to, and where its node, peers,
 //! keys and files are.
 
-use std::{
-    net::SocketAddr,
-    num::NonZeroU32,
-    path::{Path, PathBuf},
-};
+use std::{net::SocketAddr, num::NonZeroU32, path::PathBuf};
 
 use igra_group::{Depths, Group, GroupError, Network, SignatureScheme, Sompi, TransportId};
 use serde::{Deserialize, Serialize};
 
-use crate::{Cidr, ConfigError, GroupConfig, HostPort, defaults, load};
+use crate::{Cidr, HostPort, defaults};
 
 /// A signer's configuration. [`Config::load`] checks it; a program that fills it in by hand calls [`Config::check`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -257,41 +253,9 @@ pub enum LogFormat {
 }
 
 impl Config {
-    /// Reads the file, applies the `IGRA_` variables of the environment over it, and checks the result.
-    ///
-    /// `IGRA_KASPA_NODE__ENDPOINTS='["grpc://host:16510"]'` sets `kaspaNode.endpoints`. There are two underscores
-    /// between the levels, and one between the words. Relative paths start at the file's folder.
-    pub fn load(path: impl AsRef<Path>) -> Result<Self, ConfigError> {
-        Self::load_with(path, std::env::vars())
-    }
-
-    /// The same as [`Config::load`], with these variables as the environment.
-    pub fn load_with(
-        path: impl AsRef<Path>,
-        environment: impl IntoIterator<Item = (String, String)>,
-    ) -> Result<Self, ConfigError> {
-        load::config(path.as_ref(), environment)
-    }
-
     /// The file's text.
     pub fn to_yaml(&self) -> String {
         serde_yaml::to_string(self).expect("a configuration has only keys that YAML can write")
-    }
-
-    /// The part that every member of the group shares.
-    pub fn group_config(&self) -> GroupConfig {
-        GroupConfig {
-            network: self.network,
-            signature_scheme: self.signature_scheme,
-            threshold: self.threshold,
-            quorum: self.quorum,
-            depths: self.depths,
-            dust_sompi: self.dust_sompi,
-            predecessor: self.predecessor.clone(),
-            members: self.members.clone(),
-            script_order: self.script_order.clone(),
-            expected_address: self.expected_address.clone(),
-        }
     }
 
     /// Checks the shared part, and returns the group.

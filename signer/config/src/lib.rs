@@ -50,6 +50,7 @@ mod policy;
 pub mod text;
 mod tokens;
 
+pub use crate::policy::bridge::MAX_VALIDATORS;
 pub use builder::{GroupConfig, GroupConfigBuilder};
 pub use cidr::{Cidr, CidrError};
 pub use config::{
@@ -68,6 +69,6 @@ pub use policy::{
     owners::Owners,
     shared::SharedSettings,
     signed::{Binding, SIGNED_POLICY_FILE, SignedPolicy},
-    source::{ApiSource, MAX_VALIDATORS, SourceKind, SourceRule},
+    source::{ApiSource, SourceKind, SourceRule},
 };
 pub use tokens::{Role, TokenEntry, TokenHash, TokenHashError, TokensFile};

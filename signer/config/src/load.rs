@@ -146,6 +146,22 @@ fn resolve_paths(config: &mut Config, file: &Path) {
 }
 
 impl Config {
+    /// Reads the file, applies the `IGRA_` variables of the environment over it, and checks the result.
+    ///
+    /// `IGRA_KASPA_NODE__ENDPOINTS='["grpc://host:16510"]'` sets `kaspaNode.endpoints`. There are two underscores
+    /// between the levels, and one between the words. Relative paths start at the file's folder.
+    pub fn load(path: impl AsRef<Path>) -> Result<Self, ConfigError> {
+        Self::load_with(path, std::env::vars())
+    }
+
+    /// The same as [`Config::load`], with these variables as the environment.
+    pub fn load_with(
+        path: impl AsRef<Path>,
+        environment: impl IntoIterator<Item = (String, String)>,
+    ) -> Result<Self, ConfigError> {
+        config(path.as_ref(), environment)
+    }
+
     /// Checks what the types alone do not ensure. The problem names the key, and its file is empty.
     pub fn check(&self) -> Result<(), Problem> {
         let fail = |key: &str, what: String| Err(Problem::at(Path::new(""), key, what));

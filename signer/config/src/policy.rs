@@ -2,6 +2,7 @@
 //! are integers in seconds, or in milliseconds if the key ends with `Ms`. Only `restrictions` has texts, as in a GroupPolicy.
 
 mod blank;
+pub(crate) mod bridge;
 pub(crate) mod hyperlane;
 pub(crate) mod layerzero;
 mod loosens;

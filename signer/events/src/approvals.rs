@@ -2,19 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use borsh::{BorshDeserialize, BorshSerialize};
 use igra_config::{ApiSource, PolicyFile, PublicKey};
 
-use crate::{SignedRequest, VerifierError, VerifyCode, VerifyError};
-
-/// One approver's signature of [`crate::Request::hash`].
-#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-pub struct Approval {
-    /// The approver's name in the policy.
-    pub approver: String,
-    /// BIP-340 or Ed25519, by the approver's scheme in the policy.
-    pub signature: [u8; 64],
-}
+use crate::{Approval, SignedRequest, VerifierError, VerifyCode, VerifyError};
 
 /// A source of requests, with the keys of its approvers.
 #[derive(Clone, Debug)]

@@ -134,3 +134,8 @@ impl VerifyError {
         Self { code, field: Some(field.into()), message: message.into() }
     }
 }
+
+/// A policy whose approvers cannot be used.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("the public key of approver {0} is not a key of its scheme")]
+pub struct VerifierError(pub(crate) String);

@@ -25,11 +25,12 @@ mod test_kit;
 pub mod transfer;
 mod verifier;
 
-pub use approvals::Approval;
 pub use bytes::Bytes;
+pub use error::VerifierError;
 pub use error::{VerifyCode, VerifyError};
 pub use json::{ApprovalJson, RequestJson, parse_object};
 pub use proven::ProvenEvent;
+pub use request::Approval;
 pub use request::{Request, SignedRequest, event_key, limits};
 pub use submission::{FileError, Submission, split_file};
-pub use verifier::{Verifier, VerifierError};
+pub use verifier::Verifier;

@@ -3,6 +3,7 @@
 
 mod address;
 mod amount;
+mod column_names;
 mod footer;
 mod head;
 mod quantities;

@@ -6,7 +6,7 @@ use borsh::{BorshDeserialize, BorshSerialize};
 use igra_group::{GroupId, Network, Sompi, tagged_hash};
 use igra_tx::{EventKey, PayloadHash, Script};
 
-use crate::{Approval, VerifyCode, VerifyError};
+use crate::{VerifyCode, VerifyError};
 
 /// Limits of a request, in bytes unless said otherwise.
 pub mod limits {
@@ -44,6 +44,15 @@ pub struct Request {
     pub deadline: Option<u64>,
     /// The client's note, without control characters. It is empty if there is none.
     pub memo: String,
+}
+
+/// One approver's signature of [`crate::Request::hash`].
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub struct Approval {
+    /// The approver's name in the policy.
+    pub approver: String,
+    /// BIP-340 or Ed25519, by the approver's scheme in the policy.
+    pub signature: [u8; 64],
 }
 
 /// A request with its approvals. They are in ascending order of the approvers' names, each name once, so that one

@@ -8,7 +8,7 @@ use igra_group::{Approver, Group, GroupId, Network};
 use igra_tx::Payment;
 
 use crate::{
-    ProvenEvent, RequestJson, SignedRequest, Submission, VerifyCode, VerifyError,
+    ProvenEvent, RequestJson, SignedRequest, Submission, VerifierError, VerifyCode, VerifyError,
     approvals::RequestSource,
     hyperlane::{self, Message},
     layerzero::{self, Packet},
@@ -24,11 +24,6 @@ pub struct Verifier {
     layerzero: Vec<(String, LayerZeroSource)>,
     approvers: Vec<Approver>,
 }
-
-/// A policy whose approvers cannot be used.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("the public key of approver {0} is not a key of its scheme")]
-pub struct VerifierError(pub(crate) String);
 
 /// The facts that a source has found in evidence.
 struct Facts {

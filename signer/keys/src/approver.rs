@@ -2,7 +2,9 @@
 
 use std::path::Path;
 
+use ed25519_dalek::pkcs8::DecodePrivateKey;
 use igra_config::ApproverScheme;
+use zeroize::Zeroizing;
 
 use crate::{KeyError, Secret, SigningKey, TransportKey};
 
@@ -15,11 +17,39 @@ pub enum ApproverKey {
 }
 
 impl ApproverKey {
-    /// Reads a key file of 64 digits of hex.
+    /// Reads a key file of 64 digits of hex in this scheme, or a PEM file, which names its own scheme.
     pub fn read(scheme: ApproverScheme, file: &Path) -> Result<Self, KeyError> {
+        if let Some(key) = Self::read_pem(file)? {
+            return Ok(key);
+        }
         match scheme {
             ApproverScheme::Schnorr => SigningKey::read(file).map(Self::Schnorr),
             ApproverScheme::Ed25519 => TransportKey::read(file).map(Self::Ed25519),
+        }
+    }
+
+    /// Reads a key from `openssl genpkey -algorithm ed25519`. `None` if it is no PEM file.
+    pub fn read_pem(file: &Path) -> Result<Option<Self>, KeyError> {
+        // A pipe can be read only once.
+        let bytes = file
+            .is_file()
+            .then(|| std::fs::read(file).map(Zeroizing::new).ok())
+            .flatten()
+            .unwrap_or_default();
+        let text = igra_config::text::decode(&bytes);
+        let Some(start) = text.find("-----BEGIN") else { return Ok(None) };
+        let key = ed25519_dalek::SigningKey::from_pkcs8_pem(text[start..].trim());
+        let secret = Secret::for_any_network(Zeroizing::new(
+            key.map_err(|_| KeyError::Pem(file.to_owned()))?.to_bytes(),
+        ));
+        Self::from_secret(ApproverScheme::Ed25519, &secret, &file.display().to_string()).map(Some)
+    }
+
+    /// The scheme, as in the policy's `scheme`.
+    pub fn scheme(&self) -> ApproverScheme {
+        match self {
+            Self::Schnorr(_) => ApproverScheme::Schnorr,
+            Self::Ed25519(_) => ApproverScheme::Ed25519,
         }
     }
 

@@ -74,6 +74,9 @@ pub enum KeyError {
     /// The key is valid, but the group has another one for this member.
     #[error(transparent)]
     WrongMember(Box<WrongMember>),
+    /// This PEM file has another kind of key, or an encrypted one.
+    #[error("{} is not an Ed25519 private key without a password, as `openssl genpkey -algorithm ed25519` creates it", .0.display())]
+    Pem(PathBuf),
 }
 
 /// The file holds a valid key, but not this member's.

@@ -47,7 +47,11 @@ impl Secret {
     pub fn generate_for_any_network() -> Self {
         let mut bytes = Zeroizing::new([0; 32]);
         OsRng.fill_bytes(bytes.as_mut());
-        Self { bytes, born: None, network: None, owners: None }.born_now()
+        Self::for_any_network(bytes).born_now()
+    }
+
+    pub(crate) fn for_any_network(bytes: Zeroizing<[u8; 32]>) -> Self {
+        Self { bytes, born: None, network: None, owners: None }
     }
 
     /// Takes a secret whose past is not known.

@@ -4,46 +4,49 @@ use axum::{
     http::{HeaderValue, StatusCode, header::RETRY_AFTER},
     response::{IntoResponse, Response},
 };
+use igra_api::{ErrorCode, Refusal, events, refusal::Code};
 use igra_config::Role;
 use igra_core::{Denial, DenialCode, GroupView, Halt, UnixSeconds};
 use igra_events::{VerifyCode, VerifyError};
-use serde_json::{Map, Value, json};
+use serde_json::{Value, json};
 
-use super::{MAX_BODY_BYTES, REQUEST_TIMEOUT, openapi::codes};
+use super::{MAX_BODY_BYTES, REQUEST_TIMEOUT};
 use crate::{
     date,
-    node::{LOOP_TIMEOUT, NoAnswer, QUEUE},
+    handle::{LOOP_TIMEOUT, QUEUE, request::NoAnswer},
 };
 
 /// A refusal. The frame around all routes writes its body, because only the frame knows the request's id.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ApiError {
     pub status: StatusCode,
-    pub code: &'static str,
-    pub message: String,
-    pub details: Map<String, Value>,
+    pub refusal: Box<Refusal>,
 }
 
 impl ApiError {
-    pub fn new(status: StatusCode, code: &'static str, message: impl Into<String>) -> Self {
-        Self { status, code, message: message.into(), details: Map::new() }
+    pub fn new(status: StatusCode, code: impl Code, message: impl Into<String>) -> Self {
+        Self { status, refusal: Box::new(Refusal::new(status.as_u16(), code, message)) }
     }
 
     /// A field of the request is wrong.
-    pub fn bad_request(code: &'static str, field: &str, message: impl Into<String>) -> Self {
+    pub fn bad_request(code: impl Code, field: &str, message: impl Into<String>) -> Self {
         Self::new(StatusCode::BAD_REQUEST, code, message).with("field", field)
+    }
+
+    pub fn unknown_event() -> Self {
+        Self::new(StatusCode::NOT_FOUND, ErrorCode::UnknownEvent, "this signer knows no event with this key")
     }
 
     pub fn lacks_role(role: Role) -> Self {
         let role = role.as_str();
-        Self::new(StatusCode::FORBIDDEN, "forbidden", format!("the token lacks the role {role}"))
+        Self::new(StatusCode::FORBIDDEN, ErrorCode::Forbidden, format!("the token lacks the role {role}"))
             .with("role", role)
     }
 
     /// The signer takes no events while it is halted.
     pub fn halted(halt: &Halt) -> Self {
         let message = "the signer is halted and takes no events";
-        Self::new(StatusCode::SERVICE_UNAVAILABLE, "stopped", message)
+        Self::new(StatusCode::SERVICE_UNAVAILABLE, ErrorCode::Stopped, message)
             .with("cause", halt.cause.as_str())
             .with("since", halt.since.0)
     }
@@ -51,7 +54,7 @@ impl ApiError {
     /// The group has moved, so the caller has to do `this` at its successor.
     pub fn moved(group: &GroupView, this: &str) -> Self {
         let message = format!("the group has moved to {}: {this}", group.successor_in_words());
-        let error = Self::new(StatusCode::GONE, "group_moved", message);
+        let error = Self::new(StatusCode::GONE, ErrorCode::GroupMoved, message);
         group
             .successor
             .iter()
@@ -62,27 +65,31 @@ impl ApiError {
     pub fn too_many_waiting(source: &str, allowed: usize) -> Self {
         let message =
             format!("{allowed} events wait, and more are not allowed: ask again when some of them are paid");
-        Self::new(StatusCode::SERVICE_UNAVAILABLE, "too_many_waiting", message)
+        Self::new(StatusCode::SERVICE_UNAVAILABLE, ErrorCode::TooManyWaiting, message)
             .with("source", source)
             .with("allowed", allowed)
     }
 
     pub fn with(mut self, name: &str, value: impl Into<Value>) -> Self {
-        self.details.insert(name.to_owned(), value.into());
+        self.refusal.details.insert(name.to_owned(), value.into());
         self
     }
 
     /// For answers of libraries, which have only a status.
     pub fn of_status(status: StatusCode) -> Self {
         let (code, message) = match status {
-            StatusCode::NOT_FOUND => ("not_found", "there is nothing at this path"),
-            StatusCode::METHOD_NOT_ALLOWED => ("method_not_allowed", "the path does not take this method"),
-            StatusCode::REQUEST_TIMEOUT => ("timeout", "the request took too long"),
-            StatusCode::PAYLOAD_TOO_LARGE => ("body_too_large", "the body is larger than 32 KiB"),
-            StatusCode::TOO_MANY_REQUESTS => ("rate_limited", "too many requests from this address"),
-            StatusCode::SERVICE_UNAVAILABLE => ("unavailable", "the signer cannot answer now"),
-            status if status.is_client_error() => ("malformed_request", "the request cannot be read"),
-            _ => ("internal", "the signer failed to answer"),
+            StatusCode::NOT_FOUND => (ErrorCode::NotFound, "there is nothing at this path"),
+            StatusCode::METHOD_NOT_ALLOWED => {
+                (ErrorCode::MethodNotAllowed, "the path does not take this method")
+            }
+            StatusCode::REQUEST_TIMEOUT => (ErrorCode::Timeout, "the request took too long"),
+            StatusCode::PAYLOAD_TOO_LARGE => (ErrorCode::BodyTooLarge, "the body is larger than 32 KiB"),
+            StatusCode::TOO_MANY_REQUESTS => (ErrorCode::RateLimited, "too many requests from this address"),
+            StatusCode::SERVICE_UNAVAILABLE => (ErrorCode::Unavailable, "the signer cannot answer now"),
+            status if status.is_client_error() => {
+                return Self::new(status, VerifyCode::MalformedRequest, "the request cannot be read");
+            }
+            _ => (ErrorCode::Internal, "the signer failed to answer"),
         };
         let error = Self::new(status, code, message);
         match status {
@@ -94,14 +101,12 @@ impl ApiError {
 
     /// The refusal of one item of a batch or of a file.
     pub fn of_item(self) -> Value {
-        let Self { status, code, message, details } = self;
-        json!({"status": status.as_u16(), "code": code, "message": message, "details": details})
+        json!(self.refusal)
     }
 
     /// The body.
     pub fn body(self, timestamp: String, request_id: &str) -> Value {
-        let Self { status: _, code, message, details } = self;
-        debug_assert!(codes().contains(&code), "{code} is missing in the list of codes");
+        let Refusal { code, message, details, .. } = *self.refusal;
         json!({"code": code, "message": message, "timestamp": timestamp, "requestId": request_id, "details": details})
     }
 }
@@ -113,7 +118,7 @@ impl From<VerifyError> for ApiError {
         } else {
             StatusCode::BAD_REQUEST
         };
-        let error = Self::new(status, bad.code.as_str(), bad.message);
+        let error = Self::new(status, bad.code, bad.message);
         match bad.field {
             Some(field) => error.with("field", field),
             None => error,
@@ -121,9 +126,11 @@ impl From<VerifyError> for ApiError {
     }
 }
 
-impl From<Denial> for ApiError {
-    fn from(denial: Denial) -> Self {
-        let Denial { code, rule, actual, allowed } = denial;
+impl ApiError {
+    /// The policy denies a payment to this recipient.
+    pub fn denied(denial: Denial, recipient: Option<&str>) -> Self {
+        let code = denial.code;
+        let events::Denial { rule, actual, allowed, .. } = events::Denial::new(denial, recipient);
         // For a deadline, the policy gives both values in Unix seconds. For a cancel, `allowed` is its time.
         let as_date = |seconds: &str| seconds.parse().map(UnixSeconds).map(date::time);
         let message = match (code, as_date(&allowed), as_date(&actual)) {
@@ -137,7 +144,7 @@ impl From<Denial> for ApiError {
             ),
             _ => format!("denied by the policy's rule {rule}: it is {actual}, allowed is {allowed}"),
         };
-        Self::new(StatusCode::UNPROCESSABLE_ENTITY, code.as_str(), message)
+        Self::new(StatusCode::UNPROCESSABLE_ENTITY, code, message)
             .with("rule", rule)
             .with("actual", actual)
             .with("allowed", allowed)
@@ -148,11 +155,11 @@ impl From<NoAnswer> for ApiError {
     fn from(error: NoAnswer) -> Self {
         let refused = |code| Self::new(StatusCode::SERVICE_UNAVAILABLE, code, error.to_string());
         match error {
-            NoAnswer::Busy => refused("busy").with("waiting", QUEUE),
-            NoAnswer::Stopping => refused("stopping"),
-            NoAnswer::DiskNearlyFull => refused("disk_nearly_full"),
-            NoAnswer::Moved => Self::new(StatusCode::GONE, "group_moved", error.to_string()),
-            NoAnswer::Late => refused("late").with("withinMs", LOOP_TIMEOUT.as_millis() as u64),
+            NoAnswer::Busy => refused(ErrorCode::Busy).with("waiting", QUEUE),
+            NoAnswer::Stopping => refused(ErrorCode::Stopping),
+            NoAnswer::DiskNearlyFull => refused(ErrorCode::DiskNearlyFull),
+            NoAnswer::Moved => Self::new(StatusCode::GONE, ErrorCode::GroupMoved, error.to_string()),
+            NoAnswer::Late => refused(ErrorCode::Late).with("withinMs", LOOP_TIMEOUT.as_millis() as u64),
         }
     }
 }
@@ -174,24 +181,27 @@ mod tests {
 
     #[test]
     fn a_passed_deadline_is_a_date_for_people_and_seconds_for_programs() {
-        let error = ApiError::from(Denial {
-            code: DenialCode::DeadlinePassed,
-            rule: "deadline".to_owned(),
-            actual: "1790000060".to_owned(),
-            allowed: "1790000000".to_owned(),
-        });
+        let error = ApiError::denied(
+            Denial {
+                code: DenialCode::DeadlinePassed,
+                rule: "deadline".to_owned(),
+                actual: "1790000060".to_owned(),
+                allowed: "1790000000".to_owned(),
+            },
+            None,
+        );
         assert_eq!(
-            error.message,
+            error.refusal.message,
             "its deadline passed at 2026-09-21T14:13:20Z; this member's clock showed 2026-09-21T14:14:20Z"
         );
-        assert_eq!(error.details["allowed"], "1790000000");
+        assert_eq!(error.refusal.details["allowed"], "1790000000");
     }
 
     #[test]
     fn a_cancel_is_told_with_its_date() {
         let (rule, actual, allowed) = ("cancel".into(), "by anna: twice".into(), "1790000000".into());
-        let error = ApiError::from(Denial { code: DenialCode::Cancelled, rule, actual, allowed });
-        assert_eq!(error.message, "it was cancelled at 2026-09-21T14:13:20Z by anna: twice");
+        let error = ApiError::denied(Denial { code: DenialCode::Cancelled, rule, actual, allowed }, None);
+        assert_eq!(error.refusal.message, "it was cancelled at 2026-09-21T14:13:20Z by anna: twice");
     }
 
     #[test]
@@ -200,6 +210,9 @@ mod tests {
         assert_eq!(response.status(), StatusCode::SERVICE_UNAVAILABLE);
         assert_eq!(response.headers()[RETRY_AFTER], "1");
         let error = response.extensions().get::<ApiError>().unwrap();
-        assert_eq!((error.code, &error.details["allowed"]), ("too_many_waiting", &json!(10_000)));
+        assert_eq!(
+            (error.refusal.code.as_str(), &error.refusal.details["allowed"]),
+            ("too_many_waiting", &json!(10_000))
+        );
     }
 }

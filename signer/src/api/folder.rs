@@ -10,7 +10,7 @@ use std::{
     time::SystemTime,
 };
 
-use igra_events::{FileError, Submission, limits, split_file};
+use igra_events::{FileError, Submission, VerifyCode, limits, split_file};
 use rustix::fs::OFlags;
 use serde_json::{Value, json};
 use tokio::{
@@ -44,7 +44,7 @@ enum Delay {
     Io(#[from] io::Error),
     #[error("{}", FileError::Unfinished)]
     Unfinished,
-    #[error("{}", .0.message)]
+    #[error("{}", .0.refusal.message)]
     Signer(ApiError),
 }
 
@@ -167,5 +167,5 @@ fn without_links() -> fs::OpenOptions {
 }
 
 fn unreadable(why: String) -> Result<Value, ApiError> {
-    Err(ApiError::new(axum::http::StatusCode::BAD_REQUEST, "malformed_json", why))
+    Err(ApiError::new(axum::http::StatusCode::BAD_REQUEST, VerifyCode::MalformedJson, why))
 }

@@ -1,18 +1,19 @@
 //! Takes an event from a client. HTTP, JSON-RPC and the folder all use this, so they give the same answers.
 
 use axum::http::StatusCode;
+use igra_api::{ErrorCode, events::Receipt};
 use igra_core::{Intake, SessionState, SessionView};
 use igra_events::{ProvenEvent, Submission, VerifyError};
 use igra_tx::{EventKey, PayloadHash, TransactionId};
 
-use super::{
-    Api,
-    answers::{Receipt, legible},
-    error::ApiError,
-};
+use super::{Api, error::ApiError};
 use crate::{
+    date::utc_now,
+    handle::{
+        queues::Priority,
+        request::{NoAnswer, Submitted},
+    },
     metrics::EventOutcome,
-    node::{NoAnswer, Priority, Submitted, utc_now},
 };
 
 impl Api {
@@ -41,8 +42,7 @@ impl Api {
         // The session is newer than the intake: a new event may be held, or approved already.
         let receipt = |state, transaction| {
             let state = session.as_ref().map_or(state, |session| session.state);
-            let is_final = super::answers::is_final(state);
-            Receipt { event: key, source: source.clone(), id: id.clone(), state, is_final, transaction }
+            Receipt::new(key, Some(source.clone()), id.clone(), state, transaction)
         };
         match intake {
             Intake::New => {
@@ -72,7 +72,7 @@ impl Api {
             }
             Intake::Denied(denial) => {
                 tracing::info!(event = %key, caller, code = denial.code.as_str(), "a client sent an event that is denied");
-                Err(ApiError::from(legible(denial, recipient.as_deref())).with("event", key.to_string()))
+                Err(ApiError::denied(denial, recipient.as_deref()).with("event", key.to_string()))
             }
         }
     }
@@ -92,14 +92,14 @@ fn payment_unknown(key: EventKey, transaction: TransactionId) -> ApiError {
         "transaction {transaction} paid this id, but this member does not know to whom and how much: ask another member, or \
          look the transaction up"
     );
-    ApiError::new(StatusCode::CONFLICT, "payment_unknown", message)
+    ApiError::new(StatusCode::CONFLICT, ErrorCode::PaymentUnknown, message)
         .with("event", key.to_string())
         .with("transaction", transaction.to_string())
 }
 
 fn replayed(key: EventKey, first: PayloadHash, session: Option<&SessionView>) -> ApiError {
     let message = "an event with this id but another payload came before, and only that one counts";
-    let error = ApiError::new(StatusCode::CONFLICT, "event_replayed", message)
+    let error = ApiError::new(StatusCode::CONFLICT, ErrorCode::EventReplayed, message)
         .with("event", key.to_string())
         .with("firstPayload", first.to_string());
     match session.and_then(|session| session.first_seen) {

@@ -33,8 +33,9 @@ use tokio::{
 use self::http::Answer;
 use super::*;
 use crate::{
+    handle::request::{Request, RuleNames, Submitted},
+    health::{Check, CheckStatus, Heartbeat},
     keys::test_keys::{address, group, schnorr_key},
-    node::{Check, CheckStatus, Heartbeat, Request, RuleNames, Submitted},
 };
 
 const SUBMIT: &str = "submit-token-of-16";

@@ -1,9 +1,10 @@
 //! Reads a part of the books, in their order.
 
+use igra_api::feed::Item;
 use igra_group::Sompi;
 
 use super::{
-    Books, BooksError, Item, Place, State,
+    Books, BooksError, Place, State,
     rows::{self, BOOKED, Booked},
     state::Gap,
 };

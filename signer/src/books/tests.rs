@@ -8,7 +8,8 @@ use igra_events::hyperlane::Route;
 use igra_group::Sompi;
 
 use self::member::{Chain, Member, TIME};
-use super::{items::ItemKind::*, *};
+use super::*;
+use igra_api::feed::ItemKind::{self, *};
 
 const ALL: Wanted = Wanted { start: since(0), until: None, limit: 1_000, passes_gaps: false };
 const THROUGH_GAPS: Wanted = Wanted { passes_gaps: true, ..ALL };
@@ -22,12 +23,8 @@ fn busy_chain() -> Chain {
     chain
 }
 
-fn amounts(excerpt: &Excerpt) -> Vec<(items::ItemKind, u64)> {
-    excerpt
-        .items
-        .iter()
-        .map(|item| (item.kind, item.amount_sompi.as_ref().unwrap().parse().unwrap()))
-        .collect()
+fn amounts(excerpt: &Excerpt) -> Vec<(ItemKind, u64)> {
+    excerpt.items.iter().map(|item| (item.kind, item.amount_sompi.unwrap().0.0)).collect()
 }
 
 #[tokio::test]

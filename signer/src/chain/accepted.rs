@@ -16,7 +16,7 @@ use kaspa_rpc_core::{
     RpcOptionalTransactionInput, RpcTransaction, api::rpc::RpcApi,
 };
 
-use super::{NodeError, concern::Concern, rpc::Line, witness::Seen};
+use super::{NodeError, concern::Concern, place::Place, rpc::Line, witness::Seen};
 
 const METHOD: &str = "get_virtual_chain_from_block_v2";
 
@@ -39,16 +39,6 @@ pub(super) struct Advance {
     pub seen: Vec<Seen>,
     /// All blocks that joined the chain; none if the cursor is the node's last block, or the node is behind it.
     pub joined: Vec<Place>,
-}
-
-/// A block of the virtual chain.
-#[derive(Clone, Copy)]
-pub(crate) struct Place {
-    pub block: BlockId,
-    pub daa_score: u64,
-    pub blue_score: u64,
-    /// When the block was made, as its miner says.
-    pub made: UnixSeconds,
 }
 
 /// Reads what comes after `start` in one call. The node leaves out the blocks that have no more than

@@ -18,7 +18,8 @@ use kaspa_rpc_core::api::rpc::RpcApi;
 
 use super::{
     NodeError,
-    accepted::{self, LIMIT, Place},
+    accepted::{self, LIMIT},
+    place::Place,
     rpc::Line,
 };
 

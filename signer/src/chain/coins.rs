@@ -14,9 +14,10 @@ use tokio::{task::JoinSet, time::timeout};
 
 use super::{
     NodeError, NodeHealth,
-    rpc::{Line, Purpose},
+    purpose::Purpose,
+    rpc::Line,
+    server_state::server_state,
     wallet::{self, Utxos},
-    watch::server_state,
 };
 
 /// How often coins are read again even if the chain has not moved.

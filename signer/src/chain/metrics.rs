@@ -11,7 +11,7 @@ use prometheus::{HistogramOpts, HistogramVec, IntCounterVec, IntGauge, IntGaugeV
 use strum::IntoStaticStr;
 use tokio::sync::watch;
 
-use super::{BreakerState, NodeError, rpc::Purpose};
+use super::{BreakerState, NodeError, purpose::Purpose};
 use crate::metrics::OptionalGauge;
 
 /// From 1 ms to 10 s.

@@ -10,9 +10,10 @@ use kaspa_rpc_core::api::rpc::RpcApi;
 
 use super::{
     NodeError,
-    accepted::{self, Advance, LIMIT, Place},
+    accepted::{self, Advance, LIMIT},
     concern::Concern,
     error::Refusal,
+    place::Place,
     rpc::Line,
 };
 

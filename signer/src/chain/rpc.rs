@@ -16,13 +16,13 @@ use kaspa_addresses::Address;
 use kaspa_grpc_client::GrpcClient;
 use kaspa_rpc_core::{RpcResult, notify::mode::NotificationMode};
 use prost::bytes::Bytes;
-use strum::{IntoStaticStr, VariantArray};
 use tokio::time::timeout;
 
 use super::{
     Breaker, BreakerSettings, ChainMetrics, NodeError,
     error::Refusal,
     metrics::CallOutcome,
+    purpose::Purpose,
     timeouts::{LONGEST, Timeouts},
     utxo_stream::{self, UtxoStream},
 };
@@ -49,19 +49,6 @@ pub struct Node {
     latency_ms: Arc<AtomicU64>,
     most_utxos: Arc<AtomicUsize>,
     metrics: ChainMetrics,
-}
-
-/// The purpose of a connection.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[derive(IntoStaticStr, VariantArray)]
-#[strum(serialize_all = "snake_case")]
-pub(super) enum Purpose {
-    /// Following the virtual chain.
-    Chain,
-    /// Reading the group's coins, which may be many.
-    Coins,
-    /// Submitting transactions.
-    Submissions,
 }
 
 /// One endpoint chosen for some calls that belong together.
@@ -163,15 +150,6 @@ impl Node {
                 say_goodbye(client).await;
             }
         }
-    }
-}
-
-impl Purpose {
-    pub(super) const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.first_chunk().unwrap();
-
-    /// The name in logs and metrics.
-    pub(super) fn as_str(self) -> &'static str {
-        self.into()
     }
 }
 

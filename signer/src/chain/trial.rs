@@ -8,7 +8,7 @@ use kaspa_grpc_client::GrpcClient;
 use kaspa_rpc_core::{RpcDataVerbosityLevel, api::rpc::RpcApi};
 use prometheus::Registry;
 
-use super::{BreakerSettings, ChainMetrics, Node, NodeError, accepted, rpc::Purpose, wallet};
+use super::{BreakerSettings, ChainMetrics, Node, NodeError, accepted, purpose::Purpose, wallet};
 
 const LIMIT: Duration = Duration::from_secs(10);
 /// The number of small calls that are timed.
@@ -41,7 +41,7 @@ pub async fn try_node(url: &str, group: &Group) -> Result<Trial, NodeError> {
     let metrics = ChainMetrics::register(&Registry::new()).expect("a new registry has no names yet");
     let node = Node::new(&[url.to_owned()], BreakerSettings::default(), metrics);
     // The test usually runs in the container of a signer.
-    if let Some(most) = crate::node::room_for_utxos() {
+    if let Some(most) = crate::memory::room_for_utxos() {
         node.limit_utxos(most);
     }
     let tried = talk(&node, group).await;

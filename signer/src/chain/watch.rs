@@ -12,12 +12,12 @@ use igra_group::{Group, Network};
 use igra_tx::kaspa;
 use kaspa_consensus_core::Hash;
 use kaspa_grpc_client::GrpcClient;
-use kaspa_rpc_core::{GetBlockDagInfoResponse, GetServerInfoResponse, api::rpc::RpcApi};
+use kaspa_rpc_core::{GetBlockDagInfoResponse, api::rpc::RpcApi};
 use tokio::{sync::mpsc, time::sleep};
 
 use super::{
     Beginning, Node, NodeError, NodeHealth,
-    accepted::{self, Advance, Place},
+    accepted::{self, Advance},
     birthday::{self, Skipped},
     clock::{ClockCheck, shows_time},
     coins::Coins,
@@ -27,7 +27,10 @@ use super::{
     lagging::Known,
     metrics::HealthWriter,
     pages::{Page, Pages},
-    rpc::{Line, Purpose},
+    place::Place,
+    purpose::Purpose,
+    rpc::Line,
+    server_state::server_state,
     watched::Watched,
     witness::{Witness, Witnessed},
 };
@@ -420,26 +423,6 @@ fn behind(line: &Line) -> Stop {
 async fn dag_info(line: &Line) -> Result<GetBlockDagInfoResponse, NodeError> {
     let call = |client: GrpcClient| async move { client.get_block_dag_info().await };
     line.ask("get_block_dag_info", LIMIT, call).await
-}
-
-pub(super) async fn server_state(line: &Line, network: Network) -> Result<NodeHealth, NodeError> {
-    let call = |client: GrpcClient| async move { client.get_server_info().await };
-    let info: GetServerInfoResponse = line.ask("get_server_info", LIMIT, call).await?;
-    Ok(NodeHealth {
-        endpoint: line.endpoint().to_owned(),
-        answers: true,
-        network_ok: info.network_id.to_string() == network.as_str(),
-        utxo_index: info.has_utxo_index,
-        synced: info.is_synced,
-        virtual_daa: info.virtual_daa_score,
-        last_block: None,
-        clock_ahead: None,
-        latency_ms: 0,
-        error: None,
-        coins_error: None,
-        is_read: false,
-        seen: Instant::now(),
-    })
 }
 
 fn retry_policy() -> ExponentialBackoff {

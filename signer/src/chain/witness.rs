@@ -4,7 +4,7 @@ use igra_core::{AcceptedTransaction, BlockId};
 use igra_group::Sompi;
 use igra_tx::{Outpoint, TransactionId};
 
-use super::accepted::Place;
+use super::place::Place;
 
 /// Hears of a part of the chain before the core does.
 pub(crate) type Witness = Box<dyn Fn(Witnessed) + Send + Sync>;

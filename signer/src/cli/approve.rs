@@ -93,11 +93,14 @@ impl From<Scheme> for ApproverScheme {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use crate::events::Verifier;
-    use crate::keys::test_keys::{address, ed25519_key, group, schnorr_key};
     use igra_config::{ApiSource, Approver, PolicyFile, SourceRule};
     use igra_group::Network;
+
+    use super::*;
+    use crate::{
+        events::Verifier,
+        keys::test_keys::{address, ed25519_key, group, schnorr_key},
+    };
 
     fn request() -> RequestJson {
         let text = serde_json::json!({

@@ -4,9 +4,10 @@ use std::{fs, path::PathBuf};
 
 use anyhow::Context;
 use clap::Args;
+use igra_api::routes::{self, Route};
 use serde_json::Value;
 
-use crate::cli::{Output, ask::Whom, orders::show};
+use crate::cli::{Output, connect::Target, orders::show};
 
 pub const BUDGET_EXAMPLES: &str = "Examples:
   igra-signer budget
@@ -22,7 +23,7 @@ the payment would be allowed, until when it would be held, or what stands agains
 #[derive(Debug, Args)]
 pub struct Budget {
     #[command(flatten)]
-    whom: Whom,
+    target: Target,
     #[arg(long, value_enum, default_value_t)]
     output: Output,
 }
@@ -30,7 +31,7 @@ pub struct Budget {
 #[derive(Debug, Args)]
 pub struct Simulate {
     #[command(flatten)]
-    whom: Whom,
+    target: Target,
     #[arg(long, value_enum, default_value_t)]
     output: Output,
     /// The request, in JSON
@@ -39,16 +40,18 @@ pub struct Simulate {
 }
 
 impl Budget {
-    pub fn run(self) -> anyhow::Result<()> {
-        show(&self.whom.get("/v1/budget")?, self.output)
+    pub async fn run(self) -> anyhow::Result<()> {
+        show(&self.target.connect().await?.call(routes::BUDGETS.verbatim(), &()).await?.json, self.output)
     }
 }
 
 impl Simulate {
-    pub fn run(self) -> anyhow::Result<()> {
+    pub async fn run(self) -> anyhow::Result<()> {
         let file = self.request.display();
         let body = fs::read(&self.request).with_context(|| format!("could not read {file}"))?;
         let request: Value = serde_json::from_slice(&body).with_context(|| format!("{file} is not JSON"))?;
-        show(&self.whom.post("/v1/simulate", request)?, self.output)
+        // The file is sent as it is, so that the signer says what is wrong with it.
+        let route = Route::untyped(routes::SIMULATE.method, &routes::SIMULATE.path);
+        show(&self.target.connect().await?.call(route, &request).await?, self.output)
     }
 }

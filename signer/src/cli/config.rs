@@ -1,12 +1,23 @@
 //! `igra-signer config validate` and `config show`: check or print configuration files.
 
-use std::path::{Path, PathBuf};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+};
 
-use anyhow::Context;
+use anyhow::{Context, bail};
 use clap::{Args, Subcommand};
-use igra_config::{Config, TokensFile, defaults::CONFIG_FILE};
+use igra_config::{Config, TlsConfig, TokensFile, defaults::CONFIG_FILE};
+use igra_core::UnixSeconds;
+use zeroize::Zeroizing;
 
-use crate::{cli::Output, events::Verifier, node::policy_file};
+use crate::{
+    api::server::tls::Certificate,
+    cli::Output,
+    date::{self, utc_now},
+    events::Verifier,
+    policy::owners::policy_file,
+};
 
 const EXAMPLES: &str = "Examples:
   igra-signer config validate
@@ -15,7 +26,7 @@ const EXAMPLES: &str = "Examples:
 
 #[derive(Debug, Subcommand)]
 pub enum ConfigCommand {
-    /// Checks config.yaml and the policy and tokens files that it names.
+    /// Checks config.yaml and the policy, tokens and TLS files that it names.
     #[command(after_help = EXAMPLES)]
     Validate(Files),
     /// Prints the configuration in effect: defaults, file and environment together. It holds no secrets.
@@ -54,8 +65,23 @@ fn validate(file: &Path) -> anyhow::Result<Config> {
             eprintln!("warning: {}: the token of {name} is in plain text", tokens.display());
         }
     }
+    config.api.tls.as_ref().map(check_tls).transpose()?;
     Verifier::new(&config.group()?, &policy).with_context(|| config.policy_file.display().to_string())?;
     Ok(config)
+}
+
+/// An expired certificate is an error here, because clients refuse it.
+fn check_tls(files: &TlsConfig) -> anyhow::Result<()> {
+    let read = |file: &Path| {
+        fs::read(file).map(Zeroizing::new).with_context(|| format!("could not read {}", file.display()))
+    };
+    let certificate = Certificate::from_pem(&read(&files.certificate_file)?, &read(&files.key_file)?)?;
+    match certificate.ends.filter(|end| *end <= utc_now().0) {
+        Some(end) => {
+            bail!("the certificate in api.tls.certificateFile expired at {}", date::time(UnixSeconds(end)))
+        }
+        None => Ok(()),
+    }
 }
 
 fn valid(config: &Config, output: Output) -> anyhow::Result<String> {

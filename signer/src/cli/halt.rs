@@ -5,15 +5,18 @@ use std::path::PathBuf;
 use anyhow::{Context, bail, ensure};
 use clap::{Args, Subcommand};
 use futures::future::join_all;
-use igra_config::{Config, HostPort, MemberConfig, defaults::CONFIG_FILE};
+use igra_api::{
+    admin::{self, Clearing},
+    routes,
+};
+use igra_config::{Config, MemberConfig, defaults::CONFIG_FILE};
 use serde::Serialize;
-use serde_json::json;
 
 use crate::{
     audit::visible,
     cli::{
         Output,
-        ask::{Token, Way, read_token, wait_for},
+        connect::{Address, Signer, Token, read_token},
         orders::{Order, Status, part, show},
     },
 };
@@ -29,7 +32,9 @@ were signed before the halt may still go through. `clear` clears only the reason
 that moment, it refuses.
 
 --all asks every member in the configuration, and says which ones halted. It fails if one did not. The other members need a
-token of role halt, which can do nothing else. They are asked at their gossip address and this signer's API port, or at --at.";
+token of role halt, which can do nothing else. They are asked at their gossip address and this signer's API port, or at --at.
+A member that requires TLS gets TLS. It needs the same certificate as this signer, or one that is valid for that address: from a
+public CA, or from the CA in SSL_CERT_FILE or in a ca.crt beside this signer's certificate.";
 
 const FIELDS: [&str; 3] = ["stopped", "halt", "interventions"];
 
@@ -50,9 +55,9 @@ pub struct Halt {
     /// A token of role halt for the other members: a file, or - for standard input
     #[arg(long, value_name = "FILE", requires = "all")]
     token_file: Option<PathBuf>,
-    /// A member's API, if it is not at the member's gossip address and this signer's API port
-    #[arg(long, value_name = "MEMBER=HOST:PORT", value_parser = member_at, requires = "all")]
-    at: Vec<(String, HostPort)>,
+    /// The URL or HOST:PORT of a member's API, if it is not at the member's gossip address and this signer's API port
+    #[arg(long, value_name = "MEMBER=URL", value_parser = member_at, requires = "all")]
+    at: Vec<(String, Address)>,
     #[arg(long, value_enum, default_value_t)]
     output: Output,
 }
@@ -82,19 +87,22 @@ struct Failure {
 }
 
 impl Halt {
-    pub fn run(self) -> anyhow::Result<()> {
+    pub async fn run(self) -> anyhow::Result<()> {
         match &self.later {
-            Some(Later::Status(status)) => status.show(&FIELDS),
-            Some(Later::Clear(order)) => clear(order),
-            None => self.now(),
+            Some(Later::Status(status)) => status.show(&FIELDS).await,
+            Some(Later::Clear(order)) => clear(order).await,
+            None => self.now().await,
         }
     }
 
-    fn now(&self) -> anyhow::Result<()> {
+    async fn now(&self) -> anyhow::Result<()> {
         let config = Config::load(&self.config)?;
-        let reason = self.reason.as_deref().context("--reason is missing")?;
+        let order = &admin::Order::new(self.reason.clone().context("--reason is missing")?);
         if !self.all {
-            return show(&wait_for(Way::beside(&config).order("/v1/halt", reason))?, self.output);
+            return show(
+                &Signer::local(&config).call(routes::HALT.verbatim(), order).await?.json,
+                self.output,
+            );
         }
         for (name, _) in &self.at {
             ensure!(
@@ -107,8 +115,8 @@ impl Halt {
         let asked = config
             .members
             .iter()
-            .map(|member| async move { (member, self.halt(config, member, token, reason).await) });
-        let report = Report::of(wait_for(async { Ok(join_all(asked).await) })?);
+            .map(|member| async move { (member, self.halt(config, member, token, order).await) });
+        let report = Report::of(join_all(asked).await);
         show(&serde_json::to_value(&report)?, self.output)?;
         match report.not_halted.len() {
             0 => Ok(()),
@@ -126,30 +134,30 @@ impl Halt {
         config: &Config,
         member: &MemberConfig,
         token: &Option<Token>,
-        reason: &str,
+        order: &admin::Order,
     ) -> anyhow::Result<()> {
-        let mut failed = None;
-        for way in self.ways(config, member, token) {
-            match way.order("/v1/halt", reason).await {
-                Ok(answer) if answer["member"] == member.name.as_str() => return Ok(()),
-                Ok(answer) => failed = Some(anyhow::anyhow!("{} answers there instead", answer["member"])),
+        if member.name == config.member {
+            return Signer::local(config).call(routes::HALT, order).await.map(drop);
+        }
+        let given = self.at.iter().filter(|(name, _)| *name == member.name);
+        let mut addresses = Vec::from_iter(given.map(|(_, api)| api.clone()));
+        if addresses.is_empty() {
+            let port = config.api.listen.port();
+            addresses.extend(member.addresses.iter().map(|gossip| Address::HostPort(gossip.with_port(port))));
+        }
+        let (own_certificate, mut failed) = (config.api.tls.as_ref().map(|tls| &tls.certificate_file), None);
+        for address in addresses {
+            let halted = async {
+                let signer = address.connect(token.clone(), own_certificate.cloned()).await?;
+                signer.for_member(&member.name).call(routes::HALT, order).await
+            };
+            match halted.await {
+                Ok(answer) if answer.member == member.name => return Ok(()),
+                Ok(answer) => failed = Some(anyhow::anyhow!("{:?} answers there instead", answer.member)),
                 Err(error) => failed = Some(error),
             }
         }
         Err(failed.context("the configuration has no address of it")?)
-    }
-
-    fn ways(&self, config: &Config, member: &MemberConfig, token: &Option<Token>) -> Vec<Way> {
-        if member.name == config.member {
-            return vec![Way::beside(config)];
-        }
-        let given = self.at.iter().filter(|(name, _)| *name == member.name).map(|(_, api)| api.clone());
-        let mut places: Vec<HostPort> = given.collect();
-        if places.is_empty() {
-            let port = config.api.listen.port();
-            places.extend(member.addresses.iter().map(|gossip| gossip.with_port(port)));
-        }
-        places.into_iter().map(|api| Way::Address { api, token: token.clone() }).collect()
     }
 }
 
@@ -168,19 +176,19 @@ impl Report {
 }
 
 /// Shows the reasons of the halt, and clears only those. One that is added meanwhile stays.
-fn clear(Order { whom, why }: &Order) -> anyhow::Result<()> {
-    let group = whom.get("/v1/group")?;
-    let text = group["halt"]["text"].as_str();
-    if let Some(text) = text {
+async fn clear(Order { target, why }: &Order) -> anyhow::Result<()> {
+    let mut signer = target.connect().await?;
+    let text = signer.group().await?.typed.state.halt.map(|halt| halt.text);
+    if let Some(text) = &text {
         eprintln!("the halt to clear: {}", visible(text));
     }
-    let order = json!({"reason": why.reason, "halt": text});
-    show(&part(&whom.post("/v1/halt/clear", order)?, &FIELDS), why.output)
+    let group = signer.call(routes::CLEAR_HALT.verbatim(), &Clearing::new(why.reason.clone(), text)).await?;
+    show(&part(&group.json, &FIELDS), why.output)
 }
 
-fn member_at(text: &str) -> Result<(String, HostPort), String> {
-    let (member, api) = text.split_once('=').ok_or("not of the form MEMBER=HOST:PORT")?;
-    Ok((member.to_owned(), api.parse().map_err(|error: igra_config::HostPortError| error.to_string())?))
+fn member_at(text: &str) -> anyhow::Result<(String, Address)> {
+    let (member, api) = text.split_once('=').context("not of the form MEMBER=URL or MEMBER=HOST:PORT")?;
+    Ok((member.to_owned(), api.parse()?))
 }
 
 #[cfg(test)]
@@ -195,7 +203,7 @@ pub(crate) mod tests {
     }
 
     /// `igra-signer halt clear --reason TEXT`
-    pub(crate) fn clear_halt(api: &str, reason: &str) -> anyhow::Result<()> {
-        clear(&Asked::parse_from(["igra-signer", "--api", api, "--reason", reason]).order)
+    pub(crate) async fn clear_halt(api: &str, reason: &str) -> anyhow::Result<()> {
+        clear(&Asked::parse_from(["igra-signer", "--api", api, "--reason", reason]).order).await
     }
 }

@@ -8,14 +8,18 @@ use std::{
 
 use anyhow::{Context, bail, ensure};
 use clap::{Args, Subcommand};
+use igra_api::{
+    admin::Confirmation,
+    group::GroupAnswer,
+    history::{HistoryQuery, Known, Told},
+    routes,
+};
 use igra_core::{ClosedEvent, Ignored, Incomplete, PastEvent};
 use igra_events::history::Line;
 use igra_group::GroupId;
-use serde::Deserialize;
-use serde_json::{Value, json};
 
 use crate::cli::{
-    ask::{Refused, Whom},
+    connect::{Refused, Signer, Target},
     orders::{Order, Status, Why, part, show},
 };
 
@@ -93,7 +97,7 @@ pub enum Predecessor {
 #[derive(Debug, Args)]
 pub struct Confirm {
     #[command(flatten)]
-    whom: Whom,
+    target: Target,
     #[command(flatten)]
     why: Why,
     /// The successor's address, as the new group's members told it
@@ -104,7 +108,7 @@ pub struct Confirm {
 #[derive(Debug, Args)]
 pub struct Export {
     #[command(flatten)]
-    whom: Whom,
+    target: Target,
     /// Print what this signer knows, even if that is not everything
     #[arg(long)]
     incomplete: bool,
@@ -113,7 +117,7 @@ pub struct Export {
 #[derive(Debug, Args)]
 pub struct Import {
     #[command(flatten)]
-    whom: Whom,
+    target: Target,
     #[command(flatten)]
     why: Why,
     /// The file, or - for standard input
@@ -133,25 +137,10 @@ pub struct ImportAll {
 #[derive(Debug, Args)]
 pub struct Requests {
     #[command(flatten)]
-    whom: Whom,
+    target: Target,
     /// An audit log with one JSON entry a line, or - for standard input
     #[arg(value_name = "FILE")]
     file: PathBuf,
-}
-
-/// A page of `GET /v1/history`.
-#[derive(Deserialize)]
-struct Page {
-    group: GroupId,
-    through: Option<u64>,
-    incomplete: Option<Incomplete>,
-    events: Vec<PastEvent>,
-    /// An earlier version of the signer leaves these out.
-    #[serde(default)]
-    closed: Vec<ClosedEvent>,
-    #[serde(default)]
-    sources: Vec<String>,
-    next: Option<String>,
 }
 
 /// Events sent with one request.
@@ -175,71 +164,85 @@ struct Waiting {
 }
 
 impl Successor {
-    pub fn run(self) -> anyhow::Result<()> {
+    pub async fn run(self) -> anyhow::Result<()> {
         let fields = ["successor", "history", "interventions"];
         match self {
-            Self::Status(status) => status.show(&fields),
-            Self::Confirm(Confirm { whom, why, address }) => {
-                let order = json!({"address": address, "reason": why.reason});
-                show(&part(&whom.post("/v1/successor/confirm", order)?, &fields), why.output)
+            Self::Status(status) => status.show(&fields).await,
+            Self::Confirm(Confirm { target, why, address }) => {
+                let confirmation = Confirmation::new(address, why.reason);
+                let group =
+                    target.connect().await?.call(routes::CONFIRM_SUCCESSOR.verbatim(), &confirmation).await?;
+                show(&part(&group.json, &fields), why.output)
             }
-            Self::History(Export { whom, incomplete }) => export(&whom, incomplete, &mut stdout().lock()),
+            Self::History(Export { target, incomplete }) => {
+                export(&mut target.connect().await?, incomplete, &mut stdout().lock()).await
+            }
         }
     }
 }
 
 impl Predecessor {
-    pub fn run(self) -> anyhow::Result<()> {
+    pub async fn run(self) -> anyhow::Result<()> {
         // `igra recover` reads these.
         let fields = ["predecessor", "history", "virtualDaa", "interventions", "stops"];
-        match self {
-            Self::Status(status) => status.show(&fields),
-            Self::Requests(Requests { whom, file }) => {
-                eprintln!("{} requests taken", super::requests::import(&whom, open(&file)?)?);
-                Ok(())
+        let (mut signer, output) = match self {
+            Self::Status(status) => return status.show(&fields).await,
+            Self::Release(order) => return order.give(routes::RELEASE_PREDECESSOR, &fields).await,
+            Self::Requests(Requests { target, file }) => {
+                let count = super::requests::import(&mut target.connect().await?, open(&file)?).await?;
+                eprintln!("{count} requests taken");
+                return Ok(());
             }
-            Self::Release(order) => order.give("/v1/predecessor/release", &fields),
-            Self::Complete(Order { whom, why }) => {
-                let group = whom.get("/v1/group")?;
-                let waits = group["predecessor"].is_object() && group["predecessor"]["begun"].is_null();
+            Self::Complete(Order { target, why }) => {
+                let mut signer = target.connect().await?;
+                let group = signer.group().await?.typed;
+                let waits = group.predecessor.is_some() && group.succeeded().is_none();
                 ensure!(!waits, "this signer still waits for the coins of its predecessor");
-                let through = group["history"]["lacksThrough"].as_u64().unwrap_or(0);
-                vouch(&whom, serde_json::from_value(group["group"].clone())?, Some(through), &why.reason)?;
-                show(&part(&whom.get("/v1/group")?, &fields), why.output)
+                let through = group.history().and_then(|history| history.lacks_through).unwrap_or(0);
+                vouch(&mut signer, group.group, Some(through), why.reason).await?;
+                (signer, why.output)
             }
-            Self::Cancelled(Import { whom, why, file }) => {
-                import(&whom, &file, Wanted::Closed, &why.reason)?;
-                show(&part(&whom.get("/v1/group")?, &fields), why.output)
+            Self::Cancelled(Import { target, why, file }) => {
+                let mut signer = target.connect().await?;
+                import(&mut signer, &file, Wanted::Closed, &why.reason).await?;
+                (signer, why.output)
             }
-            Self::History(ImportAll { import: Import { whom, why, file }, incomplete }) => {
-                let (group, through) = import(&whom, &file, Wanted::All, &why.reason)?;
+            Self::History(ImportAll { import: Import { target, why, file }, incomplete }) => {
+                let mut signer = target.connect().await?;
+                let (group, through) = import(&mut signer, &file, Wanted::All, &why.reason).await?;
                 if !incomplete {
-                    vouch(&whom, group, through, &why.reason)?;
+                    vouch(&mut signer, group, through, why.reason).await?;
                 }
-                show(&part(&whom.get("/v1/group")?, &fields), why.output)
+                (signer, why.output)
             }
-        }
+        };
+        show(&part(&signer.group().await?.json, &fields), output)
     }
 }
 
 /// Tells the signer that it has all events up to a DAA score. A signer that misses none is left as it is.
-fn vouch(whom: &Whom, group: GroupId, through: Option<u64>, reason: &str) -> anyhow::Result<()> {
+async fn vouch(
+    signer: &mut Signer,
+    group: GroupId,
+    through: Option<u64>,
+    reason: String,
+) -> anyhow::Result<()> {
     let through = through.context(
         "the signer has these events now, but it still waits, because others are missing. Find out which ones. Then \
          `predecessor release` or `quarantine release` ends the wait on your word",
     )?;
-    let is_synced = whom.get("/v1/group")?["nodeSynced"] == true;
-    let misses_none = |refused: &Refused| refused.why == Ignored::NothingToClear.as_str();
-    match whom.post("/v1/predecessor/known", json!({"group": group, "through": through, "reason": reason})) {
+    let is_synced = signer.group().await?.typed.node_synced;
+    let misses_none = |Refused(refusal): &Refused| refusal.is_because(&Ignored::NothingToClear);
+    match signer.call(routes::HISTORY_KNOWN, &Known::new(Some(group), through, reason)).await {
         Err(error) if is_synced && error.downcast_ref().is_some_and(misses_none) => Ok(()),
         answer => answer.map(drop),
     }
 }
 
-fn export(whom: &Whom, may_lack: bool, out: &mut impl Write) -> anyhow::Result<()> {
+async fn export(signer: &mut Signer, may_lack: bool, out: &mut impl Write) -> anyhow::Result<()> {
     // A signer of an earlier version would refuse the parameter.
-    let amounts = if whom.get("/v1/group")?["history"].is_object() { "amounts=true" } else { "" };
-    let mut page: Page = serde_json::from_value(whom.get(&format!("/v1/history?{amounts}"))?)?;
+    let amounts = signer.group().await?.typed.history.is_some();
+    let mut page = signer.call(routes::HISTORY, &HistoryQuery::new(None, None, amounts)).await?;
     // Later pages may or may not have events that end meanwhile, so the first page says how far the history reaches.
     let through = page.through;
     if through.is_none() && !may_lack {
@@ -250,15 +253,17 @@ fn export(whom: &Whom, may_lack: bool, out: &mut impl Write) -> anyhow::Result<(
         );
     }
     let (mut events, mut closed) = (0, 0);
+    let sources = page.sources.iter().map(|source| source.0.clone()).collect();
     // One member may have begun a move that the others did not follow, so its word must not stop them.
-    write_line(out, &Line::First { history_of: page.group, sources: page.sources.clone(), moved: false })?;
+    write_line(out, &Line::First { history_of: page.group, sources, moved: false })?;
     loop {
         events += page.events.len() as u64;
         closed += page.closed.len() as u64;
         page.events.into_iter().try_for_each(|event| write_line(out, &Line::Event(event)))?;
         page.closed.into_iter().try_for_each(|event| write_line(out, &Line::Closed(event)))?;
         let Some(next) = page.next else { break };
-        page = serde_json::from_value(whom.get(&format!("/v1/history?after={next}&{amounts}"))?)?;
+        page =
+            signer.call(routes::HISTORY, &HistoryQuery::new(Some(next.to_string()), None, amounts)).await?;
     }
     write_line(out, &Line::Last { through, events, closed })?;
     eprintln!("{events} events, {}; {closed} that were cancelled or came to nothing", reach(through));
@@ -292,7 +297,12 @@ fn write_line(out: &mut impl Write, line: &Line) -> anyhow::Result<()> {
 
 /// Sends the file's events to the signer. Returns the group whose events they are and, if they are complete, the DAA
 /// score up to which they are.
-fn import(whom: &Whom, file: &Path, wanted: Wanted, reason: &str) -> anyhow::Result<(GroupId, Option<u64>)> {
+async fn import(
+    signer: &mut Signer,
+    file: &Path,
+    wanted: Wanted,
+    reason: &str,
+) -> anyhow::Result<(GroupId, Option<u64>)> {
     let shown = file.display();
     let lines = open(file)?;
     let mut lines = lines.lines().enumerate().map(|(index, line)| {
@@ -304,13 +314,13 @@ fn import(whom: &Whom, file: &Path, wanted: Wanted, reason: &str) -> anyhow::Res
     let Some(Line::First { history_of, sources, moved }) = lines.next().transpose()? else {
         bail!("{shown} is not the output of `igra-signer successor history`");
     };
-    let group = whom.get("/v1/group")?;
+    let group = signer.group().await?.typed;
     if is_own(&group, history_of)? && moved {
-        whom.post("/v1/predecessor/history", json!({"events": [], "moved": true, "reason": reason}))?;
+        tell(signer, reason, |told| told.moved = true).await?;
     }
     // A signer of an earlier version keeps no names, and would refuse the field.
-    if !sources.is_empty() && group["knownSources"].is_array() {
-        whom.post("/v1/predecessor/history", json!({"events": [], "sources": sources, "reason": reason}))?;
+    if !sources.is_empty() && group.known_sources.is_some() {
+        tell(signer, reason, |told| told.sources = sources).await?;
     }
     let mut waiting = Waiting::default();
     for line in lines {
@@ -319,7 +329,7 @@ fn import(whom: &Whom, file: &Path, wanted: Wanted, reason: &str) -> anyhow::Res
             Line::Event(_) => waiting.counts.0 += 1,
             Line::Closed(event) => waiting.closed.push(event),
             Line::Last { through, events, closed } => {
-                waiting.send(whom, reason)?;
+                waiting.send(signer, reason).await?;
                 ensure!(
                     waiting.counts == (events, closed),
                     "{shown} has {:?} events of {:?}: print it again",
@@ -339,7 +349,7 @@ fn import(whom: &Whom, file: &Path, wanted: Wanted, reason: &str) -> anyhow::Res
             Line::First { .. } => bail!("{shown} holds two histories"),
         }
         if waiting.events.len() == AT_ONCE || waiting.closed.len() == CLOSED_AT_ONCE {
-            waiting.send(whom, reason)?;
+            waiting.send(signer, reason).await?;
         }
     }
     bail!("the end of {shown} is missing, and perhaps events as well: print it again")
@@ -354,34 +364,39 @@ fn open(file: &Path) -> anyhow::Result<Box<dyn BufRead>> {
 }
 
 /// Whether it is the history of the signer's group, and not of its predecessor. Fails if it is neither.
-fn is_own(group: &Value, history_of: GroupId) -> anyhow::Result<bool> {
-    if group["group"].as_str() == Some(&history_of.to_string()) {
+fn is_own(group: &GroupAnswer, history_of: GroupId) -> anyhow::Result<bool> {
+    if group.group == history_of {
         return Ok(true);
     }
-    let Some(predecessor) = group["predecessor"]["group"].as_str() else {
+    let Some(predecessor) = group.predecessor.as_ref().map(|predecessor| predecessor.group) else {
         bail!(
             "this is the history of group {history_of}, but the signer's group is another one and has no predecessor"
         );
     };
     ensure!(
-        predecessor == history_of.to_string(),
+        predecessor == history_of,
         "this is the history of group {history_of}, but the predecessor is {predecessor}"
     );
     Ok(false)
 }
 
+async fn tell(signer: &mut Signer, reason: &str, fill: impl FnOnce(&mut Told)) -> anyhow::Result<()> {
+    let mut told = Told::new(reason.to_owned());
+    fill(&mut told);
+    signer.call(routes::GIVE_HISTORY, &told).await.map(drop)
+}
+
 impl Waiting {
-    fn send(&mut self, whom: &Whom, reason: &str) -> anyhow::Result<()> {
+    async fn send(&mut self, signer: &mut Signer, reason: &str) -> anyhow::Result<()> {
         let (events, closed) = (std::mem::take(&mut self.events), std::mem::take(&mut self.closed));
         self.counts.0 += events.len() as u64;
         self.counts.1 += closed.len() as u64;
         // Closed events go alone, because a signer of an earlier version takes the others only while it waits for them.
         if !closed.is_empty() {
-            let order = json!({"events": [], "closed": closed, "reason": reason});
-            whom.post("/v1/predecessor/history", order)?;
+            tell(signer, reason, |told| told.closed = closed).await?;
         }
         if !events.is_empty() {
-            whom.post("/v1/predecessor/history", json!({"events": events, "reason": reason}))?;
+            tell(signer, reason, |told| told.events = events).await?;
         }
         Ok(())
     }
@@ -390,25 +405,19 @@ impl Waiting {
 #[cfg(test)]
 pub(crate) mod tests {
     use super::*;
-    use clap::Parser;
+    use crate::cli::connect::Address;
 
-    #[derive(Parser)]
-    struct Asked {
-        #[command(flatten)]
-        whom: Whom,
-    }
-
-    fn at(api: &str) -> Whom {
-        Asked::parse_from(["igra-signer", "--api", api]).whom
+    async fn at(api: &str) -> anyhow::Result<Signer> {
+        api.parse::<Address>()?.connect(None, None).await
     }
 
     /// `igra-signer successor history --incomplete > FILE`
-    pub(crate) fn print_history(api: &str, file: &Path) -> anyhow::Result<()> {
-        export(&at(api), true, &mut File::create(file)?)
+    pub(crate) async fn print_history(api: &str, file: &Path) -> anyhow::Result<()> {
+        export(&mut at(api).await?, true, &mut File::create(file)?).await
     }
 
     /// `igra-signer predecessor cancelled FILE`
-    pub(crate) fn read_cancelled(api: &str, file: &Path) -> anyhow::Result<()> {
-        import(&at(api), file, Wanted::Closed, "anna: from the old volume").map(drop)
+    pub(crate) async fn read_cancelled(api: &str, file: &Path) -> anyhow::Result<()> {
+        import(&mut at(api).await?, file, Wanted::Closed, "anna: from the old volume").await.map(drop)
     }
 }

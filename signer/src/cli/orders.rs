@@ -1,11 +1,19 @@
 //! `igra-signer cancel`, `forbid`, `lost`, `paid` and `quarantine`: orders of an administrator to a running signer.
 
 use clap::{Args, Subcommand};
+use igra_api::{
+    Open, admin,
+    events::EventAnswer,
+    group::GroupAnswer,
+    routes::{self, Route},
+};
+use igra_core::Missing;
+use igra_tx::EventKey;
 use serde_json::Value;
 
 use crate::{
     audit::visible,
-    cli::{Output, ask::Whom},
+    cli::{Output, connect::Target},
 };
 
 pub const CANCEL_EXAMPLES: &str = "Examples:
@@ -66,12 +74,12 @@ until you say otherwise. At each member:
 #[derive(Debug, Args)]
 pub struct ForEvent {
     #[command(flatten)]
-    whom: Whom,
+    target: Target,
     #[command(flatten)]
     why: Why,
     /// The event's key: 64 digits of hex
     #[arg(value_name = "EVENT")]
-    event: String,
+    event: EventKey,
 }
 
 #[derive(Debug, Subcommand)]
@@ -87,7 +95,7 @@ pub enum Quarantine {
 #[derive(Debug, Args)]
 pub struct Status {
     #[command(flatten)]
-    whom: Whom,
+    target: Target,
     #[arg(long, value_enum, default_value_t)]
     output: Output,
 }
@@ -95,7 +103,7 @@ pub struct Status {
 #[derive(Debug, Args)]
 pub struct Order {
     #[command(flatten)]
-    pub whom: Whom,
+    pub target: Target,
     #[command(flatten)]
     pub why: Why,
 }
@@ -111,59 +119,57 @@ pub struct Why {
 }
 
 impl ForEvent {
-    /// Gives the order of this name, and says how the event stands now.
-    pub fn give(&self, order: &str) -> anyhow::Result<()> {
-        let event = self.whom.order(&format!("/v1/events/{}/{order}", self.event), &self.why.reason)?;
-        match (self.why.output, event["explanation"]["text"].as_str()) {
-            (Output::Text, Some(explanation)) => println!("{}", visible(explanation)),
-            (output, _) => show(&event, output)?,
+    /// Gives an order, and says how the event stands now.
+    pub async fn give(self, route: Route<admin::Order, EventAnswer>) -> anyhow::Result<()> {
+        let (route, order) = (route.of(self.event).verbatim(), admin::Order::new(self.why.reason));
+        let event = self.target.connect().await?.call(route, &order).await?;
+        match (self.why.output, event.typed.explanation) {
+            (Output::Text, Some(explanation)) => println!("{}", visible(&explanation.text)),
+            (output, _) => show(&event.json, output)?,
         }
         Ok(())
     }
 }
 
 impl Quarantine {
-    pub fn run(self) -> anyhow::Result<()> {
+    pub async fn run(self) -> anyhow::Result<()> {
+        let fields = ["quarantine", "interventions"];
         match self {
-            Self::Status(Status { whom, output }) => {
-                let group = whom.get("/v1/group")?;
-                show(&part(&group, &["quarantine", "interventions"]), output)?;
-                if waits_for_history(&group["quarantine"]) {
+            Self::Status(Status { target, output }) => {
+                let group = target.connect().await?.group().await?;
+                show(&part(&group.json, &fields), output)?;
+                let quarantine = group.typed.quarantine.as_ref().and_then(Open::known);
+                if quarantine.is_some_and(|quarantine| quarantine.missing.contains(&Missing::History)) {
                     eprintln!("\n{WAITS_FOR_HISTORY}");
                 }
-                advise_on_lost_history(&group);
+                advise_on_lost_history(&group.typed);
                 Ok(())
             }
-            Self::Release(order) => order.give("/v1/quarantine/release", &["quarantine", "interventions"]),
+            Self::Release(order) => order.give(routes::RELEASE_QUARANTINE, &fields).await,
         }
     }
 }
 
 impl Status {
-    pub fn show(&self, fields: &[&str]) -> anyhow::Result<()> {
-        let group = self.whom.get("/v1/group")?;
-        show(&part(&group, fields), self.output)
+    pub async fn show(&self, fields: &[&str]) -> anyhow::Result<()> {
+        show(&part(&self.target.connect().await?.group().await?.json, fields), self.output)
     }
 }
 
 impl Order {
-    pub fn give(&self, path: &str, fields: &[&str]) -> anyhow::Result<()> {
-        let group = self.whom.order(path, &self.why.reason)?;
-        show(&part(&group, fields), self.why.output)?;
-        advise_on_lost_history(&group);
+    pub async fn give(self, route: Route<admin::Order, GroupAnswer>, fields: &[&str]) -> anyhow::Result<()> {
+        let group =
+            self.target.connect().await?.call(route.verbatim(), &admin::Order::new(self.why.reason)).await?;
+        show(&part(&group.json, fields), self.why.output)?;
+        advise_on_lost_history(&group.typed);
         Ok(())
     }
 }
 
-fn advise_on_lost_history(group: &Value) {
-    if group["lacksHistory"] == true {
+fn advise_on_lost_history(group: &GroupAnswer) {
+    if group.lacks_history {
         eprintln!("\n{LACKS_HISTORY}");
     }
-}
-
-fn waits_for_history(quarantine: &Value) -> bool {
-    let mut missing = quarantine["missing"].as_array().into_iter().flatten();
-    missing.any(|missing| missing["missing"] == "history")
 }
 
 /// Picks the member's name and these fields from an answer about the group.
@@ -179,23 +185,4 @@ pub fn show(value: &Value, output: Output) -> anyhow::Result<()> {
         Output::Json => println!("{}", serde_json::to_string_pretty(value)?),
     }
     Ok(())
-}
-
-#[cfg(test)]
-mod tests {
-    use igra_core::{Missing, QuarantineCause, QuarantineView, UnixSeconds};
-
-    use super::*;
-
-    #[test]
-    fn a_status_explains_what_to_do_if_no_member_may_know_the_history() {
-        let view = |missing| {
-            let causes = [QuarantineCause::StoreEmpty].into();
-            serde_json::to_value(QuarantineView { causes, since: UnixSeconds(5), tag: None, missing })
-                .unwrap()
-        };
-        assert!(waits_for_history(&view(vec![Missing::Node, Missing::History])));
-        assert!(!waits_for_history(&view(vec![Missing::Node])));
-        assert!(!waits_for_history(&Value::Null));
-    }
 }

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use anyhow::Context;
 use clap::{Args, Subcommand};
+use igra_api::{admin::PolicyConfirmation, routes};
 use igra_config::{Config, defaults::CONFIG_FILE};
 use igra_group::Digest;
 use serde_json::json;
@@ -14,7 +15,7 @@ use crate::{
         orders::{Order, Status, part, show},
     },
     keys::{Secret, SigningKey, read_password},
-    node::check_pin,
+    policy::owners::check_pin,
 };
 
 pub const PIN_EXAMPLES: &str = "Examples:
@@ -88,14 +89,17 @@ impl Pin {
 }
 
 impl Policy {
-    pub fn run(self) -> anyhow::Result<()> {
+    pub async fn run(self) -> anyhow::Result<()> {
         match self {
-            Self::Status(status) => status.show(&["signedPolicy"]),
-            Self::Confirm(Confirm { order: Order { whom, why }, end_delay, hash }) => {
-                let group = whom.post(
-                    "/v1/policy/confirm",
-                    json!({"hash": hash, "endDelay": end_delay, "reason": why.reason}),
-                )?;
+            Self::Status(status) => status.show(&["signedPolicy"]).await,
+            Self::Confirm(Confirm { order: Order { target, why }, end_delay, hash }) => {
+                let confirmation = PolicyConfirmation::new(hash, end_delay, why.reason);
+                let group = target
+                    .connect()
+                    .await?
+                    .call(routes::CONFIRM_POLICY.verbatim(), &confirmation)
+                    .await?
+                    .json;
                 show(&part(&group, &["signedPolicy"]), why.output)
             }
         }

@@ -3,20 +3,19 @@
 use std::io::BufRead;
 
 use anyhow::Context;
+use igra_api::{history::Import, routes};
 use igra_core::{AuditEntry, AuditFact};
-use serde_json::json;
 
-use crate::{api::MAX_BODY_BYTES, audit::Line, cli::ask::Whom};
+use crate::{api::MAX_BODY_BYTES, audit::Line, cli::connect::Signer};
 
 /// Leaves room for the JSON around the requests.
 const BATCH_BYTES: usize = MAX_BODY_BYTES - 1_024;
 
 /// Reads up to the first empty line, because `kubectl exec` cannot always close standard input. Returns the number of
 /// requests that the member has stored.
-pub(super) fn import(whom: &Whom, lines: impl BufRead) -> anyhow::Result<u64> {
-    let send = |requests: Vec<String>| {
-        let response = whom.post("/v1/requests/import", json!({"requests": requests}))?;
-        response["imported"].as_u64().context("the response has no count")
+pub(super) async fn import(signer: &mut Signer, lines: impl BufRead) -> anyhow::Result<usize> {
+    let mut send = async |requests| {
+        anyhow::Ok(signer.call(routes::IMPORT_REQUESTS, &Import::new(requests)).await?.imported)
     };
     let (mut batch, mut count) = (Vec::<String>::new(), 0);
     for (number, line) in (1_u64..).zip(lines.lines()) {
@@ -35,9 +34,9 @@ pub(super) fn import(whom: &Whom, lines: impl BufRead) -> anyhow::Result<u64> {
         }
         let request = hex::encode(borsh::to_vec(&event)?);
         if batch.iter().chain([&request]).map(String::len).sum::<usize>() > BATCH_BYTES {
-            count += send(std::mem::take(&mut batch))?;
+            count += send(std::mem::take(&mut batch)).await?;
         }
         batch.push(request);
     }
-    Ok(count + send(batch)?)
+    Ok(count + send(batch).await?)
 }

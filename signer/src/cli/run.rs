@@ -6,8 +6,9 @@ use clap::Args;
 use igra_config::{Config, defaults::CONFIG_FILE};
 
 use crate::{
+    app::{process::run_process, reload::log::WatchedLog},
+    exit::{EXIT_CONFIG, write_last_word},
     log::Log,
-    node::{self, WatchedLog},
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -27,12 +28,12 @@ pub struct Run {
 impl Run {
     pub fn run(self) -> ExitCode {
         match self.prepare() {
-            Ok((config, log)) => node::run_process(config, log),
+            Ok((config, log)) => run_process(config, log),
             Err(error) => {
                 let text = format!("{error:#}");
                 eprintln!("error: {text}");
-                node::write_last_word(&text);
-                ExitCode::from(node::EXIT_CONFIG)
+                write_last_word(&text);
+                ExitCode::from(EXIT_CONFIG)
             }
         }
     }

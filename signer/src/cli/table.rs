@@ -6,7 +6,6 @@ use std::{
 };
 
 use anyhow::Context;
-use igra_group::Sompi;
 use serde::Serialize;
 
 use crate::audit::visible;
@@ -81,14 +80,14 @@ pub fn say_json(value: &impl Serialize) -> anyhow::Result<()> {
     say(format!("{}\n", serde_json::to_string_pretty(value)?))
 }
 
-/// An amount for people. The API gives it in sompi.
-pub fn amount(sompi: &str) -> String {
-    sompi.parse().map_or_else(|_| sompi.to_owned(), |sompi| Sompi(sompi).to_string())
-}
-
 /// The beginning of a hash: enough to find it again.
 pub fn short(hash: &str) -> String {
     hash.chars().take(12).collect()
+}
+
+/// The text of a value, or nothing.
+pub fn or_empty(value: Option<impl ToString>) -> String {
+    value.map(|value| value.to_string()).unwrap_or_default()
 }
 
 #[cfg(test)]

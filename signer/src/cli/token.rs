@@ -13,7 +13,7 @@ use igra_keys::new_token;
 
 use crate::cli::{
     Output,
-    ask::{Token, read_token},
+    connect::{Token, read_token},
 };
 
 pub const EXAMPLES: &str = "Examples:

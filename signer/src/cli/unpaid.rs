@@ -1,10 +1,11 @@
 //! `igra-signer unpaid`: an administrator says that ids were not paid in the history that the signer lacks.
 
 use clap::Args;
-use serde_json::{Value, json};
+use igra_api::{admin, routes};
+use serde_json::Value;
 
 use crate::cli::{
-    ask::Whom,
+    connect::Target,
     orders::{Why, part, show},
 };
 
@@ -23,7 +24,7 @@ paid, it is paid again.";
 #[derive(Debug, Args)]
 pub struct Unpaid {
     #[command(flatten)]
-    whom: Whom,
+    target: Target,
     #[command(flatten)]
     why: Why,
     /// The source of the ids [default: every source]
@@ -35,11 +36,11 @@ pub struct Unpaid {
 }
 
 impl Unpaid {
-    pub fn run(self) -> anyhow::Result<()> {
-        let mut group = Value::Null;
+    pub async fn run(self) -> anyhow::Result<()> {
+        let (mut signer, mut group) = (self.target.connect().await?, Value::Null);
         for ids in self.ids.chunks(IDS_A_CALL) {
-            let order = json!({"reason": self.why.reason, "source": self.source, "ids": ids});
-            group = self.whom.post("/v1/unpaid", order)?;
+            let order = admin::Unpaid::new(self.why.reason.clone(), self.source.clone(), ids.to_vec());
+            group = signer.call(routes::UNPAID.verbatim(), &order).await?.json;
         }
         show(&part(&group, &["lacksHistory", "interventions"]), self.why.output)
     }

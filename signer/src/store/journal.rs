@@ -6,7 +6,10 @@ use igra_core::{Family, Journal};
 use rocksdb::{Direction, IteratorMode, properties};
 
 use super::{Store, StoreError};
-use crate::node::{EXIT_STORAGE, in_one_line, write_last_word};
+use crate::{
+    exit::{EXIT_STORAGE, write_last_word},
+    log::in_one_line,
+};
 
 impl Journal for Store {
     fn get(&self, family: Family, key: &[u8]) -> Option<Vec<u8>> {

@@ -6,7 +6,7 @@ use igra_core::{Family, Journal};
 use rocksdb::{ColumnFamily, ColumnFamilyDescriptor, Direction, IteratorMode, properties};
 
 use super::{Db, Identity, Store, StoreError, existing_families, identity, options};
-use crate::node::{EXIT_STORAGE, in_one_line};
+use crate::{exit::EXIT_STORAGE, log::in_one_line};
 
 /// Key and value.
 pub type StoredRow = (Box<[u8]>, Box<[u8]>);

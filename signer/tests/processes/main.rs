@@ -8,3 +8,4 @@ mod examples;
 mod log;
 mod memory;
 mod running;
+mod tls;

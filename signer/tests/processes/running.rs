@@ -28,6 +28,7 @@ pub struct Group {
     tokens: Option<String>,
     /// Requests that each client may make at once.
     pub burst: NonZeroU32,
+    pub tls: Option<igra_config::TlsConfig>,
 }
 
 /// A running member. It is killed when the value is dropped.
@@ -51,7 +52,7 @@ impl Group {
             let gossip = free_port().unwrap().to_string().parse().unwrap();
             shared = shared.member(member.name, member.public_key, member.transport_id, [gossip]);
         }
-        Self { folder, shared: shared.build().unwrap(), tokens, burst: RATE_LIMIT_BURST }
+        Self { folder, shared: shared.build().unwrap(), tokens, burst: RATE_LIMIT_BURST, tls: None }
     }
 
     /// Starts a member and waits until it takes commands.
@@ -65,7 +66,7 @@ impl Group {
         );
         config.gossip.listen = SocketAddr::from((Ipv4Addr::LOCALHOST, 0));
         (config.api.listen, config.admin.listen) = (free_port().unwrap(), free_port().unwrap());
-        config.api.rate_limit_burst = self.burst;
+        (config.api.rate_limit_burst, config.api.tls) = (self.burst, self.tls.clone());
         (config.audit.dir, config.audit.stdout) = (Some("audit".into()), true);
         fs::write(folder.join("policy.yaml"), PolicyFile::default().to_yaml()).unwrap();
         if let Some(tokens) = &self.tokens {

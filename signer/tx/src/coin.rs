@@ -9,7 +9,10 @@ use borsh::{BorshDeserialize, BorshSerialize};
 use igra_group::{Group, Sompi};
 use serde::{Deserialize, Serialize};
 
-use crate::{MINIMUM_SOMPI_PER_GRAM, Script, TransactionId};
+use crate::{Script, TransactionId};
+
+/// The lowest fee rate at which a Kaspa 2.1 node relays a transaction.
+pub const MINIMUM_SOMPI_PER_GRAM: u64 = 100;
 
 /// The place where a coin was made. It is ordered by the bytes of the transaction id, then by index. Inputs are in this
 /// order.

@@ -7,57 +7,18 @@
 //! The L2 may read only a [`Lane`]. A proposal has no field for that, so its payload begins with the lane, and the
 //! transaction has the rest.
 
-use std::collections::BTreeSet;
+mod format;
 
-use borsh::{BorshDeserialize, BorshSerialize};
 use kaspa_consensus_core::{
     hashing::tx::{transaction_v0_id_preimage, v1_rest_digest},
     tx::Transaction,
 };
 use kaspa_hashes::{Hash, Hasher, HasherBase, PayloadDigest, TransactionID, TransactionV1Id};
 
-use crate::{CheckError, EventKey, Proposal, kaspa};
-
-const MARKER: u8 = 0x93;
-const LANE_MARKER: u8 = b'L';
-const NONCE_BYTES: usize = 4;
-
-/// The first bytes of an exit's transaction id. Two bytes take 65 536 tries on average.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, BorshDeserialize)]
-pub struct IdPrefix(pub [u8; 2]);
-
-/// A subnetwork of Kaspa, by the first four bytes of its id. Transactions on it have version 1.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, BorshDeserialize)]
-pub struct Lane(pub [u8; 4]);
-
-/// The payload of a proposal whose transaction has this lane and the payload of an exit.
-pub fn on_lane(lane: Option<Lane>, payload: Vec<u8>) -> Vec<u8> {
-    lane.map(|Lane(lane)| [&[LANE_MARKER], &lane[..], &payload].concat()).unwrap_or(payload)
-}
-
-/// The reverse of [`on_lane`].
-pub(crate) fn split_lane(payload: &[u8]) -> (Option<Lane>, &[u8]) {
-    match payload.strip_prefix(&[LANE_MARKER]).and_then(<[u8]>::split_first_chunk) {
-        Some((lane, rest @ [MARKER, ..])) => (Some(Lane(*lane)), rest),
-        Some(_) | None => (None, payload),
-    }
-}
-
-/// The payload that names these events.
-pub fn encode(events: &[EventKey], nonce: u32) -> Vec<u8> {
-    let ids = events.iter().flat_map(|event| *event.as_bytes());
-    [MARKER].into_iter().chain(ids).chain(nonce.to_be_bytes()).collect()
-}
-
-/// The events and the nonce of a payload. The wallet's owners may have paid exits by hand, so any number of different ids
-/// is read, in any order.
-pub fn read(payload: &[u8]) -> Option<(Vec<EventKey>, u32)> {
-    let (ids, nonce) = payload.strip_prefix(&[MARKER])?.split_last_chunk::<NONCE_BYTES>()?;
-    let (ids @ [_, ..], []) = ids.as_chunks::<32>() else { return None };
-    let are_different = BTreeSet::from_iter(ids).len() == ids.len();
-    are_different
-        .then(|| (ids.iter().copied().map(EventKey::from_bytes).collect(), u32::from_be_bytes(*nonce)))
-}
+use self::format::NONCE_BYTES;
+pub(crate) use self::format::split_lane;
+pub use self::format::{IdPrefix, Lane, encode, on_lane, read};
+use crate::{CheckError, Proposal, kaspa};
 
 /// Returns the exit with the lowest nonce that gives its id the prefix. This must be the last change of a draft. A proposal
 /// that is no exit, or has the prefix already, stays as it is.

@@ -8,14 +8,15 @@ use kaspa_consensus_core::{
     hashing::sighash::SigHashReusedValuesUnsync,
     subnets::{SUBNETWORK_ID_NATIVE, SubnetworkId},
     tx::{
-        PopulatedTransaction, ScriptPublicKey, Transaction, TransactionInput, TransactionOutpoint,
-        TransactionOutput, UtxoEntry,
+        PopulatedTransaction, Transaction, TransactionInput, TransactionOutpoint, TransactionOutput,
+        UtxoEntry,
     },
 };
 
 use kaspa_txscript::parse_script;
 
-use crate::{Coin, Outpoint, Output, Proposal, Script, TransactionId, exit::Lane};
+pub use crate::script::{from_script_public_key, script_public_key};
+use crate::{Coin, Outpoint, Output, Proposal, TransactionId, exit::Lane};
 
 /// Version of every transaction of a group on the native subnetwork: the one that PSKT can sign.
 pub const VERSION: u16 = TX_VERSION;
@@ -36,16 +37,6 @@ pub fn params(network: Network) -> Params {
         Network::Devnet => DEVNET_PARAMS,
         Network::Simnet => SIMNET_PARAMS,
     }
-}
-
-/// A script as Kaspa's crates have it.
-pub fn script_public_key(script: &Script) -> ScriptPublicKey {
-    ScriptPublicKey::from_vec(script.version, script.bytes.clone())
-}
-
-/// A script as a node reports it.
-pub fn from_script_public_key(script: &ScriptPublicKey) -> Script {
-    Script { version: script.version(), bytes: script.script().to_vec() }
 }
 
 /// The data that a signature script pushes, in order. `None` if the script does anything other than push.
@@ -146,8 +137,18 @@ pub(crate) fn transaction(proposal: &Proposal, signature_scripts: &[Vec<u8>], si
     )
 }
 
+impl Proposal {
+    /// Kaspa's id of the transaction, the same before and after signing.
+    pub fn transaction_id(&self) -> TransactionId {
+        // The id covers neither signature scripts nor the number of signature operations.
+        transaction_id(&transaction(self, &[], 0))
+    }
+}
+
 #[cfg(test)]
 mod tests {
+    use kaspa_consensus_core::tx::ScriptPublicKey;
+
     use super::*;
     use kaspa_txscript::script_builder::ScriptBuilder;
 

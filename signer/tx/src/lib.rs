@@ -69,6 +69,7 @@ mod fee;
 mod funds;
 mod ids;
 pub mod kaspa;
+mod kind;
 mod mass;
 mod old_names;
 pub mod payload;
@@ -77,10 +78,12 @@ mod pskt;
 mod raise;
 mod script;
 mod sign;
+mod signature;
 mod signers;
 
 pub use absorb::absorb_surplus;
 pub use check::{CheckError, Terms, check, check_again};
+pub use coin::MINIMUM_SOMPI_PER_GRAM;
 pub use coin::{ChainView, Coin, FeeRate, Outpoint};
 pub use combine::{CombineError, SignedTransaction, combine};
 pub use divide::{MAX_POOL, divide_change};
@@ -88,12 +91,11 @@ pub use draft::{Draft, DraftError, Purpose, TOO_MANY_COINS, draft};
 pub use fee::fee_rate;
 pub use funds::{AtOnce, Funds, Young};
 pub use ids::{EventKey, PayloadHash, ProposalId, Tag, TransactionId};
-pub use mass::{ALL_MONEY, FeeLimits, MINIMUM_SOMPI_PER_GRAM, Masses, SMALLEST_PAYMENT};
-pub use proposal::{
-    DecodeError, LEAST_CONSOLIDATED, MAX_CHANGE, MAX_INPUTS, MAX_PAYMENTS, Output, Payment, Proposal,
-    ProposalKind,
-};
+pub use kind::{MAX_PAYMENTS, ProposalKind};
+pub use mass::{ALL_MONEY, FeeLimits, Masses, SMALLEST_PAYMENT};
+pub use proposal::{DecodeError, LEAST_CONSOLIDATED, MAX_CHANGE, MAX_INPUTS, Output, Payment, Proposal};
 pub use raise::raise_fee;
 pub use script::{AddressError, Script};
-pub use sign::{Partial, PartialError, SigHash, SignError, Signature, sighashes, sign, verify_partial};
+pub use sign::{Partial, PartialError, SigHash, sighashes, sign, verify_partial};
+pub use signature::{SignError, Signature};
 pub use signers::signers_of;

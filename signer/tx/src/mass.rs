@@ -9,10 +9,7 @@ use kaspa_consensus_core::{
 };
 use kaspa_txscript::pay_to_script_hash_signature_script;
 
-use crate::{Proposal, kaspa};
-
-/// The lowest fee rate at which a Kaspa 2.1 node relays a transaction.
-pub const MINIMUM_SOMPI_PER_GRAM: u64 = 100;
+use crate::{MINIMUM_SOMPI_PER_GRAM, Proposal, kaspa};
 
 /// The smallest amount that one output can hold. A smaller one has more mass than a transaction may have, unless it
 /// comes from coins that are as small.

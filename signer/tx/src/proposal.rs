@@ -8,17 +8,13 @@ use std::collections::BTreeSet;
 
 use borsh::{BorshDeserialize, BorshSerialize};
 use igra_group::{Group, GroupId, Sompi};
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
 
 use crate::{
-    Coin, EventKey, Outpoint, PayloadHash, ProposalId, Script, Tag, TransactionId,
+    Coin, EventKey, MAX_PAYMENTS, Outpoint, PayloadHash, ProposalId, ProposalKind, Script, Tag,
     exit::{self, Lane},
-    kaspa, payload,
+    payload,
 };
 
-/// The most events that one proposal pays.
-pub const MAX_PAYMENTS: usize = 64;
 /// The most coins in which the rest comes home after the payments.
 pub const MAX_CHANGE: usize = 4;
 /// The most coins that one proposal spends.
@@ -47,48 +43,6 @@ pub struct Output {
     pub script: Script,
     /// The amount.
     pub amount: Sompi,
-}
-
-/// The purpose of a proposal.
-#[derive(
-    Clone,
-    Copy,
-    Debug,
-    PartialEq,
-    Eq,
-    PartialOrd,
-    Ord,
-    Serialize,
-    Deserialize,
-    BorshSerialize,
-    BorshDeserialize,
-    JsonSchema
-)]
-#[serde(rename_all = "snake_case")]
-pub enum ProposalKind {
-    /// Output i pays event i.
-    Pay,
-    /// Pays only the group, so that the events can never be paid.
-    Void,
-    /// Combines many coins of the group into one. This kind and those below name no event.
-    Consolidate,
-    /// Moves coins of the group under tags.
-    Sweep,
-    /// Moves coins to the group that the policy names as this one's successor.
-    Migrate,
-}
-
-impl ProposalKind {
-    /// Every kind, in the order of their numbers in payloads.
-    pub const ALL: [Self; 5] = [Self::Pay, Self::Void, Self::Consolidate, Self::Sweep, Self::Migrate];
-
-    /// Whether a proposal of this kind is for events; the others are internal to the group.
-    pub fn names_events(self) -> bool {
-        match self {
-            Self::Pay | Self::Void => true,
-            Self::Consolidate | Self::Sweep | Self::Migrate => false,
-        }
-    }
 }
 
 /// An unsigned transaction of a group. It can have any values. [`crate::check()`] says whether it is good.
@@ -140,12 +94,6 @@ impl Proposal {
     /// The hash of everything in it.
     pub fn id(&self) -> ProposalId {
         ProposalId::of_encoded(&borsh::to_vec(self).expect("a vector takes all bytes"))
-    }
-
-    /// Kaspa's id of the transaction, the same before and after signing.
-    pub fn transaction_id(&self) -> TransactionId {
-        // The id covers neither signature scripts nor the number of signature operations.
-        kaspa::transaction_id(&kaspa::transaction(self, &[], 0))
     }
 
     /// The lane of an exit. None for the native subnetwork.

@@ -5,7 +5,7 @@ use igra_group::{Network, Wallet};
 use kaspa_addresses::Address;
 use kaspa_txscript::{extract_script_pub_key_address, pay_to_address_script, script_class::ScriptClass};
 
-use crate::kaspa;
+use kaspa_consensus_core::tx::ScriptPublicKey;
 
 /// The script of an output: who may spend it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize, BorshDeserialize)]
@@ -57,7 +57,7 @@ impl Script {
         if address.prefix != network.address_prefix() {
             return Err(AddressError::OtherNetwork { network, text: text.to_owned() });
         }
-        Ok(kaspa::from_script_public_key(&pay_to_address_script(&address)))
+        Ok(from_script_public_key(&pay_to_address_script(&address)))
     }
 
     /// The script of the wallet's own outputs.
@@ -67,7 +67,7 @@ impl Script {
 
     /// The address that stands for this script on a network, if there is one.
     pub fn to_address(&self, network: Network) -> Option<String> {
-        let script = kaspa::script_public_key(self);
+        let script = script_public_key(self);
         extract_script_pub_key_address(&script, network.address_prefix())
             .ok()
             .map(|address| address.to_string())
@@ -75,7 +75,7 @@ impl Script {
 
     /// Whether nodes relay outputs with this script: a Schnorr key, an ECDSA key or a script hash.
     pub fn is_standard(&self) -> bool {
-        !matches!(ScriptClass::from_script(&kaspa::script_public_key(self)), ScriptClass::NonStandard)
+        !matches!(ScriptClass::from_script(&script_public_key(self)), ScriptClass::NonStandard)
     }
 }
 
@@ -86,4 +86,14 @@ fn shortened(text: &str) -> String {
         Some((end, _)) => format!("{}…", &text[..end]),
         None => text.to_owned(),
     }
+}
+
+/// A script as Kaspa's crates have it.
+pub fn script_public_key(script: &Script) -> ScriptPublicKey {
+    ScriptPublicKey::from_vec(script.version, script.bytes.clone())
+}
+
+/// A script as a node reports it.
+pub fn from_script_public_key(script: &ScriptPublicKey) -> Script {
+    Script { version: script.version(), bytes: script.script().to_vec() }
 }

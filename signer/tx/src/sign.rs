@@ -11,15 +11,11 @@ use kaspa_consensus_core::{
 };
 use secp256k1::{Message, PublicKey, SECP256K1, XOnlyPublicKey, ecdsa, schnorr};
 
-use crate::{Proposal, ProposalId, kaspa, pskt};
+use crate::{Proposal, ProposalId, SignError, Signature, kaspa, pskt};
 
 /// The hash that a member signs for one input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct SigHash(pub [u8; 32]);
-
-/// A signature of 64 bytes: BIP-340 Schnorr or compact ECDSA, depending on the group's scheme.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-pub struct Signature(pub [u8; 64]);
 
 /// One member's signatures over all inputs of a proposal.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
@@ -30,20 +26,6 @@ pub struct Partial {
     pub member: MemberIndex,
     /// One signature for each input, in the same order.
     pub signatures: Vec<Signature>,
-}
-
-/// Why a proposal could not be signed.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum SignError {
-    /// The proposal names a wallet that is not this group's.
-    #[error("the proposal is of another group")]
-    Group,
-    /// The group has no member with this index.
-    #[error("the group has no member {}", .0.0)]
-    NotAMember(MemberIndex),
-    /// The signature was made with a key that is not this member's. The number is that of the input.
-    #[error("the signature over input {0} does not fit the member's key in the group")]
-    WrongKey(usize),
 }
 
 /// Why a partial is not valid.

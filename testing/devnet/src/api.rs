@@ -1,4 +1,5 @@
-//! A client for a signer's two HTTP ports, with the calls that a development network needs.
+//! A client for a signer's two HTTP ports, with the calls that a development network needs. It returns status and JSON
+//! as they are, so that tests notice a change of the format that `igra-api` would follow.
 
 use std::{
     net::{IpAddr, SocketAddr},
@@ -6,6 +7,7 @@ use std::{
 };
 
 use anyhow::Context;
+use igra_api::routes::{self, Route};
 use igra_group::Sompi;
 use reqwest::{
     Certificate, Client, ClientBuilder, RequestBuilder, StatusCode,
@@ -49,6 +51,10 @@ impl ApiClient {
         Ok(Self { client: secured.builder().build()?, ..secured })
     }
 
+    fn to<In, Out>(&self, route: Route<In, Out>, key: &str) -> RequestBuilder {
+        self.client.request(route.method, self.url() + &route.path.replace("{key}", key))
+    }
+
     fn builder(&self) -> ClientBuilder {
         match self.credentials.clone() {
             Some((certificate, headers)) => {
@@ -78,34 +84,33 @@ impl ApiClient {
 
     /// `POST /v1/events`.
     pub async fn post_event(&self, body: &Value) -> anyhow::Result<Answer> {
-        answer(self.client.post(format!("{}/v1/events", self.url())).json(body)).await
+        answer(self.to(routes::SUBMIT, "").json(body)).await
     }
 
     /// One call to `POST /rpc`.
     pub async fn call(&self, method: &str, params: &Value) -> anyhow::Result<Answer> {
         let call = json!({"jsonrpc": "2.0", "id": 1, "method": method, "params": params});
-        answer(self.client.post(format!("{}/rpc", self.url())).json(&call)).await
+        answer(self.to(routes::RPC, "").json(&call)).await
     }
 
     /// `GET /v1/events/{key}`.
     pub async fn event(&self, key: &str) -> anyhow::Result<Answer> {
-        answer(self.client.get(format!("{}/v1/events/{key}", self.url()))).await
+        answer(self.to(routes::EVENT, key)).await
     }
 
     /// `POST /v1/events/{key}/cancel`.
     pub async fn cancel(&self, key: &str, reason: &str) -> anyhow::Result<Answer> {
-        let url = format!("{}/v1/events/{key}/cancel", self.url());
-        answer(self.client.post(url).json(&json!({ "reason": reason }))).await
+        answer(self.to(routes::CANCEL, key).json(&json!({ "reason": reason }))).await
     }
 
     /// `GET /v1/group`.
     pub async fn group(&self) -> anyhow::Result<Answer> {
-        answer(self.client.get(format!("{}/v1/group", self.url()))).await
+        answer(self.to(routes::GROUP, "")).await
     }
 
     /// `GET /`: the page for people.
     pub async fn page(&self) -> anyhow::Result<Answer> {
-        answer(self.client.get(format!("{}/", self.url()))).await
+        answer(self.to(routes::PAGE, "")).await
     }
 
     /// `GET /health/ready`; also false if nobody answers.

@@ -31,8 +31,30 @@ pub async fn is_switched_on_and_renewed(stage: &Stage) -> Result<String> {
     await_serving(&shell, "second").await?;
     ensure!(fleet.lives().await? == lives, "a member restarted for the new certificate");
     fleet.condition("Ready", "True", 30).await?;
+    halt_all(&shell).await?;
     stage.kubectl.remove_group(GROUP, GROUP).await?;
-    Ok("plain calls are refused, igra pays, and a new certificate needed no restart".to_owned())
+    Ok("plain calls are refused, igra pays, a new certificate needed no restart, and one pod halts all"
+        .to_owned())
+}
+
+/// The certificate names only the Service, and the members call each other at their pods.
+async fn halt_all(shell: &Shell<'_>) -> Result<()> {
+    let command = format!(
+        "cat $IGRA_HOME/*/halt.token | kubectl exec -i -n {GROUP} {GROUP}-alpha-0 -- \
+         igra-signer halt --all --reason drill --token-file -"
+    );
+    // The kubelet may not have brought the new certificate into every pod yet.
+    until("one member to halt all", 120, async || {
+        Ok(shell.run(&command).await.map(drop).map_err(|error| format!("{error:#}")))
+    })
+    .await?;
+    for member in ["beta", "gamma"] {
+        let status = shell
+            .run(&format!("kubectl exec -n {GROUP} {GROUP}-{member}-0 -- igra-signer halt status"))
+            .await?;
+        ensure!(status.contains("stopped: true"), "{member} is not halted: {status}");
+    }
+    Ok(())
 }
 
 /// Writes a new certificate into the Secret. The kubelet looks at a pod's Secrets at once if the pod changes.

@@ -3,8 +3,8 @@
 use serde::{Deserialize, Serialize};
 
 use super::{
+    bridge::{check_decimals, check_signers, check_threshold},
     fail, no_doubles,
-    source::{check_decimals, check_signers, check_threshold},
 };
 use crate::{HexBytes, Problem};
 

@@ -3,13 +3,9 @@
 use serde::{Deserialize, Serialize};
 
 use super::{fail, no_doubles};
-use crate::{HexBytes, HyperlaneSource, LayerZeroSource, PolicyFile, Problem, defaults};
+use crate::{HyperlaneSource, LayerZeroSource, PolicyFile, Problem, defaults};
 
 // `crds/src/bridges.rs` has the next two limits too.
-/// The most validators of a Hyperlane source, and the most signers of all verifiers of a LayerZero source.
-pub const MAX_VALIDATORS: usize = 50;
-/// With more decimals, a large amount would not fit 128 bits.
-const MAX_DECIMALS: u8 = 24;
 /// The longest deadline of a source. Without a limit, events that can never be paid would pile up. `at_most_30_days` in
 /// `crds/src/rules.rs` has the same limit.
 const MAX_DEADLINE_SECONDS: u64 = 30 * 86_400;
@@ -172,25 +168,6 @@ pub(super) fn check_all(policy: &PolicyFile) -> Result<(), Problem> {
 /// Puts the key of a problem below another key.
 fn below(parent: &str, checked: Result<(), Problem>) -> Result<(), Problem> {
     checked.map_err(|problem| Problem { key: format!("{parent}.{}", problem.key), ..problem })
-}
-
-pub(super) fn check_signers(key: &str, signers: &[HexBytes<20>]) -> Result<(), Problem> {
-    if !(1..=MAX_VALIDATORS).contains(&signers.len()) {
-        return fail(key, format!("from 1 to {MAX_VALIDATORS} addresses are needed"));
-    }
-    no_doubles(key, signers.iter())
-}
-
-pub(super) fn check_threshold(key: &str, threshold: u8, of: usize) -> Result<(), Problem> {
-    if (1..=of).contains(&usize::from(threshold)) {
-        Ok(())
-    } else {
-        fail(key, format!("must be from 1 to {of}"))
-    }
-}
-
-pub(super) fn check_decimals(decimals: u8) -> Result<(), Problem> {
-    if decimals <= MAX_DECIMALS { Ok(()) } else { fail("decimals", format!("at most {MAX_DECIMALS}")) }
 }
 
 /// A source as the file has it. Keys with their default are left out if signers of an older version do not know them.

@@ -7,7 +7,7 @@
 //! is dead. Later deposits do not count. Otherwise a stranger could make the new group wait.
 
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use strum::{IntoStaticStr, VariantNames};
 
 use super::Facts;
@@ -53,7 +53,7 @@ pub enum Waits {
 }
 
 /// Something that a signer of the new group waits for before it makes promises.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case", tag = "awaited")]
 #[derive(IntoStaticStr, VariantNames)]
 #[strum(serialize_all = "snake_case")]

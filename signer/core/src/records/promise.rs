@@ -4,7 +4,7 @@ use borsh::{BorshDeserialize, BorshSerialize};
 use igra_group::ConfigDigest;
 use igra_tx::{EventKey, Outpoint, Proposal, ProposalId, SignedTransaction};
 use schemars::JsonSchema;
-use serde::{Serialize, Serializer};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::values::UnixSeconds;
 
@@ -33,7 +33,7 @@ pub(crate) struct OutboxRecord {
 }
 
 /// Proof that a member gave one promise number to two proposals.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, BorshSerialize, BorshDeserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 pub struct Equivocation {
     /// The number that was given twice.
     pub promise: u64,
@@ -44,14 +44,15 @@ pub struct Equivocation {
     /// When the second one came.
     pub utc: UnixSeconds,
     /// Both signed approvals in hex. The first one may be missing.
-    #[serde(flatten, serialize_with = "envelope_fields")]
+    #[serde(flatten, serialize_with = "envelope_fields", deserialize_with = "sealed_field")]
     #[schemars(with = "EnvelopeFields")]
     pub envelope: [Option<String>; 2],
 }
 
-#[derive(Serialize, JsonSchema)]
+#[derive(Serialize, Deserialize, JsonSchema)]
 pub(crate) struct EnvelopeFields {
     /// Both signed approvals in hex. The first one may be missing.
+    #[serde(default)]
     envelope: [Option<String>; 2],
     /// The same as `envelope`.
     #[schemars(extend("deprecated" = true))]
@@ -66,4 +67,9 @@ pub(crate) fn spends_any(proposal: &Proposal, coins: &[Outpoint]) -> bool {
 /// Writes the JSON field `envelope` under both of its names.
 pub(crate) fn envelope_fields<S: Serializer>(both: &[Option<String>; 2], to: S) -> Result<S::Ok, S::Error> {
     EnvelopeFields { envelope: both.clone(), sealed: both.clone() }.serialize(to)
+}
+
+/// Reads it under the name that every release sends.
+fn sealed_field<'de, D: Deserializer<'de>>(from: D) -> Result<[Option<String>; 2], D::Error> {
+    <EnvelopeFields as Deserialize>::deserialize(from).map(|fields| fields.sealed)
 }

@@ -1,12 +1,12 @@
 //! Shows the health that members report.
 
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use crate::{coordinator::Coordinator, facts::peers::health::first_trouble, prelude::*};
 
 /// The health of a member, as it reports it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct MemberHealth {
     /// Its Kaspa node follows the network.

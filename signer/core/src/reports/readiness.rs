@@ -2,7 +2,7 @@
 
 use igra_group::GroupId;
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use crate::{
     coordinator::Coordinator,
@@ -11,7 +11,7 @@ use crate::{
 };
 
 /// The quarantine, as the API shows it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct QuarantineView {
     /// All causes that were noticed.
     pub causes: BTreeSet<QuarantineCause>,
@@ -38,7 +38,7 @@ pub struct PredecessorView {
 }
 
 /// The successor that the policy names, as the API shows it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SuccessorView {
     /// The address that the policy names.
     pub address: String,
@@ -47,7 +47,7 @@ pub struct SuccessorView {
 }
 
 /// The newest policy that this member's owners signed, as the API shows it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct SignedPolicyView {
     /// The owners, and the text that they signed.

@@ -14,7 +14,7 @@ pub const MAX_EVIDENCE_BYTES: usize = 32 * 1024;
 
 /// The name of an event source as the policy lists it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[derive(Serialize, BorshSerialize, BorshDeserialize, JsonSchema)]
+#[derive(Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(transparent)]
 pub struct SourceName(pub String);
 

@@ -3,10 +3,10 @@
 use borsh::{BorshDeserialize, BorshSerialize};
 use igra_group::Digest;
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 /// Says which policy was signed, and by whom.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, BorshSerialize, BorshDeserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct PolicySignature {
     /// The hash of the owners, to which this member's key is pinned.

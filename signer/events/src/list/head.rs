@@ -2,30 +2,16 @@
 
 use super::{
     Line, ListError, address,
+    column_names::{ADDRESS, AMOUNT, ID, MEMO, places},
     table::{self, Row, Rows},
     units::{self, Extra},
-    words::{self, is_among},
+    words,
 };
 
 // The names of a column, without blanks and punctuation, in ranks: a name counts only if no column has one of an earlier
 // rank. A list that was partly paid must keep its columns, so new names go into a last rank, and id and memo get none.
 // "No." and "reference" are not ids, because the next list may have the same ones.
-const ID: &[&str] = &["id", "paymentid payoutid invoiceid invoice invoiceno invoicenumber"];
-const ADDRESS: &[&str] = &[
-    "address",
-    "kaspaaddress kasaddress walletaddress recipientaddress payoutaddress toaddress wallet recipient destination to",
-    "receiveraddress receivingaddress destinationaddress payeeaddress beneficiaryaddress paymentaddress \
-     withdrawaladdress recipientwallet kaspawallet kaswallet addr adresse dirección direccion endereço",
-    "receiver payee beneficiary payto sendto account miner empfänger",
-];
 // Beside a column "KAS", the column "amount" may have dollars, so they have one rank.
-const AMOUNT: &[&str] = &[
-    "amount amountkas amountinkas kasamount kas",
-    "value valuekas payout payoutkas payoutamount payoutamountkas paymentamount paymentamountkas amt reward rewardkas \
-     quantity qty sum sumkas total totalkas betrag betragkas montant importe monto valor",
-];
-const MEMO: &[&str] = &["memo", "note notes description comment message purpose"];
-
 /// The beginning of a list.
 pub(super) struct Head<'a> {
     pub columns: Columns,
@@ -92,16 +78,6 @@ pub fn id_and_amount(fields: &[String]) -> Option<(Option<usize>, usize)> {
     Some((first(ID), first(AMOUNT)?))
 }
 
-/// Whether a column with this name could have the amounts to pay.
-pub(super) fn is_amount(name: &str) -> bool {
-    AMOUNT.iter().any(|rank| is_among(&plain(name), rank))
-}
-
-/// Whether a column's name leaves no doubt that it has the amounts to pay.
-pub(super) fn is_plain_amount(name: &str) -> bool {
-    is_among(&plain(name), AMOUNT[0])
-}
-
 /// Wallets take lists that have only an address and an amount in each line.
 fn without_names(text: &str) -> Result<Head<'_>, ListError> {
     let first = Rows::new(text, b',').next().ok_or(ListError::Empty)??.number;
@@ -149,17 +125,4 @@ fn columns(head: &Row<'_>) -> Result<Columns, ListError> {
 
 fn has(row: &Row<'_>, ranks: &[&str]) -> bool {
     !places(row.fields(), ranks).is_empty()
-}
-
-/// The places of the fields with a name of the first rank that occurs.
-fn places<'a>(fields: impl Iterator<Item = &'a str>, ranks: &[&str]) -> Vec<usize> {
-    let names = Vec::from_iter(fields.map(plain));
-    let of_rank = |rank: &&str| Vec::from_iter((0..names.len()).filter(|at| is_among(&names[*at], rank)));
-    ranks.iter().map(of_rank).find(|places| !places.is_empty()).unwrap_or_default()
-}
-
-/// A name in lower case, without blanks and punctuation. "Amount ($)" keeps its sign, so it is not taken for KAS.
-pub(super) fn plain(name: &str) -> String {
-    name.to_lowercase()
-        .replace(|letter: char| letter.is_whitespace() || "_-.:#*()[]\u{feff}".contains(letter), "")
 }

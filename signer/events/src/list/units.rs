@@ -6,7 +6,7 @@
 use igra_group::Network;
 
 use super::{
-    head::{is_amount, is_plain_amount, plain},
+    column_names::{is_amount, is_plain_amount, plain},
     quantities::{self, Quantity},
     quoted,
     table::Row,

@@ -3,6 +3,7 @@
 use std::{fs, path::Path};
 
 use super::*;
+use crate::api::folder::Folder;
 
 #[tokio::test]
 async fn a_file_moves_with_the_answer_to_each_of_its_events() {

@@ -3,12 +3,12 @@
 use serde_json::Value;
 
 use super::*;
-use crate::api::{
-    openapi::{DETAILS, codes},
-    routes::{self, Callers, Route},
+use igra_api::{
+    refusal::{DETAILS, codes},
+    routes::{self, Callers, Description},
 };
 
-fn path(route: &Route) -> String {
+fn path(route: &Description) -> String {
     route.path.replace("{key}", &"00".repeat(32))
 }
 
@@ -16,7 +16,7 @@ fn path(route: &Route) -> String {
 async fn each_route_asks_for_the_role_that_the_description_names() {
     let api = serve(Loop::default(), tokens(), often()).await;
     for route in routes::all() {
-        let method = Method::from_bytes(route.method.to_uppercase().as_bytes()).unwrap();
+        let method = route.method.clone();
         let ask = async |token| api.send(method.clone(), &path(&route), token, "").await;
         let role = match route.callers {
             Callers::With(role) => role,
@@ -25,7 +25,7 @@ async fn each_route_asks_for_the_role_that_the_description_names() {
                 assert_eq!(ask(None).await.status, status, "{}", route.path);
                 continue;
             }
-            Callers::AtTheSocket => {
+            _ => {
                 assert_eq!(ask(Some(ADMIN)).await.status, StatusCode::FORBIDDEN, "{}", route.path);
                 continue;
             }
@@ -34,7 +34,7 @@ async fn each_route_asks_for_the_role_that_the_description_names() {
         // A token of another role.
         let other = if role == Role::Submit { READ } else { SUBMIT };
         let refused = ask(Some(other)).await;
-        if route.answer.is_none() {
+        if route.response.is_none() {
             // The browser must ask for another password, and it does so only after this status.
             assert_eq!(refused.status, StatusCode::UNAUTHORIZED, "{}", route.path);
             assert_ne!(ask(Some(READ)).await.status, StatusCode::UNAUTHORIZED, "{}", route.path);
@@ -72,10 +72,10 @@ fn the_reference_names_every_route_every_code_and_every_detail() {
         include_str!("../../../../docs/reference/request.md"),
     );
     for route in routes::all() {
-        let shown = format!("`{} {}", route.method.to_uppercase(), route.path);
+        let shown = format!("`{} {}", route.method, route.path);
         assert!(api.contains(&shown), "{shown}");
     }
-    for name in codes().into_iter().chain(DETAILS.map(|(name, _, _)| name)) {
+    for name in codes().into_iter().chain(DETAILS.iter().map(|(name, _, _)| *name)) {
         assert!([api, request].iter().any(|page| page.contains(&format!("`{name}`"))), "{name}");
     }
 }

@@ -4,11 +4,16 @@ use std::path::{PathBuf, absolute};
 
 use anyhow::Context;
 use clap::Args;
-use serde_json::json;
+use igra_api::{
+    ErrorCode,
+    admin::BackUp,
+    routes::{self, Route},
+};
+use serde::{Serialize, de::DeserializeOwned};
 
 use super::place::{Member, Place};
 use crate::{
-    cli::ask::{Refused, wait_for},
+    cli::connect::{Refused, call_now, wait_for},
     store::{Identity, Store},
 };
 
@@ -31,7 +36,7 @@ impl Backup {
     pub fn run(self) -> anyhow::Result<()> {
         let member = self.place.member()?;
         let folder = absolute(&self.folder)?;
-        if !by_signer(&member, "/v1/store/backup", json!({"folder": folder}))? {
+        if !by_signer(&member, routes::COPY_STORE, &BackUp::new(folder.clone()))? {
             let store = open(&member)?;
             wait_for(async { Ok(store.back_up(&folder).await?) })?;
         }
@@ -43,7 +48,7 @@ impl Backup {
 impl Compact {
     pub fn run(self) -> anyhow::Result<()> {
         let member = self.place.member()?;
-        if by_signer(&member, "/v1/store/compact", json!({}))? {
+        if by_signer(&member, routes::COMPACT_STORE, &())? {
             println!("the signer compacts its store, and its log says when that is done");
             return Ok(());
         }
@@ -56,12 +61,16 @@ impl Compact {
 }
 
 /// Returns true if the running signer did it, and false if none runs.
-fn by_signer(member: &Member, path: &str, order: serde_json::Value) -> anyhow::Result<bool> {
-    let Some(way) = member.signer() else { return Ok(false) };
-    match wait_for(way.post(path, order)) {
+fn by_signer<In: Serialize>(
+    member: &Member,
+    route: Route<In, impl DeserializeOwned>,
+    order: &In,
+) -> anyhow::Result<bool> {
+    let Some(socket) = member.signer() else { return Ok(false) };
+    match call_now(&socket, route, order) {
         Ok(_) => Ok(true),
         Err(error) => match error.downcast_ref::<Refused>() {
-            Some(refused) if refused.code == "late" => {
+            Some(Refused(refusal)) if refusal.is(ErrorCode::Late) => {
                 Err(error.context("the signer is still working on it, and its log says when it is done"))
             }
             Some(_) => Err(error),

@@ -3,6 +3,7 @@
 
 use anyhow::Context;
 use clap::Args;
+use igra_api::routes;
 use igra_config::{Config, PolicyFile};
 use igra_core::{
     Family, Journal,
@@ -18,9 +19,9 @@ use super::{
     views::Views,
 };
 use crate::{
-    cli::{ask::wait_for, table::say_json},
+    cli::{connect::call_now, table::say_json},
+    date::utc_now,
     events::Submission,
-    node::utc_now,
 };
 
 /// The most records of other events. The file has them, so that the volumes of a replay are as full as they were.
@@ -72,9 +73,9 @@ impl Export {
             written_by: env!("CARGO_PKG_VERSION").to_owned(),
             written_at: utc_now().0,
             from: views.source().to_owned(),
-            policy: crate::node::policy_file(&member.config)?,
+            policy: crate::policy::owners::policy_file(&member.config)?,
             group: group(&views),
-            event,
+            event: serde_json::to_value(event)?,
             request: verified.map(|event| Submission::from_evidence(&event.evidence.bytes)).transpose()?,
             promises: serde_json::to_value::<Vec<PromiseView>>(promises)?,
             records: rows,
@@ -87,7 +88,7 @@ impl Export {
 
 fn group(views: &Views) -> Option<Value> {
     match views {
-        Views::Signer(way) => wait_for(way.get("/v1/group")).ok(),
+        Views::Signer(socket) => call_now(socket, routes::GROUP.verbatim(), &()).ok().map(|group| group.json),
         Views::Store { .. } => None,
     }
 }

@@ -2,13 +2,15 @@
 
 use anyhow::Context;
 use clap::Args;
-use igra_config::HostPort;
-use igra_core::{
-    UnixSeconds,
-    inspect::{EventRecords, Outcome, PromiseView},
+use igra_api::{
+    Client, Open,
+    events::EventAnswer,
+    health::{Check, CheckStatus},
+    routes,
 };
+use igra_core::inspect::{EventRecords, Outcome, PromiseView};
 use igra_tx::EventKey;
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::{
     place::{Member, Place},
@@ -18,8 +20,8 @@ use crate::{
     audit::visible,
     cli::{
         Output,
-        ask::{Way, wait_for},
-        table::{Facts, Table, amount, say, say_json, short},
+        connect::wait_for,
+        table::{Facts, Table, or_empty, say, say_json, short},
     },
     date::time,
     events::event_key,
@@ -86,15 +88,14 @@ impl Inspect {
                 if !checks.is_empty() {
                     text += &format!("\nHealth checks of {name} that do not pass:\n{}", health(&checks));
                 }
-                let why = event["explanation"]["text"].as_str().unwrap_or_default();
-                say(format!("{text}\n{}\n", visible(why)))
+                say(format!("{text}\n{}\n", visible(event.why())))
             }
         }
     }
 }
 
 /// Returns the event in the form of the API. The error says what to check if the member does not know it.
-pub fn known(views: &Views, member: &Member, key: &EventKey) -> anyhow::Result<Value> {
+pub fn known(views: &Views, member: &Member, key: &EventKey) -> anyhow::Result<EventAnswer> {
     views.event(key)?.with_context(|| {
         format!(
             "{} does not know event {key}: check that source and id are exactly those of the request, and ask the member to \
@@ -104,35 +105,25 @@ pub fn known(views: &Views, member: &Member, key: &EventKey) -> anyhow::Result<V
     })
 }
 
-fn facts(event: &Value) -> Facts {
-    let text = |field: &str| event[field].as_str().unwrap_or_default().to_owned();
-    let moment = |field: &str| event[field].as_u64().map(|at| time(UnixSeconds(at))).unwrap_or_default();
-    let names = |field: &str| list(&event[field], |name| name.as_str().unwrap_or_default().to_owned());
+fn facts(event: &EventAnswer) -> Facts {
     let mut facts = Facts::default();
-    facts.add("event", text("event"));
-    facts.add("state", text("state"));
-    facts.add("amount", amount(&text("amountSompi")));
-    facts.add("recipient", text("recipient"));
-    facts.add("source", text("source"));
-    facts.add("id", text("id"));
-    facts.add("memo", text("memo"));
-    facts.add("first seen", moment("firstSeen"));
-    facts.add("deadline", moment("deadline"));
-    facts.add("transaction", text("transaction"));
-    facts.add("approved by", names("approvals"));
-    facts.add("signed by", names("partials"));
-    let refusal = |refusal: &Value| {
-        let part = |field: &str| refusal[field].as_str().unwrap_or_default().to_owned();
-        format!("{} ({})", part("member"), part("code"))
-    };
-    facts.add("refused by", list(&event["refusals"], refusal));
-    facts.add("missing coins", names("missingCoins"));
-    facts.add("maybe paid by", text("maybePaidBy"));
+    facts.add("event", event.event.to_string());
+    facts.add("state", event.state_name());
+    facts.add("amount", or_empty(event.amount_sompi));
+    facts.add("recipient", or_empty(event.recipient.as_ref()));
+    facts.add("source", or_empty(event.source.as_ref().map(|source| &source.0)));
+    facts.add("id", or_empty(event.id.as_ref()));
+    facts.add("memo", or_empty(event.memo.as_ref()));
+    facts.add("first seen", or_empty(event.first_seen.map(time)));
+    facts.add("deadline", or_empty(event.deadline.map(time)));
+    facts.add("transaction", or_empty(event.transaction));
+    facts.add("approved by", event.approvals.join(", "));
+    facts.add("signed by", event.partials.join(", "));
+    let refusals = event.refusals.iter().map(|refusal| format!("{} ({})", refusal.member, refusal.code));
+    facts.add("refused by", Vec::from_iter(refusals).join(", "));
+    facts.add("missing coins", event.missing_coins.join(", "));
+    facts.add("maybe paid by", or_empty(event.maybe_paid_by));
     facts
-}
-
-fn list(values: &Value, text: impl Fn(&Value) -> String) -> String {
-    values.as_array().into_iter().flatten().map(text).collect::<Vec<_>>().join(", ")
 }
 
 /// One line for each promise.
@@ -163,23 +154,19 @@ fn outcome(outcome: &Outcome) -> String {
 
 /// The health checks of the running signer that do not pass. There are none if it does not answer, and then the
 /// explanation says so.
-fn failing_checks(member: &Member) -> Vec<Value> {
+fn failing_checks(member: &Member) -> Vec<Check> {
     let listen = member.config.admin.listen;
     let port = format!("127.0.0.1:{}", listen.port());
     let place = if listen.ip().is_unspecified() { port } else { listen.to_string() };
-    let Ok(api) = place.parse::<HostPort>() else { return Vec::new() };
-    let answer = match member.signer() {
-        Some(_) => wait_for(async { Way::Address { api, token: None }.look("/health").await }),
-        None => return Vec::new(),
-    };
-    let checks = answer.ok().and_then(|health| health["checks"].as_array().cloned()).unwrap_or_default();
-    checks.into_iter().filter(|check| check["status"] != "pass").collect()
+    let (Some(_), Ok(url)) = (member.signer(), format!("http://{place}").parse()) else { return Vec::new() };
+    let checks = wait_for(async { Ok(Client::at(url).call(routes::HEALTH, &()).await?.checks) });
+    checks.into_iter().flatten().filter(|check| check.status != CheckStatus::Pass).collect()
 }
 
-fn health(checks: &[Value]) -> Table {
+fn health(checks: &[Check]) -> Table {
     let mut table = Table::new(["CHECK", "STATUS", "MESSAGE"]);
     for check in checks {
-        table.row(["name", "status", "message"].map(|field| check[field].as_str().unwrap_or("").to_owned()));
+        table.row([check.name.clone(), Open::Known(check.status).to_string(), check.message.clone()]);
     }
     table
 }

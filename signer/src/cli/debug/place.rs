@@ -12,7 +12,7 @@ use igra_core::Coordinator;
 use igra_group::{Group, MemberIndex};
 
 use crate::{
-    cli::ask::Way,
+    api::socket,
     node,
     store::{Store, StoreReader},
 };
@@ -51,8 +51,8 @@ impl Place {
 
 impl Member {
     /// The way to the signer. None if the command looks at a copy of its store.
-    pub fn signer(&self) -> Option<Way> {
-        (!self.is_copy).then(|| Way::beside(&self.config))
+    pub fn signer(&self) -> Option<PathBuf> {
+        (!self.is_copy).then(|| socket::path(&self.config.data_dir))
     }
 
     pub fn folder(&self) -> &Path {

@@ -12,7 +12,7 @@ use igra_group::Sompi;
 use tracing_subscriber::fmt;
 
 use super::{export::Exported, rehearsal::Rehearsal};
-use crate::{cli::Output, events::Verifier, node::policy_of};
+use crate::{app::offline::policy_of, cli::Output, events::Verifier};
 
 /// The most coins that the replay gives the group. A proposal does not spend more.
 const MAX_COINS: u64 = 64;

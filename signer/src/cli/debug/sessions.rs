@@ -1,15 +1,13 @@
 //! `igra-signer debug list-sessions`: lists the events that this member knows, one line each.
 
 use clap::{Args, builder::PossibleValuesParser};
-use igra_core::UnixSeconds;
-use igra_tx::EventKey;
-use serde_json::Value;
+use igra_api::events::EventAnswer;
 
 use super::{place::Place, views::Views};
 use crate::{
     cli::{
         Output,
-        table::{Table, amount, say, say_json, short},
+        table::{Table, or_empty, say, say_json, short},
     },
     date::time,
 };
@@ -42,7 +40,7 @@ fn states() -> impl Iterator<Item = &'static str> {
 
 /// The events to list.
 struct Listed {
-    events: Vec<Value>,
+    events: Vec<EventAnswer>,
     /// How many more there are. None if they were not counted.
     more: Option<usize>,
 }
@@ -70,7 +68,7 @@ impl Sessions {
         let (mut listed, mut after) = (Listed { events: Vec::new(), more: Some(0) }, None);
         loop {
             let page = views.events(after, true)?;
-            after = last(&page)?;
+            after = page.last().map(|event| event.event);
             if after.is_none() {
                 return Ok(listed);
             }
@@ -83,7 +81,7 @@ impl Sessions {
         let (mut events, mut after) = (Vec::new(), None);
         loop {
             let page = views.events(after, false)?;
-            after = last(&page)?;
+            after = page.last().map(|event| event.event);
             if after.is_none() {
                 return Ok(Listed { events, more: Some(0) });
             }
@@ -95,47 +93,40 @@ impl Sessions {
         }
     }
 
-    fn is_wanted(&self, event: &Value) -> bool {
-        let state = event["state"].as_str().unwrap_or_default();
+    fn is_wanted(&self, event: &EventAnswer) -> bool {
+        let state = &event.state_name();
         match &self.state {
             Some(wanted) => state == wanted,
-            None => !IN_CHAIN.contains(&state),
+            None => !IN_CHAIN.contains(&state.as_str()),
         }
     }
 }
 
 impl Listed {
     /// Adds events, and keeps only the oldest ones.
-    fn add(&mut self, page: impl Iterator<Item = Value>, limit: usize) {
+    fn add(&mut self, page: impl Iterator<Item = EventAnswer>, limit: usize) {
         self.events.extend(page);
-        self.events.sort_by_key(|event| event["firstSeen"].as_u64());
+        self.events.sort_by_key(|event| event.first_seen);
         let dropped = self.events.len().saturating_sub(limit);
         self.more = self.more.map(|more| more + dropped);
         self.events.truncate(limit);
     }
 }
 
-/// The key of the last event of a page. None if the page is empty.
-fn last(page: &[Value]) -> anyhow::Result<Option<EventKey>> {
-    let key = page.last().and_then(|event| event["event"].as_str());
-    Ok(key.map(str::parse).transpose()?)
-}
-
-fn table(events: &[Value]) -> Table {
+fn table(events: &[EventAnswer]) -> Table {
     let mut table =
         Table::new(["EVENT", "STATE", "AMOUNT", "SOURCE", "ID", "FIRST SEEN", "APPROVALS", "WHY NOT"]);
     for event in events {
-        let text = |field: &str| event[field].as_str().unwrap_or_default().to_owned();
-        let denied = event["denial"]["code"].as_str().map(str::to_owned);
+        let denied = event.denial.as_ref().map(|denial| denial.code.to_string());
         table.row([
-            short(&text("event")),
-            text("state"),
-            amount(&text("amountSompi")),
-            text("source"),
-            text("id"),
-            event["firstSeen"].as_u64().map(|at| time(UnixSeconds(at))).unwrap_or_default(),
-            event["approvals"].as_array().map_or(0, Vec::len).to_string(),
-            denied.unwrap_or_else(|| text("blocked")),
+            short(&event.event.to_string()),
+            event.state_name(),
+            or_empty(event.amount_sompi),
+            or_empty(event.source.as_ref().map(|source| &source.0)),
+            or_empty(event.id.as_ref()),
+            or_empty(event.first_seen.map(time)),
+            event.approvals.len().to_string(),
+            or_empty(denied.or(event.blocked.clone())),
         ]);
     }
     table
@@ -160,13 +151,16 @@ mod tests {
 
     fn listed(arguments: &[&str], events: &[(u64, &str)]) -> (Vec<u64>, Option<usize>) {
         let sessions = Command::parse_from([&["list-sessions"], arguments].concat()).sessions;
-        let event = |(seen, state): &(u64, &str)| json!({"firstSeen": seen, "state": state});
+        let event = |(seen, state): &(u64, &str)| {
+            serde_json::from_value(json!({"event": "11".repeat(32), "firstSeen": seen, "state": state}))
+                .unwrap()
+        };
         let mut listed = Listed { events: Vec::new(), more: Some(0) };
         for page in events.chunks(2) {
             let wanted = page.iter().map(event).filter(|event| sessions.is_wanted(event));
             listed.add(wanted, sessions.limit);
         }
-        (listed.events.iter().filter_map(|event| event["firstSeen"].as_u64()).collect(), listed.more)
+        (listed.events.iter().filter_map(|event| Some(event.first_seen?.0)).collect(), listed.more)
     }
 
     #[test]

@@ -14,7 +14,7 @@ use crate::{
         Output,
         table::{Table, say, say_json, short},
     },
-    node::in_one_line,
+    log::in_one_line,
     store::{StoreError, StoreReader},
 };
 

@@ -1,33 +1,35 @@
 //! Reads events from the running signer, or from its store if the signer does not answer. Both have the form of the
 //! API.
 
+use std::path::PathBuf;
+
 use anyhow::{Context, bail, ensure};
+use igra_api::{ErrorCode, events::PageQuery, routes};
 use igra_core::{Coordinator, Explanation};
 use igra_tx::EventKey;
-use serde_json::Value;
 
 use super::place::Member;
 use crate::{
     api::{EventAnswer, Identity},
-    cli::ask::{Refused, Way, wait_for},
+    cli::connect::{Refused, call_now},
 };
 
 /// Events per request.
-const PAGE: usize = 100;
+const PAGE: usize = igra_api::events::LARGEST_PAGE;
 /// The fewest digits by which a key can be found.
 const LEAST_DIGITS: usize = 4;
 
 pub enum Views {
-    Signer(Way),
+    Signer(PathBuf),
     Store { coordinator: Box<Coordinator>, identity: Box<Identity> },
 }
 
 impl Views {
     /// Takes the signer if it answers. Otherwise says so on stderr and takes the store.
     pub fn of(member: &Member) -> anyhow::Result<Self> {
-        if let Some(way) = member.signer() {
-            match wait_for(way.get("/v1/identity")) {
-                Ok(_) => return Ok(Self::Signer(way)),
+        if let Some(socket) = member.signer() {
+            match call_now(&socket, routes::IDENTITY, &()) {
+                Ok(_) => return Ok(Self::Signer(socket)),
                 Err(error) => eprintln!("{error:#}: showing what the store says"),
             }
         }
@@ -46,9 +48,9 @@ impl Views {
     }
 
     /// An event with its explanation; none if it is not known here.
-    pub fn event(&self, key: &EventKey) -> anyhow::Result<Option<Value>> {
+    pub fn event(&self, key: &EventKey) -> anyhow::Result<Option<EventAnswer>> {
         match self {
-            Self::Signer(way) => match wait_for(way.get(&format!("/v1/events/{key}"))) {
+            Self::Signer(socket) => match call_now(socket, routes::EVENT.of(*key), &()) {
                 Ok(event) => Ok(Some(event)),
                 Err(error) if is_unknown(&error) => Ok(None),
                 Err(error) => Err(error),
@@ -56,27 +58,24 @@ impl Views {
             Self::Store { coordinator, identity } => {
                 let Some(session) = coordinator.session(key) else { return Ok(None) };
                 let explanation = Explanation::from_store(&session, &coordinator.view());
-                let event = EventAnswer::new(session, identity).explained(explanation);
-                Ok(Some(serde_json::to_value(event)?))
+                Ok(Some(EventAnswer::new(session, identity).explained(explanation)))
             }
         }
     }
 
     /// Events in the order of their keys, after the given one: with `open` only those that have not ended.
-    pub fn events(&self, after: Option<EventKey>, open: bool) -> anyhow::Result<Vec<Value>> {
+    pub fn events(&self, after: Option<EventKey>, open: bool) -> anyhow::Result<Vec<EventAnswer>> {
         match self {
-            Self::Signer(way) => {
-                let after = after.map_or(String::new(), |after| format!("&after={after}"));
-                let page = wait_for(way.get(&format!("/v1/events?limit={PAGE}&open={open}{after}")))?;
-                Ok(page["events"].as_array().cloned().unwrap_or_default())
+            Self::Signer(socket) => {
+                let query = if open { PageQuery::open(after) } else { PageQuery::all(after) };
+                Ok(call_now(socket, routes::EVENTS, &query)?.events)
             }
             Self::Store { coordinator, identity } => {
                 let sessions = match open {
                     true => coordinator.open_sessions(after, PAGE),
                     false => coordinator.sessions(after, PAGE),
                 };
-                let answers = sessions.into_iter().map(|session| EventAnswer::new(session, identity));
-                Ok(answers.map(serde_json::to_value).collect::<Result<_, _>>()?)
+                Ok(sessions.into_iter().map(|session| EventAnswer::new(session, identity)).collect())
             }
         }
     }
@@ -93,10 +92,10 @@ impl Views {
              of the request"
         );
         let found = self.events(before(digits), false)?;
-        let keys = found.iter().filter_map(|event| event["event"].as_str());
-        let mut fitting = keys.take_while(|key| key.starts_with(digits));
+        let keys = found.iter().map(|event| event.event);
+        let mut fitting = keys.take_while(|key| key.to_string().starts_with(digits));
         match (fitting.next(), fitting.next()) {
-            (Some(key), None) => Ok(key.parse()?),
+            (Some(key), None) => Ok(key),
             (Some(_), Some(_)) => bail!("more than one event begins with {digits}: give more of its digits"),
             (None, _) => bail!("no known event begins with {digits}"),
         }
@@ -104,7 +103,7 @@ impl Views {
 }
 
 fn is_unknown(error: &anyhow::Error) -> bool {
-    error.downcast_ref::<Refused>().is_some_and(|refused| refused.code == "unknown_event")
+    error.downcast_ref::<Refused>().is_some_and(|Refused(refusal)| refusal.is(ErrorCode::UnknownEvent))
 }
 
 /// The last key before all that begin with these digits.

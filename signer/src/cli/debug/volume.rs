@@ -13,8 +13,7 @@ use crate::{
         Output,
         table::{Table, say, say_json},
     },
-    date::day,
-    node::utc_now,
+    date::{day, utc_now},
 };
 
 const SECONDS_PER_DAY: u64 = 86_400;

@@ -8,7 +8,7 @@ use std::{
 };
 
 use super::{Candidate, Finding};
-use crate::{disk::Room, node::CheckStatus};
+use crate::{disk::Room, health::CheckStatus};
 
 /// Each promise waits for such a write.
 const MAX: Duration = Duration::from_millis(10);

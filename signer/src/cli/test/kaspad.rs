@@ -8,8 +8,10 @@ use igra_group::Network;
 use super::{Candidate, Finding};
 use crate::{
     chain::{CLOCK_TOLERANCE, NodeError, Trial, shows_time, try_node},
-    cli::ask::wait_for,
-    node::{CheckStatus, in_one_line, utc_now},
+    cli::connect::wait_for,
+    date::utc_now,
+    health::CheckStatus,
+    log::in_one_line,
 };
 
 /// For one call. A signer makes several calls a second.

@@ -2,25 +2,30 @@
 
 use std::time::Duration;
 
+use igra_api::{
+    group::{GroupAnswer, MemberAnswer},
+    routes,
+};
 use igra_core::{PolicyDigest, messages::Hello};
 use igra_group::MemberIndex;
-use serde_json::Value;
 
 use super::{Candidate, Finding};
 use crate::{
-    cli::ask::{Way, wait_for},
+    api::socket,
+    app::offline::policy_of,
+    cli::connect::{call_now, wait_for},
     gossip::{GossipMetrics, Meeting, Settings, meet},
+    health::CheckStatus,
     keys::TransportKey,
     metrics::Metrics,
-    node::{CheckStatus, policy_file, policy_of},
+    policy::owners::policy_file,
 };
 
 /// For a packet there and back. A payment takes a few of these.
 const MAX: Duration = Duration::from_millis(300);
 
 pub fn test(candidate: &Candidate) -> anyhow::Result<Vec<Finding>> {
-    let beside = Way::beside(&candidate.config);
-    if let Ok(group) = wait_for(beside.get("/v1/group")) {
+    if let Ok(group) = call_now(&socket::path(&candidate.config.data_dir), routes::GROUP, &()) {
         eprintln!("a signer runs here, so it was asked");
         return Ok(as_told(&group));
     }
@@ -35,21 +40,19 @@ pub fn test(candidate: &Candidate) -> anyhow::Result<Vec<Finding>> {
 }
 
 /// Turns what the running signer says about the others into findings.
-fn as_told(group: &Value) -> Vec<Finding> {
-    let members = group["members"].as_array().into_iter().flatten();
-    let others = members.filter(|member| member["name"] != group["member"]);
-    let look = |member: &Value| {
-        let name = member["name"].as_str().unwrap_or_default();
-        if member["up"] != true {
+fn as_told(group: &GroupAnswer) -> Vec<Finding> {
+    let others = group.members.iter().filter(|member| member.name != group.member);
+    let look = |member: &MemberAnswer| {
+        let name = &member.name;
+        if !member.up {
             return vec![unreachable(name)];
         }
-        let same = |field: &str| member[field] == group[field];
-        let version = member["version"].as_str().unwrap_or("unknown");
+        let version = member.version.as_deref().unwrap_or("unknown");
         vec![
             Finding::pass(name, "reached", "connected"),
             self::version(name, version),
-            configuration(name, same("configDigest")),
-            policy(name, same("policyDigest")),
+            configuration(name, member.config_digest == Some(group.config_digest)),
+            policy(name, member.policy_digest == Some(group.policy_digest)),
         ]
     };
     others.flat_map(look).collect()

@@ -11,7 +11,7 @@ use rocksdb::properties;
 use tempfile::TempDir;
 
 use super::*;
-use crate::{node::in_one_line, store::syncs::SYNCED};
+use crate::{log::in_one_line, store::syncs::SYNCED};
 
 const PROMISES: usize = 60;
 

@@ -159,8 +159,14 @@ async fn a_new_volume_gives_the_same_feed_to_an_old_cursor() {
     );
     assert_eq!(page["items"][0]["id"], Value::Null);
     let urls = [2, 0].map(|signer| format!("--url {}", world.fleet.signers[signer].api.url())).join(" ");
-    let command =
-        format!("igra statement --to $(date -u -d @{} +%FT%TZ) --output json {urls}", page["through"]);
+    // The feed has an item before the second in which it came is over.
+    let to = page["items"][0]["time"].as_u64().unwrap() + 1;
+    let is_over = async || {
+        let through = get(&world, 2, "/v1/feed").await.1["through"].as_u64();
+        if through >= Some(to) { Ok(()) } else { Err(format!("{through:?}")) }
+    };
+    world.eventually(is_over).await;
+    let command = format!("igra statement --to $(date -u -d @{to} +%FT%TZ) --output json {urls}");
     let statement: Value = world
         .eventually(async || {
             let done = world.command(&command).output().await.unwrap();

@@ -19,6 +19,7 @@ mod pinned;
 mod pool;
 mod production;
 mod programs;
+mod proxies;
 mod repeated;
 mod request_state;
 mod restored;

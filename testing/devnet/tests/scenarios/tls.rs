@@ -47,6 +47,13 @@ async fn a_renewed_certificate_is_served_without_a_restart_and_a_broken_one_is_n
         world.shell("date +%s -d \"$(openssl x509 -in second.crt -noout -enddate | cut -d= -f2)\"").await;
     let metrics = world.fleet.signers[0].api.metrics().await.unwrap();
     assert!(metrics.contains(&format!("igra_certificate_end_timestamp_seconds {}", end.trim())), "{metrics}");
+    // `openssl req -x509` marks a certificate as a CA unless it is told otherwise.
+    world.shell("openssl req -x509 -key second.key -out ca.crt -subj /CN=ca -addext subjectAltName=DNS:localhost; cp ca.crt tls.crt").await;
+    let advises = async || {
+        let told = String::from_utf8(world.command(&trusting("ca")).output().await.unwrap().stderr).unwrap();
+        if told.contains("basicConstraints=critical,CA:FALSE") { Ok(()) } else { Err(told) }
+    };
+    world.eventually(advises).await;
     assert!(!world.command(&trusting("first")).output().await.unwrap().status.success());
     world.stop().await;
 }

@@ -4,14 +4,15 @@
 //! transaction that was signed before its tag was drawn can spend a coin any more.
 
 use schemars::JsonSchema;
-use serde::{Serialize, Serializer};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::sweep_rule::{FinalCoin, Move, Moves, Scan, Stays, may_leave, unswept};
 use crate::{facts::Facts, prelude::*};
 
-#[derive(Serialize, JsonSchema)]
+#[derive(Serialize, Deserialize, JsonSchema)]
 pub(crate) struct UnsweptFields {
     /// How many have not moved yet.
+    #[serde(default)]
     unswept: usize,
     /// The same as `unswept`.
     #[schemars(extend("deprecated" = true))]
@@ -19,7 +20,7 @@ pub(crate) struct UnsweptFields {
 }
 
 /// Something that a signer in quarantine waits for.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case", tag = "missing")]
 pub enum Missing {
     /// Hello from enough others since the start.
@@ -31,7 +32,7 @@ pub enum Missing {
     /// Coins that earlier promises could still spend.
     Coins {
         /// How many have not moved yet.
-        #[serde(flatten, serialize_with = "unswept_fields")]
+        #[serde(flatten, serialize_with = "unswept_fields", deserialize_with = "unwashed_field")]
         #[schemars(with = "UnsweptFields")]
         unswept: usize,
         /// How many coins the group has.
@@ -166,6 +167,11 @@ impl<R: Rules> Facts<'_, R> {
 /// Writes the JSON field `unswept` under both of its names.
 pub(crate) fn unswept_fields<S: Serializer>(count: &usize, to: S) -> Result<S::Ok, S::Error> {
     UnsweptFields { unswept: *count, unwashed: *count }.serialize(to)
+}
+
+/// Reads it under the name that every release sends.
+fn unwashed_field<'de, D: Deserializer<'de>>(from: D) -> Result<usize, D::Error> {
+    UnsweptFields::deserialize(from).map(|fields| fields.unwashed)
 }
 
 fn as_move(record: &ChainRecord) -> Move<'_, Tag> {

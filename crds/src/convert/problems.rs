@@ -1,0 +1,43 @@
+//! Collects the reasons against a resource, each with the field that it is about.
+
+use igra_group::TransportId;
+
+use crate::Reason;
+
+/// One thing that is wrong with a group, and the field where it is.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Problem {
+    /// The path from the resource's root, for example `spec.members[1].publicKey`. A field of the GroupPolicy begins
+    /// with `policy.spec`.
+    pub field: String,
+    /// What is wrong, in words for the user.
+    pub what: String,
+    /// The reason that a condition gets if this is the first problem.
+    pub reason: Reason,
+}
+
+/// Collects all problems, so that a user sees them together.
+#[derive(Default)]
+pub struct Problems(pub Vec<Problem>);
+
+impl Problems {
+    /// Adds a problem of the SignerGroup.
+    pub fn spec(&mut self, field: impl Into<String>, what: impl Into<String>) {
+        let problem = Problem { field: field.into(), what: what.into(), reason: Reason::InvalidSpec };
+        // Each member without settings of its own looks at those of the group.
+        if !self.0.contains(&problem) {
+            self.0.push(problem);
+        }
+    }
+
+    /// Adds a problem of the GroupPolicy.
+    pub fn policy(&mut self, field: impl Into<String>, what: impl Into<String>) {
+        self.0.push(Problem { field: field.into(), what: what.into(), reason: Reason::InvalidPolicy });
+    }
+}
+
+/// Reads a transport id, which the resource has in lower case.
+pub fn transport_id(text: &str) -> Option<TransportId> {
+    let lower = !text.bytes().any(|b| b.is_ascii_uppercase());
+    text.parse().ok().filter(|_| lower)
+}

@@ -1,0 +1,93 @@
+//! Sends people's approvals of held payments and guardians' stops to the members.
+//!
+//! A member can hide a payment or drop an answer. It cannot get a yes for something else than is shown, and it cannot
+//! claim that other members have a stop.
+
+pub mod approve;
+pub mod confirmed_stops;
+pub mod stop;
+
+use std::path::PathBuf;
+
+use anyhow::{Context, Result, bail};
+use clap::Args;
+use futures::future::join_all;
+use igra_api::routes;
+use igra_core::{Ruling, Says, UnixSeconds};
+use igra_crds::convert::group_of;
+use igra_group::Group;
+use igra_keys::ApproverKey;
+use k8s_openapi::jiff::Timestamp;
+
+use crate::{
+    connect::{signer::Signer, target::Target},
+    keys::{credentials::Credentials, personal::KeyFile},
+    policy::group_file,
+    terminal::{output::in_words, progress::Progress},
+};
+
+/// Where the group's public keys are.
+#[derive(Args, Debug)]
+pub struct GroupFile {
+    /// The SignerGroup, or a member's config.yaml. It is needed without Kubernetes
+    #[arg(long, value_name = "FILE")]
+    pub config: Option<PathBuf>,
+}
+
+/// A group, and those of its members that this person can reach.
+pub struct Contact {
+    pub group: Group,
+    pub signers: Vec<Signer>,
+    access: Option<Credentials>,
+}
+
+impl Contact {
+    pub async fn open(target: &Target, file: &GroupFile) -> Result<Self> {
+        let known = file.config.as_deref().map(group_file::read).transpose()?.map(|(group, _)| group);
+        if target.urls.are_given() {
+            let group = known
+                .context("--url needs --config with the group's SignerGroup, or a member's config.yaml")?;
+            let signers = target.urls.signers(&target.urls.token()?).await;
+            return Ok(Self { group, signers, access: target.urls.access() });
+        }
+        let reached = target.in_cluster().await?;
+        let group = known.or_else(|| group_of(&reached.group.spec));
+        let group =
+            group.context("the SignerGroup is not valid: name an earlier copy of it with --config")?;
+        // A ruling needs no token, so a guardian without one can still stop the group.
+        let token = reached.access.token().unwrap_or_default();
+        let signer = |member| Signer::of(&reached.cluster, &reached.group, member, &token);
+        let signers = reached.local().into_iter().map(signer).collect();
+        Ok(Self { group, signers, access: Some(reached.access) })
+    }
+
+    fn key(&self, file: &KeyFile) -> Result<ApproverKey> {
+        Credentials::key(self.access.as_ref(), file)?
+            .context("you have no approver key for this group here: name its file with --key")
+    }
+
+    fn sign(&self, says: Says, key: &ApproverKey) -> Ruling {
+        Ruling { public_key: key.public_key(), signature: key.sign(&says.hash(self.group.id()).0), says }
+    }
+
+    /// Gives a ruling to each member, and returns those that have it. They pass it on to the others.
+    async fn send(&mut self, ruling: &Ruling, progress: &Progress) -> Result<Vec<String>> {
+        let sent = join_all(self.signers.iter_mut().map(|signer| signer.call(routes::RULE, ruling))).await;
+        let (mut taken, mut refusals) = (Vec::new(), Vec::new());
+        for (Signer { member, .. }, answer) in self.signers.iter().zip(sent) {
+            match answer {
+                Ok(_) => taken.push(member.clone()),
+                Err(error) => refusals.push(format!("{member}: {}", in_words(&error))),
+            }
+        }
+        if taken.is_empty() {
+            bail!("no member has taken it\n{}", refusals.join("\n"));
+        }
+        refusals.into_iter().for_each(|refusal| progress.warn(refusal));
+        Ok(taken)
+    }
+}
+
+pub fn now() -> UnixSeconds {
+    UnixSeconds(Timestamp::now().as_second().unsigned_abs())
+}

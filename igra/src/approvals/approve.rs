@@ -1,0 +1,111 @@
+//! `igra approve --event`: says yes to a payment that the group holds.
+
+use anyhow::{Context, Result, ensure};
+use igra_api::{events::EventAnswer, routes};
+use igra_config::text::visible;
+use igra_core::Says;
+use igra_events::Request;
+use igra_group::Network;
+use igra_tx::{EventKey, PayloadHash, Script};
+
+use super::{Contact, KeyFile};
+use crate::{
+    connect::signer::first_answer,
+    payments::follow::summary,
+    terminal::{confirm, output::time, progress::Progress},
+};
+
+impl Contact {
+    /// Shows the payment, asks, and gives the members this person's yes.
+    pub async fn say_yes(&mut self, key: EventKey, file: &KeyFile, is_agreed: bool) -> Result<()> {
+        let (route, progress) = (routes::EVENT.of(key), Progress::new());
+        let event = first_answer(&mut self.signers, route.clone(), &()).await?;
+        let payload = payload(&event, key, self.group.network())?;
+        eprintln!("{}", summary(&event));
+        eprintln!(
+            "from {}, asked by the source {}",
+            self.group.wallet().address(),
+            visible(event.source.as_ref().map_or("?", |source| &source.0))
+        );
+        if let Some(deadline) = event.own_deadline {
+            eprintln!("valid until {}", time(deadline.0));
+        }
+        eprintln!("You sign the address and the amount. A name or a memo is only somebody's word.");
+        confirm::ask("Say yes to this payment?", is_agreed)?;
+        let ruling = self.sign(Says::Yes { event: key, payload }, &self.key(file)?);
+        progress.done(format!("{} took your yes", self.send(&ruling, &progress).await?.join(", ")));
+        if let Ok(event) = first_answer(&mut self.signers, route, &()).await {
+            println!("{}", visible(event.why()));
+        }
+        Ok(())
+    }
+}
+
+/// The hash to sign, computed from what is shown. The member's own hash is never signed.
+fn payload(event: &EventAnswer, key: EventKey, network: Network) -> Result<PayloadHash> {
+    let over = || format!("it does not wait for anybody: {}", event.why());
+    let (source, recipient) = event.source.clone().zip(event.recipient.clone()).with_context(over)?;
+    let amount = event.amount_sompi.with_context(over)?.0;
+    let script = Script::of_address(network, &recipient)?;
+    let payload = match event.id.clone() {
+        Some(id) => {
+            let memo = event.memo.clone().unwrap_or_default();
+            let request = Request {
+                source: source.0,
+                id,
+                recipient,
+                amount,
+                deadline: event.own_deadline.map(|at| at.0),
+                memo,
+            };
+            ensure!(
+                request.event_key(network) == key,
+                "the member shows the id of another event: do not trust it"
+            );
+            request.payload_hash(&script)
+        }
+        // A bridge's message has only a recipient and an amount.
+        None => PayloadHash::derive(&script, amount, &[]),
+    };
+    ensure!(
+        event.payload_hash == Some(payload),
+        "the member shows another payment than it holds: do not trust it"
+    );
+    Ok(payload)
+}
+
+#[cfg(test)]
+mod tests {
+    use igra_group::Sompi;
+    use igra_keys::test_keys::address;
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_member_that_shows_another_payment_gets_no_yes_for_the_real_one() {
+        let (network, to) = (Network::Simnet, address(Network::Simnet, 9).to_string());
+        let (source, id, memo) = ("desk".to_owned(), "rent".to_owned(), "May".to_owned());
+        let real = Request { source, id, recipient: to.clone(), amount: Sompi(900), deadline: Some(7), memo };
+        let (key, hash) = (real.event_key(network), real.payload_hash(&real.check(network).unwrap()));
+        let honest = json!({
+            "event": key, "state": "held", "source": "desk", "id": "rent", "recipient": to, "amountSompi": "900",
+            "ownDeadline": 7, "memo": "May", "payloadHash": hash,
+        });
+        let signed = |shown| payload(&serde_json::from_value(shown).unwrap(), key, network).ok();
+        assert_eq!(signed(honest.clone()), Some(hash));
+
+        for (field, lie) in [
+            ("amountSompi", json!("9")),
+            ("recipient", json!(address(network, 8).to_string())),
+            ("memo", json!("June")),
+            ("id", json!("wages")),
+            ("id", json!(null)),
+            ("ownDeadline", json!(null)),
+        ] {
+            let mut shown = honest.clone();
+            shown[field] = lie;
+            assert_eq!(signed(shown), None, "{field}");
+        }
+    }
+}

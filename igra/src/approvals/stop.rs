@@ -1,0 +1,89 @@
+//! Signs and sends a guardian's stop, and waits until enough members have it.
+
+use std::{
+    collections::BTreeSet,
+    time::{Duration, Instant},
+};
+
+use anyhow::{Context, Result, ensure};
+use clap::Args;
+use igra_core::{MAX_REASON_BYTES, Says, UnixSeconds};
+use igra_tx::EventKey;
+use serde_json::json;
+
+use super::{Contact, GroupFile, KeyFile, confirmed_stops::Stop, now};
+use crate::{
+    connect::target::Target,
+    terminal::{output::Output, progress::Progress},
+};
+
+const EVERY: Duration = Duration::from_millis(250);
+#[derive(Args, Debug)]
+pub struct StopFlags {
+    /// Why; it is kept forever
+    #[arg(long, value_name = "TEXT")]
+    reason: String,
+    #[command(flatten)]
+    group_file: GroupFile,
+    #[command(flatten)]
+    key_file: KeyFile,
+    /// How long to wait until enough members have the stop
+    #[arg(long, value_name = "TIME", default_value = "15s")]
+    timeout: humantime::Duration,
+    #[arg(long, value_enum, default_value_t)]
+    output: Output,
+    #[command(flatten)]
+    target: Target,
+}
+
+impl StopFlags {
+    pub async fn open(&self) -> Result<(Contact, Progress)> {
+        Ok((Contact::open(&self.target, &self.group_file).await?, Progress::new()))
+    }
+
+    /// Fails unless the stop becomes sure. Each run signs a new one, so no message from before it can vouch for it.
+    pub async fn give(
+        &self,
+        contact: &mut Contact,
+        event: Option<EventKey>,
+        progress: &Progress,
+    ) -> Result<Stop> {
+        let says = Says::Stop { time: now(), reason: self.reason.clone(), event };
+        ensure!(says.is_well_formed(), "a reason has from 1 to {MAX_REASON_BYTES} bytes, in one line");
+        let ruling = contact.sign(says, &contact.key(&self.key_file)?);
+        let hash = ruling.says.hash(contact.group.id());
+        progress.done(format!("{} took the stop {hash}", contact.send(&ruling, progress).await?.join(", ")));
+        let began = Instant::now();
+        let stop = loop {
+            let stops = contact
+                .stops(UnixSeconds(0), Some(&ruling))
+                .await
+                .context("could not see whether the stop is sure; that needs a token or a correct clock")?;
+            let stop = stops
+                .into_iter()
+                .find(|stop| stop.hash == hash && stop.ruling.public_key == ruling.public_key);
+            if stop.as_ref().is_some_and(|stop| stop.sure) || began.elapsed() > *self.timeout {
+                break stop.context("no member shows the stop: has the payment ended, or expired?")?;
+            }
+            progress.doing("waiting for the other members");
+            tokio::time::sleep(EVERY).await;
+        };
+        if self.output == Output::Json {
+            println!("{}", json!(stop));
+        }
+        let advice = "Run this again with other members, or let their administrators halt them";
+        ensure!(stop.sure, "{}. {advice}", stop.standing());
+        Ok(stop)
+    }
+
+    pub async fn report(&self, contact: &mut Contact, stop: &Stop, progress: &Progress) -> Result<()> {
+        progress.done(stop.standing());
+        if self.output == Output::Text {
+            let all = contact.stops(UnixSeconds(0), Some(&stop.ruling)).await.unwrap_or_default();
+            let same = all.iter().filter(|other| other.ruling.says.event() == stop.ruling.says.event());
+            let hashes = BTreeSet::from_iter(same.chain([stop]).map(|stop| stop.hash));
+            println!("To end it, the policy needs:\n  lifted: {}", json!(hashes));
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,139 @@
+//! A group's history in a temporary file, on its way from members to a backup, or to members with new volumes.
+
+mod gather;
+
+use std::{
+    collections::BTreeSet,
+    fs::File,
+    io::{BufRead, BufReader, BufWriter, Read, Write},
+    time::Duration,
+};
+
+use anyhow::{Context, Result};
+use flate2::{Compression, read::GzDecoder, write::GzEncoder};
+use igra_api::member::MemberState;
+use igra_events::history::Line;
+use igra_group::{Group, GroupId};
+use igra_tx::EventKey;
+use serde::{Deserialize, Serialize};
+use tempfile::NamedTempFile;
+
+use crate::connect::group_view;
+
+pub use self::gather::gather;
+use crate::{connect::exec::PodExec, terminal::progress::Progress};
+
+/// The file that `igra-signer predecessor history` reads, compressed and in the order of the events' keys.
+pub struct History {
+    pub file: NamedTempFile,
+    pub summary: Summary,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Summary {
+    /// If the history is complete, the DAA score up to which it is.
+    pub through: Option<u64>,
+    pub events: u64,
+    pub closed: u64,
+    pub moved: bool,
+}
+
+/// A history that is being written.
+struct Writer {
+    lines: BufWriter<GzEncoder<NamedTempFile>>,
+    summary: Summary,
+}
+
+impl History {
+    /// The history of a group that has paid nothing up to a DAA score.
+    #[cfg(test)]
+    pub fn empty(group: GroupId, through: u64) -> Result<Self> {
+        Writer::begin(group, Vec::new(), false)?.end(Some(through))
+    }
+
+    /// Those of these events that have ended.
+    pub fn ended_among(&self, events: &BTreeSet<EventKey>) -> Result<BTreeSet<EventKey>> {
+        let mut ended = BTreeSet::new();
+        for line in self.lines()?.take_while(|_| !events.is_empty()) {
+            if let Line::Event(past) = line? {
+                ended.extend(events.get(&past.ended.event));
+            }
+        }
+        Ok(ended)
+    }
+
+    /// Gives a member the requests that were cancelled or came to nothing. It needs no node for that.
+    pub async fn give_cancelled(&self, member: &PodExec, reason: &str) -> Result<()> {
+        member.feed(&["predecessor", "cancelled", "--reason", reason, "-"], self.text()?).await
+    }
+
+    /// Gives a member the whole history, and returns how it stands then.
+    ///
+    /// The member reads its node first, because only then does it know how far the history has to reach.
+    pub async fn give(
+        &self,
+        member: &PodExec,
+        reason: &str,
+        timeout: Duration,
+        progress: &Progress,
+    ) -> Result<MemberState> {
+        let look = async || member.status("predecessor").await;
+        let reads = async || {
+            let is_read = group_view::history(&look().await?)?.decided;
+            Ok((!is_read).then(|| format!("{} to read the chain from its Kaspa node", member.member)))
+        };
+        progress.wait(timeout, reads).await?;
+        let mut arguments = vec!["predecessor", "history", "--reason", reason, "-"];
+        let lacks = group_view::history(&look().await?)?.lacks_through;
+        let reaches = self.summary.through.is_some_and(|through| through >= lacks.unwrap_or(0));
+        arguments.extend((!reaches).then_some("--incomplete"));
+        progress.doing(format!("giving {} the history of {} payments", member.member, self.summary.events));
+        member.feed(&arguments, self.text()?).await?;
+        look().await
+    }
+
+    fn text(&self) -> Result<GzDecoder<File>> {
+        Ok(GzDecoder::new(self.file.reopen()?))
+    }
+
+    fn lines(&self) -> Result<impl Iterator<Item = Result<Line>> + use<>> {
+        Ok(lines_of(self.text()?))
+    }
+}
+
+/// A cancel counts if a quorum has it, so any this many members know all that count.
+pub fn members_to_ask(wallet: &Group) -> usize {
+    wallet.members().len() + 1 - usize::from(wallet.quorum().get())
+}
+
+fn lines_of(text: impl Read) -> impl Iterator<Item = Result<Line>> {
+    BufReader::new(text).lines().map(|line| Ok(serde_json::from_str(&line?)?))
+}
+
+impl Writer {
+    fn begin(history_of: GroupId, sources: Vec<String>, moved: bool) -> Result<Self> {
+        let lines = BufWriter::new(GzEncoder::new(temporary_file()?, Compression::fast()));
+        let mut writer = Self { lines, summary: Summary { moved, ..Summary::default() } };
+        writer.write(&Line::First { history_of, sources, moved })?;
+        Ok(writer)
+    }
+
+    fn write(&mut self, line: &Line) -> Result<()> {
+        self.summary.events += u64::from(matches!(line, Line::Event(_)));
+        self.summary.closed += u64::from(matches!(line, Line::Closed(_)));
+        writeln!(self.lines, "{}", serde_json::to_string(line)?).context(NO_ROOM)
+    }
+
+    fn end(mut self, through: Option<u64>) -> Result<History> {
+        let summary @ Summary { events, closed, .. } = Summary { through, ..self.summary };
+        self.write(&Line::Last { through, events, closed })?;
+        let file = self.lines.into_inner().map_err(|error| error.into_error()).and_then(GzEncoder::finish);
+        Ok(History { file: file.context(NO_ROOM)?, summary })
+    }
+}
+
+const NO_ROOM: &str = "could not write a temporary file: name a folder with room in TMPDIR";
+
+pub fn temporary_file() -> Result<NamedTempFile> {
+    NamedTempFile::with_prefix("igra-").context(NO_ROOM)
+}

@@ -1,0 +1,219 @@
+//! Unites the histories of all members with an earlier one. Each may have what the others lack: a cancel binds only
+//! its member, and a new volume has lost all cancels. Memory holds one page of each.
+
+use std::collections::{BTreeSet, VecDeque};
+
+use anyhow::{Result, bail, ensure};
+use futures::future::join_all;
+use igra_api::{
+    history::{HistoryQuery, LARGEST_PAGE as PAGE},
+    routes,
+};
+use igra_core::Incomplete;
+use igra_events::history::Line;
+use igra_group::GroupId;
+use igra_tx::EventKey;
+
+use super::{History, Writer};
+use crate::{
+    connect::signer::Signer,
+    terminal::{output::in_words, progress::Progress},
+};
+
+/// What the first page of a history says about all of it.
+#[derive(Default)]
+struct Head {
+    through: Option<u64>,
+    incomplete: Option<Incomplete>,
+    sources: Vec<String>,
+    moved: bool,
+}
+
+enum Teller<'a> {
+    Member(&'a mut Signer),
+    Earlier(Box<dyn Iterator<Item = Result<Line>> + 'a>),
+}
+
+/// One history, while it is read.
+struct Reading<'a> {
+    teller: Teller<'a>,
+    /// Events may end while the pages are read, so only the first one says how far the history reaches.
+    first: Option<Head>,
+    lines: VecDeque<Line>,
+    after: Option<EventKey>,
+    has_more: bool,
+    has_failed: bool,
+}
+
+/// Returns the history, and for each member that has told all of its own, why that is incomplete.
+///
+/// The group counts as moved if `enough` members say so. Fewer may have begun a move that the others did not follow.
+pub async fn gather(
+    (group, enough): (GroupId, usize),
+    members: &mut [Signer],
+    earlier: Option<&History>,
+    progress: &Progress,
+) -> Result<(History, Vec<Option<Incomplete>>)> {
+    let had_moved = earlier.is_some_and(|it| it.summary.moved);
+    let earlier = earlier.map(History::lines).transpose()?.map(|lines| Teller::Earlier(Box::new(lines)));
+    let tellers = members.iter_mut().map(Teller::Member).chain(earlier);
+    let mut readings = Vec::from_iter(tellers.map(Reading::of));
+    read_on(&mut readings, progress).await?;
+    let firsts = || readings.iter().filter_map(|reading| reading.first.as_ref());
+    let sources = BTreeSet::from_iter(firsts().flat_map(|page| page.sources.clone()));
+    let moved = firsts().filter(|page| page.moved).count() >= enough || had_moved;
+    let mut writer = Writer::begin(group, Vec::from_iter(sources), moved)?;
+    while let Some(line) = take_first(&mut readings) {
+        writer.write(&line)?;
+        if readings.iter().any(Reading::needs_page) {
+            progress.doing(format!("reading the history: {} payments", writer.summary.events));
+            read_on(&mut readings, progress).await?;
+        }
+    }
+    let whole = || {
+        readings.iter().filter(|it| !it.has_failed).filter_map(|it| Some((&it.teller, it.first.as_ref()?)))
+    };
+    let of_members = whole().filter(|(teller, _)| matches!(teller, Teller::Member(_)));
+    let history = writer.end(whole().filter_map(|(_, first)| first.through).max())?;
+    Ok((history, of_members.map(|(_, first)| first.incomplete).collect()))
+}
+
+async fn read_on(readings: &mut [Reading<'_>], progress: &Progress) -> Result<()> {
+    let read = async |reading: &mut Reading<'_>| match (reading.read_page().await, &reading.teller) {
+        (Err(error), Teller::Member(signer)) => {
+            progress.warn(format!("going on without the history of {}: {}", signer.member, in_words(&error)));
+            (reading.has_more, reading.has_failed) = (false, true);
+            Ok(())
+        }
+        (read, _) => read,
+    };
+    join_all(readings.iter_mut().filter(|it| it.needs_page()).map(read)).await.into_iter().collect()
+}
+
+/// Takes the lines with the smallest key, and returns the one that says most.
+fn take_first(readings: &mut [Reading<'_>]) -> Option<Line> {
+    let key = readings.iter().filter_map(|reading| key_of(reading.lines.front()?)).min()?;
+    let taken = readings.iter_mut().flat_map(|it| {
+        let count = it.lines.iter().take_while(|line| key_of(line) == Some(key)).count();
+        it.lines.drain(..count)
+    });
+    taken.min_by_key(|line| match line {
+        // An end with the score 0 is only disputed.
+        Line::Event(past) => (0, past.ended.daa_score == 0, past.amount_sompi.is_none().into()),
+        Line::Closed(closed) => (1, closed.cancelled.is_none(), closed.first_seen.0),
+        Line::First { .. } | Line::Last { .. } => (2, false, 0),
+    })
+}
+
+fn key_of(line: &Line) -> Option<EventKey> {
+    match line {
+        Line::Event(past) => Some(past.ended.event),
+        Line::Closed(closed) => Some(closed.event),
+        Line::First { .. } | Line::Last { .. } => None,
+    }
+}
+
+impl<'a> Reading<'a> {
+    fn of(teller: Teller<'a>) -> Self {
+        Self { teller, first: None, lines: VecDeque::new(), after: None, has_more: true, has_failed: false }
+    }
+
+    fn needs_page(&self) -> bool {
+        self.has_more && self.lines.is_empty()
+    }
+
+    async fn read_page(&mut self) -> Result<()> {
+        match &mut self.teller {
+            Teller::Member(signer) => {
+                let query = HistoryQuery::new(self.after.map(|key| key.to_string()), Some(PAGE), true);
+                let mut page = signer.call_gently(routes::HISTORY, &query).await?;
+                let mut lines = Vec::from_iter(page.events.drain(..).map(Line::Event));
+                lines.extend(page.closed.drain(..).map(Line::Closed));
+                lines.sort_by_key(key_of);
+                let (first, last) = (lines.first().and_then(key_of), lines.last().and_then(key_of));
+                let goes_on = page.next.is_none() || page.next == last;
+                ensure!(
+                    goes_on && first.is_none_or(|key| Some(key) > self.after),
+                    "its pages are out of order"
+                );
+                (self.lines, self.after, self.has_more) = (lines.into(), page.next, page.next.is_some());
+                let sources = page.sources.into_iter().map(|source| source.0).collect();
+                self.first.get_or_insert(Head {
+                    through: page.through,
+                    incomplete: page.incomplete,
+                    sources,
+                    moved: page.moved,
+                });
+            }
+            Teller::Earlier(lines) => {
+                let first = self.first.get_or_insert_default();
+                while self.has_more && self.lines.len() < PAGE {
+                    match lines.next().transpose()? {
+                        Some(Line::First { sources, moved, .. }) => {
+                            (first.sources, first.moved) = (sources, moved)
+                        }
+                        Some(Line::Last { through, .. }) => (first.through, self.has_more) = (through, false),
+                        Some(line) => self.lines.push_back(line),
+                        None => bail!("the earlier history has no end"),
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use igra_core::{Cancelled, ClosedEvent, EndedEvent, UnixSeconds};
+    use igra_tx::{PayloadHash, ProposalKind, TransactionId};
+
+    use super::*;
+
+    const GROUP: GroupId = GroupId::from_bytes([7; 32]);
+
+    fn key(number: u16) -> EventKey {
+        EventKey::from_bytes(number.to_be_bytes().repeat(16).try_into().unwrap())
+    }
+
+    fn ended(number: u16, daa_score: u64) -> Line {
+        let transaction = TransactionId::from_bytes([1; 32]);
+        Line::Event(EndedEvent { event: key(number), transaction, kind: ProposalKind::Pay, daa_score }.into())
+    }
+
+    fn closed(number: u16, first_seen: u64, is_cancelled: bool) -> Line {
+        let cancelled = is_cancelled.then(|| Cancelled { by: "anna".to_owned(), utc: UnixSeconds(9) });
+        let (payload, first_seen) = (PayloadHash::from_bytes([2; 32]), UnixSeconds(first_seen));
+        Line::Closed(ClosedEvent { event: key(number), payload, first_seen, cancelled })
+    }
+
+    #[test]
+    fn of_each_event_the_line_stays_that_says_most() {
+        let one = vec![closed(1, 5, false), ended(2, 0), closed(3, 5, true), closed(4, 8, false)];
+        let other = vec![closed(1, 6, true), ended(2, 40), ended(3, 41), closed(4, 7, false), ended(5, 42)];
+        let teller = || Teller::Earlier(Box::new(std::iter::empty()));
+        let mut readings = [one, other].map(|lines| Reading { lines: lines.into(), ..Reading::of(teller()) });
+
+        let united = Vec::from_iter(std::iter::from_fn(|| take_first(&mut readings)));
+
+        assert_eq!(
+            united,
+            [closed(1, 6, true), ended(2, 40), ended(3, 41), closed(4, 7, false), ended(5, 42)]
+        );
+    }
+
+    #[tokio::test]
+    async fn an_earlier_history_stays_whole_if_no_member_answers() {
+        let mut earlier = Writer::begin(GROUP, vec!["desk".to_owned()], true).unwrap();
+        (0..2 * PAGE as u16).for_each(|number| earlier.write(&ended(number, 40)).unwrap());
+        let earlier = earlier.end(Some(700)).unwrap();
+        let away = format!("http://{}", igra_ports::free_port().unwrap()).parse().unwrap();
+
+        let gathered =
+            gather((GROUP, 2), &mut [Signer::at(&away, None, None)], Some(&earlier), &Progress::new()).await;
+
+        let (history, told) = gathered.unwrap();
+        assert_eq!((history.summary, told), (earlier.summary, Vec::new()));
+        assert!(history.lines().unwrap().flatten().eq(earlier.lines().unwrap().flatten()));
+    }
+}

@@ -1,0 +1,106 @@
+//! The halts that keep members from paying until they know what was cancelled before a move or a recovery.
+
+use anyhow::Result;
+use igra_api::{group::GroupAnswer, member::MemberState};
+use igra_core::InterventionKind;
+
+use crate::connect::exec::PodExec;
+
+/// A signer puts this before the reason of an order from its own pod.
+const AT_THE_SOCKET: &str = "console: ";
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Hold {
+    /// The move has not begun, so the group has paid nothing.
+    BeforeMove,
+    /// The group came back from a backup that is older than the move.
+    AfterRecovery,
+    /// Nobody has confirmed yet that the cancels and stops since the backup were repeated.
+    AwaitsRepeatedCancels,
+}
+
+impl Hold {
+    /// The hold that a move lifts, if it is a member's only halt.
+    pub fn of(view: &MemberState) -> Option<Self> {
+        [Self::BeforeMove, Self::AfterRecovery].into_iter().find(|hold| hold.is_only_halt_of(view))
+    }
+
+    pub fn is_only_halt_of(self, view: &MemberState) -> bool {
+        view.halt.as_ref().and_then(|halt| halt.text.strip_prefix(AT_THE_SOCKET)) == Some(self.reasons().0)
+    }
+
+    pub async fn set(self, member: &PodExec) -> Result<()> {
+        member.run(&["halt", "--reason", self.reasons().0]).await
+    }
+
+    pub async fn lift(self, member: &PodExec) -> Result<()> {
+        member.run(&["halt", "clear", "--reason", self.reasons().1]).await
+    }
+
+    /// Whether this hold was lifted on the member's present volume.
+    pub fn was_lifted_at(self, view: &MemberState) -> bool {
+        let is_ours = |reason: &str| reason.strip_prefix(AT_THE_SOCKET) == Some(self.reasons().1);
+        view.interventions.iter().any(|it| it.kind == InterventionKind::HaltCleared && is_ours(&it.reason))
+    }
+
+    /// The reasons that a member records for the halt, and for its end.
+    fn reasons(self) -> (&'static str, &'static str) {
+        match self {
+            Self::BeforeMove => {
+                ("igra move has not given this member the history yet: run it again", "igra move")
+            }
+            Self::AfterRecovery => (
+                "the backup lacks what the predecessor has cancelled: run igra move",
+                "igra move, after a recovery",
+            ),
+            Self::AwaitsRepeatedCancels => (
+                "repeat the cancels and stops since the backup, and run igra recover again",
+                "igra recover: cancels and stops were repeated",
+            ),
+        }
+    }
+}
+
+/// Whether the group has a predecessor, and none of these members has got that one's history.
+pub fn all_wait(views: &[GroupAnswer]) -> bool {
+    views.iter().all(|it| it.predecessor.is_some() && (it.succeeded().is_none() || Hold::of(it).is_some()))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    fn view(answer: Value) -> GroupAnswer {
+        crate::connect::group_view::sample(answer)
+    }
+
+    #[test]
+    fn only_a_volume_that_the_move_had_halted_counts_as_older_than_the_move() {
+        let with = |kind: &str, reason: &str| {
+            Hold::BeforeMove.was_lifted_at(&view(
+                json!({"interventions": [{"utc": 1, "about": "", "kind": kind, "reason": reason}]}),
+            ))
+        };
+
+        assert!(with("halt_cleared", "console: igra move"));
+        assert!(!with("halt_cleared", "console: igra move, after a recovery"));
+        assert!(!with("halt_cleared", "console: practice") && !with("ended_elsewhere", "console: igra move"));
+    }
+
+    #[test]
+    fn a_successor_waits_until_one_member_has_the_coins_and_no_hold() {
+        let member = |begun: Option<u64>, hold: Option<Hold>| {
+            let halt = hold.map(|hold| json!({"cause": "administrator", "since": 1, "text": format!("console: {}", hold.reasons().0)}));
+            view(
+                json!({"predecessor": {"group": "11".repeat(32), "address": "", "begun": begun, "awaited": []}, "halt": halt}),
+            )
+        };
+
+        assert!(all_wait(&[member(None, None), member(Some(5), Some(Hold::BeforeMove))]));
+        assert!(all_wait(&[member(Some(5), Some(Hold::AfterRecovery))]));
+        assert!(!all_wait(&[member(None, None), member(Some(5), None)]));
+        assert!(!all_wait(&[view(json!({}))]));
+    }
+}

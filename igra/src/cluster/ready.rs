@@ -1,0 +1,146 @@
+//! Waits until a group is ready, and shows meanwhile what its members are doing.
+
+use std::{
+    collections::BTreeMap,
+    time::{Duration, Instant},
+};
+
+use anyhow::{Result, bail};
+use igra_config::health::ChainRead;
+use igra_crds::{SignerGroup, SignerGroupStatus};
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
+
+use crate::{cluster::Cluster, terminal::progress::Progress};
+
+const EVERY: Duration = Duration::from_secs(1);
+/// A group that is refused for longer than this will not get ready by itself.
+const REFUSED_FOR: Duration = Duration::from_secs(5);
+
+/// The most that each member has read of the chain so far.
+#[derive(Default)]
+struct Reads(BTreeMap<String, ChainRead>);
+
+/// Returns the group when the condition `Ready` is true for its newest specification. The time limit begins anew
+/// whenever a member has read more of the chain.
+pub async fn wait(
+    cluster: &Cluster,
+    name: &str,
+    timeout: Duration,
+    progress: &Progress,
+) -> Result<SignerGroup> {
+    wait_for("Ready", cluster, name, timeout, progress).await
+}
+
+/// The same for another condition.
+pub async fn wait_for(
+    kind: &str,
+    cluster: &Cluster,
+    name: &str,
+    timeout: Duration,
+    progress: &Progress,
+) -> Result<SignerGroup> {
+    let began = Instant::now();
+    let (mut reads, mut advanced) = (Reads::default(), began);
+    let mut refused_since = None;
+    loop {
+        let group = cluster.groups().get(name).await?;
+        let status = group.status.clone().unwrap_or_default();
+        let is_current = status.observed_generation == group.metadata.generation;
+        let ready = condition(&status, kind).filter(|_| is_current);
+        if ready.is_some_and(|ready| ready.status == "True") {
+            let members = status.ready_members.as_deref().unwrap_or("all");
+            progress.done(format!("ready: {members} members"));
+            return Ok(group);
+        }
+        let refused = condition(&status, "Valid").filter(|valid| is_current && valid.status == "False");
+        match refused {
+            Some(valid) if refused_since.get_or_insert_with(Instant::now).elapsed() > REFUSED_FOR => {
+                bail!("the operator refuses the group: {}", valid.message)
+            }
+            Some(_) => {}
+            None => refused_since = None,
+        }
+        let present = in_words(&status, is_current);
+        let tenths = reads.tenths();
+        if reads.advance(&status) {
+            advanced = Instant::now();
+        }
+        if reads.tenths() > tenths {
+            progress.done(format!("{}% of the chain is read", reads.tenths() * 10));
+        }
+        if advanced.elapsed() > timeout {
+            bail!("{name} is not ready yet: {present}. Run the same command again to wait longer");
+        }
+        // The operator needs a moment for its first look.
+        if is_current || began.elapsed() > 3 * EVERY {
+            progress.doing(present);
+        }
+        tokio::time::sleep(EVERY).await;
+    }
+}
+
+/// One condition of a group.
+pub fn condition<'a>(status: &'a SignerGroupStatus, kind: &str) -> Option<&'a Condition> {
+    status.conditions.iter().find(|condition| condition.type_ == kind)
+}
+
+fn in_words(status: &SignerGroupStatus, is_current: bool) -> String {
+    if !is_current {
+        return "waiting for the operator (does it run? kubectl get pods -n igra-system)".to_owned();
+    }
+    let waiting = status.members.iter().filter(|member| !member.ready);
+    let waiting: Vec<String> = waiting
+        .map(|member| format!("{}: {}", member.name, member.message.as_deref().unwrap_or("starting")))
+        .collect();
+    match waiting.is_empty() {
+        true => condition(status, "Ready").map_or_else(String::new, |ready| ready.message.clone()),
+        false => waiting.join("; "),
+    }
+}
+
+impl Reads {
+    /// Takes the shares from the members' lines. Returns whether one is larger than ever before, so a member that
+    /// begins again and again does not keep anybody waiting.
+    fn advance(&mut self, status: &SignerGroupStatus) -> bool {
+        let mut has_advanced = false;
+        for member in &status.members {
+            let read = member.message.as_deref().and_then(ChainRead::in_message);
+            if let Some(read) = read.filter(|read| self.0.get(&member.name) < Some(read)) {
+                self.0.insert(member.name.clone(), read);
+                has_advanced = true;
+            }
+        }
+        has_advanced
+    }
+
+    /// How many tenths of the chain the slowest member has read.
+    fn tenths(&self) -> u16 {
+        self.0.values().min().map_or(0, |read| read.percent() / 10)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn only_a_share_of_the_chain_that_grows_prolongs_the_wait() {
+        let mut reads = Reads::default();
+
+        let advanced = ["0.0%", "0.1%", "0.1%", "25.0%", "3.0%", "25.0%", "much"]
+            .map(|share| reads.advance(&reading(share)));
+
+        assert_eq!(advanced, [true, true, false, true, false, false, false]);
+        assert_eq!(reads.tenths(), 2);
+    }
+
+    fn reading(share: &str) -> SignerGroupStatus {
+        let message = format!(
+            "kaspa-node: it is synced, and the chain it knows is being read: {share}; gossip: 0 of 2"
+        );
+        let member = serde_json::from_value(json!({"name": "alpha", "ready": false, "message": message}));
+        SignerGroupStatus { members: vec![member.unwrap()], ..SignerGroupStatus::default() }
+    }
+}

@@ -1,0 +1,77 @@
+//! `igra access`: makes a person's tokens and approver key, and prints the card with which the group lets them in.
+
+use std::path::PathBuf;
+
+use anyhow::Result;
+use clap::Args;
+
+use crate::{
+    connect::cluster_group::GroupFlags,
+    keys::{
+        card::{Card, checked, person},
+        credentials::Credentials,
+    },
+    payments::request::Wallet,
+    policy::group_file,
+    terminal::progress::Progress,
+};
+
+pub const EXAMPLES: &str = "Examples:
+  igra access --name bo > bo.yaml
+  igra access --name bo --config treasury-group.yaml > bo.yaml
+  igra access --admin | igra token add --admin -
+
+Your tokens and your approver key are made in ~/.config/igra, unless they are there, and never leave this machine. The
+printed card has no secret. Give it to the person who runs the group, for `igra token add`.";
+
+#[derive(Args, Debug)]
+pub struct Access {
+    /// Your name in the group's records [default: the one that you gave last, or your login]
+    #[arg(long, value_name = "NAME")]
+    name: Option<String>,
+    /// Also make an administrator's token for each member of this cluster, for `cancel` and `resume` in a group without owners
+    #[arg(long)]
+    admin: bool,
+    /// Encrypt your approver key. Each command that signs then asks for its passphrase
+    #[arg(long)]
+    encrypt: bool,
+    /// The SignerGroup's manifest, if the group does not run yet. `igra init --owners` writes it
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["group", "namespace", "context"])]
+    config: Option<PathBuf>,
+    #[command(flatten)]
+    reach: GroupFlags,
+}
+
+impl Access {
+    pub async fn run(self) -> Result<()> {
+        let (group, wallet) = match &self.config {
+            Some(file) => {
+                let (group, wallet) = group_file::resource(file)?;
+                (group, Wallet { network: wallet.network(), group: wallet.id() })
+            }
+            None => {
+                let (_, group) = self.reach.find().await?;
+                let wallet = Wallet::of(&group)?;
+                (group, wallet)
+            }
+        };
+        let access = Credentials::to(&group, wallet.group)?;
+        let name = match self.name {
+            Some(name) => checked(name)?,
+            None => access.name().unwrap_or_else(|| person(None)),
+        };
+        let local = group.spec.members.iter().filter(|member| self.admin && member.local.is_some());
+        let administered = Vec::from_iter(local.map(|member| member.name.as_str()));
+        access.make(wallet.network, &administered)?;
+        access.keep_name(&name)?;
+        let card = Card::of(name, wallet.group.to_string(), &access, &administered)?;
+        if self.encrypt {
+            access.encrypt_key()?;
+        }
+        let progress = Progress::new();
+        progress.done(format!("your tokens and your key are in {}", access.folder.display()));
+        progress.done(format!("your entry for the policy's `approvers`: {}", card.approver()));
+        print!("{}", serde_yaml::to_string(&card)?);
+        Ok(())
+    }
+}

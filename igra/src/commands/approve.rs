@@ -1,0 +1,227 @@
+//! `igra approve`: adds a signature to a request that somebody else has begun, or says yes to a held payment.
+
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    time::Duration,
+};
+
+use anyhow::{Context, Result, anyhow, ensure};
+use clap::Args;
+use hex::FromHex;
+use igra_crds::PaymentRequest;
+use igra_events::{ApprovalJson, Request, RequestJson};
+use igra_group::{Approver, Network, PublicKey};
+use igra_tx::EventKey;
+use k8s_openapi::jiff::Timestamp;
+
+use crate::{
+    approvals::{Contact, GroupFile},
+    keys::personal,
+    payments::{
+        follow::{self, send, transaction_of},
+        known_ids, manifest,
+        payer::{Payer, PayerFlags},
+    },
+    policy::group_file,
+    terminal::{confirm, output::in_words, progress::Progress},
+};
+
+pub const EXAMPLES: &str = "Examples:
+  igra approve invoice-42.json
+  igra approve invoice-43.yaml
+  igra approve invoice-42.json --key anna.key
+  igra approve --event 4f0c…
+  igra approve --event 4f0c… --url https://alpha.example.org --config group.yaml --access anna
+
+`igra pay` writes such a file if the policy asks for several approvers. With --key, only the file is signed: that needs
+no cluster and no token. `igra held` shows the events that wait for a yes. The command shows the payment and asks before it signs.";
+
+#[derive(Args, Debug)]
+pub struct Approve {
+    /// The request in JSON, or a PaymentRequest
+    #[arg(value_name = "FILE", required_unless_present = "event")]
+    request: Option<PathBuf>,
+    /// Say yes to this held payment instead; repeat it for more
+    #[arg(long, value_name = "EVENT", conflicts_with_all = ["request", "source", "policy", "name"])]
+    event: Vec<EventKey>,
+    /// With --key: your name in the policy. Without it, the next `igra approve` that has the policy fills it in
+    #[arg(long, value_name = "NAME", requires = "key")]
+    name: Option<String>,
+    #[command(flatten)]
+    group_file: GroupFile,
+    /// Sign without asking first
+    #[arg(long)]
+    yes: bool,
+    /// How long to wait until the payment is settled; 0s does not wait
+    #[arg(long, value_name = "TIME", default_value = "10m")]
+    timeout: humantime::Duration,
+    #[command(flatten)]
+    from: PayerFlags,
+}
+
+impl Approve {
+    pub async fn run(mut self) -> Result<()> {
+        let Some(file) = self.request.take() else {
+            let mut contact = Contact::open(&self.from.target, &self.group_file).await?;
+            for event in &self.event {
+                contact.say_yes(*event, &self.from.key_file, self.yes).await?;
+            }
+            return Ok(());
+        };
+        let place = || file.display().to_string();
+        let content = fs::read(&file).with_context(|| format!("could not read {}", place()))?;
+        let text = igra_config::text::decode(&content);
+        let is_resource =
+            serde_yaml::from_str(&text).is_ok_and(|yaml: serde_yaml::Value| yaml["kind"].is_string());
+        let resource: Option<PaymentRequest> =
+            is_resource.then(|| serde_yaml::from_str(&text)).transpose().with_context(place)?;
+        let json = match &resource {
+            Some(resource) => manifest::request(resource)?,
+            None => RequestJson::parse(&content).with_context(place)?,
+        };
+        let mut asked = RequestFile { file, resource, json };
+        if let Some(key) = &self.from.key_file.key {
+            return self.sign_alone(&mut asked, key);
+        }
+        asked.resource.iter().for_each(|resource| self.from.default_to(&resource.spec));
+        let payer = self.from.open().await;
+        let mut payer =
+            payer.map_err(|error| anyhow!("{}\nTo sign without a cluster, use --key.", in_words(&error)))?;
+        self.sign(&mut asked, &mut payer).await?;
+        let (signed, needed, file) = (asked.json.approvals.len(), payer.source.needed, asked.file.display());
+        match &asked.resource {
+            _ if signed < needed => {
+                println!("{signed} of {needed} approvers have signed. Send {file} to the next one.")
+            }
+            Some(_) => println!("It has enough signatures. To pay it: kubectl apply -f {file}"),
+            None => self.pay(&asked.json, &mut payer).await?,
+        }
+        Ok(())
+    }
+
+    /// Signs with nothing but the key.
+    fn sign_alone(&self, asked: &mut RequestFile, key: &Path) -> Result<()> {
+        ensure!(
+            !self.from.target.urls.are_given(),
+            "with --key only the file is signed: leave --url out, or use --access"
+        );
+        let known = self.group_file.config.as_deref().map(group_file::read).transpose()?;
+        let known = known.map(|(group, _)| (group.network(), group.id()));
+        let (network, group) = match &asked.resource {
+            None => asked.json.signed_for()?,
+            Some(_) => known.filter(|_| self.name.is_some()).context(
+                "a PaymentRequest does not say for which wallet it is: add --config with the SignerGroup, and your --name",
+            )?,
+        };
+        ensure!(
+            known.is_none_or(|known| known == (network, group)),
+            "this is a request to another group than --config"
+        );
+        let request = asked.json.request()?;
+        self.ask(&request, network, &format!("the group {group} on {network}"), None)?;
+        let key = personal::read(key, self.from.key_file.scheme.into())?;
+        let approver = self.name.clone().unwrap_or_else(|| key.public_key());
+        let (hash, scheme) = (request.hash(network, group), key.scheme());
+        let mine = PublicKey::of(&Approver { name: String::new(), scheme, public_key: key.public_key() });
+        let is_mine = |other: &ApprovalJson| {
+            mine.as_ref()
+                .zip(FromHex::from_hex(&other.signature).ok())
+                .is_some_and(|(key, it)| key.verifies(&hash, &it))
+        };
+        asked.json.approvals.retain(|other| !is_mine(other));
+        ensure!(
+            asked.json.approvals.iter().all(|other| other.approver != approver),
+            "another key has signed as {approver}: check your --key and --name, or leave --name out"
+        );
+        asked.json.approvals.push(ApprovalJson { approver, signature: hex::encode(key.sign(&hash)) });
+        asked.save()?;
+        println!(
+            "Signed. Send {0} to the next approver, or to the person who asked: igra approve {0}",
+            asked.file.display()
+        );
+        Ok(())
+    }
+
+    async fn sign(&self, asked: &mut RequestFile, payer: &mut Payer) -> Result<()> {
+        let (request, group) = (asked.json.request()?, payer.group.clone());
+        if let Some(PaymentRequest { metadata, spec, .. }) = &asked.resource {
+            let namespace =
+                payer.namespace.as_ref().context("a PaymentRequest needs Kubernetes: leave --url out")?;
+            let is_same = spec.group_ref.name == group
+                && metadata.namespace.as_ref().is_none_or(|its| its == namespace);
+            ensure!(is_same, "this is a request to another group than {group} in namespace {namespace}");
+        } else {
+            let is_same = asked.json.signed_for()? == (payer.wallet.network, payer.wallet.group);
+            ensure!(is_same, "this is a request to another group than {group}");
+            known_ids::find(payer, &request).await?;
+        }
+        ensure!(
+            request.source == payer.source.name,
+            "this is a request of the source {:?}: use --source",
+            request.source
+        );
+        request.check(payer.wallet.network)?;
+        if let Some(refusal) = payer.rules.refusal(&request.recipient, request.amount) {
+            anyhow::bail!(refusal);
+        }
+        self.ask(
+            &request,
+            payer.wallet.network,
+            &group,
+            payer.rules.policy.destinations.name_of(&request.recipient),
+        )?;
+        for name in payer.source.name_signatures(&payer.rules, payer.wallet, &mut asked.json)? {
+            Progress::new()
+                .warn(format!("the signature of {name:?} is removed: no approver of this source made it"));
+        }
+        payer.source.add_signature(payer.wallet, &mut asked.json)?;
+        asked.save()
+    }
+
+    /// Shows the payment, and fails unless the person agrees.
+    fn ask(&self, request: &Request, network: Network, from: &str, name: Option<&str>) -> Result<()> {
+        request.check(network)?;
+        eprintln!("{} from {from} to {}", request.amount, follow::named(&request.recipient, name));
+        eprintln!("source {}, id {:?}, memo {:?}", request.source, request.id, request.memo);
+        if let Some(deadline) = request.deadline {
+            let deadline = Timestamp::from_second(deadline.try_into()?)?;
+            ensure!(deadline > Timestamp::now(), "this request expired at {deadline}: ask for a new one");
+            eprintln!("valid until {deadline}");
+        }
+        confirm::ask("Sign this payment?", self.yes)
+    }
+
+    async fn pay(&self, json: &RequestJson, payer: &mut Payer) -> Result<()> {
+        let (request, progress, timeout) = (json.request()?, Progress::new(), Duration::from(self.timeout));
+        send(&mut payer.signers, json).await?;
+        progress.done("sent to the group");
+        if !timeout.is_zero() {
+            let key = request.event_key(payer.wallet.network);
+            let event = follow::until_settled(&mut payer.signers, key, timeout, &progress).await?;
+            let event = known_ids::confirm(payer, &request, event).await?;
+            println!("settled, transaction {}", transaction_of(&event));
+        }
+        Ok(())
+    }
+}
+
+/// The file of a request, as it goes from one approver to the next.
+struct RequestFile {
+    file: PathBuf,
+    resource: Option<PaymentRequest>,
+    json: RequestJson,
+}
+
+impl RequestFile {
+    fn save(&mut self) -> Result<()> {
+        let text = match &mut self.resource {
+            Some(resource) => {
+                resource.spec.approvals = manifest::approvals(&self.json);
+                serde_yaml::to_string(resource)?
+            }
+            None => serde_json::to_string_pretty(&self.json)? + "\n",
+        };
+        fs::write(&self.file, text).with_context(|| format!("could not write {}", self.file.display()))
+    }
+}

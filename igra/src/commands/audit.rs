@@ -1,0 +1,106 @@
+//! `igra audit`: prints the audit log of one member.
+
+use std::{
+    io::{ErrorKind, Write, stdout},
+    time::{Duration, UNIX_EPOCH},
+};
+
+use anyhow::{Result, bail};
+use clap::Args;
+use igra_api::{
+    ErrorCode,
+    audit::{AuditItem, AuditQuery, Head},
+    routes,
+};
+use igra_config::text::visible;
+
+use crate::{
+    connect::{
+        signer::{first_answer, is_refusal},
+        target::Target,
+    },
+    payments::lookup::Which,
+    terminal::{output::Output, progress::Progress},
+};
+
+pub const EXAMPLES: &str = "Examples:
+  igra audit --since 1h
+  igra audit --payment invoice-17
+  igra audit --member alpha --output json > audit-alpha.jsonl
+
+Each member has its own log, with every fact about money that it has learnt.";
+
+#[derive(Args, Debug)]
+pub struct Audit {
+    /// Show only what was written within this time: 15m, 1h, 7days
+    #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration)]
+    since: Option<Duration>,
+    /// Show only what concerns this payment: its id, or the key of its event
+    #[arg(long, value_name = "PAYMENT")]
+    payment: Option<String>,
+    /// The source of that payment [default: the one that has the id]
+    #[arg(long, value_name = "NAME", requires = "payment")]
+    source: Option<String>,
+    /// That payment is given by the key of its event
+    #[arg(long, requires = "payment", conflicts_with = "source")]
+    key: bool,
+    /// Show the log of this member [default: the first one that answers]
+    #[arg(long, value_name = "NAME")]
+    member: Option<String>,
+    /// With json, one object a line
+    #[arg(long, value_enum, default_value_t)]
+    output: Output,
+    #[command(flatten)]
+    target: Target,
+}
+
+impl Audit {
+    pub async fn run(self) -> Result<()> {
+        let mut members = self.target.readers(self.member.as_slice()).await?;
+        let signers = &mut members.signers;
+        let since = self.since.map(|since| UNIX_EPOCH.elapsed().unwrap_or_default().saturating_sub(since));
+        let since = since.unwrap_or_default().as_secs();
+        let follows_payment = self.payment.is_some();
+        let mut query = AuditQuery::default();
+        match self.payment {
+            // An entry `signed` is found only by its approval, which may be older than `since`.
+            Some(payment) => {
+                let which = Which { payment, source: self.source, is_key: self.key };
+                query.event = Some(which.key(members.wallet.network, signers).await?.to_string());
+            }
+            None => query.since = Some(since),
+        }
+        let mut page = match first_answer(signers, routes::AUDIT, &query).await {
+            Err(error) if is_refusal(&error, ErrorCode::NotFound) => {
+                bail!("the signers are too old for this: upgrade the group")
+            }
+            page => page?,
+        };
+        // Each member numbers its entries in its own way, so all pages come from the one that has answered.
+        let signer = &mut signers[0];
+        Progress::new().done(format!("the log of {}", signer.member));
+        let mut is_recent = !follows_payment;
+        loop {
+            let mut shown = Vec::new();
+            for entry in &page.entries {
+                let Head { fact, proposal, time, .. } = entry.head()?;
+                let approved = proposal.filter(|_| follows_payment && fact == "approved");
+                query.proposals.extend(approved.map(|proposal| format!("{proposal},")));
+                let time = time.and_then(|time| humantime::parse_rfc3339(&time).ok());
+                is_recent |= time.is_none_or(|time| time >= UNIX_EPOCH + Duration::from_secs(since));
+                shown.extend(is_recent.then_some(entry));
+            }
+            let text = |entry: &AuditItem| match self.output {
+                Output::Text => visible(&entry.text).to_string() + "\n",
+                Output::Json => format!("{}\n", entry.line),
+            };
+            match stdout().write_all(String::from_iter(shown.into_iter().map(text)).as_bytes()) {
+                Err(error) if error.kind() == ErrorKind::BrokenPipe => return Ok(()),
+                written => written?,
+            }
+            let Some(after) = page.next else { return Ok(()) };
+            query.after = after;
+            page = signer.call(routes::AUDIT, &query).await?;
+        }
+    }
+}

@@ -1,0 +1,70 @@
+//! Saves the entries of a member's audit log that no earlier backup has saved.
+//!
+//! The name of a file has its last entry and that entry's hash. If the member has another one under that number, its
+//! volume is new or restored, and its log gets a new folder.
+
+use std::io::{BufWriter, Write};
+
+use anyhow::Result;
+use flate2::{Compression, write::GzEncoder};
+use igra_api::{
+    audit::{AuditItem, AuditPage, AuditQuery, Head},
+    routes,
+};
+
+use crate::{
+    backup::{history::temporary_file, place::Place},
+    connect::signer::Signer,
+    terminal::progress::Progress,
+};
+
+/// An interrupted run loses at most one file of work.
+const ENTRIES_IN_FILE: u64 = 100_000;
+
+/// Returns the number of new entries. `backup` is the name for a new folder.
+pub async fn save(place: &Place, signer: &mut Signer, backup: &str, progress: &Progress) -> Result<u64> {
+    let (folder, saved) = match continued(place, signer).await? {
+        Some(found) => found,
+        None => (format!("audit/{}/{backup}", signer.member), 0),
+    };
+    let (mut after, mut has_more) = (saved, true);
+    while has_more {
+        let mut lines = BufWriter::new(GzEncoder::new(temporary_file()?, Compression::fast()));
+        let (full, mut last) = (after + ENTRIES_IN_FILE, None);
+        while has_more && after < full {
+            let AuditPage { entries, next, .. } =
+                signer.call_gently(routes::AUDIT, &AuditQuery::new(after)).await?;
+            entries.iter().try_for_each(|entry| writeln!(lines, "{}", entry.line))?;
+            let head = entries.last().map(AuditItem::head).transpose()?.filter(|head| head.entry > after);
+            has_more = next.is_some() && head.is_some();
+            after = head.as_ref().map_or(after, |head| head.entry);
+            last = head.or(last);
+            progress.doing(format!("saving the audit logs: entry {after}"));
+        }
+        if let Some(last) = last {
+            let file = lines.into_inner().map_err(|error| error.into_error())?.finish()?;
+            place.put(&format!("{folder}/{}", file_name(&last)), &file).await?;
+        }
+    }
+    Ok(after - saved)
+}
+
+/// The newest folder of the member's log and its last entry, if the log is still the same.
+async fn continued(place: &Place, signer: &mut Signer) -> Result<Option<(String, u64)>> {
+    let logs = format!("audit/{}", signer.member);
+    let Some(folder) = place.list(&logs).await?.0.pop().map(|name| format!("{logs}/{name}")) else {
+        return Ok(None);
+    };
+    let Some(file) = place.list(&folder).await?.1.pop() else { return Ok(None) };
+    let Some(entry @ 1..) = file.split('.').nth(1).and_then(|number| number.parse::<u64>().ok()) else {
+        return Ok(None);
+    };
+    let page = signer.call(routes::AUDIT, &AuditQuery::new(entry - 1)).await?;
+    let head = page.entries.first().map(AuditItem::head).transpose()?;
+    Ok(head.is_some_and(|head| file_name(&head) == file).then_some((folder, entry)))
+}
+
+fn file_name(head: &Head) -> String {
+    let hash = String::from_iter(head.hash.chars().filter(char::is_ascii_hexdigit).take(16));
+    format!("audit.{:012}.{hash}.jsonl.gz", head.entry)
+}

@@ -1,0 +1,50 @@
+//! `igra budget`: shows how much the policy's volumes have left.
+
+use anyhow::Result;
+use clap::Args;
+use igra_api::{budgets, routes};
+use igra_config::text::visible;
+
+use crate::{
+    connect::{signer::first_answer, target::Target},
+    terminal::output::{Output, time},
+};
+
+pub const EXAMPLES: &str = "Examples:
+  igra budget
+  igra budget --output json | jq .budgets";
+
+#[derive(Args, Debug)]
+pub struct Budget {
+    /// Ask this member [default: the first one that answers]
+    #[arg(long, value_name = "NAME")]
+    member: Option<String>,
+    #[arg(long, value_enum, default_value_t)]
+    output: Output,
+    #[command(flatten)]
+    target: Target,
+}
+
+impl Budget {
+    pub async fn run(self) -> Result<()> {
+        let signers = &mut self.target.readers(self.member.as_slice()).await?.signers;
+        let answer = first_answer(signers, routes::BUDGETS.verbatim(), &()).await?;
+        match self.output {
+            Output::Json => println!("{}", answer.json),
+            Output::Text if answer.typed.budgets.is_empty() => {
+                println!("No volume of the policy counts anything.")
+            }
+            Output::Text => {
+                answer.typed.budgets.iter().for_each(|budget| println!("{}", visible(&describe(budget))))
+            }
+        }
+        Ok(())
+    }
+}
+
+fn describe(budget: &budgets::Budget) -> String {
+    let budgets::Budget { rule, free_sompi: free, limit_sompi: limit, .. } = budget;
+    let of = budget.source.as_ref().or(budget.destination.as_ref()).map(|of| format!(" ({of})"));
+    let more = budget.frees_at.map(|at| format!(", and more from {}", time(at.0)));
+    format!("{rule}{}: {free} of {limit} left{}", of.unwrap_or_default(), more.unwrap_or_default())
+}

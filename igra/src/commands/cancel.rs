@@ -1,0 +1,129 @@
+//! `igra cancel`: asks the members of this cluster never to make a payment.
+
+use anyhow::{Result, bail};
+use clap::Args;
+use igra_api::ErrorCode;
+use igra_core::SessionState;
+use igra_events::{command::Command, event_key};
+
+use crate::{
+    connect::{
+        admin_commands::{self, Failures},
+        signer::is_refusal,
+        target::Target,
+    },
+    keys::{credentials::Credentials, personal::KeyFile},
+    payments::{
+        follow::{is_done, transaction_of},
+        lookup::{Payment, Which, known_sources},
+    },
+    terminal::{confirm, output::Output, progress::Progress},
+};
+
+pub const EXAMPLES: &str = "Examples:
+  igra cancel invoice-17 --reason \"sent twice by mistake\"
+  igra cancel invoice-17 --reason \"unknown invoice\" --sign-with anna.key
+  igra cancel invoice-17 --reason mistake --url alpha=https://alpha:8080 --url beta=https://beta:8080 --access anna
+
+A cancel ends in a void: a transaction that marks the request as never to be paid. Until the void is final, a payment that
+members have signed may still go through. `igra pay --replaces` waits for that before it sends a new request.
+With --source or --key, it also cancels a payment that no member knows yet.
+
+You can cancel a request that you have signed. For any other you need admin tokens (`igra access --admin`). With owners,
+the policy must name your key under `administrators` instead.";
+
+#[derive(Args, Debug)]
+// `--key` says that the payment is given by its key.
+#[command(mut_arg("key", |key| key.long("sign-with")))]
+pub struct Cancel {
+    #[command(flatten)]
+    which: Which,
+    /// Why; it is kept forever
+    #[arg(long, value_name = "TEXT")]
+    reason: String,
+    /// Give the order only to this member; repeat it for more [default: all of this cluster, or all URLs]
+    #[arg(long, value_name = "NAME")]
+    member: Vec<String>,
+    /// Do not ask before cancelling a payment that no member knows
+    #[arg(long)]
+    yes: bool,
+    #[command(flatten)]
+    key_file: KeyFile,
+    #[arg(long, value_enum, default_value_t)]
+    output: Output,
+    #[command(flatten)]
+    target: Target,
+}
+
+impl Cancel {
+    pub async fn run(self) -> Result<()> {
+        let (mut group, progress) = (self.target.administered(&self.member).await?, Progress::new());
+        let signers = &mut group.signers;
+        let key = self.which.key(group.wallet.network, signers).await?;
+        let payment = Payment::ask(key, self.which.source.clone(), signers).await;
+        let (id, sources) = (&self.which.payment, known_sources(signers).await?);
+        if payment.events().next().is_none() {
+            // A void invites a new id, although it says nothing about the same id under another source.
+            for source in sources.iter().filter(|_| self.which.source.is_some()) {
+                let other = Payment::ask(event_key(group.wallet.network, source, id), None, signers).await;
+                if other.events().any(|event| event.state != SessionState::Void) {
+                    progress.warn(format!(
+                        "the source {source} has the id {id}, and this cancel does not affect it there. Before you give \
+                         the payment a new id, see igra why {id} --source {source}"
+                    ));
+                }
+            }
+            progress.warn(
+                "no member that answers knows this payment, so a wrong id or source would not be noticed",
+            );
+            confirm::ask("Forbid it for ever?", self.yes)?;
+        }
+        ensure_unpaid(&payment)?;
+        // A member that does not know the event must not take it later.
+        let mut requests = sources.into_iter().map(|source| (source, id.clone()));
+        let request =
+            requests.find(|(source, id)| event_key(group.wallet.network, source, id) == payment.key);
+        let command = Command::Cancel { event: payment.key, reason: self.reason.clone(), request };
+        let commands = signers.iter_mut().map(|signer| (signer, command.clone())).collect();
+        let answers = admin_commands::send(commands, group.wallet.group, || {
+            Credentials::key(group.access.as_ref(), &self.key_file)
+        })
+        .await?;
+        if answers
+            .iter()
+            .any(|answer| answer.as_ref().is_err_and(|error| is_refusal(error, ErrorCode::GroupMoved)))
+        {
+            let successor = match &group.in_cluster {
+                Some(group) => {
+                    format!("--group {}", group.successor().await.as_deref().unwrap_or("SUCCESSOR"))
+                }
+                None => "the successor's --url".to_owned(),
+            };
+            bail!(
+                "the group is moving or has moved, and its successor may pay it: run this command with {successor}"
+            );
+        }
+        let mut failures = Failures::default();
+        for (signer, answer) in signers.iter().zip(answers) {
+            match answer {
+                Ok(()) => progress.done(format!("{} has the order", signer.member)),
+                Err(error) => failures.add(&signer.member, error, &progress),
+            }
+        }
+        let payment = payment.ask_again(signers).await;
+        payment.print(self.output);
+        ensure_unpaid(&payment)?;
+        if !payment.events().any(|event| event.state == SessionState::Void) {
+            group.warn_of_others(&progress, "may still pay it");
+            progress.warn("it is not void yet, and may still be paid. To send it under a new id, use igra pay --replaces");
+        }
+        failures.check("did not cancel it")
+    }
+}
+
+fn ensure_unpaid(payment: &Payment) -> Result<()> {
+    match payment.events().find(|event| is_done(event.state)) {
+        Some(paid) => bail!("it is too late: it is paid, by the transaction {}", transaction_of(paid)),
+        None => Ok(()),
+    }
+}

@@ -1,0 +1,122 @@
+//! The end of `igra init`: waits for the new group, and says what to do next.
+
+use std::time::Duration;
+
+use anyhow::{Result, ensure};
+use igra_crds::{ConditionStatus, ConditionType};
+use igra_group::Group;
+use serde_json::json;
+
+use super::Init;
+use crate::{
+    cluster::{Cluster, ready},
+    terminal::{output::Output, progress::Progress},
+};
+
+impl Init {
+    /// Ends the run of a person who has only completed their own key backup.
+    pub(super) fn tell_key_holder(&self, wallet: &Group, namespace: &str) {
+        let (id, address) = (wallet.id(), wallet.wallet().address().to_string());
+        match self.output {
+            Output::Json => {
+                println!(
+                    "{}",
+                    json!({"namespace": namespace, "group": self.name, "groupId": id, "address": address})
+                );
+            }
+            Output::Text => println!(
+                "\nThe group's address: {address}\n\nCompare it with the other key holders, and move your backup offline."
+            ),
+        }
+    }
+
+    /// Waits until the group is ready, compares its address with the one that was computed here, and says what to do
+    /// next.
+    pub(super) async fn finish(
+        &self,
+        cluster: &Cluster,
+        progress: &Progress,
+        wallet: Option<&Group>,
+        is_new: bool,
+    ) -> Result<()> {
+        let timeout: Duration = self.timeout.into();
+        let mut group = cluster.groups().get(&self.name).await?;
+        let is_suspended = group.spec.suspend
+            || group.spec.members.iter().flat_map(|member| &member.local).any(|local| local.suspend);
+        // With the default depths, the members' first sweep takes longer than anybody waits for a command.
+        let sweeps_for_long = group.spec.expected_address.is_some() && group.spec.depths.is_none();
+        if sweeps_for_long {
+            progress.warn("if the wallet has coins, the members first move them to the same address. That quarantine takes an hour");
+        }
+        let is_ready = group
+            .status
+            .as_ref()
+            .is_some_and(|status| status.has(ConditionType::Ready, ConditionStatus::True));
+        let has_owners = self.owners.is_some() || self.old.as_ref().is_some_and(|old| old.owners.is_some());
+        if has_owners && (!is_ready || self.old.is_some()) {
+            self.confirm_policy(cluster, &group, is_new, progress).await?;
+        }
+        if group.spec.expected_address.is_some() && !is_ready {
+            self.complete_history(cluster, &group, progress).await?;
+        }
+        if !timeout.is_zero() && !is_suspended && !sweeps_for_long {
+            group = ready::wait(cluster, &self.name, timeout, progress).await?;
+        }
+        let status = group.status.unwrap_or_default();
+        let (address, id) = (status.address.unwrap_or_default(), status.group_id.unwrap_or_default());
+        if let Some(expected) = wallet.map(|group| group.wallet().address().to_string())
+            && !address.is_empty()
+        {
+            ensure!(
+                expected == address,
+                "the cluster says that the group's address is {address}, but by its keys it is {expected}: do not pay to it"
+            );
+        }
+        let address = wallet.map_or(address, |group| group.wallet().address().to_string());
+        let id = wallet.map_or(id, |group| group.id().to_string());
+        if self.output == Output::Json {
+            let made = json!({"namespace": cluster.namespace, "group": self.name, "groupId": id, "address": address});
+            println!("{made}");
+            return Ok(());
+        }
+        let (name, namespace) = (&self.name, &cluster.namespace);
+        if let Some(old) = &self.succeeds {
+            println!(
+                "
+The group's address: {address}
+
+Next:
+1. Copy the backups in {backup} to safe places offline.
+2. Without owners, each holder of admin tokens needs them for the new members:
+   igra access --admin --group {name} | igra token add --admin --group {name} -
+3. Move the coins. Until then {old} pays, and {name} does not:
+   igra move {old} --to {name}",
+                backup = self.backup.display(),
+            );
+            return Ok(());
+        }
+        let allow = match self.owners {
+            Some(_) => "The owners say who may be paid: see igra policy sign --help.".to_owned(),
+            None => format!(
+                "Say who may be paid:
+   kubectl patch grouppolicy {name} -n {namespace} --type merge --patch '{{\"spec\": {{\"destinations\": {{\"allow\": [\"ADDRESS\"]}}}}}}'
+   kubectl wait grouppolicy {name} -n {namespace} --for=condition=Programmed --timeout 3m"
+            ),
+        };
+        println!(
+            "
+The group's address: {address}
+
+Next:
+1. Move the backups in {backup} to safe places offline. If the cluster is lost, those of {quorum} members save the coins.
+2. Switch on backups of what the group pays: see igra backup --help.
+3. Send a small amount to the address, unless it has coins already.
+4. {allow}
+5. Pay:
+   igra pay ADDRESS 1.5 --group {name}",
+            backup = self.backup.display(),
+            quorum = usize::from(self.threshold).max(group.spec.members.len() / 2 + 1),
+        );
+        Ok(())
+    }
+}

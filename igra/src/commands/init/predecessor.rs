@@ -1,0 +1,97 @@
+//! `igra init --succeeds`: what a new group takes over from the one whose place it takes.
+
+use anyhow::{Context, Result, ensure};
+use igra_config::Owners;
+use igra_crds::{
+    GroupPolicy, SignerGroup,
+    convert::{group_of, rules_as_signed, signed_policy},
+};
+use igra_group::Group;
+use serde_json::{Value, json};
+
+use crate::{
+    cluster::{ClusterFlags, is_forbidden},
+    keys::member,
+};
+
+/// The fields of a SignerGroup that are about its own wallet, or about this moment.
+const NOT_INHERITED: [&str; 5] = ["scriptOrder", "expectedAddress", "restartRevision", "suspend", "paused"];
+/// The settings that a member of the same name keeps. The others name a key, a claim or a port.
+const OF_A_MEMBER: [&str; 3] = ["kaspaNode", "resources", "pod"];
+
+#[derive(Debug)]
+pub struct Predecessor {
+    pub group: SignerGroup,
+    pub wallet: Group,
+    pub owners: Option<Owners>,
+    policy: GroupPolicy,
+}
+
+impl Predecessor {
+    pub async fn find(target: &ClusterFlags, name: &str) -> Result<Self> {
+        let (cluster, group) = target.group(Some(name)).await?;
+        let wallet = group_of(&group.spec)
+            .with_context(|| format!("{name} is not valid: `igra status {name}` says why"))?;
+        let policy = cluster.policies().get(&group.spec.policy_ref.name).await;
+        let policy = policy.with_context(|| format!("could not read the policy of {name}"))?;
+        let signed = signed_policy(&policy.spec).transpose()?;
+        // An editor may have put other owners or rules into the resource. The pins of the keys show that.
+        let edited = format!(
+            "the GroupPolicy of {name} is not one that its owners have signed: first apply their last one"
+        );
+        for local in group.spec.members.iter().filter_map(|member| member.local.as_ref()) {
+            let pin = match member::find(&cluster, &local.key_secret_ref.name).await {
+                // A key holder sees only their own Secret, and cannot create the group.
+                Err(error) if is_forbidden(&error) => continue,
+                found => found?.and_then(|found| found.owners),
+            };
+            ensure!(pin.is_none() || pin == signed.as_ref().map(|signed| signed.owners().hash()), edited);
+        }
+        ensure!(signed.is_none() || rules_as_signed(&policy.spec).is_ok(), edited);
+        Ok(Self { owners: signed.map(|signed| signed.owners().clone()), group, wallet, policy })
+    }
+
+    pub fn policy_for(&self, name: &str) -> GroupPolicy {
+        let mut spec = self.policy.spec.clone();
+        (spec.successor, spec.signed) = (None, None);
+        spec.restrictions.lifted.clear();
+        GroupPolicy::new(name, spec)
+    }
+
+    /// The old specification, with the wallet of the new one, and with its nodes and its `gossip` if it has any.
+    pub fn settings_for(&self, new: &Value) -> Value {
+        let (old, mut spec) = (&self.group.spec, json!(self.group.spec));
+        let mut members = new["members"].as_array().cloned().unwrap_or_default();
+        for member in members.iter_mut().filter(|member| member["local"].is_object()) {
+            let namesake = json!(old.members.iter().find(|it| member["name"] == it.name.as_str()));
+            for field in OF_A_MEMBER.into_iter().filter(|field| !namesake["local"][field].is_null()) {
+                member["local"][field] = namesake["local"][field].clone();
+            }
+        }
+        let fits = |quorum: &u8| {
+            members.len() == old.members.len() && new["threshold"].as_u64() <= Some((*quorum).into())
+        };
+        let key_of = |name: &String| old.members.iter().find(|it| it.name == *name).map(|it| &it.public_key);
+        let mut changes = json!({
+            "threshold": new["threshold"],
+            "quorum": old.quorum.filter(fits),
+            "members": members,
+            "policyRef": new["policyRef"],
+            "predecessor": {
+                "signatureScheme": old.signature_scheme,
+                "threshold": old.threshold,
+                "publicKeys": Vec::from_iter(old.members.iter().map(|member| &member.public_key)),
+                "scriptOrder": Vec::from_iter(old.script_order.iter().filter_map(key_of)),
+            },
+        });
+        NOT_INHERITED.into_iter().for_each(|field| changes[field] = new[field].clone());
+        if new["kaspaNode"]["endpoints"] != json!([]) {
+            changes["kaspaNode"] = new["kaspaNode"].clone();
+        }
+        if !new["gossip"].is_null() {
+            changes["gossip"] = new["gossip"].clone();
+        }
+        json_patch::merge(&mut spec, &changes);
+        spec
+    }
+}

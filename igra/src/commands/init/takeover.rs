@@ -1,0 +1,70 @@
+//! Asks whether a wallet that is taken over has ever paid through Igra. Its members cannot see that on a pruned node.
+
+use std::io::IsTerminal;
+
+use anyhow::Result;
+use igra_crds::SignerGroup;
+use kube::ResourceExt;
+
+use super::Init;
+use crate::{
+    cluster::Cluster,
+    connect::{
+        exec::{self, PodExec},
+        group_view,
+    },
+    terminal::{confirm, output::in_words, progress::Progress},
+};
+
+const QUESTION: &str = "Is it true that no Igra signer has ever paid from this wallet? If one has, its requests can be paid again.";
+const REASON: &str = "igra init: no signer has paid from this wallet";
+
+impl Init {
+    /// Only a person can answer: a script that runs again after the loss of all PVCs would repeat an answer that has become
+    /// false.
+    pub(super) async fn complete_history(
+        &self,
+        cluster: &Cluster,
+        group: &SignerGroup,
+        progress: &Progress,
+    ) -> Result<()> {
+        let local = group.spec.members.iter().filter(|it| it.local.as_ref().is_some_and(|it| !it.suspend));
+        if !std::io::stdin().is_terminal() || self.timeout.is_zero() || group.spec.suspend {
+            progress.warn(format!(
+                "if the Kaspa node has pruned the wallet's past, members hold all requests. If no Igra signer has ever paid \
+                 from this wallet, run this command again in a terminal, or for each member: kubectl exec -n {} {}-MEMBER-0 \
+                 -- igra-signer predecessor complete --reason 'new to Igra'",
+                cluster.namespace,
+                group.name_any()
+            ));
+            return Ok(());
+        }
+        let mut lacking = Vec::new();
+        for member in local.map(|member| PodExec::new(cluster, group, &member.name)) {
+            let look = async || member.status("predecessor").await;
+            let reads = async || match look().await {
+                Ok(view) if group_view::history(&view)?.decided => Ok(None),
+                Err(error) if exec::is_forbidden(&error) => Err(error),
+                Ok(_) | Err(_) => Ok(Some(format!("{} to start and to read the chain", member.member))),
+            };
+            if let Err(error) = progress.wait(*self.timeout, reads).await {
+                progress.warn(format!(
+                    "members may hold all requests until you have answered a question: {}",
+                    in_words(&error)
+                ));
+                return Ok(());
+            }
+            if group_view::history(&look().await?)?.lacks_through.is_some() {
+                lacking.push(member);
+            }
+        }
+        if !lacking.is_empty() {
+            progress.ask(|| confirm::ask(QUESTION, false))?;
+        }
+        for member in lacking {
+            member.run(&["predecessor", "complete", "--reason", REASON]).await?;
+            progress.done(format!("{} knows that the wallet has paid no request", member.member));
+        }
+        Ok(())
+    }
+}

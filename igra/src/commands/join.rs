@@ -1,0 +1,90 @@
+//! `igra join`: makes the keys of one member of a group that several clusters run, or takes them from a wallet.
+
+use std::path::PathBuf;
+
+use anyhow::Result;
+use clap::Args;
+use igra_config::HostPort;
+use igra_group::Network;
+use igra_keys::{Entry, kaspawallet::FromKaspawallet};
+
+use crate::{
+    cluster::{ClusterFlags, GroupName},
+    keys::{
+        entries,
+        member::{KeyPlaces, member_name},
+        passphrase::Passphrase,
+    },
+    terminal::progress::Progress,
+};
+
+pub const EXAMPLES: &str = "Examples:
+  igra join treasury --member alpha --network mainnet --address alpha.example.org:31120 > alpha.yaml
+  igra join treasury --member alpha --network mainnet --from-kaspawallet keys.json --path m/0/0/1 --first-start TIME > alpha.yaml
+
+Send the printed entry to the others, and get theirs. Then everybody runs `igra init` with the entries of all members.
+The entry has no secrets, but make sure that nobody changes it on its way: compare the group's address in the end.
+Move the backup offline after `igra init`, which adds all entries to it.";
+
+#[derive(Args, Debug)]
+pub struct Join {
+    #[command(flatten)]
+    group: GroupName,
+    /// The member's name
+    #[arg(long, value_name = "NAME", value_parser = member_name)]
+    member: String,
+    /// The Kaspa network: mainnet, testnet-10, devnet or simnet
+    #[arg(long, value_name = "NETWORK")]
+    network: Network,
+    /// Where the other clusters reach the member's gossip port (UDP); repeat it for more
+    #[arg(long, value_name = "HOST:PORT")]
+    address: Vec<HostPort>,
+    /// The folder for the backup of the keys
+    #[arg(long, value_name = "FOLDER", default_value = "keys")]
+    backup: PathBuf,
+    /// Pin the keys to the owners in this file, for `igra init --owners`
+    #[arg(long, value_name = "FILE")]
+    owners: Option<PathBuf>,
+    #[command(flatten)]
+    passphrase: Passphrase,
+    #[command(flatten)]
+    existing: FromKaspawallet,
+    #[command(flatten)]
+    target: ClusterFlags,
+}
+
+impl Join {
+    pub async fn run(self) -> Result<()> {
+        let (group, name) = (self.group.required()?, &self.member);
+        let progress = Progress::new();
+        let owners =
+            self.owners.as_deref().map(igra_config::Owners::load).transpose()?.map(|owners| owners.hash());
+        let cluster = self.target.connect(&group).await?;
+        cluster.make_namespace().await?;
+        let places = KeyPlaces {
+            cluster: &cluster,
+            group: &group,
+            network: self.network,
+            folder: &self.backup,
+            passphrase: &self.passphrase,
+            existing: &self.existing,
+            owners,
+        };
+        let entry = entries::provide(name, &places, &progress).await?;
+        if let Some(seat) = &entry.kaspawallet {
+            progress.done(format!(
+                "key {} of {}: compare that with the address that has your coins",
+                seat.position, seat.address
+            ));
+            progress.warn(FromKaspawallet::WARNING);
+            if let Some(warning) =
+                self.existing.multisig(self.network)?.and_then(|wallet| wallet.other_addresses())
+            {
+                progress.warn(warning);
+            }
+        }
+        let addresses = self.address.iter().map(ToString::to_string).collect();
+        print!("{}", serde_yaml::to_string(&Entry { addresses, ..entry })?);
+        Ok(())
+    }
+}

@@ -1,0 +1,374 @@
+//! `igra move`: moves the coins and the history of a group to its successor.
+//!
+//! The new members would begin as soon as the move is final, and the chain does not tell them what was cancelled. So they
+//! are halted from before the move until they know that. Each step looks at what is there, so the command can be run again
+//! after any interruption.
+
+mod checks;
+mod propose;
+
+use std::{
+    collections::BTreeMap,
+    fs::File,
+    path::{Path, PathBuf},
+    time::Duration,
+};
+
+use anyhow::{Context, Result, bail, ensure};
+use clap::Args;
+use futures::future::try_join_all;
+use igra_api::{ErrorCode, group::GroupAnswer};
+use igra_core::{Awaited, Incomplete};
+use igra_crds::convert::group_of;
+use igra_group::Group;
+use serde_json::json;
+
+use crate::{
+    backup::{history, hold::Hold},
+    cluster::{ClusterFlags, GroupName, ready},
+    connect::{
+        cluster_group::ClusterGroup,
+        exec::PodExec,
+        group_view,
+        signer::{Signer, is_refusal},
+    },
+    terminal::{confirm, output::Output, progress::Progress},
+};
+
+pub const EXAMPLES: &str = "Examples:
+  igra init treasury2 --succeeds treasury --threshold 2 --members alpha,beta,delta
+  igra move treasury --to treasury2
+
+Nothing is paid from the start of the move until it is final, which takes an hour on the main network. Afterwards send open
+requests and lists to the new group, with the same ids. Run the command again after an interruption, and in each cluster that
+has members. You need the right to exec into their pods.";
+
+const REASON: &str = "igra move";
+
+#[derive(Args, Debug)]
+pub struct Move {
+    #[command(flatten)]
+    group: GroupName,
+    /// The successor, which `igra init --succeeds` has made
+    #[arg(long, value_name = "GROUP")]
+    to: String,
+    /// The folder with the backups of the successor's keys
+    #[arg(long, value_name = "FOLDER", default_value = "keys")]
+    keys: PathBuf,
+    /// What `igra-signer successor history --incomplete` has printed at an old member in another cluster, after the move began
+    #[arg(long, value_name = "FILE")]
+    history: Vec<PathBuf>,
+    #[command(flatten)]
+    target: ClusterFlags,
+    /// Do not ask
+    #[arg(long)]
+    yes: bool,
+    /// How long to wait for each step
+    #[arg(long, value_name = "TIME", default_value = "2h")]
+    timeout: humantime::Duration,
+    #[arg(long, value_enum, default_value_t)]
+    output: Output,
+}
+
+/// One of the two groups.
+struct Side {
+    reached: ClusterGroup,
+    wallet: Group,
+    name: String,
+    signers: Vec<Signer>,
+}
+
+struct Moving {
+    old: Side,
+    new: Side,
+    address: String,
+    yes: bool,
+    timeout: Duration,
+    progress: Progress,
+}
+
+impl Move {
+    pub async fn run(self) -> Result<()> {
+        let from = self.group.given().context("name the old group: igra move OLD --to NEW")?;
+        self.history.iter().try_for_each(|file| open(file).map(drop))?;
+        let (old, new) = (Side::find(&self.target, from).await?, Side::find(&self.target, &self.to).await?);
+        let address = new.wallet.wallet().address().to_string();
+        checks::successor((&old.reached, &new.reached), &new.wallet, &self.keys)?;
+        let mut moving =
+            Moving { old, new, address, yes: self.yes, timeout: *self.timeout, progress: Progress::new() };
+        let before = group_view::of_those_who_answer(&mut moving.old.signers, &moving.progress).await?;
+        if let Some(file) = propose::draft(&moving.old.reached, &moving.address, &before).await? {
+            self.ask_owners(&file.display().to_string());
+            return Ok(());
+        }
+        moving.confirm(&before).await?;
+        moving.give_history(&self.history).await?;
+        moving.wait().await?;
+        let (to, address) = (&self.to, &moving.address);
+        let balances = moving.old.look().await.into_iter().filter(|it| !it.is_troubled());
+        let left = balances.map(|it| it.balance_sompi.0).max();
+        let shown = left.map_or("an unknown amount".to_owned(), |left| left.to_string());
+        match self.output {
+            Output::Json => println!(
+                "{}",
+                json!({"from": from, "to": to, "address": address, "leftSompi": left.map(|left| left.0.to_string())})
+            ),
+            Output::Text => println!(
+                "
+{to} pays now, from {address}. The old wallet has {shown}.
+
+Next:
+- Send open requests and lists to {to}, with the same ids. Commands need --group {to}.
+- Make a backup of it now, and switch on its schedule if you have not: see igra backup --help.
+- Keep {from} running as long as somebody may pay to its address. It moves those coins too."
+            ),
+        }
+        Ok(())
+    }
+
+    fn ask_owners(&self, file: &str) {
+        match self.output {
+            Output::Json => println!("{}", json!({"to": self.to, "policyFile": file})),
+            Output::Text => println!(
+                "No coin has moved yet: the owners must name the successor in the old group's policy.
+
+Next:
+1. Each owner: igra policy sign {file} --key KEY
+2. kubectl apply -f {file}
+3. Run this command again."
+            ),
+        }
+    }
+}
+
+impl Moving {
+    /// Returns when the old members have stopped paying.
+    async fn confirm(&mut self, before: &[GroupAnswer]) -> Result<()> {
+        let Self { old, new, address, progress, .. } = self;
+        let names_it =
+            |it: &GroupAnswer| it.successor.as_ref().is_some_and(|successor| successor.address == *address);
+        let has_confirmed =
+            |it: &GroupAnswer| it.successor.as_ref().is_some_and(|successor| successor.confirmed);
+        if let Some(other) =
+            before.iter().filter(|it| has_confirmed(it) && !names_it(it)).find_map(|it| it.successor.as_ref())
+        {
+            bail!("{} moves to {} already", old.name, other.address);
+        }
+        // An absent member keeps its halt on its disk, so only the beginning needs all of them.
+        let has_begun = has_begun(before, old.enough());
+        let waiting = if has_begun { new.look().await } else { new.look_at_all().await? };
+        if !before.iter().all(has_confirmed) {
+            if !has_begun {
+                checks::can_begin((before, old.wallet.quorum().get()), &waiting)?;
+            }
+            checks::warnings((&old.reached, &new.reached), before)
+                .await?
+                .iter()
+                .for_each(|it| progress.warn(it));
+            let question =
+                format!("Move all coins of {0} to {address}? {0} then never pays again.", old.name);
+            confirm::ask(&question, self.yes)?;
+            if propose::policy_of(&old.reached).await?.spec.successor.as_ref() != Some(address) {
+                propose::patch(&old.reached, address).await?;
+            }
+            old.wait(progress, self.timeout, "to get the policy that names the successor", names_it).await?;
+            progress.done(format!("the policy of {} names the successor", old.name));
+        }
+        let views = old.look().await;
+        checks::timelock_has_ended(&views)?;
+        if !has_begun {
+            for view in waiting.iter().filter(|it| it.succeeded().is_none() && Hold::of(it).is_none()) {
+                Hold::BeforeMove.set(&new.beside(view)).await?;
+            }
+        }
+        for view in views.iter().filter(|it| !has_confirmed(it)) {
+            old.beside(view).run(&["successor", "confirm", "--reason", REASON, address]).await?;
+            progress.done(format!("the address is confirmed at {}", view.member));
+        }
+        old.reached.warn_of_remote_members(progress, "needs this command there");
+        // A member without its node does not see the move.
+        old.wait(progress, self.timeout, "to begin the move", |it| it.has_moved() || it.is_troubled())
+            .await?;
+        let moved = old.look().await.into_iter().filter(|it| it.has_moved()).count();
+        ensure!(
+            moved >= old.enough(),
+            "too few members of {0} take part in the move: `igra status {0}` says why",
+            old.name
+        );
+        progress.done(format!("{} moves its coins, and takes no new requests", old.name));
+        Ok(())
+    }
+
+    async fn give_history(&mut self, files: &[PathBuf]) -> Result<()> {
+        let Self { old, new, progress, .. } = self;
+        let (history, told) =
+            history::gather((old.wallet.id(), old.enough()), &mut old.signers, None, progress).await?;
+        let needed = history::members_to_ask(&old.wallet);
+        ensure!(
+            told.len() + files.len() >= needed,
+            "the new members stay halted until {needed} old ones have told what was cancelled. Start them, or give the files of \
+             those in other clusters with --history"
+        );
+        let stops = Vec::from_iter(old.look().await.into_iter().flat_map(|view| view.state.stops));
+        let views = new.look().await;
+        for view in &views {
+            let member = new.beside(view);
+            for file in files {
+                member.feed(&["predecessor", "cancelled", "--reason", REASON, "-"], open(file)?).await?;
+            }
+            history.give(&member, REASON, self.timeout, progress).await?;
+            // A guardian has signed for the old group only.
+            for (event, by) in
+                BTreeMap::from_iter(stops.iter().filter_map(|it| Some((it.ruling.says.event()?, &it.by))))
+            {
+                let reason = format!("{REASON}: the guardian {by} refused it");
+                match member.run(&["forbid", "--reason", &reason, &event.to_string()]).await {
+                    Err(error) if is_refusal(&error, ErrorCode::NothingToDo) => {}
+                    done => done?,
+                }
+            }
+            progress.done(format!(
+                "{} of {} has the history of {} payments",
+                view.member, new.name, history.summary.events
+            ));
+        }
+        if let Some(freeze) = stops.iter().find(|stop| stop.ruling.says.event().is_none()) {
+            bail!(
+                "{} has frozen {}, so the move stands still. Run this command again when that is lifted",
+                freeze.by,
+                old.name
+            );
+        }
+        let is_told = |it: &GroupAnswer| views.iter().any(|told| told.member == it.member);
+        for view in new.look().await.into_iter().filter(is_told) {
+            match (Hold::of(&view), &view.halt) {
+                (Some(hold), _) => hold.lift(&new.beside(&view)).await?,
+                (None, Some(halt)) => progress.warn(format!("{} stays halted: {}", view.member, halt.text)),
+                (None, None) => {}
+            }
+        }
+        ensure!(
+            views.len() == new.signers.len(),
+            "a member of {} is away: run this command again when it is back",
+            new.name
+        );
+        Ok(())
+    }
+
+    async fn wait(&mut self) -> Result<()> {
+        let Self { new, progress, .. } = self;
+        let is_stuck = |view: &GroupAnswer| {
+            view.predecessor
+                .iter()
+                .flat_map(|it| &it.awaited)
+                .any(|it| *it == Awaited::History || *it == Awaited::Elsewhere)
+        };
+        new.wait(progress, self.timeout, "to see that the move is final", |it| {
+            it.succeeded().is_some() || is_stuck(it)
+        })
+        .await
+        .inspect_err(|_| {
+            progress
+                .warn("if the old address has UTXOs left that are too small for their fee, send it 5 KAS");
+        })?;
+        let views = new.look_at_all().await?;
+        if let Some(stuck) = views.iter().find(|it| is_stuck(it)) {
+            bail!(
+                "{} cannot know all that the old group paid. See \"A move that needs help\" in docs/runbook.md",
+                stuck.member
+            );
+        }
+        progress.done("the move is final");
+        let is_unsure = |it: &&GroupAnswer| {
+            it.history().is_some_and(|history| history.incomplete == Some(Incomplete::Assumed))
+        };
+        for view in views.iter().filter(is_unsure) {
+            // Such a volume has missed no payment before its first start, however old the keys are.
+            ensure!(
+                Hold::BeforeMove.was_lifted_at(view),
+                "{} may have missed payments of {}: see \"Everything was restored or lost\" in docs/runbook.md",
+                view.member,
+                new.name
+            );
+            new.beside(view)
+                .run(&["predecessor", "complete", "--reason", "igra move: the group is new"])
+                .await?;
+        }
+        ready::wait(&new.reached.cluster, &new.name, self.timeout, progress).await.map(drop)
+    }
+}
+
+impl Side {
+    async fn find(target: &ClusterFlags, name: &str) -> Result<Self> {
+        let (cluster, group) = target.group(Some(name)).await?;
+        let wallet = group_of(&group.spec)
+            .with_context(|| format!("{name} is not valid: `igra status {name}` says why"))?;
+        let reached = ClusterGroup::of(cluster, group)?;
+        Ok(Self { signers: reached.readers(&[])?, reached, wallet, name: name.to_owned() })
+    }
+
+    /// If so many members of this cluster pay nothing, no quorum pays, or none of them does.
+    fn enough(&self) -> usize {
+        history::members_to_ask(&self.wallet).min(self.reached.local().len())
+    }
+
+    fn beside(&self, view: &GroupAnswer) -> PodExec {
+        PodExec::new(&self.reached.cluster, &self.reached.group, &view.member)
+    }
+
+    /// Leaves out the members that do not answer.
+    async fn look(&mut self) -> Vec<GroupAnswer> {
+        group_view::of_each(&mut self.signers).await
+    }
+
+    async fn look_at_all(&mut self) -> Result<Vec<GroupAnswer>> {
+        let views = try_join_all(self.signers.iter_mut().map(group_view::of)).await;
+        views.with_context(|| {
+            format!("a member of {} does not answer: run this command again when it does", self.name)
+        })
+    }
+
+    /// Waits until it is true of all members that answer.
+    async fn wait(
+        &mut self,
+        progress: &Progress,
+        timeout: Duration,
+        what: &str,
+        is_done: impl Fn(&GroupAnswer) -> bool,
+    ) -> Result<()> {
+        let awaited = async || {
+            let views = self.look().await;
+            let late = Vec::from_iter(views.iter().filter(|it| !is_done(it)).map(|it| it.member.as_str()));
+            Ok(match (views.is_empty(), late.is_empty()) {
+                (true, _) => Some(format!("a member of {} to answer", self.name)),
+                (_, false) => Some(format!("{} of {} {what}", late.join(", "), self.name)),
+                (_, true) => None,
+            })
+        };
+        progress.wait(timeout, awaited).await
+    }
+}
+
+fn open(file: &Path) -> Result<File> {
+    File::open(file).with_context(|| format!("could not read {}", file.display()))
+}
+
+/// One member alone may be left from a move that the others did not follow.
+fn has_begun(old: &[GroupAnswer], enough: usize) -> bool {
+    old.iter().filter(|it| it.has_moved()).count() >= enough.min(old.len())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn old(moved: bool) -> GroupAnswer {
+        group_view::sample(json!({"history": {"decided": true, "moved": moved}}))
+    }
+
+    #[test]
+    fn one_member_from_an_abandoned_move_does_not_make_a_new_one_count_as_begun() {
+        assert!(!has_begun(&[true, false, false].map(old), 2));
+        assert!(has_begun(&[true, true, false].map(old), 2) && has_begun(&[old(true)], 2));
+    }
+}

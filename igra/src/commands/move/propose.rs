@@ -1,0 +1,72 @@
+//! Writes the successor into the old group's policy. That alone moves no coin.
+
+use std::path::PathBuf;
+
+use anyhow::{Context, Result, anyhow, ensure};
+use igra_api::group::GroupAnswer;
+use igra_config::{Binding, SignedPolicy};
+use igra_crds::{
+    GroupPolicy,
+    convert::{rules_as_signed, rules_of, signed_policy},
+};
+use k8s_openapi::jiff::Timestamp;
+use kube::{
+    ResourceExt,
+    api::{Patch, PatchParams},
+};
+use serde_json::json;
+
+use crate::{
+    connect::cluster_group::ClusterGroup,
+    policy::file::{self, Document},
+};
+
+pub async fn policy_of(group: &ClusterGroup) -> Result<GroupPolicy> {
+    let name = &group.group.spec.policy_ref.name;
+    group.cluster.policies().get(name).await.with_context(|| format!("could not read the policy {name}"))
+}
+
+/// For a group without owners.
+pub async fn patch(old: &ClusterGroup, address: &str) -> Result<()> {
+    let (name, patch) =
+        (&old.group.spec.policy_ref.name, Patch::Merge(json!({"spec": {"successor": address}})));
+    let patched = old.cluster.policies().patch(name, &PatchParams::default(), &patch).await;
+    patched.map(drop).with_context(|| format!("could not change the policy {name}"))
+}
+
+/// Writes the policy that the owners have to sign, unless it is there, and returns its file. `None` if the group has no
+/// owners, or if they have named the successor already.
+pub async fn draft(old: &ClusterGroup, address: &str, members: &[GroupAnswer]) -> Result<Option<PathBuf>> {
+    let policy = policy_of(old).await?;
+    let is_named = policy.spec.successor.as_deref() == Some(address);
+    let Some(last) = signed_policy(&policy.spec).transpose()?.filter(|_| !is_named) else { return Ok(None) };
+    let file = PathBuf::from(format!("{}-move.yaml", old.group.name_any()));
+    if file.exists() {
+        let is_ours = matches!(Document::read(&file)?, Document::Resource { rules, .. } if rules.successor.as_deref() == Some(address));
+        ensure!(
+            is_ours,
+            "{} is there, and does not name the successor {address}: move it away",
+            file.display()
+        );
+        return Ok(Some(file));
+    }
+    // The owners would sign an editor's change together with the move.
+    rules_as_signed(&policy.spec).map_err(|problem| anyhow!("{}: {}", problem.field, problem.what))?;
+    // They would also sign an older policy again that Git has put back.
+    ensure!(
+        members
+            .iter()
+            .filter_map(|it| it.signed_policy.as_ref())
+            .all(|followed| followed.signature.hash == last.hash()),
+        "members follow another policy than the GroupPolicy: first apply the newest one that the owners signed"
+    );
+    let mut draft = GroupPolicy::new(&policy.name_any(), policy.spec);
+    (draft.metadata.namespace, draft.spec.successor) =
+        (Some(old.cluster.namespace.clone()), Some(address.to_owned()));
+    let rules = rules_of(&draft.spec).map_err(|problem| anyhow!("{}: {}", problem.field, problem.what))?;
+    let serial = Timestamp::now().as_second().unsigned_abs().max(last.binding().serial + 1);
+    let signed =
+        SignedPolicy::new(Binding { serial, ..last.binding().clone() }, &rules, last.owners().clone());
+    file::write(&file, &signed, Some(serde_yaml::to_value(draft)?))?;
+    Ok(Some(file))
+}

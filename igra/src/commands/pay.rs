@@ -1,0 +1,273 @@
+//! `igra pay`: pays one address, or a list of payments.
+
+mod replace;
+
+use std::{path::PathBuf, time::Duration};
+
+use anyhow::{Context, Result, bail, ensure};
+use clap::{Args, builder::ArgPredicate};
+use igra_api::{ErrorCode, events::EventAnswer};
+use igra_core::SessionState;
+use igra_events::{Request, RequestJson, list};
+use igra_group::Sompi;
+use serde_json::json;
+
+use crate::{
+    connect::signer::is_refusal,
+    payments::{
+        fees,
+        follow::{self, Likeness, SAME_ID, is_done, send},
+        known_ids, lists, manifest,
+        payer::{Payer, PayerFlags},
+        request::Source,
+    },
+    terminal::{output::Output, progress::Progress},
+};
+
+pub const EXAMPLES: &str = "Examples:
+  igra pay kaspa:qq… 12.5
+  igra pay landlord 12.5 --id invoice-42 --memo \"rent for May\"
+  igra pay kaspa:qq… 12.5 --id invoice-43 --manifest > invoice-43.yaml
+  igra pay landlord 13 --replaces invoice-42
+  igra pay --file payouts.csv --check
+  igra pay --file payouts.csv
+  igra pay --file payouts.csv --url http://alpha:8080 --url http://beta:8080 --policy policy.yaml --access anna
+  igra pay kaspa:qq… 12.5 --id order-7 --key shop.pem
+
+The same command pays only once, however often you run it: a payment is known by its id. Without --id, the id is made from
+address, amount and memo, and a second equal payment fails.
+
+--replaces cancels a request, waits until its void is final, and only then sends the new one. That takes an hour on the main
+network. The new id is made from the old one, so a request is replaced only once. If the old request is paid after all, the
+command fails. You can replace a request that you have signed; any other needs admin tokens, or an administrator's cancel first.
+
+A list has a head and one payment in each line:
+  id,address,amount,memo
+  may-anna,kaspa:qq…,12.5,salary
+The whole list is checked before anything is paid. After an interruption, run the command again.";
+
+#[derive(Args, Debug)]
+pub struct Pay {
+    /// The address to pay, or its name in the policy
+    #[arg(required_unless_present = "file", requires = "amount")]
+    address: Option<String>,
+    /// How much, in KAS
+    #[arg(value_name = "KAS")]
+    amount: Option<String>,
+    /// Pay this list instead: a CSV or .xlsx file with the columns id, address, amount and memo
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["address", "amount", "id", "memo"])]
+    file: Option<PathBuf>,
+    /// The payment's own name. Another payment of the same amount to the same address needs another one
+    #[arg(long, value_name = "ID")]
+    id: Option<String>,
+    /// Cancel this request, and pay when it is void. The new request gets the id ID-replaced
+    #[arg(long, value_name = "ID", conflicts_with_all = ["file", "manifest", "id"])]
+    replaces: Option<String>,
+    /// What the payment is for
+    #[arg(long, value_name = "TEXT", default_value = "")]
+    memo: String,
+    #[command(flatten)]
+    list: lists::Options,
+    /// Print a signed PaymentRequest for kubectl or Git, and send nothing
+    #[arg(long, conflicts_with_all = ["file", "url"])]
+    manifest: bool,
+    /// How long from now that PaymentRequest may be paid
+    #[arg(long, value_name = "TIME", default_value = "7d", requires = "manifest", conflicts_with = "file")]
+    valid_for: humantime::Duration,
+    /// How long to wait until the payment is settled; 0s does not wait. With --replaces the default is 2h
+    #[arg(
+        long,
+        value_name = "TIME",
+        default_value = "10m",
+        default_value_if("replaces", ArgPredicate::IsPresent, "2h")
+    )]
+    timeout: humantime::Duration,
+    #[arg(long, value_enum, default_value_t)]
+    output: Output,
+    #[command(flatten)]
+    from: PayerFlags,
+}
+
+impl Pay {
+    pub async fn run(self) -> Result<()> {
+        let mut payer = self.from.open().await?;
+        let timeout: Duration = self.timeout.into();
+        if let Some(file) = &self.file {
+            return lists::pay(payer, file, &self.list, timeout, self.output).await;
+        }
+        let request = self.request(&payer)?;
+        if let Some(refusal) = payer.rules.refusal(&request.recipient, request.amount) {
+            bail!(refusal);
+        }
+        if self.manifest {
+            return self.print_manifest(&payer, request);
+        }
+        let signed = payer.source.sign(payer.wallet, request.clone())?;
+        let (id, progress) = (&request.id, Progress::new());
+        let known = match known_ids::find(&mut payer, &request).await {
+            Err(error) if is_refusal(&error, ErrorCode::Forbidden) && timeout.is_zero() => {
+                progress.warn("your token may not read, so earlier payments are not looked for");
+                Vec::new()
+            }
+            known => known?,
+        };
+        self.refuse_unnamed_repeat(id, &known)?;
+        // Another member would take it, and then the members would contradict each other.
+        let is_other =
+            |event: &EventAnswer| Likeness::of(event, &request, payer.wallet.network) == Likeness::Other;
+        let is_taken = known.iter().any(is_other);
+        if let Some(old) = self.replaces.as_deref().filter(|_| !is_taken) {
+            replace::void(&mut payer, &self.from.target, old, timeout).await?;
+        }
+        if known.iter().any(|event| is_done(event.state)) {
+            let event = known_ids::confirmed(&payer, &request, known)?;
+            progress.warn(format!("{id} was paid earlier, so nothing is paid now"));
+            return self.show(&fees::complete(&mut payer.signers, event).await, id, true);
+        }
+        ensure!(!is_taken, "the group has another payment with the id {id}.\n{SAME_ID}");
+        if signed.approvals.len() < payer.source.needed {
+            return save(&signed, id, payer.source.needed);
+        }
+        let mut event = send(&mut payer.signers, &signed).await?;
+        let paid_earlier = is_done(event.state);
+        if paid_earlier {
+            self.refuse_unnamed_repeat(id, std::slice::from_ref(&event))?;
+            progress.warn(format!("{id} was paid earlier, so nothing is paid now"));
+        } else {
+            progress.done(format!("{} asked for, as {id}", request.amount));
+        }
+        if !timeout.is_zero() {
+            event = follow::until_settled(&mut payer.signers, event.event, timeout, &progress).await?;
+            event = known_ids::confirm(&mut payer, &request, event).await?;
+            event = fees::complete(&mut payer.signers, event).await;
+        }
+        self.show(&event, id, paid_earlier)
+    }
+
+    /// Without an id, nobody can tell a repeated command from next month's payment. A success would hide that the second
+    /// one is not paid.
+    fn refuse_unnamed_repeat(&self, id: &str, known: &[EventAnswer]) -> Result<()> {
+        use SessionState::{Denied, Expired, Void};
+        let is_unnamed = self.id.is_none() && self.replaces.is_none();
+        let taken =
+            known.iter().filter(|event| is_unnamed && !matches!(event.state, Denied | Expired | Void));
+        let Some(event) = taken.max_by_key(|event| is_done(event.state)) else { return Ok(()) };
+        let fate = match event.transaction.as_ref().filter(|_| is_done(event.state)) {
+            Some(transaction) => format!("was paid earlier, by the transaction {transaction}"),
+            None => "was asked for earlier, and may still be paid".to_owned(),
+        };
+        bail!(
+            "nothing is paid now: an equal payment {fate}.\nTo pay once more, give this payment a name: --id NAME. To \
+             follow the earlier one: --id {id}"
+        )
+    }
+
+    fn request(&self, payer: &Payer) -> Result<Request> {
+        let (Some(recipient), Some(amount)) = (&self.address, &self.amount) else {
+            bail!("name an address and an amount, or --file");
+        };
+        let amount = Sompi::from_kas(amount)?;
+        let named = payer.rules.policy.destinations.names.get(recipient);
+        if let Some(address) = named {
+            Progress::new().done(format!("{recipient} is {address}"));
+        }
+        let recipient = list::address(named.unwrap_or(recipient), payer.wallet.network).map_err(|why| {
+            anyhow::anyhow!(
+                "{why}{}",
+                if recipient.contains(':') {
+                    ""
+                } else {
+                    ", and it is no name on which the policy and all members agree"
+                }
+            )
+        })?;
+        let named = self.id.clone().or_else(|| self.replaces.as_deref().map(replace::id_after));
+        let id = named.unwrap_or_else(|| id_of(&recipient, amount, &self.memo));
+        Ok(Request {
+            source: payer.source.name.clone(),
+            id,
+            recipient,
+            amount,
+            deadline: None,
+            memo: self.memo.clone(),
+        })
+    }
+
+    fn print_manifest(&self, payer: &Payer, request: Request) -> Result<()> {
+        let Source { name, needed, without_token, .. } = &payer.source;
+        ensure!(
+            *without_token,
+            "the source {name} takes no PaymentRequests: it needs approvers and `api.withoutToken: true`"
+        );
+        let resource = manifest::new(payer, request, self.valid_for.into())?;
+        match self.output {
+            Output::Text => print!("{}", serde_yaml::to_string(&resource)?),
+            Output::Json => print!("{}", serde_json::to_string(&resource)? + "\n"),
+        }
+        if *needed > 1 {
+            eprintln!("{needed} approvers must sign, and you did. The next one runs: igra approve FILE");
+        }
+        Ok(())
+    }
+
+    fn show(&self, event: &EventAnswer, id: &str, paid_earlier: bool) -> Result<()> {
+        let transaction = event.transaction.map_or("none yet".to_owned(), |id| id.to_string());
+        let state = event.state_name();
+        match self.output {
+            Output::Json => println!(
+                "{}",
+                json!({
+                    "id": id, "event": event.event, "state": state, "transaction": event.transaction,
+                    "paidEarlier": paid_earlier, "feeSompi": event.fee_sompi, "feeSharedBy": event.fee_shared_by,
+                })
+            ),
+            Output::Text => {
+                println!("{state}, transaction {transaction}");
+                match (event.fee_sompi, event.fee_shared_by) {
+                    (Some(fee), Some(count @ 2..)) => println!("fee {fee}, shared by {count} payments"),
+                    (Some(fee), _) => println!("fee {fee}"),
+                    (None, _) => {}
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Somebody else has to sign too, so the request goes into a file.
+fn save(request: &RequestJson, id: &str, needed: usize) -> Result<()> {
+    let file =
+        PathBuf::from(format!("{}.json", id.replace(|letter: char| !letter.is_ascii_alphanumeric(), "-")));
+    ensure!(!file.exists(), "{} is there already: send that one to the other approvers", file.display());
+    std::fs::write(&file, serde_json::to_string_pretty(request)? + "\n")
+        .with_context(|| format!("could not write {}", file.display()))?;
+    println!(
+        "Nothing is paid yet: {needed} approvers must sign, and {} did.\nSend {file} to the next one: igra approve {file}",
+        request.approvals.len(),
+        file = file.display()
+    );
+    Ok(())
+}
+
+/// The same payment gets the same id, so that a repeated command does not pay again.
+fn id_of(recipient: &str, amount: Sompi, memo: &str) -> String {
+    let digest = igra_group::tagged_hash(
+        "igra.dev 2026 id of a payment",
+        format!("{recipient}\n{}\n{memo}", amount.0).as_bytes(),
+    );
+    format!("pay-{}", &hex::encode(digest)[..16])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_same_payment_has_the_same_id() {
+        let id = |to, kas, memo| id_of(to, Sompi::from_kas(kas).unwrap(), memo);
+        assert_eq!(id("a", "1", ""), id("a", "1.0", ""));
+        for other in [id("b", "1", ""), id("a", "2", ""), id("a", "1", "rent")] {
+            assert_ne!(other, id("a", "1", ""));
+        }
+    }
+}

@@ -1,0 +1,146 @@
+//! `igra pay --replaces`: cancels a request and waits for its void, so that its replacement cannot be paid beside it.
+
+use std::time::Duration;
+
+use anyhow::{Context, Result, bail, ensure};
+use igra_api::{ErrorCode, events::EventAnswer};
+use igra_core::{DenialCode, SessionState};
+use igra_events::{command::Command, event_key, limits::ID_BYTES};
+
+use crate::{
+    connect::{
+        admin_commands::{self, Failures},
+        signer::{Signer, is_refusal},
+        target::Target,
+    },
+    payments::{
+        follow::{is_done, transaction_of},
+        known_ids,
+        lookup::known_sources,
+        payer::Payer,
+    },
+    terminal::{output::in_words, progress::Progress},
+};
+
+/// The id of a replacement. It depends on the old id alone, so a request is replaced only once.
+pub fn id_after(old: &str) -> String {
+    let readable = format!("{old}-replaced");
+    if readable.len() <= ID_BYTES { readable } else { format!("{}-replaced", blake3::hash(old.as_bytes())) }
+}
+
+/// Returns when the old request can never be paid.
+pub async fn void(payer: &mut Payer, target: &Target, old: &str, timeout: Duration) -> Result<()> {
+    let (source, progress) = (payer.source.name.clone(), Progress::new());
+    // The void of an id under one source says nothing about the same id under another.
+    for other in known_sources(&mut payer.signers).await?.into_iter().filter(|name| *name != source) {
+        let events = known_ids::ask_all(payer, &other, old).await?;
+        ensure!(
+            events.iter().all(|event| event.state == SessionState::Void),
+            "the source {other} has the id {old} too, and it is not void there: see igra why {old} --source {other}"
+        );
+    }
+    let events = known_ids::ask_all(payer, &source, old).await?;
+    // With a mistyped id, the real request would stay open.
+    ensure!(
+        !events.is_empty(),
+        "no member knows a request {old} of the source {source}. If the id is right, first run: igra cancel {old} --source \
+         {source} --reason REASON"
+    );
+    let needed = payer.witnesses().await.max(payer.members / 2 + 1);
+    ensure!(
+        needed <= payer.members,
+        "{needed} members must show that {old} is void, because one alone could lie: name that many with --url"
+    );
+    // An expired request needs the cancel too: a member that has only a record of it starts no void.
+    if !is_void(old, &events, needed)? {
+        let (cancelled, failures) = cancel(payer, target, old, &progress).await?;
+        ensure!(
+            cancelled.max(events.iter().filter(|event| awaits_void(event)).count()) >= needed,
+            "too few members have cancelled {old}, so it may still be paid. {}",
+            failures.advice()
+        );
+    }
+    let awaited = async || {
+        Ok(match known_ids::ask_all(payer, &source, old).await {
+            Ok(events) if is_void(old, &events, needed)? => None,
+            Ok(_) => Some(format!(
+                "{needed} members to show {old} as void, which takes an hour on the main network"
+            )),
+            Err(error) => Some(format!("a member to respond ({})", in_words(&error))),
+        })
+    };
+    progress.wait(timeout, awaited).await.context("the replacement was not sent")?;
+    progress.done(format!("{old} is void"));
+    Ok(())
+}
+
+/// Fails if a member says that it was paid.
+fn is_void(id: &str, events: &[EventAnswer], needed: usize) -> Result<bool> {
+    if let Some(paid) = events.iter().find(|event| is_done(event.state)) {
+        let transaction = transaction_of(paid);
+        bail!("{id} was paid, by the transaction {transaction}, so it is not replaced");
+    }
+    Ok(events.iter().filter(|event| event.state == SessionState::Void).count() >= needed)
+}
+
+fn awaits_void(event: &EventAnswer) -> bool {
+    matches!(event.state, SessionState::Expired | SessionState::Void)
+        || event.is_voiding()
+        || event.denial.as_ref().is_some_and(|denial| denial.code == DenialCode::Cancelled)
+}
+
+/// Returns the number of members that have taken the cancel, and those that have not.
+async fn cancel(
+    payer: &mut Payer,
+    target: &Target,
+    old: &str,
+    progress: &Progress,
+) -> Result<(usize, Failures)> {
+    let event = event_key(payer.wallet.network, &payer.source.name, old);
+    let request = Some((payer.source.name.clone(), old.to_owned()));
+    let command = Command::Cancel { event, reason: format!("replaced by {}", id_after(old)), request };
+    let mut members = target.administered(&[]).await?;
+    members.warn_of_others(progress, &format!("may have to cancel {old} too"));
+    let signers = &mut members.signers;
+    let commands = signers.iter_mut().map(|signer| (signer, command.clone())).collect();
+    let answers = admin_commands::send(commands, payer.wallet.group, || Ok(payer.source.key())).await?;
+    let (mut cancelled, mut failures) = (0, Failures::default());
+    for (Signer { member, .. }, answer) in signers.iter().zip(answers) {
+        match answer {
+            Err(error) if is_refusal(&error, ErrorCode::GroupMoved) => return Err(error),
+            Err(error) => failures.add(member, error, progress),
+            Ok(()) => {
+                progress.done(format!("{member} has cancelled {old}"));
+                cancelled += 1;
+            }
+        }
+    }
+    Ok((cancelled, failures))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn verdict(states: &[&str]) -> Result<bool> {
+        let event =
+            |state| serde_json::from_value(json!({"event": "11".repeat(32), "state": state})).unwrap();
+        is_void("old", &Vec::from_iter(states.iter().map(event)), 2)
+    }
+
+    #[test]
+    fn a_long_id_gets_a_replacement_of_its_own_that_fits() {
+        let [first, second] = ["a", "b"].map(|end| id_after(&format!("{}{end}", "x".repeat(ID_BYTES - 1))));
+
+        assert!(first != second && first.len() <= ID_BYTES, "{first}");
+    }
+
+    #[test]
+    fn one_member_cannot_call_a_request_void() {
+        assert!(verdict(&["void", "void", "denied"]).unwrap());
+        assert!(!verdict(&["void", "expired", "denied"]).unwrap());
+        assert!(verdict(&["void", "void", "settled"]).is_err());
+    }
+}

@@ -1,0 +1,248 @@
+//! `igra policy sign`: signs a policy as one of its owners. It needs only files.
+
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, Result, bail, ensure};
+use clap::Args;
+use igra_config::{Binding, Owners, PolicyFile, SIGNED_POLICY_FILE, SharedSettings, SignedPolicy, text};
+use igra_keys::ApproverKey;
+use igra_tx::Script;
+use k8s_openapi::jiff::Timestamp;
+use serde_json::json;
+
+use crate::{
+    keys::personal,
+    policy::{
+        describe,
+        file::{self, Document},
+        group_file,
+    },
+    terminal::{confirm, output::Output},
+};
+
+pub const EXAMPLES: &str = "Examples:
+  igra policy sign policy.yaml --owners owners.yaml --config group.yaml --key anna.key
+  igra policy sign policy.yaml --old last.yaml --key bo.key
+
+The command shows the policy in words, and what it loosens, and asks before it signs. A GroupPolicy gets the signatures in
+spec.signed, and loses its comments. Those of a signer's policy.yaml go into signed-policy.yaml. Each further owner signs the
+file that has them.";
+
+#[derive(Args, Debug)]
+pub struct Sign {
+    /// A GroupPolicy, a signer's policy.yaml, or a signed-policy.yaml
+    #[arg(value_name = "FILE")]
+    policy: PathBuf,
+    /// The file of your key
+    #[arg(long, value_name = "FILE")]
+    key: PathBuf,
+    /// The last signed policy, to compare with. It also gives the owners, the group and the nodes
+    #[arg(long, value_name = "FILE")]
+    old: Option<PathBuf>,
+    /// The owners, if they are not those of --old
+    #[arg(long, value_name = "FILE")]
+    owners: Option<PathBuf>,
+    /// The SignerGroup, or a member's config.yaml. It gives the group, and the Kaspa nodes of its members; repeat it for more
+    #[arg(long, value_name = "FILE")]
+    config: Vec<PathBuf>,
+    /// Where the signed policy goes [default: a GroupPolicy stays in its file, and a policy.yaml gets signed-policy.yaml]
+    #[arg(long, value_name = "FILE")]
+    out: Option<PathBuf>,
+    /// Sign without asking first
+    #[arg(long)]
+    yes: bool,
+    #[arg(long, value_enum, default_value_t)]
+    output: Output,
+}
+
+impl Sign {
+    pub fn run(self) -> Result<()> {
+        let old = self.old.as_deref().map(file::complete).transpose()?;
+        let (mut signed, file, resource) = self.choose(old.as_ref())?;
+        let (rules, serial) = (signed.rules(&self.policy)?, signed.binding().serial);
+        ensure!(
+            serial <= now(),
+            "its serial lies in the future, and would keep later policies from counting"
+        );
+        // Members take a signed policy that they cannot read, and then sign nothing.
+        let (destinations, network) = (&rules.destinations, signed.binding().settings.network);
+        for address in destinations.allow.iter().chain(&destinations.deny).chain(&rules.successor) {
+            Script::of_address(network, address).with_context(|| format!("the policy names {address:?}"))?;
+        }
+        let loosens = old.as_ref().map(|old| loosens(&signed, &rules, old)).transpose()?;
+        let (owner, key) = self.owner(signed.owners())?;
+        let comparison = describe::comparison(old.as_ref().zip(loosens.as_deref()));
+        for line in
+            [describe::policy(&signed, &rules), comparison, describe::warnings(&signed, &rules, old.as_ref())]
+                .concat()
+        {
+            eprintln!("{}", text::visible(&line));
+        }
+        confirm::ask(&format!("Sign this policy as {owner}?"), self.yes)?;
+        signed.add(&owner, &key.sign(&signed.hash().0))?;
+        let is_resource = resource.is_some();
+        file::write(&file, &signed, resource)?;
+        self.report(&signed, &file, is_resource, loosens);
+        Ok(())
+    }
+
+    /// The policy to sign, the file for it, and the resource that it is a part of. If a file has begun the same policy,
+    /// that one is chosen, so that the same command again loses no signature.
+    fn choose(
+        &self,
+        old: Option<&SignedPolicy>,
+    ) -> Result<(SignedPolicy, PathBuf, Option<serde_yaml::Value>)> {
+        let is_plain = self.owners.is_none() && self.config.is_empty();
+        let out = |otherwise: PathBuf| self.out.clone().unwrap_or(otherwise);
+        match Document::read(&self.policy)? {
+            Document::Signed(begun) => {
+                ensure!(is_plain, "this policy is begun already: leave out --owners and --config");
+                Ok((begun, out(self.policy.clone()), None))
+            }
+            Document::Resource { mut yaml, mut rules, signed } => {
+                if carry_lifted(&mut rules, old) {
+                    yaml["spec"]["lifted"] = serde_yaml::to_value(&rules.restrictions.lifted)?;
+                }
+                let is_later = |signed: &SignedPolicy| {
+                    old.is_none_or(|old| old.binding().serial < signed.binding().serial)
+                };
+                let begun = signed.map(|signed| *signed).filter(is_later);
+                // The draft of `igra init` has no signature yet, and its rules are there to be changed.
+                let has_rules = |begun: &&SignedPolicy| {
+                    begun.signed_by().is_empty() && old.is_none()
+                        || begun.rules(&self.policy).is_ok_and(|own| own == rules)
+                };
+                if let Some(signed) = begun.as_ref().filter(|begun| !has_rules(begun)) {
+                    let changed =
+                        format!("the rules were changed after {} signed", signed.signed_by().join(", "));
+                    let advice =
+                        "name the last policy with --old, or give --owners and --config if this is the first";
+                    ensure!(
+                        old.is_some() || self.owners.is_some(),
+                        "{changed}, so all owners sign again: {advice}"
+                    );
+                    eprintln!("Warning: {changed}. Those signatures no longer count.");
+                }
+                // A begun policy may name other owners or nodes than the old one. The words say so.
+                let new = self.draft(&rules, begun.as_ref().filter(has_rules).or(old))?;
+                Ok((
+                    begun.filter(|begun| is_same(begun, &new, &rules)).unwrap_or(new),
+                    out(self.policy.clone()),
+                    Some(yaml),
+                ))
+            }
+            Document::Rules(mut rules) => {
+                carry_lifted(&mut rules, old);
+                let (new, file) =
+                    (self.draft(&rules, old)?, out(self.policy.with_file_name(SIGNED_POLICY_FILE)));
+                if !file.exists() {
+                    return Ok((new, file, None));
+                }
+                let begun = SignedPolicy::load(&file).ok().filter(|begun| is_same(begun, &new, &rules));
+                let other = format!(
+                    "{} has another policy: rename it and give it as --old, or use --out",
+                    file.display()
+                );
+                Ok((begun.context(other)?, file, None))
+            }
+        }
+    }
+
+    /// A new text for these rules. The arguments give its owners, group and nodes, or else the earlier policy does.
+    fn draft(&self, rules: &PolicyFile, earlier: Option<&SignedPolicy>) -> Result<SignedPolicy> {
+        let owners = match (&self.owners, earlier) {
+            (Some(file), _) => Owners::load(file)?,
+            (None, Some(earlier)) => earlier.owners().clone(),
+            (None, None) => {
+                bail!("name the last policy with --old, or the owners with --owners if this is their first")
+            }
+        };
+        let mut nodes = earlier.map(|earlier| earlier.binding().nodes.clone()).unwrap_or_default();
+        let mut named = None;
+        for file in &self.config {
+            let (group, its_nodes) = group_file::read(file)?;
+            let ids = (group.id(), SharedSettings::of(&group));
+            ensure!(
+                *named.get_or_insert(ids.clone()) == ids,
+                "{} has other members or settings than the first --config",
+                file.display()
+            );
+            nodes.extend(its_nodes);
+        }
+        let kept = earlier.map(|earlier| (earlier.binding().group, earlier.binding().settings.clone()));
+        let (group, settings) = named.or(kept).context(
+            "give the SignerGroup or each member's config.yaml with --config, or the last policy with --old",
+        )?;
+        Ok(SignedPolicy::new(
+            Binding { group, settings, owners: owners.hash(), serial: now(), nodes },
+            rules,
+            owners,
+        ))
+    }
+
+    /// The owner whose key this person has.
+    fn owner(&self, owners: &Owners) -> Result<(String, ApproverKey)> {
+        let secret = personal::secret(&self.key)?;
+        for owner in &owners.keys {
+            let key = ApproverKey::from_secret(owner.scheme, &secret, &self.key.display().to_string())?;
+            if key.public_key() == owner.public_key {
+                return Ok((owner.name.clone(), key));
+            }
+        }
+        let names: Vec<&str> = owners.keys.iter().map(|owner| owner.name.as_str()).collect();
+        bail!("{} is not the key of an owner: these are {}", self.key.display(), names.join(", "))
+    }
+
+    fn report(&self, signed: &SignedPolicy, file: &Path, is_resource: bool, loosens: Option<Vec<String>>) {
+        let (hash, owners, lacks, file) =
+            (signed.hash(), signed.binding().owners, signed.lacks(), file.display().to_string());
+        match self.output {
+            Output::Json => println!(
+                "{}",
+                json!({
+                    "file": file, "hash": hash, "owners": owners, "signedBy": signed.signed_by(), "lacks": lacks,
+                    "loosens": loosens,
+                })
+            ),
+            Output::Text if lacks > 0 => {
+                println!("Signed. {lacks} more must sign: send {file} to the next owner.")
+            }
+            Output::Text => {
+                match is_resource {
+                    true => println!("It has enough signatures. Apply it: kubectl apply -f {file}"),
+                    false => println!("It has enough signatures. Give {file} to each member."),
+                }
+                println!("hash of the policy  {hash}\nhash of the owners  {owners}");
+            }
+        }
+    }
+}
+
+/// Adds the stops that the old policy has lifted, so that none of them holds again by accident. Returns whether any was
+/// missing.
+fn carry_lifted(rules: &mut PolicyFile, old: Option<&SignedPolicy>) -> bool {
+    let mut missing =
+        old.and_then(|old| old.rules(Path::new("")).ok()).unwrap_or_default().restrictions.lifted;
+    missing.retain(|stop| !rules.restrictions.lifted.contains(stop));
+    rules.restrictions.lifted.extend(&missing);
+    !missing.is_empty()
+}
+
+/// Whether two policies differ only in their serials and signatures.
+fn is_same(begun: &SignedPolicy, new: &SignedPolicy, rules: &PolicyFile) -> bool {
+    Binding { serial: begun.binding().serial, ..new.binding().clone() } == *begun.binding()
+        && begun.rules(Path::new("")).is_ok_and(|own| own == *rules)
+}
+
+fn loosens(signed: &SignedPolicy, rules: &PolicyFile, old: &SignedPolicy) -> Result<Vec<String>> {
+    ensure!(old.binding().group == signed.binding().group, "the old policy is of another group");
+    ensure!(
+        old.binding().serial < signed.binding().serial,
+        "it is not later than the old policy, so members would refuse it"
+    );
+    Ok(describe::loosens((signed, rules), (old, &old.rules("the old policy".as_ref())?)))
+}
+
+fn now() -> u64 {
+    Timestamp::now().as_second().unsigned_abs()
+}

@@ -1,0 +1,230 @@
+//! `igra recover`: makes a lost group again from a backup and the backups of its keys.
+//!
+//! Each step looks at what is there, so the command can be run again after any interruption.
+
+mod keys;
+mod plan;
+mod requests;
+mod steps;
+mod timelock;
+
+use std::path::PathBuf;
+
+use anyhow::{Context, Result, bail, ensure};
+use clap::Args;
+use futures::future::join_all;
+use igra_crds::{SignerGroup, convert::group_of};
+use igra_group::Digest;
+use k8s_openapi::jiff::Timestamp;
+use serde_json::{Value, json};
+
+use self::{keys::KeyBackups, plan::Plan, steps::Recovery, timelock::Candidate};
+use crate::{
+    backup::place::Place,
+    cluster::{Cluster, ClusterFlags, GroupName, suspension::Mark},
+    connect::exec::PodExec,
+    keys::passphrase::Passphrase,
+    policy::confirmation::QUESTION,
+    terminal::{confirm, output::Output, progress::Progress},
+};
+
+pub const EXAMPLES: &str = "Examples:
+  igra recover treasury --from s3://BUCKET/igra --keys /media/safe/keys
+  igra recover treasury --from backups --patch '{\"kaspaNode\": {\"endpoints\": [\"grpc://kaspad:16110\"]}}'
+
+Install the operator first, and make sure that the old members run nowhere. The command checks the backup before it changes
+anything. The members stay halted until you confirm that the cancels and stops since the backup were repeated. They then move
+all coins once to their own address, which takes an hour on the main network. Run the command again after an interruption.";
+
+#[derive(Args, Debug)]
+pub struct Recover {
+    #[command(flatten)]
+    group: GroupName,
+    /// The place that `igra backup` got as --to
+    #[arg(long, value_name = "FOLDER|s3://BUCKET/PREFIX")]
+    from: String,
+    /// The name of a backup there [default: the newest]
+    #[arg(long, value_name = "NAME")]
+    at: Option<String>,
+    /// The folder with the backups of the keys
+    #[arg(long, value_name = "FOLDER", default_value = "keys")]
+    keys: PathBuf,
+    /// Instead of --keys, if the members' Secrets are in the cluster: your manifest of the SignerGroup. It only says
+    /// which members may have sealed the backup; the settings come from the backup and --patch
+    #[arg(long, value_name = "FILE", conflicts_with = "keys")]
+    config: Option<PathBuf>,
+    #[command(flatten)]
+    passphrase: Passphrase,
+    /// A GroupPolicy that is newer than the one in the backup
+    #[arg(long, value_name = "FILE")]
+    policy: Option<PathBuf>,
+    /// Keep the members halted until you have applied the signed policy with this hash. Its timelock then starts again
+    #[arg(long, value_name = "HASH", conflicts_with = "end_delay")]
+    await_policy: Option<Digest>,
+    /// Allow at once what the policy loosens, although its timelock may still run
+    #[arg(long)]
+    end_delay: bool,
+    /// A JSON merge patch for the SignerGroup's spec, if this cluster needs other settings
+    #[arg(long, value_name = "JSON", value_parser = object)]
+    patch: Option<Value>,
+    #[command(flatten)]
+    target: ClusterFlags,
+    /// Do not ask. This also says that no cancel or stop has to be repeated
+    #[arg(long)]
+    yes: bool,
+    /// How long to wait for each step
+    #[arg(long, value_name = "TIME", default_value = "2h")]
+    timeout: humantime::Duration,
+    #[arg(long, value_enum, default_value_t)]
+    output: Output,
+}
+
+impl Recover {
+    pub async fn run(self) -> Result<()> {
+        let (name, progress) = (self.group.required()?, Progress::new());
+        let keys = self
+            .config
+            .as_deref()
+            .map_or_else(|| KeyBackups::find(&self.keys, &name), KeyBackups::described_by)?;
+        let place = Place::open(&self.from, &name)?;
+        progress.doing(format!("reading the backup from {place}"));
+        let chosen = plan::choose(&place, self.at.as_deref(), &keys).await?;
+        progress.done(format!("the backup {} is undamaged, and a member has sealed it", chosen.0.about.name));
+        let cluster = self.target.connect(&name).await?;
+        let mut plan = Plan::make(chosen, &cluster, self.patch.as_ref(), self.policy.as_deref()).await?;
+        let owners = plan.signed.as_ref().map(|signed| signed.binding().owners);
+        ensure!(
+            owners.is_some() || self.await_policy.is_none(),
+            "--await-policy needs a policy that owners have signed"
+        );
+        drop(progress);
+        let restored = keys.open(&cluster, &plan.group, owners, &self.passphrase).await?;
+        check_quorum(&plan.group, &restored.members)?;
+        self.check_policy(&cluster, &plan, &restored.members).await?;
+        let needed = needed_but_suspended(&plan, &restored.members)?;
+        plan.show()?;
+        if !needed.is_empty() {
+            eprintln!(
+                "A quorum needs members that were suspended at the time of the backup: {}.",
+                needed.join(", ")
+            );
+            confirm::ask("Start them too?", self.yes)?;
+            plan.resume(&needed);
+        }
+        let question = match (owners, self.await_policy) {
+            (Some(_), None) => QUESTION,
+            (Some(_), Some(_)) => "Was that the owners' policy before the one that you will apply?",
+            (None, _) => "Is that the policy that should count?",
+        };
+        confirm::ask(question, self.yes)?;
+        if !plan.saved.about.halts.is_empty() {
+            confirm::ask("Is the cause of each halt gone?", self.yes)?;
+        }
+        confirm::ask("Are you sure that the old members run nowhere else?", self.yes)?;
+
+        let (about, progress) = (&plan.saved.about, &Progress::new());
+        let reason = format!("igra recover, from the backup {}", about.name);
+        let recovery = Recovery { cluster: &cluster, plan: &plan, reason, timeout: *self.timeout, progress };
+        let has_new_tokens = recovery.make_objects(&restored).await?;
+        let members = recovery.start(&restored.members).await?;
+        let ids = requests::give(&place, about.time, &members, progress);
+        let has_moved = tokio::join!(recovery.give_history(&members), ids).0?;
+        recovery.lift_halts(&members, self.await_policy, self.yes).await?;
+        let has_moved = has_moved?;
+        if !has_moved && !about.before_move {
+            recovery.wait(&members).await?;
+        }
+        let members = Vec::from_iter(members.iter().map(|it| &it.member));
+        match self.output {
+            Output::Json => println!(
+                "{}",
+                json!({"namespace": cluster.namespace, "group": name, "address": about.address, "backup": about.name, "members": members, "halted": about.before_move})
+            ),
+            Output::Text if about.before_move => println!(
+                "
+{name} runs again, but is halted: the backup is older than the move, and lacks what the predecessor has cancelled.
+
+Next:
+- Recover the predecessor if it is lost too, and run: igra move PREDECESSOR --to {name}
+- If it is gone for good, repeat each of its cancels and stops here, and run: igra resume --group {name}"
+            ),
+            Output::Text if has_moved => {
+                println!(
+                    "\n{name} runs again. Run `igra move` again, so that it moves later deposits to its successor."
+                );
+            }
+            Output::Text => {
+                println!(
+                    "\nThe group {name} is back.\n\nNext:\n- Switch the backups on again: see igra backup --help."
+                );
+                println!("- Send open requests again, with the same ids.");
+                if has_new_tokens {
+                    println!(
+                        "- Only your own tokens work. Let people and programs in again: see igra token --help."
+                    );
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Members that an earlier run has confirmed keep their timelock themselves.
+    async fn check_policy(&self, cluster: &Cluster, plan: &Plan, with_keys: &[String]) -> Result<()> {
+        let Some(signed) = &plan.signed else { return Ok(()) };
+        let starting = with_keys.iter().filter(|name| !stays_suspended(&plan.group, name));
+        let members = starting.map(|name| PodExec::new(cluster, &plan.group, name));
+        let is_confirmed = async |member: PodExec| {
+            let view = member.status("policy").await;
+            view.is_ok_and(|view| view.signed_policy.is_some_and(|policy| policy.confirmed))
+        };
+        if plan.new_group.is_none() && !join_all(members.map(is_confirmed)).await.contains(&false) {
+            return Ok(());
+        }
+        let (policy, followed) = (Candidate::new(signed, self.policy.is_some()), &plan.saved.about.policies);
+        policy.check_is_followed(followed)?;
+        match policy
+            .running_timelock((followed, plan.saved.about.time), Timestamp::now().as_second().unsigned_abs())
+        {
+            Some(why) if !self.end_delay => bail!(why),
+            Some(_) => Progress::new().warn("this recovery ends the timelock of the policy"),
+            None => {}
+        }
+        Ok(())
+    }
+}
+
+/// The members with keys that a person had suspended, if there is no quorum without them.
+fn needed_but_suspended(plan: &Plan, with_keys: &[String]) -> Result<Vec<String>> {
+    let group = &plan.group;
+    let (suspended, others): (Vec<_>, Vec<_>) =
+        with_keys.iter().cloned().partition(|name| stays_suspended(group, name));
+    match check_quorum(group, &others) {
+        Ok(()) => Ok(Vec::new()),
+        Err(_) if plan.new_group.is_some() => Ok(suspended),
+        Err(error) => Err(error.context("first set `local.suspend` to false for enough members")),
+    }
+}
+
+/// Whether a person has suspended the member, and not this command.
+fn stays_suspended(group: &SignerGroup, name: &str) -> bool {
+    let local = group.spec.members.iter().find(|it| it.name == name).and_then(|it| it.local.as_ref());
+    local.is_some_and(|it| it.suspend) && !Mark::RECOVERING.has(group, name)
+}
+
+/// Members in other clusters count as running.
+fn check_quorum(group: &SignerGroup, local: &[String]) -> Result<()> {
+    let quorum = group_of(&group.spec).context("the SignerGroup is not valid")?.quorum().get();
+    let lacking =
+        group.spec.members.iter().filter(|member| member.local.is_some() && !local.contains(&member.name));
+    let lacking = Vec::from_iter(lacking.map(|member| member.name.as_str()));
+    ensure!(
+        group.spec.members.len() - lacking.len() >= usize::from(quorum),
+        "a payment needs {quorum} members, and {} have no keys here or do not start",
+        lacking.join(", ")
+    );
+    Ok(())
+}
+
+fn object(text: &str) -> Result<Value> {
+    Ok(Value::Object(serde_json::from_str(text)?))
+}

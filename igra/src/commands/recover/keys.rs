@@ -1,0 +1,177 @@
+//! Finds the backups of a lost group's keys, and checks that they fit the group and its policy.
+
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, Result, ensure};
+use igra_crds::SignerGroup;
+use igra_group::{Digest, Group, TransportId};
+use igra_keys::Backup;
+use k8s_openapi::api::core::v1::Secret;
+
+use crate::{
+    cluster::Cluster,
+    keys::{member, passphrase::Passphrase},
+    policy::group_file,
+};
+
+/// The backups of the keys are kept offline, so they decide which group it is.
+pub struct KeyBackups {
+    folder: PathBuf,
+    backups: Vec<Backup>,
+    /// The group as the person's own manifest has it.
+    described: Option<Group>,
+}
+
+/// The members whose keys are at hand, and the Secrets that the cluster lacks for them.
+#[derive(Default)]
+pub struct Restored {
+    pub members: Vec<String>,
+    pub secrets: Vec<Secret>,
+}
+
+impl KeyBackups {
+    /// For a group whose Secrets were made without `igra`, and are in the cluster again.
+    pub fn described_by(manifest: &Path) -> Result<Self> {
+        ensure!(
+            !manifest.with_file_name("backup.json").exists(),
+            "{} is part of a backup, so it cannot show that the backup is genuine: give your own manifest with --config",
+            manifest.display()
+        );
+        let described = Some(group_file::read(manifest)?.0);
+        Ok(Self { folder: manifest.to_owned(), backups: Vec::new(), described })
+    }
+
+    pub fn find(folder: &Path, group: &str) -> Result<Self> {
+        let advice = "name the folder with the backups of the keys with --keys. If the Secrets are in the cluster, give your SignerGroup with --config instead";
+        let files =
+            folder.read_dir().with_context(|| format!("could not read {}: {advice}", folder.display()))?;
+        let mut backups = Vec::new();
+        for file in files {
+            let (file, prefix) = (file?.path(), format!("{group}-"));
+            let member =
+                file.file_name().and_then(|name| name.to_str()?.strip_prefix(&prefix)?.strip_suffix(".yaml"));
+            if member.is_none_or(|name| member::member_name(name).is_err()) {
+                continue;
+            }
+            match Backup::read(&file) {
+                // `igra init` and `igra move` write manifests with such names, perhaps into this folder.
+                Err(_) if group_file::manifests(&file).is_ok_and(|found| !found.is_empty()) => {}
+                backup => backups.push(backup?),
+            }
+        }
+        ensure!(!backups.is_empty(), "{} has no file {group}-MEMBER.yaml: {advice}", folder.display());
+        Ok(Self { folder: folder.to_owned(), backups, described: None })
+    }
+
+    /// The wallet's address, if a backup has it.
+    pub fn address(&self) -> Option<&str> {
+        self.backups.iter().find_map(|backup| Some(backup.wallet.as_ref()?.address.as_str()))
+    }
+
+    /// The transport ids of all members that the backups name.
+    pub fn members(&self) -> Vec<TransportId> {
+        let others = self
+            .backups
+            .iter()
+            .flat_map(|it| &it.wallet)
+            .flat_map(|it| &it.members)
+            .map(|it| &it.transport_id);
+        others
+            .chain(self.backups.iter().map(|it| &it.transport_id))
+            .filter_map(|id| id.parse().ok())
+            .chain(self.described.iter().flat_map(Group::members).map(|member| member.transport))
+            .collect()
+    }
+
+    /// Opens the keys, and changes nothing. `owners` are those of the policy.
+    pub async fn open(
+        &self,
+        cluster: &Cluster,
+        group: &SignerGroup,
+        owners: Option<Digest>,
+        passphrase: &Passphrase,
+    ) -> Result<Restored> {
+        let mut restored = Restored::default();
+        for (member, local) in group.spec.members.iter().filter_map(|it| Some((it, it.local.as_ref()?))) {
+            let (name, secret) = (&member.name, &local.key_secret_ref.name);
+            let pin = match (
+                member::find(cluster, secret).await?,
+                self.backups.iter().find(|it| it.member == *name),
+            ) {
+                (None, None) => continue,
+                (Some(found), _) => {
+                    let fits = found.public_key.as_ref().is_none_or(|key| *key == member.public_key);
+                    ensure!(fits, "the Secret {secret} is there, with other keys than those of {name}");
+                    // The Secret of another program does not show its owners. The signer checks them at its start.
+                    found.public_key.map_or(owners, |_| found.owners)
+                }
+                (None, Some(backup)) => {
+                    let shown = format!("the backup of {name} in {}", self.folder.display());
+                    ensure!(
+                        (&backup.public_key, &backup.transport_id)
+                            == (&member.public_key, &member.transport_id),
+                        "{shown} has other keys than the group's member"
+                    );
+                    let opened = member::open(backup, passphrase).context(shown)?;
+                    let password = member::password(cluster, local).await;
+                    let password = password
+                        .with_context(|| format!("first make the Secret with a password for {name}"))?;
+                    restored.secrets.push(member::secret(
+                        secret,
+                        backup,
+                        &opened,
+                        password.as_deref().map(String::as_str),
+                    ));
+                    opened.signing().owners()
+                }
+            };
+            ensure!(
+                pin == owners,
+                "the keys of {name} and the policy have different owners. Take the newest backups of the keys, and give the \
+                 newest policy with --policy"
+            );
+            restored.members.push(name.clone());
+        }
+        ensure!(
+            !restored.members.is_empty(),
+            "neither {} nor the Secrets in namespace {} have the keys of a member of this backup",
+            self.folder.display(),
+            cluster.namespace
+        );
+        Ok(restored)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    const GROUP: &str = include_str!("../../../../manifests/samples/group.yaml");
+    const POLICY: &str = include_str!("../../../../manifests/samples/policy.yaml");
+
+    #[test]
+    fn a_manifest_may_have_other_resources_but_must_not_come_from_the_backup() {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("all.yaml");
+        fs::write(&file, format!("{POLICY}---\n{GROUP}")).unwrap();
+        assert_eq!(KeyBackups::described_by(&file).unwrap().members().len(), 3);
+
+        fs::write(folder.path().join("backup.json"), "{}").unwrap();
+
+        assert!(KeyBackups::described_by(&file).err().unwrap().to_string().contains("part of a backup"));
+    }
+
+    #[test]
+    fn manifests_among_the_backups_are_skipped_and_a_damaged_backup_is_not() {
+        let folder = tempfile::tempdir().unwrap();
+        let error = || format!("{:#}", KeyBackups::find(folder.path(), "till").err().unwrap());
+        fs::write(folder.path().join("till-move.yaml"), POLICY).unwrap();
+        assert!(error().contains("has no file till-MEMBER.yaml"), "{}", error());
+
+        fs::write(folder.path().join("till-alpha.yaml"), "member: [").unwrap();
+
+        assert!(error().contains("till-alpha.yaml"), "{}", error());
+    }
+}

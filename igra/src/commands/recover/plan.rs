@@ -1,0 +1,283 @@
+//! Decides what a recovery makes, from a backup and the arguments. Nothing here changes the cluster.
+
+use std::path::Path;
+
+use anyhow::{Context, Result, anyhow, bail, ensure};
+use igra_config::{PolicyFile, SignedPolicy};
+use igra_crds::{
+    GroupPolicy, SignerGroup, SignerGroupSpec,
+    convert::{group_of, local_nodes, rules_as_signed, signed_policy},
+};
+use kube::{Api, ResourceExt, api::ListParams};
+use serde_json::{Value, json};
+
+use super::keys::KeyBackups;
+use crate::{
+    backup::{
+        place::Place,
+        saved::{self, Damaged, Saved},
+    },
+    cluster::{Cluster, apply::as_applied, suspension::Mark},
+    policy::{
+        confirmation::{check_for, show},
+        describe,
+        file::{Document, unknown_field},
+    },
+    terminal::{output::time, progress::lines_as_text},
+};
+
+pub struct Plan {
+    pub saved: Saved,
+    /// The name of the token with which the backup was made.
+    made_by: String,
+    pub group: SignerGroup,
+    pub signed: Option<SignedPolicy>,
+    rules: PolicyFile,
+    /// The resources that the cluster lacks.
+    pub new_group: Option<Value>,
+    pub new_policy: Option<Value>,
+}
+
+/// The newest backup, or the named one. An older one is never taken unasked, because it may lack cancels.
+pub async fn choose(place: &Place, named: Option<&str>, keys: &KeyBackups) -> Result<(Saved, String)> {
+    let names = saved::names(place).await?;
+    for (at, name) in names.iter().enumerate().filter(|(_, name)| named.is_none_or(|named| named == *name)) {
+        match (Saved::read(place, name, keys.address(), &keys.members()).await, names.get(at + 1)) {
+            (Ok(Some(found)), _) => return Ok(found),
+            (Ok(None), _) => {}
+            (Err(error), Some(older)) if error.is::<Damaged>() => {
+                bail!("{error}. For the one before it, add --at {older}")
+            }
+            (Err(error), _) => return Err(error),
+        }
+    }
+    match named.zip(names.first()) {
+        Some((named, newest)) => {
+            bail!("{place} has no finished backup {named}; its newest folder is {newest}")
+        }
+        None => bail!("{place} has no backup: give --from what `igra backup` got as --to"),
+    }
+}
+
+impl Plan {
+    /// Resources that the cluster has already stay as they are.
+    pub async fn make(
+        (saved, made_by): (Saved, String),
+        cluster: &Cluster,
+        patch: Option<&Value>,
+        policy_file: Option<&Path>,
+    ) -> Result<Self> {
+        let mut group = saved.group.clone();
+        patch.into_iter().for_each(|patch| json_patch::merge(&mut group["spec"], patch));
+        let found = cluster.groups().get_opt(group["metadata"]["name"].as_str().unwrap_or_default()).await?;
+        let new_group = found.is_none().then(|| as_applied(group)).transpose()?.map(suspended);
+        let group = found.map_or_else(|| serde_path_to_error::deserialize(json!(new_group)), Ok);
+        let group: SignerGroup = group.map_err(|error| anyhow!("the SignerGroup is not valid: {error}"))?;
+        patch.into_iter().try_for_each(|patch| check_patch(&group, patch, &cluster.namespace))?;
+        let wallet = group_of(&group.spec).context("the SignerGroup is not valid")?;
+        ensure!(
+            wallet.id() == saved.about.group_id,
+            "the backup is of the wallet {}, but the group in namespace {} has or would get the wallet {}",
+            saved.about.address,
+            cluster.namespace,
+            wallet.wallet().address()
+        );
+
+        check_alone(cluster, &saved.about.address).await?;
+
+        let (name, mut policy) = (&group.spec.policy_ref.name, saved.policy.clone());
+        policy["metadata"]["name"] = json!(name);
+        if let Some(file) = policy_file {
+            let Document::Resource { yaml, .. } = Document::read(file)? else {
+                bail!("{} is not a GroupPolicy", file.display())
+            };
+            policy["spec"] = json!(yaml["spec"]);
+        }
+        let (found, wanted) =
+            (cluster.policies().get_opt(name).await?, serde_json::from_value::<GroupPolicy>(policy.clone())?);
+        if let Some((file, found)) = policy_file.zip(found.as_ref()) {
+            ensure!(
+                found.spec == wanted.spec,
+                "another GroupPolicy {name} is there: leave out --policy if that one is newer, or run kubectl apply -f {}. \
+                 If Flux or Argo CD has created it, suspend them first",
+                file.display()
+            );
+        }
+        let (new_policy, policy) =
+            (found.is_none().then(|| as_applied(policy)).transpose()?, found.unwrap_or(wanted));
+        let (rules, signed) = (rules_of(&policy)?, signed_policy(&policy.spec).transpose()?);
+        if let Some(signed) = &signed {
+            check_for(signed, &group).context("give the owners' newest policy with --policy")?;
+        }
+        Ok(Self { saved, made_by, group, signed, rules, new_group, new_policy })
+    }
+
+    /// Also starts these members, which a person had suspended before the backup.
+    pub fn resume(&mut self, members: &[String]) {
+        let Some(group) = &mut self.new_group else { return };
+        let marked = &mut group["metadata"]["annotations"][Mark::RECOVERING.0];
+        let all = marked
+            .as_str()
+            .unwrap_or_default()
+            .split_terminator(',')
+            .chain(members.iter().map(String::as_str));
+        *marked = json!(Vec::from_iter(all).join(","));
+    }
+
+    /// Shows what the person agrees to. The policy may have been tightened since the backup.
+    pub fn show(&self) -> Result<()> {
+        let (Saved { about, history, .. }, by) = (&self.saved, &self.made_by);
+        let nodes = local_nodes(&self.group.spec).flat_map(|(_, nodes)| nodes.iter().map(String::as_str));
+        let nodes = Vec::from_iter(std::collections::BTreeSet::from_iter(nodes)).join(", ");
+        let mut lines = vec![
+            format!(
+                "The backup of {} is from {}, made with the token {by:?}.",
+                about.address,
+                time(about.time)
+            ),
+            format!(
+                "It knows {} payments. The members will ask {nodes} for later ones.",
+                history.summary.events
+            ),
+        ];
+        lines.extend(
+            about.stops.iter().map(|stop| format!("{} has {}. That holds again.", stop.by, stop.ruling.says)),
+        );
+        lines.extend(
+            about.halts.iter().map(|(member, why)| format!("{member} was halted, and will not be: {why}")),
+        );
+        lines.extend(
+            history
+                .summary
+                .moved
+                .then(|| "The group has moved to its successor, and pays nothing.".to_owned()),
+        );
+        lines.extend(
+            about.before_move.then(|| "It is older than the move, so the members will be halted.".to_owned()),
+        );
+        lines.push("The policy:".to_owned());
+        lines
+            .extend(describe::limits(&self.rules).into_iter().map(|line| format!("  {}", line.trim_start())));
+        lines.iter().for_each(|line| eprintln!("{}", lines_as_text(&line.replace('\n', " "))));
+        self.signed.iter().for_each(show);
+        Ok(())
+    }
+}
+
+/// Somebody may have edited a signed policy before the backup, and the person must not take that edit for the owners'.
+fn rules_of(policy: &GroupPolicy) -> Result<PolicyFile> {
+    rules_as_signed(&policy.spec).map_err(|it| {
+        anyhow!(
+            "the GroupPolicy cannot be used: {}: {}. Give the right policy with --policy",
+            it.field,
+            it.what
+        )
+    })
+}
+
+/// Fails if the group does not have all that the patch says.
+fn check_patch(group: &SignerGroup, patch: &Value, namespace: &str) -> Result<()> {
+    let mut spec = json!(group.spec);
+    json_patch::merge(&mut spec, patch);
+    let wanted: SignerGroupSpec = serde_json::from_value(spec).context("--patch")?;
+    if let Some(field) = unknown_field(&serde_yaml::to_value(patch)?, &serde_yaml::to_value(&wanted)?) {
+        bail!("--patch: a SignerGroup has no field spec{field}");
+    }
+    // Only a group that is there has a uid. A new one differs by the members that it suspends.
+    ensure!(
+        group.metadata.uid.is_none() || json!(wanted) == json!(group.spec),
+        "the group is there already, with other settings. First run: kubectl patch signergroup {} -n {namespace} --type merge \
+         --patch '{}'",
+        group.name_any(),
+        json!({"spec": patch})
+    );
+    Ok(())
+}
+
+/// The operator would refuse a second group with these keys, but only after they were copied. It also has the last word
+/// if this person may not list all groups.
+async fn check_alone(cluster: &Cluster, address: &str) -> Result<()> {
+    let all = Api::<SignerGroup>::all(cluster.groups().into_client()).list(&ListParams::default()).await;
+    let has_wallet =
+        |it: &SignerGroup| it.status.as_ref().and_then(|it| it.address.as_deref()) == Some(address);
+    let namespaces = all.into_iter().flatten().filter(has_wallet).filter_map(|it| it.namespace());
+    match Vec::from_iter(namespaces).as_slice() {
+        all @ [other, ..] if !all.contains(&cluster.namespace) => {
+            bail!("the group is in namespace {other} already: add --namespace {other}, or delete it there")
+        }
+        _ => Ok(()),
+    }
+}
+
+/// The group with all its local members stopped, so that they can start one after another. Those that a person had
+/// suspended get no mark, and stay so.
+fn suspended(mut group: Value) -> Value {
+    let mut names = Vec::new();
+    for member in group["spec"]["members"]
+        .as_array_mut()
+        .into_iter()
+        .flatten()
+        .filter(|it| it["local"].is_object() && it["local"]["suspend"] != true)
+    {
+        member["local"]["suspend"] = true.into();
+        names.extend(member["name"].as_str().map(str::to_owned));
+    }
+    let metadata = json!({"annotations": {Mark::RECOVERING.0: names.join(",")}});
+    json_patch::merge(
+        &mut group,
+        &json!({"metadata": metadata, "spec": {"suspend": false, "paused": false}}),
+    );
+    group
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_patch_is_refused_if_it_would_have_no_effect() {
+        let sample = include_str!("../../../../manifests/samples/group.yaml");
+        let mut group: SignerGroup = serde_yaml::from_str(sample).unwrap();
+        group.metadata.uid = Some("there".to_owned());
+        let refusal =
+            |patch| check_patch(&group, &patch, "till").err().map(|it| it.to_string()).unwrap_or_default();
+
+        assert!(
+            refusal(json!({"kaspanode": {"endpoints": ["grpc://a:1"]}})).contains("no field spec.kaspanode")
+        );
+        assert!(
+            refusal(json!({"kaspaNode": {"endpoints": ["grpc://a:1"]}}))
+                .contains("kubectl patch signergroup")
+        );
+        assert_eq!(refusal(json!({"threshold": group.spec.threshold})), "");
+    }
+
+    #[test]
+    fn rules_that_differ_from_the_signed_text_are_not_shown_as_the_owners() {
+        let edited = include_str!("../../../../releases/ba67056f/resources/policy.yaml");
+        let mut policy: GroupPolicy = serde_yaml::from_str(edited).unwrap();
+        assert!(rules_of(&policy).is_ok());
+
+        policy.spec.signed =
+            Some(include_str!("../../../../releases/ba67056f/owners/signed-policy.yaml").to_owned());
+
+        let error = rules_of(&policy).unwrap_err().to_string();
+        assert!(error.contains("the owners signed other rules") && error.contains("--policy"), "{error}");
+    }
+
+    #[tokio::test]
+    async fn the_frozen_backup_of_the_present_format_and_of_each_earlier_one_opens() {
+        for format in 1..=saved::FORMAT {
+            let folder = format!("{}/../releases/backup-{format}", env!("CARGO_MANIFEST_DIR"));
+            let keys = KeyBackups::find(folder.as_ref(), "till").unwrap();
+
+            let (saved, by) = choose(&Place::open(&folder, "till").unwrap(), None, &keys).await.unwrap();
+
+            let group: SignerGroup = serde_json::from_value(suspended(saved.group)).unwrap();
+            assert_eq!(group_of(&group.spec).unwrap().id(), saved.about.group_id);
+            assert!(Mark::RECOVERING.has(&group, "gamma") && by == "owner");
+            let paid = "3a47de358c102faff1cd63945a44945b9574c7b463fe818ae3a863d2cb5ba0da".parse().unwrap();
+            assert_eq!(saved.history.ended_among(&[paid].into()).unwrap().len(), 1);
+        }
+    }
+}

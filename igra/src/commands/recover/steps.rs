@@ -1,0 +1,320 @@
+//! Carries out a recovery: creates the resources, starts the members halted, gives them the history, and lets them pay.
+
+use std::time::Duration;
+
+use anyhow::{Context, Result, anyhow};
+use igra_api::{Refusal, routes};
+use igra_core::StopView;
+use igra_crds::{GroupPolicy, SignerGroup, convert::group_of};
+use igra_group::Digest;
+use k8s_openapi::{api::core::v1::Secret, jiff::Timestamp};
+use kube::{Resource, ResourceExt};
+use serde_json::Value;
+use zeroize::Zeroizing;
+
+use super::{check_quorum, keys::Restored, plan::Plan};
+use crate::{
+    backup::{hold::Hold, saved::Saved},
+    cluster::{
+        Cluster, apply, ready,
+        suspension::{Mark, Suspension},
+    },
+    connect::{
+        exec::{self, PodExec},
+        group_view,
+        signer::Signer,
+    },
+    keys::{card::person, credentials::Credentials, tokens::Tokens},
+    policy::confirmation::Order,
+    terminal::{
+        confirm,
+        output::{in_words, time},
+        progress::Progress,
+    },
+};
+
+/// For a member's volume and image to come.
+const STARTS_WITHIN: Duration = Duration::from_secs(600);
+const LOOKS_FOR_FREEZE: Duration = Duration::from_secs(15);
+
+/// A recovery that the person has agreed to.
+pub struct Recovery<'a> {
+    pub cluster: &'a Cluster,
+    pub plan: &'a Plan,
+    pub reason: String,
+    pub timeout: Duration,
+    pub progress: &'a Progress,
+}
+
+impl Recovery<'_> {
+    /// Returns whether the tokens are new.
+    pub async fn make_objects(&self, restored: &Restored) -> Result<bool> {
+        let (cluster, Plan { group, new_group, new_policy, saved, .. }) = (self.cluster, self.plan);
+        cluster.make_namespace().await?;
+        create::<GroupPolicy>(cluster, new_policy.as_ref(), true).await?;
+        create::<SignerGroup>(cluster, new_group.as_ref(), true).await?;
+        for secret in &restored.secrets {
+            crate::keys::member::create(cluster, secret).await?;
+        }
+        self.progress.done(format!(
+            "the keys of {} in namespace {}",
+            restored.members.join(", "),
+            cluster.namespace
+        ));
+        let mut has_new_tokens = false;
+        // Tokens are in no backup, where a withdrawn one would live on.
+        if let Some(tokens) = &group.spec.api.tokens_secret_ref
+            && cluster.api::<Secret>().get_metadata_opt(&tokens.name).await?.is_none()
+        {
+            let access = Credentials::to(group, saved.about.group_id)?;
+            access.make(group_of(&group.spec).context("the group was checked")?.network(), &[])?;
+            let members = group.spec.members.iter().map(|member| member.name.as_str());
+            let administered = Vec::from_iter(members.filter(|member| access.admin_token(member).is_ok()));
+            let person = access.name().unwrap_or_else(|| person(None));
+            let secret = Tokens::first(&tokens.name, person, &access, &administered)?;
+            crate::keys::member::create(cluster, &secret).await?;
+            self.progress.done(format!("tokens for the API; yours are in {}", access.folder.display()));
+            has_new_tokens = true;
+        }
+        create::<GroupPolicy>(cluster, new_policy.as_ref(), false).await?;
+        create::<SignerGroup>(cluster, new_group.as_ref(), false).await?;
+        self.progress.done("the policy and the group");
+        Ok(has_new_tokens)
+    }
+
+    /// Starts the members one after another, and tells each what must not be paid. So each quorum has a member that knows
+    /// it, wherever this command is interrupted. Returns those that run.
+    pub async fn start(&self, with_keys: &[String]) -> Result<Vec<PodExec>> {
+        let group = &self.cluster.groups().get(&self.plan.group.name_any()).await?;
+        let mut local =
+            Vec::from_iter(group.spec.members.iter().filter_map(|it| Some((&it.name, it.local.as_ref()?))));
+        local.sort_by_key(|(_, local)| local.suspend);
+        let mut started = Vec::new();
+        for (name, local) in local {
+            if !with_keys.contains(name) || local.suspend && !Mark::RECOVERING.has(group, name) {
+                self.progress
+                    .warn(format!("going on without {name}, which is suspended or has no keys here"));
+                continue;
+            }
+            let (member, suspension) = (
+                PodExec::new(self.cluster, group, name),
+                Suspension::of(self.cluster, group, name, Mark::RECOVERING),
+            );
+            suspension.set(false).await?;
+            match self.brief(&member).await {
+                Ok(()) => started.push(member),
+                Err(error) if exec::is_forbidden(&error) => return Err(error),
+                // It ran before this command, perhaps in a group that pays.
+                Err(error) if !local.suspend => {
+                    return Err(error.context(format!(
+                        "could not tell {name} what was cancelled: repair it, or suspend it"
+                    )));
+                }
+                Err(error) => {
+                    self.progress.warn(format!("going on without {name}: {}", in_words(&error)));
+                    suspension.set(true).await?;
+                    let stops = async || Ok(member.is_ready().await?.map(|_| format!("{name} to stop")));
+                    self.progress.wait(self.timeout, stops).await?;
+                }
+            }
+        }
+        check_quorum(group, &Vec::from_iter(started.iter().map(|it| it.member.clone())))?;
+        Ok(started)
+    }
+
+    async fn brief(&self, member: &PodExec) -> Result<()> {
+        let (Saved { about, history, .. }, name) = (&self.plan.saved, &member.member);
+        let starts = async || match member.status("predecessor").await {
+            Ok(view) => group_view::history(&view).map(|_| None),
+            Err(error) if exec::is_forbidden(&error) => Err(error),
+            Err(_) => {
+                let status =
+                    self.cluster.groups().get(&self.plan.group.name_any()).await?.status.unwrap_or_default();
+                if let Some(refused) =
+                    ready::condition(&status, "Valid").filter(|it| it.reason == "WalletTaken")
+                {
+                    return Ok(Some(format!("the operator to accept the group: {}", refused.message)));
+                }
+                let why = status.members.into_iter().find(|it| it.name == *name).and_then(|it| it.message);
+                Ok(Some(format!("{name} to start{}", why.map(|why| format!(": {why}")).unwrap_or_default())))
+            }
+        };
+        self.progress.wait(self.timeout.min(STARTS_WITHIN), starts).await?;
+        if about.before_move {
+            Hold::AfterRecovery.set(member).await?;
+        } else {
+            // A restored PVC may remember the end of the same halt from an earlier recovery.
+            let view = member.status("quarantine").await?;
+            if view.quarantine.is_some() || !Hold::AwaitsRepeatedCancels.was_lifted_at(&view) {
+                Hold::AwaitsRepeatedCancels.set(member).await?;
+            }
+        }
+        history.give_cancelled(member, &self.reason).await?;
+        let mut signer = Signer::of(self.cluster, &self.plan.group, name, &Zeroizing::default());
+        for StopView { ruling, by, .. } in &about.stops {
+            match signer.call(routes::RULE, ruling).await {
+                Err(error) if error.downcast_ref().is_some_and(is_needless) => {
+                    self.progress.warn(format!("{name} does not need a stop of {by}: {error}"));
+                }
+                Err(error) => return Err(error),
+                Ok(_) => {}
+            }
+        }
+        self.progress.done(format!("{name} runs, and knows what was cancelled or stopped"));
+        Ok(())
+    }
+
+    /// Returns whether the group has moved, which it may have done after the backup. The inner error names a gap.
+    pub async fn give_history(&self, members: &[PodExec]) -> Result<Result<bool>> {
+        let (Plan { saved, signed, group, .. }, mut unknown, mut has_moved) = (self.plan, None, false);
+        for member in members {
+            let view = saved.history.give(member, &self.reason, self.timeout, self.progress).await?;
+            has_moved |= view.has_moved();
+            match group_view::history(&view)?.lacks_through {
+                Some(lacks) => unknown = unknown.max(Some((lacks, view.virtual_daa))),
+                None => self.progress.done(format!("{} knows all that the group has paid", member.member)),
+            }
+            if let Some(signed) = signed {
+                let order = Order {
+                    signed,
+                    reason: &self.reason,
+                    ends_delay: false,
+                    timeout: self.timeout.min(STARTS_WITHIN),
+                };
+                order.give(self.cluster, group, &member.member, self.progress).await?;
+            }
+        }
+        let Some((lacks, daa_score)) = unknown else {
+            return Ok(Ok(has_moved || saved.history.summary.moved));
+        };
+        let now = (daa_score, Timestamp::now().as_second().unsigned_abs());
+        let when = |score| time(time_of(score, (saved.about.daa_score, saved.about.time), now));
+        let (from, through) = saved
+            .history
+            .summary
+            .through
+            .map_or(("its beginning".to_owned(), 0), |score| (format!("about {}", when(score)), score));
+        Ok(Err(anyhow!(
+            "nothing shows what the group paid from {from} to about {} (DAA scores {through} to {lacks}): the backup ends \
+             before the Kaspa node's memory begins.\nThe members hold every request, unless members in other clusters know \
+             that time. If you have a later backup, run this command with it. Otherwise see \"Everything was restored or \
+             lost\" in docs/runbook.md",
+            when(lacks)
+        )))
+    }
+
+    /// Lets the members sign once a person has repeated what the backup cannot know.
+    pub async fn lift_halts(
+        &self,
+        members: &[PodExec],
+        newest_policy: Option<Digest>,
+        yes: bool,
+    ) -> Result<()> {
+        let (name, mut held) = (self.plan.group.name_any(), Vec::new());
+        for member in members {
+            let view = member.status("halt").await?;
+            match &view.halt {
+                Some(_) if Hold::AwaitsRepeatedCancels.is_only_halt_of(&view) => held.push(member),
+                Some(halt) => self.progress.warn(format!("{} stays halted: {}", member.member, halt.text)),
+                None => {}
+            }
+        }
+        self.await_newest_policy(members, newest_policy).await?;
+        let rights = match self.plan.signed {
+            Some(_) => "a token (igra token add), and the key of the requester or of a policy administrator. Or run igra-signer \
+                        forbid in each member's pod".to_owned(),
+            None => format!("igra access --admin --group {name} | igra token add --admin --group {name} -"),
+        };
+        self.progress.warn(format!(
+            "repeat each cancel and each stop since {} now, before the group pays. For a cancel you need: {rights}",
+            time(self.plan.saved.about.cancels_until)
+        ));
+        if !held.is_empty() {
+            let answer = self.progress.ask(|| confirm::ask("Have all of them been repeated?", yes));
+            answer.ok().context("the members stay halted: run this command again when they have been")?;
+        }
+        for member in held {
+            Hold::AwaitsRepeatedCancels.lift(member).await?;
+        }
+        Ok(())
+    }
+
+    /// A recovery with the earlier policy must not pay without what the newest one has tightened. That includes
+    /// members that stay halted for another reason, because nothing asks for the policy when that halt ends.
+    async fn await_newest_policy(&self, members: &[PodExec], newest: Option<Digest>) -> Result<()> {
+        let is_outdated = |hash| match newest {
+            Some(newest) => hash != newest,
+            None => self.plan.saved.about.policies.iter().any(|it| it.baseline == Some(hash)),
+        };
+        if !self.plan.signed.as_ref().is_some_and(|signed| is_outdated(signed.hash())) {
+            return Ok(());
+        }
+        self.progress.warn("the owners have signed a newer policy: apply it now with kubectl apply");
+        for member in members {
+            let awaited = async || {
+                let policy = member.status("policy").await?.signed_policy;
+                Ok(policy
+                    .is_none_or(|it| is_outdated(it.signature.hash))
+                    .then(|| format!("{} to get the newer policy", member.member)))
+            };
+            self.progress.wait(self.timeout, awaited).await?;
+        }
+        Ok(())
+    }
+
+    /// A frozen group never becomes ready, and a guardian may repeat a freeze at any time.
+    pub async fn wait(&self, members: &[PodExec]) -> Result<()> {
+        let (group, name) = (&self.plan.group, self.plan.group.name_any());
+        let are_all =
+            members.len() == group.spec.members.iter().filter(|member| member.local.is_some()).count();
+        let kind = if are_all { "Ready" } else { "Available" };
+        let frozen = async {
+            for member in members.iter().cycle() {
+                let view = member.status("predecessor").await;
+                if view.is_ok_and(|view| view.freeze().is_some()) {
+                    break;
+                }
+                tokio::time::sleep(LOOKS_FOR_FREEZE).await;
+            }
+        };
+        tokio::select! {
+            ready = ready::wait_for(kind, self.cluster, &name, self.timeout, self.progress) => drop(ready?),
+            () = frozen => self.progress.warn("the group is frozen, and pays nothing until its policy lifts that"),
+        }
+        Ok(())
+    }
+}
+
+/// Whether the policy has lifted a stop or dropped its guardian, or the payment has ended.
+fn is_needless(refused: &Refusal) -> bool {
+    [403, 409, 410].contains(&refused.status) && !refused.is_because(&igra_core::Ignored::TooMany)
+}
+
+async fn create<K: Resource<DynamicType = ()>>(
+    cluster: &Cluster,
+    object: Option<&Value>,
+    dry_run: bool,
+) -> Result<()> {
+    let Some(object) = object else { return Ok(()) };
+    let params = apply::params(dry_run);
+    let made = cluster.untyped::<K>().create(&params, &serde_json::from_value(object.clone())?).await;
+    made.map(drop).with_context(|| format!("could not make the {}", K::kind(&())))
+}
+
+/// The time of a DAA score, on the line through two known scores with their times.
+fn time_of(score: u64, (then, at): (u64, u64), (now, utc): (u64, u64)) -> u64 {
+    let seconds_each = utc.saturating_sub(at) as f64 / now.saturating_sub(then).max(1) as f64;
+    (at as f64 + (score as f64 - then as f64) * seconds_each) as u64
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_score_before_or_after_the_backup_gets_its_time() {
+        let times = [900, 1_000, 1_500].map(|score| time_of(score, (1_000, 5_000), (2_000, 5_100)));
+
+        assert_eq!(times, [4_990, 5_000, 5_050]);
+    }
+}

@@ -1,0 +1,128 @@
+//! Checks that a recovery uses the policy that the members followed, and that it does not shorten the owners' timelock.
+//!
+//! A new database applies the confirmed policy at once, because it has no earlier one that could hold payments back.
+
+use anyhow::{Result, bail};
+use igra_config::SignedPolicy;
+use igra_group::Digest;
+
+use crate::{backup::saved::Followed, terminal::output::time};
+
+/// The signed policy with which the group would be recovered.
+pub struct Candidate {
+    hash: Digest,
+    /// The owners' timelock in seconds, if they have one.
+    delay: Option<u64>,
+    /// Whether the person named it with `--policy`.
+    is_named: bool,
+}
+
+impl Candidate {
+    pub fn new(signed: &SignedPolicy, is_named: bool) -> Self {
+        Self { hash: signed.hash(), delay: signed.owners().delay.map(|delay| delay.seconds()), is_named }
+    }
+
+    /// Fails if the members had another policy at the time of the backup, unless the person has chosen this one.
+    pub fn check_is_followed(&self, followed: &[Followed]) -> Result<()> {
+        match followed.iter().find(|it| it.hash != self.hash).filter(|_| !self.is_named) {
+            Some(other) => bail!(
+                "the GroupPolicy has the hash {}, but members followed the policy {} when the backup was made. Get the \
+                 newest policy from the owners, and give it with --policy",
+                self.hash,
+                other.hash
+            ),
+            None => Ok(()),
+        }
+    }
+
+    /// Why the policy's timelock may still run, and how to keep it. Backups of earlier releases list no policies.
+    pub fn running_timelock(&self, (followed, saved_at): (&[Followed], u64), now: u64) -> Option<String> {
+        let delay = self.delay?;
+        let same = || followed.iter().filter(|it| it.hash == self.hash);
+        let runs =
+            |end: u64| (now < end).then(|| format!("may run until {}. You can wait until then", time(end)));
+        let cause = if followed.is_empty() && !self.is_named {
+            runs(saved_at.saturating_add(delay))?
+        } else if same().any(is_kept_by_halt) {
+            "a halt has kept from ending. If no owner knows this policy, their keys are stolen: never apply it".to_owned()
+        } else if same().next().is_some() {
+            runs(same().filter_map(|it| it.delayed_until).max()?)?
+        } else if followed.iter().any(|it| it.baseline == Some(self.hash)) {
+            return None;
+        } else {
+            "is unknown to the backup, and may still run. If the owners applied it long enough ago, add --end-delay".to_owned()
+        };
+        let is_over = |it: &Followed| !is_kept_by_halt(it) && it.delayed_until.is_none_or(|end| end <= now);
+        let earlier = followed.iter().find_map(|it| if is_over(it) { Some(it.hash) } else { it.baseline });
+        let earlier = earlier.map_or("the policy before it".to_owned(), |hash| format!("the policy {hash}"));
+        Some(format!(
+            "a recovery would end the timelock of this policy, which {cause}.\nTo keep the timelock, start from {earlier} \
+             (give it with --policy, unless the backup has it), add --await-policy {}, and apply the newest policy when the command \
+             asks for it: its timelock then starts again.\nOr add --end-delay to allow at once what it loosens",
+            self.hash
+        ))
+    }
+}
+
+fn is_kept_by_halt(followed: &Followed) -> bool {
+    followed.halted && followed.delayed_until.is_some()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const OLD: Digest = Digest([1; 32]);
+    const NEW: Digest = Digest([2; 32]);
+    const IN_TIMELOCK: Followed =
+        Followed { hash: NEW, baseline: Some(OLD), delayed_until: Some(900), halted: false };
+    const SETTLED: Followed = Followed { hash: OLD, baseline: None, delayed_until: None, halted: false };
+
+    fn candidate(hash: Digest, is_named: bool) -> Candidate {
+        Candidate { hash, delay: Some(700), is_named }
+    }
+
+    #[test]
+    fn a_policy_that_git_has_put_back_is_used_only_if_it_is_named() {
+        assert!(candidate(OLD, false).check_is_followed(&[IN_TIMELOCK]).is_err());
+        assert!(candidate(OLD, false).check_is_followed(&[SETTLED, IN_TIMELOCK]).is_err());
+        assert!(candidate(OLD, true).check_is_followed(&[IN_TIMELOCK]).is_ok());
+        assert!(candidate(NEW, false).check_is_followed(&[IN_TIMELOCK]).is_ok());
+    }
+
+    #[test]
+    fn a_timelock_that_ran_at_the_backup_holds_until_its_end() {
+        let at = |now| candidate(NEW, false).running_timelock((&[IN_TIMELOCK], 100), now);
+
+        assert!(at(899).unwrap().contains(&OLD.to_string()));
+        assert_eq!(at(900), None);
+        assert_eq!(candidate(OLD, true).running_timelock((&[IN_TIMELOCK], 100), 0), None);
+    }
+
+    #[test]
+    fn a_timelock_that_a_halt_kept_from_ending_holds_whatever_the_time() {
+        let halted = |followed| [followed, Followed { halted: true, ..followed }];
+
+        let why = candidate(NEW, false).running_timelock((&halted(IN_TIMELOCK)[1..], 100), u64::MAX).unwrap();
+
+        assert!(why.contains("a halt") && why.contains(&format!("start from the policy {OLD}")), "{why}");
+        assert!(candidate(NEW, true).running_timelock((&halted(IN_TIMELOCK), 100), u64::MAX).is_some());
+        assert_eq!(candidate(OLD, true).running_timelock((&halted(IN_TIMELOCK), 100), u64::MAX), None);
+        assert_eq!(candidate(OLD, false).running_timelock((&halted(SETTLED), 100), 0), None);
+    }
+
+    #[test]
+    fn a_policy_that_is_newer_than_the_backup_may_still_be_in_its_timelock() {
+        assert!(candidate(NEW, true).running_timelock((&[SETTLED], 100), u64::MAX).is_some());
+        assert_eq!(candidate(OLD, false).running_timelock((&[SETTLED], 100), 0), None);
+        let without_timelock = Candidate { delay: None, ..candidate(NEW, true) };
+        assert_eq!(without_timelock.running_timelock((&[SETTLED], 100), 0), None);
+    }
+
+    #[test]
+    fn with_a_backup_of_an_earlier_release_the_timelock_counts_from_the_backup() {
+        assert!(candidate(NEW, false).running_timelock((&[], 100), 799).is_some());
+        assert_eq!(candidate(NEW, false).running_timelock((&[], 100), 800), None);
+        assert!(candidate(NEW, true).running_timelock((&[], 100), 800).is_some());
+    }
+}

@@ -1,0 +1,272 @@
+//! `igra relay`: reads Hyperlane messages from an EVM chain, proves each by its validators' checkpoints, and delivers it
+//! to the group until it is paid.
+//!
+//! It holds no key, and members verify all that it sends. But they do not ask the origin, and validators sign before a
+//! message is final. So the relay delivers only what is deep enough, and stops if a reorganisation may have gone deeper.
+
+mod admin;
+mod checkpoints;
+mod compare;
+mod deliver;
+mod members;
+mod origin;
+mod scan;
+mod state;
+mod tally;
+
+use std::{mem, net::SocketAddr, num::NonZeroU32, path::PathBuf, time::Duration};
+
+use anyhow::{Context, Result, ensure};
+use clap::Args;
+use futures::future::join_all;
+use igra_api::client::Token;
+use igra_config::HexBytes;
+use igra_events::hyperlane;
+use tokio::{
+    signal::unix::{SignalKind, signal},
+    time::sleep,
+};
+
+use self::{
+    admin::{Admin, Trouble},
+    checkpoints::Location,
+    compare::Standing,
+    deliver::Courier,
+    members::Question,
+    origin::Origin,
+    scan::Scanner,
+    state::{Route, State, StateFile},
+};
+use crate::{
+    connect::{signer::Signer, urls::UrlFlags},
+    terminal::{
+        output::{Output, in_words},
+        progress::Progress,
+    },
+};
+
+pub const EXAMPLES: &str = "Examples:
+  ORIGIN_RPC=https://… igra relay --state relay.json --from-block 1200000 \\
+    --mailbox 0x3a86… --tree-hook 0x7571… --sender 0x4bb8… --destination 7 \\
+    --checkpoints s3://first/eu-central-1/igra --checkpoints https://second.example/igra \\
+    --url http://alpha:8080 --url http://beta:8080 --url http://gamma:8080 --access relay
+  igra relay --state relay.json --list
+
+It runs until it is stopped, and goes on from its state. Any number of relays may run, each with a state of its own.";
+
+#[derive(Args, Debug)]
+pub struct Relay {
+    /// The file with the last block that was read, and the messages that are not paid yet
+    #[arg(long, value_name = "FILE")]
+    state: PathBuf,
+    /// Only print the messages of that file, and why each one waits
+    #[arg(long)]
+    list: bool,
+    #[arg(long, value_enum, default_value_t, requires = "list")]
+    output: Output,
+    #[command(flatten)]
+    reading: Option<Reading>,
+    /// Where a validator publishes: a folder, an HTTP URL, or s3://BUCKET/REGION/FOLDER. Repeat it for each validator
+    #[arg(long, value_name = "PLACE", required_unless_present = "list")]
+    checkpoints: Vec<String>,
+    #[command(flatten)]
+    urls: UrlFlags,
+    /// The most calls a second to the EVM node
+    #[arg(long, value_name = "N", default_value = "5")]
+    calls_per_second: NonZeroU32,
+    /// The most blocks in one call. The relay asks for fewer while the node refuses that
+    #[arg(long, value_name = "N", default_value = "2000")]
+    max_blocks: NonZeroU32,
+    /// How long to wait when there is nothing to do
+    #[arg(long, value_name = "TIME", default_value = "2s")]
+    poll: humantime::Duration,
+    /// Go on without the message with this id: one that is cancelled, can never be paid, or was undone by the origin
+    #[arg(long, value_name = "ID")]
+    dismiss: Vec<HexBytes<32>>,
+    /// Serve /metrics at this address
+    #[arg(long, value_name = "IP:PORT")]
+    metrics: Option<SocketAddr>,
+}
+
+/// Which messages are read. The URL of the EVM node is in `ORIGIN_RPC`, because it often holds a secret.
+#[derive(Args, Debug)]
+struct Reading {
+    /// The address of the Mailbox
+    #[arg(long, value_name = "ADDRESS", required = false, required_unless_present = "list")]
+    mailbox: HexBytes<20>,
+    /// The `treeHook` of the group's source
+    #[arg(long, value_name = "ADDRESS", required = false, required_unless_present = "list")]
+    tree_hook: HexBytes<20>,
+    /// The `sender` of the group's source
+    #[arg(long, value_name = "ADDRESS", required = false, required_unless_present = "list")]
+    sender: HexBytes<32>,
+    /// The `destination` of the group's source
+    #[arg(long, value_name = "DOMAIN", required = false, required_unless_present = "list")]
+    destination: u32,
+    /// The first block to read, if there is no state yet
+    #[arg(long, value_name = "NUMBER", required = false, required_unless_present = "list")]
+    from_block: u64,
+    /// How many blocks must follow a message. No reorganisation may ever go so deep [default: until its block is finalized]
+    #[arg(long, value_name = "BLOCKS")]
+    depth: Option<u64>,
+}
+
+/// A relay that runs.
+struct Running {
+    file: StateFile,
+    state: State,
+    scanner: Scanner,
+    locations: Vec<Location>,
+    courier: Courier,
+    /// The members that did not answer in this round.
+    away: Vec<Signer>,
+    urls: UrlFlags,
+    token: Option<Token>,
+    admin: Admin,
+    /// Why the last try of a message has failed.
+    undelivered: Option<String>,
+    /// Why the last comparison keeps the relay from delivering.
+    doubt: Option<String>,
+}
+
+impl Relay {
+    pub async fn run(self) -> Result<()> {
+        let Some(reading) = self.reading.as_ref().filter(|_| !self.list) else {
+            return state::print(&self.state, self.output);
+        };
+        let mut running = self.start(reading).await?;
+        let mut terminated = signal(SignalKind::terminate())?;
+        // The state is written whole or not at all, so any moment is good for the end.
+        tokio::select! {
+            failed = running.go_on(self.poll.into()) => failed,
+            _ = terminated.recv() => Ok(()),
+        }
+    }
+
+    async fn start(&self, reading: &Reading) -> Result<Running> {
+        let Reading { mailbox, tree_hook, sender, destination, from_block, depth } = *reading;
+        ensure!(self.urls.are_given(), "name the API of each member with --url");
+        let url = std::env::var("ORIGIN_RPC").context("set ORIGIN_RPC to the URL of a node of the origin")?;
+        let origin = Origin::new(&url, self.calls_per_second)?;
+        let locations = self.checkpoints.iter().map(|place| Location::open(place)).collect::<Result<_>>()?;
+        let token = self.urls.access().map(|access| access.token()).transpose()?;
+        let signers = self.urls.signers(&token).await;
+        let route = Route { mailbox, tree_hook, sender, destination };
+        let (file, state) = StateFile::open(&self.state, route, from_block)?;
+        Ok(Running {
+            file,
+            state,
+            scanner: Scanner::new(origin, from_block, depth, self.max_blocks.get().into()),
+            locations,
+            courier: Courier::new(signers, self.dismiss.clone()),
+            admin: Admin::start(self.metrics).await?,
+            away: Vec::new(),
+            urls: self.urls.clone(),
+            token,
+            undelivered: None,
+            doubt: None,
+        })
+    }
+}
+
+impl Running {
+    /// Ends only if the state cannot be written.
+    async fn go_on(&mut self, poll: Duration) -> Result<()> {
+        Progress::new().done(format!("reading the origin from block {}", self.state.next_block));
+        loop {
+            let has_more = self.round().await;
+            self.file.save(&self.state)?;
+            self.admin.show(&self.state, &self.scanner);
+            if !has_more {
+                sleep(poll).await;
+            }
+        }
+    }
+
+    /// Returns whether more work is due at once. Nothing is delivered unless this round has shown that the origin still
+    /// has the blocks that were read, and the messages that the group has.
+    async fn round(&mut self) -> bool {
+        let read = self.read().await;
+        let cause =
+            |trouble| read.as_ref().err().filter(|(it, _)| *it == trouble).map(|(_, error)| in_words(error));
+        self.admin.note(Trouble::Reorganisation, cause(Trouble::Reorganisation).or(self.doubt.clone()));
+        self.admin.note(Trouble::Origin, cause(Trouble::Origin));
+        self.admin.note(Trouble::Members, cause(Trouble::Members).or(self.undelivered.clone()));
+        let (has_more_blocks, unfound) = match read {
+            Ok((has_more, Standing::Level)) => (has_more, None),
+            Ok((has_more, Standing::Behind(unfound))) => (has_more, Some(unfound)),
+            Ok((_, Standing::Unfinished)) => return true,
+            Err(_) => return false,
+        };
+        let usable = look_for_flags(&self.locations, &mut self.state, &mut self.admin).await;
+        if !self.state.flagged.is_empty() {
+            return has_more_blocks;
+        }
+        let delivered = self.courier.deliver_due(&mut self.state, unfound, &usable, &self.admin).await;
+        // A round without a try shows nothing about the members.
+        if !matches!(delivered, Ok(0)) {
+            self.undelivered = delivered.as_ref().err().map(in_words);
+        }
+        has_more_blocks || delivered.is_ok_and(|tried| tried == deliver::AT_ONCE)
+    }
+
+    /// Reads the next blocks, and compares their messages with the group's. Returns also whether more blocks can be read.
+    async fn read(&mut self) -> Result<(bool, Standing), (Trouble, anyhow::Error)> {
+        let of_origin = |error: anyhow::Error| match error.is::<scan::Undone>() {
+            true => (Trouble::Reorganisation, error),
+            false => (Trouble::Origin, error),
+        };
+        self.state.has_searched = false;
+        let Route { sender, destination, .. } = self.state.route;
+        let origin = self.scanner.domain(self.state.route).await.map_err(of_origin)?;
+        let has_more = self.scanner.next(&mut self.state).await.map_err(of_origin)?;
+        let route = hyperlane::Route { origin, sender, destination };
+        let from = self.state.uncompared.as_ref().map_or(u32::MAX, |nonces| nonces.start);
+        let has_read_all = self.scanner.behind(&self.state) == 0;
+        let question = Question { route, from, wants_all: has_read_all };
+        let asked = members::ask(&mut self.courier.signers, &mut self.away, question).await;
+        // A load balancer may have other members by now.
+        if asked.is_err() {
+            (self.courier.signers, self.away) = (self.urls.signers(&self.token).await, Vec::new());
+        }
+        let (taken, silent) = asked.map_err(|error| (Trouble::Members, error))?;
+        self.admin.note(Trouble::Member, silent.as_ref().map(in_words));
+        compare::note(&taken, &self.courier.dismissed, &mut self.state);
+        self.doubt = compare::doubt(&self.state).map(|doubt| doubt.to_string());
+        let shallow = self.scanner.look_ahead(&self.state).await.map_err(of_origin)?;
+        self.state.unfound.retain(|message| !shallow.contains(message));
+        self.state.has_searched = has_read_all && !self.state.is_new && self.state.skipped.is_none();
+        Ok((has_more, compare::standing(&taken, &self.state)))
+    }
+}
+
+/// Notes which places have a flag, and returns those that answer.
+async fn look_for_flags<'a>(
+    locations: &'a [Location],
+    state: &mut State,
+    admin: &mut Admin,
+) -> Vec<&'a Location> {
+    let flags = join_all(locations.iter().map(Location::has_flag)).await;
+    let (mut usable, mut failed, before) = (Vec::new(), None, mem::take(&mut state.flagged));
+    for (location, flag) in locations.iter().zip(flags) {
+        let place = location.to_string();
+        // A place that does not answer has not taken its flag back.
+        let has_flag = flag.as_ref().map_or(before.contains(&place), |flag| *flag);
+        state.flagged.extend(has_flag.then_some(place));
+        match flag {
+            Ok(_) => usable.push(location),
+            Err(error) => failed = Some(in_words(&error)),
+        }
+    }
+    let (full, empty): (Vec<_>, Vec<_>) = locations.iter().partition(|place| place.has_checkpoints());
+    let empty = empty.first().filter(|_| !full.is_empty()).map(|place| {
+        format!("{place} shows no checkpoint, and would show no flag: check its address. A private bucket needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
+    });
+    let flagged = state.flagged.first();
+    admin.note(
+        Trouble::Flag,
+        flagged.map(|place| format!("{place} has reorg_flag.json: its validator saw a reorganisation")),
+    );
+    admin.note(Trouble::Validator, failed.or(empty));
+    usable
+}

@@ -1,0 +1,138 @@
+//! Shows how a relay is: as metrics, and as one line of its log whenever a trouble begins, changes or ends.
+
+use std::{collections::BTreeMap, net::SocketAddr};
+
+use anyhow::{Context, Result};
+use axum::{Router, routing::get};
+use prometheus::{IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry, TextEncoder};
+use tokio::net::TcpListener;
+
+use super::{
+    scan::Scanner,
+    state::{Pending, State, Waits},
+};
+use crate::terminal::progress::Progress;
+
+/// With any but `Validator` and `Member`, nothing is delivered.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Trouble {
+    Origin,
+    Reorganisation,
+    Flag,
+    Validator,
+    Member,
+    Members,
+}
+
+/// The alerts in `manifests/monitoring/rules.yaml` match these labels, and those of [`WAITS`].
+const TROUBLES: [(Trouble, &str); 6] = [
+    (Trouble::Origin, "origin"),
+    (Trouble::Reorganisation, "reorganisation"),
+    (Trouble::Flag, "flag"),
+    (Trouble::Validator, "validator"),
+    (Trouble::Member, "member"),
+    (Trouble::Members, "members"),
+];
+const WAITS: [(Option<Waits>, &str); 6] = [
+    (None, "new"),
+    (Some(Waits::Origin), "origin"),
+    (Some(Waits::Validators), "validators"),
+    (Some(Waits::Payment), "payment"),
+    (Some(Waits::Finality), "finality"),
+    (Some(Waits::Unpayable), "unpayable"),
+];
+
+pub struct Admin {
+    troubles: BTreeMap<Trouble, String>,
+    trouble: IntGaugeVec,
+    messages: IntGaugeVec,
+    ended: IntCounterVec,
+    behind: IntGauge,
+    oldest: IntGauge,
+    head: IntGauge,
+}
+
+impl Admin {
+    pub async fn start(listen: Option<SocketAddr>) -> Result<Self> {
+        let opts = |name: &str, help: &str| Opts::new(format!("igra_relay_{name}"), help);
+        let admin = Self {
+            troubles: BTreeMap::new(),
+            trouble: IntGaugeVec::new(opts("trouble", "1 while the relay has this trouble."), &["kind"])?,
+            messages: IntGaugeVec::new(
+                opts("messages", "Messages that are not final, by what they wait for."),
+                &["state"],
+            )?,
+            ended: IntCounterVec::new(
+                opts("ended_total", "Messages that need the relay no more."),
+                &["result"],
+            )?,
+            behind: IntGauge::with_opts(opts(
+                "blocks_behind",
+                "Blocks that are deep enough and not read yet.",
+            ))?,
+            oldest: IntGauge::with_opts(opts(
+                "oldest_timestamp_seconds",
+                "When the oldest payable message that is not settled was found, or 0.",
+            ))?,
+            head: IntGauge::with_opts(opts(
+                "head_timestamp_seconds",
+                "The time of the origin's newest block when another one last became deep enough, or 0.",
+            ))?,
+        };
+        let registry = Registry::new();
+        registry.register(Box::new(admin.trouble.clone()))?;
+        registry.register(Box::new(admin.messages.clone()))?;
+        registry.register(Box::new(admin.ended.clone()))?;
+        registry.register(Box::new(admin.behind.clone()))?;
+        registry.register(Box::new(admin.oldest.clone()))?;
+        registry.register(Box::new(admin.head.clone()))?;
+        if let Some(address) = listen {
+            let listener =
+                TcpListener::bind(address).await.with_context(|| format!("could not listen at {address}"))?;
+            let text =
+                async move || TextEncoder::new().encode_to_string(&registry.gather()).unwrap_or_default();
+            tokio::spawn(axum::serve(listener, Router::new().route("/metrics", get(text))).into_future());
+        }
+        Ok(admin)
+    }
+
+    /// Notes that a trouble has this cause now, or is over.
+    pub fn note(&mut self, trouble: Trouble, cause: Option<String>) {
+        match cause {
+            Some(cause) if self.troubles.get(&trouble) == Some(&cause) => {}
+            Some(cause) => {
+                let result = match trouble {
+                    Trouble::Validator => "going on without a validator",
+                    Trouble::Member => "going on without a member",
+                    _ => "delivering nothing",
+                };
+                Progress::new().warn(format!("{result}: {cause}"));
+                self.troubles.insert(trouble, cause);
+            }
+            None => {
+                if let Some(cause) = self.troubles.remove(&trouble) {
+                    Progress::new().done(format!("this is over: {cause}"));
+                }
+            }
+        }
+    }
+
+    pub fn count(&self, result: &str) {
+        self.ended.with_label_values(&[result]).inc();
+    }
+
+    pub fn show(&self, state: &State, scanner: &Scanner) {
+        for (trouble, kind) in TROUBLES {
+            self.trouble.with_label_values(&[kind]).set(self.troubles.contains_key(&trouble).into());
+        }
+        for (waits, label) in WAITS {
+            let count = state.messages.values().filter(|message| message.waits == waits).count();
+            self.messages.with_label_values(&[label]).set(count as i64);
+        }
+        let is_due = |message: &&Pending| !matches!(message.waits, Some(Waits::Finality | Waits::Unpayable));
+        let oldest = state.messages.values().filter(is_due).map(|message| message.found).min();
+        self.oldest.set(oldest.unwrap_or(0).cast_signed());
+        self.behind.set(scanner.behind(state).cast_signed());
+        self.head.set(scanner.head_time.cast_signed());
+    }
+}

@@ -1,0 +1,233 @@
+//! Keeps a relay's place on the origin, and its messages that are not final, in one file.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fs::{self, File},
+    io::{ErrorKind, Write},
+    ops::{Not, Range},
+    path::{Path, PathBuf},
+    time::UNIX_EPOCH,
+};
+
+use anyhow::{Context, Result, anyhow, ensure};
+use igra_config::{HexBytes, text::visible};
+use igra_events::{Bytes, hyperlane::Numbered};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use crate::terminal::output::{Output, time};
+
+const FORMAT: u32 = 1;
+
+/// The messages that a relay carries.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Route {
+    pub mailbox: HexBytes<20>,
+    pub tree_hook: HexBytes<20>,
+    pub sender: HexBytes<32>,
+    pub destination: u32,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct State {
+    format: u32,
+    pub route: Route,
+    pub next_block: u64,
+    /// The number and the hash of the last block that was read.
+    pub last_block: Option<(u64, HexBytes<32>)>,
+    /// The index of the last message in the tree, of whatever route, and its block.
+    pub last_leaf: Option<(u32, u64)>,
+    /// The nonces that were read, and not compared with the group's messages yet.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub uncompared: Option<Range<u32>>,
+    /// Whether no message was compared yet.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub is_new: bool,
+    /// The group's last message before the first one that was read, until it is dismissed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub skipped: Option<Numbered>,
+    /// The messages that a member has named, and that the relay has not found on the origin.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub unfound: BTreeSet<Numbered>,
+    /// Whether the last round has looked for those up to the origin's newest block. Only then are they gone.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub has_searched: bool,
+    /// The places that had a flag when they last answered.
+    pub flagged: BTreeSet<String>,
+    pub messages: BTreeMap<HexBytes<32>, Pending>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Pending {
+    pub message: Bytes,
+    /// None if the hook did not put it into the tree.
+    pub leaf: Option<u32>,
+    /// The transaction of the origin that sent it.
+    pub transaction: HexBytes<32>,
+    /// When the relay found it, in seconds since 1970.
+    pub found: u64,
+    /// None before the first try.
+    pub waits: Option<Waits>,
+    pub why: String,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Waits {
+    /// The group has a later message, which the relay has not read yet.
+    Origin,
+    Validators,
+    Payment,
+    /// Its payment is settled.
+    Finality,
+    /// The group refuses it. Another policy may allow it, so it is still tried.
+    Unpayable,
+}
+
+/// Only one relay at a time has it.
+pub struct StateFile {
+    path: PathBuf,
+    saved: Option<State>,
+    _lock: File,
+}
+
+impl Pending {
+    pub fn new(message: Bytes, leaf: Option<u32>, transaction: HexBytes<32>) -> Self {
+        let found = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();
+        Self { message, leaf, transaction, found, waits: None, why: "it was not tried yet".to_owned() }
+    }
+}
+
+impl StateFile {
+    /// Without a file, the state begins at this block.
+    pub fn open(path: &Path, route: Route, next_block: u64) -> Result<(Self, State)> {
+        let lock = path.with_added_extension("lock");
+        let lock = File::create(&lock).with_context(|| format!("could not write {}", lock.display()))?;
+        lock.try_lock()
+            .map_err(|_| anyhow!("another relay uses {}: give each its own --state", path.display()))?;
+        let saved = read(path)?;
+        let new = || State {
+            format: FORMAT,
+            route,
+            next_block,
+            last_block: None,
+            last_leaf: None,
+            uncompared: None,
+            is_new: true,
+            skipped: None,
+            unfound: BTreeSet::new(),
+            has_searched: false,
+            flagged: BTreeSet::new(),
+            messages: BTreeMap::new(),
+        };
+        let state = saved.clone().unwrap_or_else(new);
+        ensure!(
+            state.route == route,
+            "{} is for other messages, {}: name a new --state",
+            path.display(),
+            json!(state.route)
+        );
+        Ok((Self { path: path.to_owned(), saved, _lock: lock }, state))
+    }
+
+    /// A crash leaves the old file or the new one.
+    pub fn save(&mut self, state: &State) -> Result<()> {
+        if self.saved.as_ref() == Some(state) {
+            return Ok(());
+        }
+        let (unfinished, text) =
+            (self.path.with_added_extension("new"), serde_json::to_string_pretty(state)? + "\n");
+        let written = File::create(&unfinished).and_then(|mut file| {
+            file.write_all(text.as_bytes())?;
+            file.sync_all()?;
+            fs::rename(&unfinished, &self.path)
+        });
+        written.with_context(|| format!("could not write {}", self.path.display()))?;
+        self.saved = Some(state.clone());
+        Ok(())
+    }
+}
+
+/// `igra relay --list`.
+pub fn print(path: &Path, output: Output) -> Result<()> {
+    let state =
+        read(path)?.with_context(|| format!("{} is not there: has the relay run yet?", path.display()))?;
+    let gone = state.has_searched.then_some(&state.unfound);
+    if output == Output::Json {
+        println!("{}", json!({"nextBlock": state.next_block, "messages": state.messages, "gone": gone}));
+        return Ok(());
+    }
+    println!(
+        "The next block to read is {}. Messages that are not final: {}",
+        state.next_block,
+        state.messages.len()
+    );
+    match gone {
+        Some(gone) => println!("Messages of the group that are gone from the origin: {}", gone.len()),
+        None => println!("The relay has not compared the group's messages with the whole origin."),
+    }
+    for Numbered { nonce, id } in gone.into_iter().flatten() {
+        println!("  {id} with the nonce {nonce}");
+    }
+    let mut messages = Vec::from_iter(&state.messages);
+    messages.sort_by_key(|(_, message)| (message.waits != Some(Waits::Unpayable), message.leaf));
+    for (id, Pending { transaction, found, waits, why, .. }) in messages {
+        let verdict = if *waits == Some(Waits::Unpayable) { "cannot be paid" } else { "waits" };
+        println!("\n{id} {verdict}: {}\n  sent by {transaction}, found at {}", visible(why), time(*found));
+    }
+    Ok(())
+}
+
+fn read(path: &Path) -> Result<Option<State>> {
+    let text = match fs::read(path) {
+        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
+        text => text.with_context(|| format!("could not read {}", path.display()))?,
+    };
+    let state = serde_json::from_slice(&text).ok().filter(|state: &State| state.format == FORMAT);
+    state.map(Some).with_context(|| {
+        format!(
+            "{} is no state of a relay of this version. Move it away, and the relay begins at --from-block",
+            path.display()
+        )
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const FROZEN: &str = include_str!("../../../../releases/relay-1.json");
+
+    #[test]
+    fn the_waiting_messages_of_format_1_are_read_whole() {
+        for written in [
+            include_str!("../../../../releases/relay-1-waiting.json"),
+            include_str!("../../../../releases/relay-1-unfound.json"),
+        ] {
+            let state: State = serde_json::from_str(written).unwrap();
+
+            assert_eq!(json!(state), written.parse::<serde_json::Value>().unwrap());
+        }
+    }
+
+    #[test]
+    fn a_state_of_format_1_is_continued_by_one_relay_of_its_route() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("relay.json");
+        fs::write(&path, FROZEN).unwrap();
+        let route = read(&path).unwrap().unwrap().route;
+
+        let (file, state) = StateFile::open(&path, route, 0).unwrap();
+
+        assert_eq!(json!(state), FROZEN.parse::<serde_json::Value>().unwrap());
+        let refusal = |route| StateFile::open(&path, route, 0).err().unwrap().to_string();
+        assert!(refusal(route).contains("another relay"));
+        drop(file);
+        assert!(refusal(Route { destination: 9, ..route }).contains("is for other messages"));
+        fs::write(&path, &FROZEN[..99]).unwrap();
+        assert!(refusal(route).contains("Move it away"));
+    }
+}

@@ -1,0 +1,99 @@
+//! `igra restore`: brings a member's keys back from their backup.
+
+use std::path::PathBuf;
+
+use anyhow::{Context, Result, ensure};
+use clap::Args;
+use igra_crds::convert::signed_policy;
+use igra_group::Digest;
+use igra_keys::{Backup, read_new_password};
+
+use crate::{
+    cluster::{Cluster, ClusterFlags},
+    keys::{
+        member::{self, secret_name},
+        passphrase::Passphrase,
+    },
+    terminal::progress::Progress,
+};
+
+pub const EXAMPLES: &str = "Examples:
+  igra restore keys/treasury-alpha.yaml
+  igra restore keys/treasury-alpha.yaml --print | kubectl create -n treasury -f -
+
+The Secret is never replaced. If the member's volume is lost too, the member starts in quarantine until the group has moved
+its coins once.";
+
+#[derive(Args, Debug)]
+pub struct Restore {
+    /// The backup of one member
+    #[arg(value_name = "FILE")]
+    backup: PathBuf,
+    /// Refuse a backup of another group
+    #[arg(long, value_name = "NAME")]
+    group: Option<String>,
+    /// Print the Secret, with the keys in clear, instead of making it in the cluster
+    #[arg(long)]
+    print: bool,
+    /// Encrypt the signing key in the Secret with the password in this file, for `keyPasswordSecretRef`
+    #[arg(long, value_name = "FILE")]
+    encrypt_with: Option<PathBuf>,
+    #[command(flatten)]
+    passphrase: Passphrase,
+    #[command(flatten)]
+    target: ClusterFlags,
+}
+
+impl Restore {
+    pub async fn run(self) -> Result<()> {
+        let backup = Backup::read(&self.backup)?;
+        ensure!(
+            self.group.as_ref().is_none_or(|group| *group == backup.group),
+            "the backup is of the group {}",
+            backup.group
+        );
+        let secrets =
+            member::open(&backup, &self.passphrase).with_context(|| self.backup.display().to_string())?;
+        let name = secret_name(&backup.group, &backup.member);
+        let password = self.encrypt_with.as_deref().map(read_new_password).transpose()?;
+        let secret = member::secret(&name, &backup, &secrets, password.as_deref().map(String::as_str));
+        if self.print {
+            print!("{}", serde_yaml::to_string(&secret)?);
+            return Ok(());
+        }
+        let cluster = self.target.connect(&backup.group).await?;
+        cluster.make_namespace().await?;
+        let (pin, found) = (secrets.signing().owners(), member::find(&cluster, &name).await?);
+        let owners =
+            pin.map_or("it has no owners".to_owned(), |owners| format!("its owners have the hash {owners}"));
+        if let Some(found) = found.filter(|found| found.public_key.as_ref() == Some(&backup.public_key)) {
+            ensure!(
+                found.owners == pin,
+                "the Secret {name} has these keys, but other owners than the backup: {owners}"
+            );
+            ensure!(
+                password.is_none(),
+                "the Secret {name} is never replaced: to encrypt its key, delete it first"
+            );
+            Progress::new().done(format!("the Secret {name} has these keys already"));
+            return Ok(());
+        }
+        ensure!(
+            owners_of(&cluster, &backup.group).await?.is_none_or(|named| pin == Some(named)),
+            "the group's policy is signed, and this key is not pinned to its owners. Take the newer backup, or pin this one \
+             with igra owners set"
+        );
+        member::create(&cluster, &secret).await?;
+        Progress::new().done(format!("Secret {name} in namespace {}; {owners}", cluster.namespace));
+        Ok(())
+    }
+}
+
+/// The owners that signed the group's policy. After the loss of a cluster, the policy may be there before its group.
+async fn owners_of(cluster: &Cluster, group: &str) -> Result<Option<Digest>> {
+    let name =
+        cluster.groups().get_opt(group).await?.map_or(group.to_owned(), |group| group.spec.policy_ref.name);
+    let signed =
+        cluster.policies().get_opt(&name).await?.and_then(|policy| signed_policy(&policy.spec)?.ok());
+    Ok(signed.map(|signed| signed.binding().owners))
+}

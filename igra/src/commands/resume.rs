@@ -1,0 +1,78 @@
+//! `igra resume`: shows why the members of this cluster are halted, and lets them go on.
+
+use anyhow::Result;
+use clap::Args;
+use futures::future::join_all;
+use igra_api::routes;
+use igra_events::command::Command;
+
+use crate::{
+    connect::{
+        admin_commands::{self, Failures},
+        target::Target,
+    },
+    keys::{credentials::Credentials, personal::KeyFile},
+    terminal::{confirm, progress::Progress},
+};
+
+pub const EXAMPLES: &str = "Examples:
+  igra resume --reason \"the desk has a new key\"
+  igra resume --reason \"the drill is over\" --sign-with anna.key
+
+An alarm can halt a member too, so the command shows each member's reasons and asks first. It clears only those that it has
+shown.
+
+You need admin tokens (`igra access --admin`). With owners, the policy must name your key under `administrators` instead.";
+
+#[derive(Args, Debug)]
+#[command(mut_arg("key", |key| key.visible_alias("sign-with")))]
+pub struct Resume {
+    /// Why the cause is gone; it is kept forever
+    #[arg(long, value_name = "TEXT")]
+    reason: String,
+    /// Give the order only to this member; repeat it for more [default: all of this cluster, or all URLs]
+    #[arg(long, value_name = "NAME")]
+    member: Vec<String>,
+    /// Do not ask
+    #[arg(long)]
+    yes: bool,
+    #[command(flatten)]
+    key_file: KeyFile,
+    #[command(flatten)]
+    target: Target,
+}
+
+impl Resume {
+    pub async fn run(self) -> Result<()> {
+        let (mut group, progress) = (self.target.administered(&self.member).await?, Progress::new());
+        let signers = &mut group.signers;
+        let views = join_all(signers.iter_mut().map(|signer| signer.call(routes::GROUP, &()))).await;
+        let (mut halted, mut failures) = (Vec::new(), Failures::default());
+        for (signer, view) in signers.iter_mut().zip(views) {
+            match view.map(|view| view.state.halt.map(|halt| halt.text)) {
+                Ok(Some(text)) => {
+                    progress.warn(format!("{} is halted: {text}", signer.member));
+                    halted.push((signer, Command::Resume { halt: text, reason: self.reason.clone() }));
+                }
+                Ok(None) => progress.done(format!("{} is not halted", signer.member)),
+                Err(error) => failures.add(&signer.member, error, &progress),
+            }
+        }
+        if !halted.is_empty() {
+            confirm::ask("Is each of these causes gone?", self.yes)?;
+        }
+        let members = Vec::from_iter(halted.iter().map(|(signer, _)| signer.member.clone()));
+        let answers = admin_commands::send(halted, group.wallet.group, || {
+            Credentials::key(group.access.as_ref(), &self.key_file)
+        })
+        .await?;
+        for (member, answer) in members.iter().zip(answers) {
+            match answer {
+                Ok(()) => progress.done(format!("{member} goes on")),
+                Err(error) => failures.add(member, error, &progress),
+            }
+        }
+        group.warn_of_others(&progress, "may still be halted");
+        failures.check("may still be halted")
+    }
+}

@@ -1,0 +1,300 @@
+//! `igra statement`: lists all that happened to the group's money in a period, between two balances.
+
+mod period;
+mod writer;
+
+use std::{
+    collections::BTreeMap,
+    io::{BufWriter, ErrorKind, stdout},
+};
+
+use anyhow::{Context, Result, bail, ensure};
+use clap::{Args, ValueEnum};
+use igra_api::{
+    ErrorCode,
+    feed::{FeedGap, FeedPage, FeedQuery, Item, ItemKind, LARGEST_PAGE},
+    group::Identity,
+    routes,
+};
+use serde::Serialize;
+
+use self::{
+    period::Bound,
+    writer::{Head, Totals, Writer},
+};
+use crate::{
+    connect::{
+        signer::{Signer, is_refusal},
+        target::Target,
+    },
+    terminal::{
+        output::{in_words, time},
+        progress::Progress,
+    },
+};
+
+pub const EXAMPLES: &str = "Examples:
+  igra statement --from 2026-11-01 --to 2026-11-30 > november.csv
+  igra statement --from 2026-11-30T18:00:00+01:00 --output json
+  igra statement --url http://alpha:8080 --access anna
+
+It has only what is final, so it ends about an hour ago on the main network. If the member cannot account for a part of the
+period, the statement names that part, and the command fails after it has printed everything else.";
+
+#[derive(Args, Debug)]
+pub struct Statement {
+    /// The first day, in UTC, or the time at which the period begins [default: the group's beginning]
+    #[arg(long, value_name = "DATE")]
+    from: Option<Bound>,
+    /// The last day, or the time before which the period ends [default: as late as is final]
+    #[arg(long, value_name = "DATE")]
+    to: Option<Bound>,
+    /// Ask only this member [default: one that knows the whole period]
+    #[arg(long, value_name = "NAME")]
+    member: Option<String>,
+    #[arg(long, value_enum, default_value_t = Format::Csv)]
+    output: Format,
+    #[command(flatten)]
+    target: Target,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum Format {
+    /// For spreadsheets. Amounts are KAS.
+    Csv,
+    /// For programs. Amounts are sompi.
+    Json,
+}
+
+/// A time for which a member cannot account, in seconds since 1970.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+struct Span {
+    from: u64,
+    to: u64,
+}
+
+/// What one member knows of the period.
+struct Offer {
+    signer: Signer,
+    head: Head,
+    /// The cursor at the beginning of the period.
+    start: String,
+    /// The items end here.
+    until: u64,
+    reach: Reach,
+}
+
+/// The time that the books of an offer cover.
+struct Reach {
+    through: u64,
+    gaps: Vec<FeedGap>,
+}
+
+impl Statement {
+    pub async fn run(self) -> Result<()> {
+        let (from, to) = (self.from.map_or(0, |from| from.begins), self.to.map(|to| to.ends));
+        ensure!(to.is_none_or(|to| from < to), "--to must be later than --from");
+        let progress = Progress::new();
+        let (offer, others) = self.best_offer(from, to, &progress).await?;
+        let (member, unaccounted) = (offer.head.member.clone(), offer.head.unaccounted.clone());
+        let only_lacks_end =
+            (offer.reach.gaps.is_empty() && !unaccounted.is_empty()).then_some(offer.reach.through);
+        match self.print(offer, others, &progress).await {
+            Err(error) if is_closed_pipe(&error) => return Ok(()),
+            printed => printed.context("the statement is cut off: run the command again")?,
+        }
+        if let Some(end) = only_lacks_end.map(time) {
+            bail!(
+                "the statement is not complete: the books of {member} are final only up to {end}. Try it later, or with --to {end}"
+            );
+        }
+        let spans = Vec::from_iter(
+            unaccounted.iter().map(|span| format!("from {} to {}", time(span.from), time(span.to))),
+        );
+        ensure!(
+            spans.is_empty(),
+            "the statement is not complete: {member} cannot account for the time {}. That time is not final yet, or this \
+             member has not seen it: ask for it alone, because another member may know it",
+            spans.join(", and ")
+        );
+        Ok(())
+    }
+
+    /// Also returns the other members that answered.
+    async fn best_offer(
+        &self,
+        from: u64,
+        to: Option<u64>,
+        progress: &Progress,
+    ) -> Result<(Offer, Vec<Signer>)> {
+        let mut offers = Vec::new();
+        let members = self.target.readers(&[]).await?;
+        for signer in members.signers.into_iter().filter(|signer| !members.silent.contains(&signer.member)) {
+            let name = signer.member.clone();
+            match Offer::ask(signer, from, to).await {
+                Ok(offer) if self.member.as_ref().is_some_and(|wanted| *wanted != offer.head.member) => {}
+                Ok(offer) => offers.push(offer),
+                Err(error) => progress.warn(format!("going on without {name}: {}", in_words(&error))),
+            }
+        }
+        // Without --to, a member that has stood still for a week knows the whole of a period that is a week shorter.
+        let latest = offers.iter().map(|offer| offer.head.to).max().unwrap_or(0);
+        let unknown = |Offer { head, .. }: &Offer| {
+            let seconds: u64 = head.unaccounted.iter().map(|span| span.to - span.from + 1).sum();
+            seconds + (latest - head.to)
+        };
+        offers.sort_by_key(unknown);
+        let mut offers = offers.into_iter();
+        let best = offers.next().with_context(|| match &self.member {
+            Some(member) => format!("no member with the name {member} answers"),
+            None => "no member answers".to_owned(),
+        })?;
+        Ok((best, offers.map(|offer| offer.signer).collect()))
+    }
+
+    async fn print(
+        &self,
+        Offer { mut signer, head, mut start, until, reach }: Offer,
+        mut others: Vec<Signer>,
+        progress: &Progress,
+    ) -> Result<()> {
+        let mut writer = Writer::begin(BufWriter::new(stdout()), self.output, &head)?;
+        let mut totals = Totals::of(&head);
+        let mut unnamed = 0;
+        let closing = loop {
+            let query = query(Some(start), None, Some(until), LARGEST_PAGE);
+            let mut page = signer.call(routes::FEED, &query).await?;
+            reach.check(&page)?;
+            complete(&mut page, &query, &mut others, progress).await;
+            unnamed += page.items.iter().filter(|item| lacks_request(item)).count();
+            for item in &page.items {
+                totals.add(item)?;
+                writer.item(item, totals.balance)?;
+            }
+            let balance = page.balance_sompi.map(|balance| balance.0);
+            if let Some(counted) = totals.balance.filter(|counted| Some(*counted) != balance) {
+                bail!(
+                    "the items of {} add up to {counted}, but its books have changed meanwhile",
+                    signer.member
+                );
+            }
+            if !page.more {
+                break balance.filter(|_| until == head.to);
+            }
+            let reached = page.items.last().map_or(head.from, |item| item.time.0);
+            progress.doing(format!("{} items, up to {}", totals.items, time(reached)));
+            start = page.next;
+        };
+        writer.end(&head, &totals, closing)?;
+        if unnamed > 0 {
+            progress.warn(format!("{unnamed} payments have no source, id or memo: the members that were asked know them only from the chain"));
+        }
+        progress.done(format!(
+            "{} items from {} to {}, by {}",
+            totals.items,
+            time(head.from),
+            time(head.to),
+            head.member
+        ));
+        Ok(())
+    }
+}
+
+impl Offer {
+    async fn ask(mut signer: Signer, from: u64, to: Option<u64>) -> Result<Self> {
+        let Identity { member, group, .. } = signer.call(routes::IDENTITY, &()).await?;
+        let checked = match signer.call(routes::FEED, &query(None, None, None, 0)).await {
+            Err(error) if is_refusal(&error, ErrorCode::NotFound) => {
+                bail!("its signer is too old for statements")
+            }
+            page => page?.through.0,
+        };
+        let to = to.unwrap_or(checked.max(from + 1));
+        let until = to.min(checked).max(from);
+        let first = signer.call(routes::FEED, &query(None, Some(from), Some(until), 0)).await?;
+        let within = |gap: &FeedGap| Span { from: gap.from.0.clamp(from, to), to: gap.to.0.clamp(from, to) };
+        let mut unaccounted = Vec::from_iter(first.gaps.iter().map(within));
+        unaccounted.extend((until < to).then_some(Span { from: until, to }));
+        let opening = first.balance_sompi.map(|balance| balance.0).filter(|_| from <= checked);
+        let head = Head { group, member: member.clone(), from, to, opening, unaccounted };
+        let reach = Reach { through: until.min(checked), gaps: first.gaps.clone() };
+        reach.check(&first)?;
+        signer.member = member;
+        Ok(Self { signer, head, start: first.next, until, reach })
+    }
+}
+
+impl Reach {
+    /// Behind one URL, each page may come from another member.
+    fn check(&self, page: &FeedPage) -> Result<()> {
+        ensure!(
+            page.through.0 >= self.through && page.gaps.iter().all(|gap| self.gaps.contains(gap)),
+            "a page came from books that lack a part of the period: let each --url name one member, not the group's Service"
+        );
+        Ok(())
+    }
+}
+
+/// A member that was down during a payment lacks its source, id and memo. Cursors are the same at every member, so the
+/// same page of another one has them. A member that fails is not asked again.
+async fn complete(page: &mut FeedPage, query: &FeedQuery, others: &mut Vec<Signer>, progress: &Progress) {
+    for mut signer in std::mem::take(others) {
+        if page.items.iter().any(lacks_request) {
+            let theirs = match signer.call(routes::FEED, query).await {
+                Ok(theirs) => theirs.items,
+                Err(error) => {
+                    progress.warn(format!(
+                        "ids that only {} knows are missing: {}",
+                        signer.member,
+                        in_words(&error)
+                    ));
+                    continue;
+                }
+            };
+            let mut theirs = BTreeMap::from_iter(theirs.into_iter().map(|item| (item.key.clone(), item)));
+            for item in page.items.iter_mut().filter(|item| lacks_request(item)) {
+                if let Some(other) = theirs.remove(&item.key) {
+                    (item.source, item.id, item.memo) = (other.source, other.id, other.memo);
+                }
+            }
+        }
+        others.push(signer);
+    }
+}
+
+fn query(after: Option<String>, since: Option<u64>, until: Option<u64>, limit: usize) -> FeedQuery {
+    let mut query = FeedQuery::default();
+    (query.after, query.since, query.until, query.limit, query.gaps) =
+        (after, since, until, Some(limit), true);
+    query
+}
+
+/// Whether the member knows a payment only from the chain.
+fn lacks_request(item: &Item) -> bool {
+    item.kind == ItemKind::Paid && item.source.is_none()
+}
+
+fn is_closed_pipe(error: &anyhow::Error) -> bool {
+    error.downcast_ref::<std::io::Error>().is_some_and(|error| error.kind() == ErrorKind::BrokenPipe)
+        && error.chain().count() == 1
+}
+
+#[cfg(test)]
+mod tests {
+    use igra_core::UnixSeconds;
+
+    use super::*;
+
+    #[test]
+    fn a_page_of_a_member_that_is_behind_or_has_another_gap_is_refused() {
+        let (known, other) =
+            (FeedGap::new(UnixSeconds(1), UnixSeconds(2)), FeedGap::new(UnixSeconds(5), UnixSeconds(6)));
+        let fits = |through, gaps| {
+            let page = FeedPage::new(vec![], String::new(), false, None, gaps, UnixSeconds(through));
+            Reach { through: 10, gaps: vec![known] }.check(&page).is_ok()
+        };
+
+        assert!(fits(10, vec![known]) && fits(11, vec![]));
+        assert!(!fits(9, vec![]) && !fits(10, vec![other]));
+    }
+}

@@ -1,0 +1,271 @@
+//! `igra status`: shows a group as a person wants to see it.
+
+mod direct;
+
+use anyhow::Result;
+use clap::Args;
+use igra_api::{
+    ErrorCode,
+    events::EventAnswer,
+    group::{GroupAnswer, MemberAnswer},
+    routes,
+};
+use igra_config::text::visible;
+use igra_core::{Says, SessionState};
+use igra_crds::{MemberStatus, SettingsState, SignerGroup, SignerGroupStatus};
+use serde_json::{Value, json};
+
+use crate::{
+    cluster::{Cluster, ready::condition},
+    connect::{
+        cluster_group::ClusterGroup,
+        signer::{Signer, first_answer, is_refusal},
+        target::Target,
+    },
+    payments::follow::{event_json, open_events, summary},
+    terminal::output::{Output, time},
+};
+
+pub const EXAMPLES: &str = "Examples:
+  igra status
+  igra status treasury --namespace pay
+  igra status --output json | jq .funds
+  igra status --url http://alpha:8080 --url http://beta:8080 --access anna
+
+Money and payments are shown if you have a token for the group: `igra init` makes one.";
+
+/// Payments that are shown with their reason.
+const MAX_SHOWN: usize = 10;
+/// A payment stays open for an hour, so a busy group has many pages of them.
+const MAX_PAGES: usize = 100;
+
+#[derive(Args, Debug)]
+pub struct Status {
+    /// The group, instead of --group
+    #[arg(value_name = "GROUP", conflicts_with = "group")]
+    name: Option<String>,
+    #[arg(long, value_enum, default_value_t)]
+    output: Output,
+    #[command(flatten)]
+    target: Target,
+}
+
+/// Money and waiting payments.
+struct Inside {
+    seen: GroupAnswer,
+    /// The first ones, each with its explanation.
+    waiting: Vec<EventAnswer>,
+    /// Whether there are more events than were looked at.
+    more: bool,
+    /// When the last backup was saved, in seconds since 1970.
+    last_backup: Option<u64>,
+}
+
+impl Status {
+    pub async fn run(self) -> Result<()> {
+        if self.target.urls.are_given() {
+            return direct::show(&self.target.urls, self.output).await;
+        }
+        let (cluster, group) =
+            self.target.cluster.group(self.name.as_deref().or(self.target.group.as_deref())).await?;
+        let inside =
+            async { look_inside(&mut ClusterGroup::of(cluster.clone(), group.clone())?.readers(&[])?).await }
+                .await;
+        let status = group.status.clone().unwrap_or_default();
+        if has_unseen_change(&cluster, &group).await {
+            eprintln!(
+                "! The operator has not seen the last change, so this status is old. Does it run, and watch this namespace?"
+            );
+        }
+        match self.output {
+            Output::Json => println!("{}", as_json(&cluster, &group, &inside)),
+            Output::Text => {
+                let is_halted = inside.as_ref().is_ok_and(|inside| inside.seen.halt.is_some());
+                print_group(&cluster, &group, &status, is_halted);
+                if let Ok(inside) = &inside {
+                    print_money(inside);
+                    print_holds(&inside.seen);
+                    match inside.last_backup {
+                        Some(saved) => println!("backup   {}", time(saved)),
+                        None => println!("backup   none: see igra backup --help"),
+                    }
+                }
+                print_members(&group, &status, inside.as_ref().ok());
+                match &inside {
+                    Ok(inside) => print_payments(inside),
+                    Err(error) => {
+                        println!(
+                            "\nMoney and payments are not shown: {}",
+                            crate::terminal::output::in_words(error)
+                        )
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+impl Inside {
+    fn add_to(&self, all: &mut Value) {
+        let Self { seen, waiting, more, last_backup } = self;
+        all["lastBackup"] = json!(last_backup);
+        all["moved"] = json!(seen.has_moved());
+        all["more"] = json!(more);
+        all["funds"] = json!({"balanceSompi": seen.balance_sompi, "spendableSompi": seen.spendable_sompi});
+        all["peers"] = seen
+            .members
+            .iter()
+            .map(|it| json!({"name": it.name, "up": it.up, "version": it.version, "trouble": it.trouble}))
+            .collect();
+        all["signedPolicy"] = json!(seen.signed_policy);
+        all["stops"] = json!(seen.stops);
+        all["waiting"] = waiting.iter().map(event_json).collect();
+    }
+}
+
+async fn has_unseen_change(cluster: &Cluster, group: &SignerGroup) -> bool {
+    let policy = cluster.policies().get(&group.spec.policy_ref.name).await;
+    group.status.as_ref().and_then(|status| status.observed_generation) != group.metadata.generation
+        || policy.is_ok_and(|policy| {
+            policy.status.and_then(|status| status.observed_generation) != policy.metadata.generation
+        })
+}
+
+async fn look_inside(signers: &mut [Signer]) -> Result<Inside> {
+    let seen = first_answer(signers, routes::GROUP, &()).await?;
+    let mut keys = Vec::new();
+    let saw_all = open_events(signers, MAX_PAGES, |event| {
+        keys.extend((event.state < SessionState::Submitted).then_some(event.event))
+    })
+    .await?;
+    let mut waiting = Vec::new();
+    for key in keys.iter().take(MAX_SHOWN) {
+        waiting.push(first_answer(signers, routes::EVENT.of(*key), &()).await?);
+    }
+    let last_backup = match first_answer(signers, routes::LAST_BACKUP, &()).await {
+        // A signer of an earlier version takes part in no backup.
+        Err(error) if is_refusal(&error, ErrorCode::NotFound) => None,
+        answer => answer?.saved.map(|at| at.0),
+    };
+    Ok(Inside { seen, waiting, more: !saw_all || keys.len() > MAX_SHOWN, last_backup })
+}
+
+fn print_group(cluster: &Cluster, group: &SignerGroup, status: &SignerGroupStatus, is_halted: bool) {
+    let name = group.metadata.name.as_deref().unwrap_or_default();
+    let threshold = status.threshold.as_deref().unwrap_or("?");
+    let network = serde_json::to_value(group.spec.network).unwrap_or_default();
+    println!(
+        "{name}: {threshold} on {}, in namespace {}\n",
+        network.as_str().unwrap_or("?"),
+        cluster.namespace
+    );
+    match condition(status, "Ready") {
+        // The status learns of a halt some seconds later.
+        Some(ready) if ready.status == "True" && is_halted => println!("state    a member is halted"),
+        Some(ready) if ready.status == "True" => println!("state    ready"),
+        Some(ready) => println!("state    not ready: {}", ready.message),
+        None => println!("state    the operator has not looked at it yet"),
+    }
+    if let Some(bad) = condition(status, "Available").filter(|condition| condition.status == "False") {
+        println!("         cannot pay: {}", bad.message);
+    }
+    if let Some(policy) = condition(status, "PolicyProgrammed") {
+        println!("policy   {}", policy.message);
+    }
+    if let Some(owners) = condition(status, "OwnersRequired").filter(|owners| owners.status != "Unknown") {
+        let none = if owners.status == "True" { "" } else { "none: " };
+        println!("owners   {none}{}", owners.message);
+    }
+    println!("address  {}", status.address.as_deref().unwrap_or("not known yet"));
+}
+
+fn print_money(Inside { seen, .. }: &Inside) {
+    let (balance, spendable) = (seen.balance_sompi, seen.spendable_sompi);
+    match spendable == balance {
+        true => println!("money    {balance}"),
+        false => println!("money    {balance}, of which {spendable} can be spent now"),
+    }
+}
+
+fn print_holds(seen: &GroupAnswer) {
+    if seen.has_moved() {
+        let successor = seen.successor.as_ref().map_or("its successor", |successor| &successor.address);
+        println!("moved    to {}, and pays nothing more", visible(successor));
+    }
+    if let Some(until) = seen.signed_policy.as_ref().and_then(|policy| policy.delayed_until) {
+        let halted = if seen.halt.is_some() { ", and for as long as the halt lasts" } else { "" };
+        println!("delay    what the newest policy loosens is held until {}{halted}", time(until.0));
+    }
+    for stop in &seen.stops {
+        if let Says::Stop { reason, event: None, .. } = &stop.ruling.says {
+            println!(
+                "frozen   by {}: {}. `igra held` says whether that is sure",
+                visible(&stop.by),
+                visible(reason)
+            );
+        }
+    }
+}
+
+fn print_members(group: &SignerGroup, status: &SignerGroupStatus, inside: Option<&Inside>) {
+    println!();
+    for member in &group.spec.members {
+        let known = status.members.iter().find(|known| known.name == member.name);
+        let peer = inside.and_then(|inside| inside.seen.members.iter().find(|peer| peer.name == member.name));
+        let text = match (&member.remote, known) {
+            (Some(_), _) => elsewhere(peer),
+            (None, Some(known)) => here(known),
+            (None, None) => "no pod yet".to_owned(),
+        };
+        println!("{:<15}  {text}", member.name);
+    }
+}
+
+fn here(member: &MemberStatus) -> String {
+    let state = if member.ready { "ready" } else { "not ready" };
+    let settings = match member.settings {
+        Some(SettingsState::Outdated) => ", still has older settings",
+        Some(SettingsState::Updating) => ", restarts with new settings",
+        Some(SettingsState::Updated) | None => "",
+    };
+    let message = member.message.as_ref().map(|message| format!(": {message}")).unwrap_or_default();
+    let version = member.version.as_ref().map(|version| format!(", version {version}")).unwrap_or_default();
+    let address = member.gossip_address.as_ref().map(|address| format!(", at {address}")).unwrap_or_default();
+    format!("{state}{version}{address}{settings}{message}")
+}
+
+fn elsewhere(peer: Option<&MemberAnswer>) -> String {
+    match peer {
+        Some(peer) if peer.up => "runs in another cluster, and answers".to_owned(),
+        Some(_) => "runs in another cluster, and does not answer".to_owned(),
+        None => "runs in another cluster".to_owned(),
+    }
+}
+
+fn print_payments(Inside { waiting, more, .. }: &Inside) {
+    if waiting.is_empty() && !more {
+        println!("\nNo payment waits.");
+        return;
+    }
+    println!("\nPayments that wait:");
+    for event in waiting {
+        println!("- {}\n  {}", summary(event), visible(event.why()));
+    }
+    if *more {
+        println!("There may be more than these: the group's web page counts all.");
+    }
+}
+
+fn as_json(cluster: &Cluster, group: &SignerGroup, inside: &Result<Inside>) -> Value {
+    let mut all = json!({
+        "namespace": cluster.namespace,
+        "group": group.metadata.name,
+        "status": group.status,
+    });
+    match inside {
+        Ok(inside) => inside.add_to(&mut all),
+        Err(error) => all["unknown"] = crate::terminal::output::in_words(error).into(),
+    }
+    all
+}

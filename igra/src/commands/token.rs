@@ -1,0 +1,180 @@
+//! `igra token`: lists, adds and removes the tokens of a group's API.
+
+use std::{
+    io::{Read, stdin},
+    path::{Path, PathBuf},
+};
+
+use anyhow::{Context, Result, ensure};
+use clap::{Args, Subcommand, ValueEnum};
+use igra_config::{Role, TokenEntry, TokenHash, text::visible};
+use igra_keys::new_token;
+use serde_json::json;
+
+use crate::{
+    connect::cluster_group::{GroupFlags, has_owners},
+    keys::{
+        card::{Card, checked},
+        tokens::Tokens,
+    },
+    payments::request::Wallet,
+    terminal::{output::Output, progress::Progress},
+};
+
+pub const EXAMPLES: &str = "Examples:
+  igra token new shop --role submit,read
+  igra token add bo.yaml
+  igra token list
+  igra token remove bo
+
+The group keeps only the hashes of tokens, in a Secret. Signers follow a change within about a minute.";
+
+const DELAY: &str = "the signers follow within about a minute";
+
+#[derive(Args, Debug)]
+pub struct Token {
+    #[command(subcommand)]
+    action: Action,
+    #[command(flatten)]
+    reach: GroupFlags,
+}
+
+#[derive(Debug, Subcommand)]
+enum Action {
+    /// Make a token for a program, and print it. It is kept nowhere else.
+    New {
+        /// The name of its user, for logs and records
+        name: String,
+        /// What it may do
+        #[arg(long, value_enum, value_name = "ROLE", value_delimiter = ',', required = true)]
+        role: Vec<MayDo>,
+    },
+    /// Let a person in, by the card that `igra access` has printed.
+    Add {
+        /// The card, or - for standard input
+        #[arg(value_name = "FILE")]
+        card: PathBuf,
+        /// Agree that the person becomes an administrator
+        #[arg(long)]
+        admin: bool,
+    },
+    /// Show who has tokens, and what they may do.
+    List {
+        #[arg(long, value_enum, default_value_t)]
+        output: Output,
+    },
+    /// Withdraw the tokens of a person or a program: NAME, and NAME-halt and NAME-page if they can only halt or read.
+    Remove {
+        /// The name, as `list` shows it
+        name: String,
+    },
+}
+
+/// An administrator's tokens come by a card, because each member needs its own.
+#[derive(Clone, Copy, Debug, ValueEnum)]
+enum MayDo {
+    /// Ask for payments
+    Submit,
+    /// Look at the group, its payments and its audit log
+    Read,
+    /// Halt any member
+    Halt,
+}
+
+impl Token {
+    pub async fn run(self) -> Result<()> {
+        let (cluster, group) = self.reach.find().await?;
+        let (mut tokens, progress) = (Tokens::read(&cluster, &group).await?, Progress::new());
+        match self.action {
+            Action::New { name, role } => {
+                let name = checked(name)?;
+                let token = new_token();
+                let (hash, roles) =
+                    (TokenHash::of(token.as_bytes()), role.into_iter().map(Role::from).collect());
+                tokens.add(&TokenEntry { name: name.clone(), member: None, hash, roles, in_clear: false })?;
+                tokens.write().await?;
+                std::println!("{}", *token);
+                progress.done(format!("the token of {name}; {DELAY}"));
+            }
+            Action::Add { card, admin } => {
+                let card = read_card(&card)?;
+                let name = checked(card.name.clone())?;
+                ensure!(
+                    card.group_id == Wallet::of(&group)?.group.to_string(),
+                    "the card is for another group"
+                );
+                ensure!(
+                    admin || card.admin_tokens.is_empty(),
+                    "this card makes {name} an administrator, who can overrule signers: add --admin if you agree"
+                );
+                ensure!(
+                    !admin || !card.admin_tokens.is_empty(),
+                    "this card has no administrator's tokens: {name} makes one with `igra access --admin`"
+                );
+                if admin && has_owners(&group) {
+                    progress.warn(format!(
+                        "members with owners accept no admin token: add {name} to the policy's `administrators`"
+                    ));
+                }
+                card.entries().iter().try_for_each(|entry| tokens.add(entry))?;
+                tokens.write().await?;
+                let orders = if card.admin_tokens.is_empty() || has_owners(&group) {
+                    ""
+                } else {
+                    ", and give every order"
+                };
+                progress.done(format!("{name} can send requests, look and halt{orders}; {DELAY}"));
+                progress.done(format!(
+                    "for a source that needs signatures, add {name} to its approvers, and this to those of the policy: {}",
+                    card.approver()
+                ));
+            }
+            Action::List { output } => list(&tokens.entries()?, output),
+            Action::Remove { name } => {
+                let removed = tokens.remove(&name)?;
+                if removed.is_empty() {
+                    // A second run is no failure, but a name in another spelling must not look like one.
+                    let name = checked(name)?;
+                    progress.warn(format!("{name} has no token: `igra token list` shows all names"));
+                    return Ok(());
+                }
+                tokens.write().await?;
+                let names = removed.join(", ");
+                progress
+                    .done(format!("removed the tokens {names}; {DELAY}. An approver stays in the policy"));
+            }
+        }
+        Ok(())
+    }
+}
+
+fn read_card(file: &Path) -> Result<Card> {
+    let mut bytes = Vec::new();
+    match file.as_os_str() == "-" {
+        true => drop(stdin().read_to_end(&mut bytes)?),
+        false => bytes = std::fs::read(file).with_context(|| format!("could not read {}", file.display()))?,
+    }
+    serde_yaml::from_str(&igra_config::text::decode(&bytes))
+        .with_context(|| format!("{} is not a card that `igra access` has printed", file.display()))
+}
+
+fn list(entries: &[TokenEntry], output: Output) {
+    if output == Output::Json {
+        return println!("{}", json!({"tokens": entries}));
+    }
+    for TokenEntry { name, member, roles, .. } in entries {
+        let roles = Vec::from_iter(roles.iter().map(|role| role.as_str())).join(", ");
+        let at = member.as_ref().map(|member| format!(" at {member}")).unwrap_or_default();
+        println!("{}", visible(&format!("{name:<20} {roles}{at}")));
+    }
+}
+
+impl From<MayDo> for Role {
+    fn from(role: MayDo) -> Self {
+        match role {
+            MayDo::Submit => Self::Submit,
+            MayDo::Read => Self::Read,
+            MayDo::Halt => Self::Halt,
+        }
+    }
+}

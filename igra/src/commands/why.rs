@@ -1,0 +1,31 @@
+//! `igra why`: says what a payment waits for.
+
+use anyhow::Result;
+use clap::Args;
+
+use crate::{connect::target::Target, payments::lookup::Which, terminal::output::Output};
+
+pub const EXAMPLES: &str = "Examples:
+  igra why invoice-17
+  igra why invoice-17 --source desk --output json
+  igra why invoice-17 --url https://treasury.example.org --access anna
+
+Each member says what the payment waits for, and what would move it.";
+
+#[derive(Args, Debug)]
+pub struct Why {
+    #[command(flatten)]
+    which: Which,
+    #[arg(long, value_enum, default_value_t)]
+    output: Output,
+    #[command(flatten)]
+    target: Target,
+}
+
+impl Why {
+    pub async fn run(self) -> Result<()> {
+        let mut members = self.target.readers(&[]).await?;
+        self.which.find(members.wallet.network, &mut members.signers).await?.print(self.output);
+        Ok(())
+    }
+}

@@ -1,0 +1,10 @@
+//! Reaches the members of a group, through Kubernetes or at their URLs.
+
+pub mod admin_commands;
+pub mod cluster_group;
+pub mod exec;
+pub mod group_view;
+pub mod port_forward;
+pub mod signer;
+pub mod target;
+pub mod urls;

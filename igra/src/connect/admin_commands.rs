@@ -1,0 +1,117 @@
+//! Sends an admin command to members: with an admin token, or signed with a key that the policy accepts.
+
+use std::borrow::Borrow;
+
+use anyhow::{Result, anyhow, ensure};
+use futures::future::join_all;
+use igra_api::{
+    ErrorCode, Refusal,
+    admin::{Clearing, Order},
+    routes,
+};
+use igra_events::command::{Command, SignedCommand};
+use igra_group::GroupId;
+use igra_keys::ApproverKey;
+
+use crate::{
+    connect::signer::{Signer, is_refusal},
+    terminal::{output::in_words, progress::Progress},
+};
+
+/// Returns each member's response, in the same order. A command that changes nothing counts as obeyed, unless the halt
+/// has changed since it was read.
+///
+/// `key` is called only if a member does not accept the token, because it may ask for a passphrase.
+pub async fn send<K: Borrow<ApproverKey>>(
+    mut commands: Vec<(&mut Signer, Command)>,
+    group: GroupId,
+    key: impl FnOnce() -> Result<Option<K>>,
+) -> Result<Vec<Result<()>>> {
+    let by_token = join_all(commands.iter_mut().map(|(signer, command)| with_token(signer, command))).await;
+    let lacks_right = |error: &anyhow::Error| is_refusal(error, ErrorCode::Forbidden);
+    let key = if by_token.iter().any(|it| it.as_ref().is_err_and(lacks_right)) { key()? } else { None };
+    let retry = async |((signer, command), by_token): ((&mut Signer, Command), Result<()>)| {
+        let response = match (by_token, &key) {
+            (Err(refusal), Some(key)) if lacks_right(&refusal) => {
+                match signed(signer, command, group, key.borrow()).await {
+                    Err(error) if is_refusal(&error, ErrorCode::NotFound) => {
+                        Err(refusal.context("its signer is too old for signed commands"))
+                    }
+                    response => response,
+                }
+            }
+            (response, _) => response,
+        };
+        response.or_else(|error| if changes_nothing(&error) { Ok(()) } else { Err(error) })
+    };
+    Ok(join_all(commands.into_iter().zip(by_token).map(retry)).await)
+}
+
+/// The members that did not obey a command.
+#[derive(Default)]
+pub struct Failures(Vec<(String, anyhow::Error)>);
+
+impl Failures {
+    pub fn add(&mut self, member: &str, error: anyhow::Error, progress: &Progress) {
+        progress.warn(format!("{member}: {}", in_words(&error)));
+        self.0.push((member.to_owned(), error));
+    }
+
+    /// Fails if there is any. `consequence` follows the members' names.
+    pub fn check(&self, consequence: &str) -> Result<()> {
+        let names = Vec::from_iter(self.0.iter().map(|(member, _)| member.as_str())).join(", ");
+        ensure!(self.0.is_empty(), "{names} {consequence}. {}", self.advice());
+        Ok(())
+    }
+
+    /// Another run helps only if the cause can pass by itself.
+    pub fn advice(&self) -> &'static str {
+        let refusals = || self.0.iter().filter_map(|(_, error)| error.downcast_ref::<Refusal>());
+        if refusals().any(|refused| refused.status == 403) {
+            "With owners, this needs a key that the policy names under `administrators`: see --sign-with of `igra cancel` and \
+             `igra resume`. Without owners it needs an admin token: `igra access --admin` makes it, and \
+             --url NAME=URL sends it"
+        } else if refusals().any(|refused| matches!(refused.status, 400 | 401)) {
+            "Fix the cause that is shown above"
+        } else {
+            "Run this command again when all members respond"
+        }
+    }
+}
+
+async fn with_token(signer: &mut Signer, command: &Command) -> Result<()> {
+    match command.clone() {
+        Command::Cancel { event, reason, .. } => {
+            signer.call(routes::FORBID.of(event), &Order::new(reason)).await.map(drop)
+        }
+        Command::Resume { halt, reason } => {
+            signer.call(routes::CLEAR_HALT, &Clearing::new(reason, Some(halt))).await.map(drop)
+        }
+        other => Err(anyhow!("no route takes {other:?}")),
+    }
+}
+
+async fn signed(signer: &mut Signer, command: Command, group: GroupId, key: &ApproverKey) -> Result<()> {
+    let mut attempt = async || {
+        let challenge = signer.call(routes::CHALLENGE, &()).await?;
+        // A faulty member could pass the signature on, and so resume a member that should stay halted.
+        ensure!(
+            challenge.member == signer.member,
+            "it has sent a challenge of another member: each URL must name one member"
+        );
+        let signature = key.sign(&command.hash(group, &challenge));
+        let signed = SignedCommand::new(key.public_key(), challenge, command.clone(), signature);
+        signer.call(routes::COMMAND, &signed).await.map(drop)
+    };
+    match attempt().await {
+        // The member has restarted, or a lost response made the connection send the command twice.
+        Err(error) if is_refusal(&error, ErrorCode::ChallengeInvalid) => attempt().await,
+        response => response,
+    }
+}
+
+fn changes_nothing(error: &anyhow::Error) -> bool {
+    error.downcast_ref().is_some_and(|refused: &Refusal| {
+        refused.is(ErrorCode::NothingToDo) && !refused.is_because(&igra_core::Ignored::OtherHalt)
+    })
+}

@@ -1,0 +1,133 @@
+//! Runs `igra-signer` in a member's pod, as `kubectl exec` does. A member with owners takes most admin commands only there.
+
+use std::{io::Read, pin::pin, time::Duration};
+
+use anyhow::{Context, Result, ensure};
+use igra_api::{Refusal, member::MemberState};
+use igra_crds::SignerGroup;
+use k8s_openapi::api::core::v1::Pod;
+use kube::{
+    Api, ResourceExt,
+    api::{AttachParams, AttachedProcess},
+    client::UpgradeConnectionError,
+};
+use tokio::{
+    io::{AsyncReadExt, AsyncWrite, AsyncWriteExt},
+    time::timeout,
+};
+
+use crate::cluster::Cluster;
+
+const CONTAINER: &str = "signer";
+const PATIENCE: Duration = Duration::from_secs(30);
+/// The command may still have to work through all that the network has buffered.
+const PATIENCE_WITH_INPUT: Duration = Duration::from_secs(300);
+const MAX_OUTPUT_BYTES: u64 = 8 * 1024 * 1024;
+const CHUNK_BYTES: usize = 32 * 1024;
+
+/// The pod of one member.
+pub struct PodExec {
+    pub member: String,
+    pods: Api<Pod>,
+    pod: String,
+}
+
+impl PodExec {
+    pub fn new(cluster: &Cluster, group: &SignerGroup, member: &str) -> Self {
+        Self {
+            member: member.to_owned(),
+            pods: cluster.api(),
+            pod: format!("{}-{member}-0", group.name_any()),
+        }
+    }
+
+    /// Fails with the command's own error if it does not succeed.
+    pub async fn run(&self, arguments: &[&str]) -> Result<()> {
+        self.within(PATIENCE, self.exec(arguments, None)).await?.map(drop)
+    }
+
+    /// The fields that `igra-signer SUBJECT status` prints.
+    pub async fn status(&self, subject: &str) -> Result<MemberState> {
+        let arguments = [subject, "status", "--output", "json"];
+        let printed = self.within(PATIENCE, self.exec(&arguments, None)).await??;
+        serde_json::from_slice(&printed).with_context(|| format!("could not read the answer of {}", self.pod))
+    }
+
+    /// Runs a command that reads standard input, and knows by itself where that ends.
+    pub async fn feed(&self, arguments: &[&str], mut input: impl Read) -> Result<()> {
+        self.exec(arguments, Some(&mut input)).await.map(drop)
+    }
+
+    /// Whether the pod is ready. `None` if there is no such pod.
+    pub async fn is_ready(&self) -> Result<Option<bool>> {
+        let pod = self.pods.get_opt(&self.pod).await?;
+        let conditions = pod.map(|pod| pod.status.and_then(|status| status.conditions).unwrap_or_default());
+        Ok(conditions.map(|all| all.iter().any(|one| one.type_ == "Ready" && one.status == "True")))
+    }
+
+    async fn exec(&self, arguments: &[&str], input: Option<&mut dyn Read>) -> Result<Vec<u8>> {
+        let command = ["igra-signer"].iter().chain(arguments).copied().collect::<Vec<_>>();
+        let params = AttachParams::default().container(CONTAINER).stdin(input.is_some());
+        let params = params.max_stdin_buf_size(CHUNK_BYTES);
+        let process = self.within(PATIENCE, self.pods.exec(&self.pod, command, &params)).await?;
+        let mut process = process.with_context(|| {
+            format!(
+                "could not exec into the pod {}, which must run, and needs the right to create pods/exec",
+                self.pod
+            )
+        })?;
+        // It stays open to the end, because some API servers close the whole connection with it.
+        let mut stdin = process.stdin();
+        let mut ended = pin!(outcome(&mut process, &self.member));
+        if let Some((input, stdin)) = input.zip(stdin.as_mut()) {
+            tokio::select! {
+                ended = &mut ended => return ended,
+                written = self.write(input, stdin) => written?,
+            }
+        }
+        self.within(PATIENCE_WITH_INPUT, ended).await?
+    }
+
+    async fn write(&self, input: &mut dyn Read, stdin: &mut (impl AsyncWrite + Unpin)) -> Result<()> {
+        let mut chunk = vec![0; CHUNK_BYTES];
+        loop {
+            let length = input.read(&mut chunk)?;
+            // If the command has ended, its outcome says why.
+            if length == 0
+                || self.within(PATIENCE_WITH_INPUT, stdin.write_all(&chunk[..length])).await?.is_err()
+            {
+                return Ok(());
+            }
+        }
+    }
+
+    async fn within<T>(&self, patience: Duration, work: impl Future<Output = T>) -> Result<T> {
+        timeout(patience, work).await.with_context(|| format!("the pod {} does not answer", self.pod))
+    }
+}
+
+/// What the command has printed, or its error.
+async fn outcome(process: &mut AttachedProcess, member: &str) -> Result<Vec<u8>> {
+    let streams = process.stdout().zip(process.stderr()).zip(process.take_status());
+    let ((stdout, stderr), status) = streams.context("a new process has all three")?;
+    let (mut stdout, mut stderr) = (stdout.take(MAX_OUTPUT_BYTES), stderr.take(MAX_OUTPUT_BYTES));
+    let (mut printed, mut told) = (Vec::new(), Vec::new());
+    tokio::try_join!(stdout.read_to_end(&mut printed), stderr.read_to_end(&mut told))?;
+    let has_succeeded = status.await.is_some_and(|status| status.status.as_deref() == Some("Success"));
+    let told = String::from_utf8_lossy(&told);
+    let error = told.lines().find_map(|line| line.strip_prefix("error: ")).or(told.lines().next());
+    let silent = format!("{member} broke off, perhaps for a restart: run this command again");
+    if let Some(refusal) = error.and_then(Refusal::from_command_error).filter(|_| !has_succeeded) {
+        return Err(refusal.into());
+    }
+    ensure!(has_succeeded, "{}", error.unwrap_or(&silent));
+    Ok(printed)
+}
+
+/// Whether this person may not exec, so that it is of no use to try again.
+pub fn is_forbidden(error: &anyhow::Error) -> bool {
+    matches!(
+        error.downcast_ref(),
+        Some(kube::Error::UpgradeConnection(UpgradeConnectionError::ProtocolSwitch(status))) if status.as_u16() == 403
+    )
+}

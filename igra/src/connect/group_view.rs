@@ -1,0 +1,65 @@
+//! Asks members how they see their group, for a backup, a recovery or a move.
+
+use anyhow::{Context, Result, ensure};
+use futures::future::join_all;
+use igra_api::{group::GroupAnswer, member::MemberState, routes};
+use igra_core::{HistoryView, SignedPolicyView};
+
+use crate::{
+    connect::signer::Signer,
+    terminal::{output::in_words, progress::Progress},
+};
+
+/// The name is the one under which it was asked, because admin commands go to the pod of that name.
+pub async fn of(signer: &mut Signer) -> Result<GroupAnswer> {
+    let mut view = signer.call(routes::GROUP, &()).await?;
+    view.state.member = signer.member.clone();
+    Ok(view)
+}
+
+/// Leaves out the members that do not answer.
+pub async fn of_each(signers: &mut [Signer]) -> Vec<GroupAnswer> {
+    join_all(signers.iter_mut().map(of)).await.into_iter().flatten().collect()
+}
+
+/// Drops the signers that do not answer. Fails if none does, or if one is too old.
+pub async fn of_those_who_answer(signers: &mut Vec<Signer>, progress: &Progress) -> Result<Vec<GroupAnswer>> {
+    let answers = join_all(signers.iter_mut().map(of)).await;
+    let mut views = Vec::new();
+    for (signer, answer) in std::mem::take(signers).into_iter().zip(answers) {
+        match answer {
+            Ok(view) => {
+                history(&view)?;
+                views.push(view);
+                signers.push(signer);
+            }
+            Err(error) => progress.warn(format!("going on without {}: {}", signer.member, in_words(&error))),
+        }
+    }
+    ensure!(!views.is_empty(), "no member answers: `igra status` says why");
+    Ok(views)
+}
+
+pub fn history(state: &MemberState) -> Result<&HistoryView> {
+    state
+        .history()
+        .with_context(|| format!("the signer of {} is too old for this: upgrade the group", state.member))
+}
+
+/// A new database cannot tell whether the policy's timelock has ended.
+pub fn knows_timelock(policy: &SignedPolicyView) -> bool {
+    policy.confirmed || policy.delayed_until.is_some()
+}
+
+/// The view of a member of a small group, with these fields changed.
+#[cfg(test)]
+pub fn sample(changes: serde_json::Value) -> GroupAnswer {
+    let hash = "11".repeat(32);
+    let mut view = serde_json::json!({
+        "group": hash, "network": "simnet", "address": "", "threshold": 2, "quorum": 2, "members": [], "configDigest": hash,
+        "policyDigest": hash, "epoch": 1, "promise": 0, "view": 0, "proposer": "", "nodeSynced": true, "balanceSompi": "0",
+        "coins": 0, "spendableSompi": "0", "liveSessions": 0, "heldSessions": 0, "finalEvents": 0, "tags": [],
+    });
+    json_patch::merge(&mut view, &changes);
+    serde_json::from_value(view).unwrap()
+}

@@ -1,0 +1,45 @@
+//! Connects to a member's API through the Kubernetes API server, as `kubectl port-forward` does.
+
+use futures::future::BoxFuture;
+use igra_api::client::{Cause, Connect, Stream};
+use igra_crds::SignerGroup;
+use k8s_openapi::api::core::v1::Pod;
+use kube::{Api, ResourceExt, api::Portforwarder};
+
+use crate::{cluster::Cluster, terminal::output::in_words};
+
+pub struct PortForward {
+    pods: Api<Pod>,
+    pod: String,
+    port: u16,
+    open: Option<Portforwarder>,
+}
+
+impl PortForward {
+    pub fn to(cluster: &Cluster, group: &SignerGroup, member: &str) -> Self {
+        let pod = format!("{}-{member}-0", group.name_any());
+        Self { pods: cluster.api(), pod, port: group.spec.api.port, open: None }
+    }
+}
+
+impl Connect for PortForward {
+    fn connect(&mut self) -> BoxFuture<'_, Result<Box<dyn Stream>, Cause>> {
+        Box::pin(async {
+            self.open.take().inspect(Portforwarder::abort);
+            let forward = self
+                .pods
+                .portforward(&self.pod, &[self.port])
+                .await
+                .map_err(|error| in_words(&error.into()))?;
+            let stream =
+                self.open.insert(forward).take_stream(self.port).ok_or("the port was not forwarded")?;
+            Ok(Box::new(stream) as Box<dyn Stream>)
+        })
+    }
+}
+
+impl Drop for PortForward {
+    fn drop(&mut self) {
+        self.open.iter().for_each(Portforwarder::abort);
+    }
+}

@@ -1,0 +1,131 @@
+//! The flags with which every command says where the members are, and the connection that they lead to.
+
+use anyhow::{Result, ensure};
+use clap::Args;
+use igra_api::{group::GroupAnswer, routes};
+
+use crate::{
+    cluster::ClusterFlags,
+    connect::{
+        cluster_group::ClusterGroup,
+        signer::{Signer, first_answer},
+        urls::UrlFlags,
+    },
+    keys::credentials::Credentials,
+    payments::request::Wallet,
+    terminal::progress::Progress,
+};
+
+/// Where the members of a group are: in a cluster, or at URLs.
+#[derive(Args, Debug)]
+#[command(next_help_heading = "Where the group is", mut_arg("url", |url| url.conflicts_with_all(["namespace", "context"])))]
+pub struct Target {
+    /// The group [default: the only one]
+    #[arg(long, value_name = "NAME")]
+    pub group: Option<String>,
+    #[command(flatten)]
+    pub cluster: ClusterFlags,
+    #[command(flatten)]
+    pub urls: UrlFlags,
+}
+
+/// The members of a group that this person reaches.
+pub struct Members {
+    pub signers: Vec<Signer>,
+    pub wallet: Wallet,
+    pub access: Option<Credentials>,
+    /// `None` at URLs.
+    pub in_cluster: Option<ClusterGroup>,
+    /// The URLs among `signers` that did not answer at first.
+    pub silent: Vec<String>,
+    /// The members that have no URL. Only [`Target::administered`] finds them.
+    others: Vec<String>,
+}
+
+impl Target {
+    pub async fn in_cluster(&self) -> Result<ClusterGroup> {
+        let (cluster, group) = self.cluster.group(self.group.as_deref()).await?;
+        ClusterGroup::of(cluster, group)
+    }
+
+    /// All members or the named ones, with the token that reads.
+    pub async fn readers(&self, named: &[String]) -> Result<Members> {
+        if self.urls.are_given() {
+            return self.at_urls().await?.only(named);
+        }
+        let group = self.in_cluster().await?;
+        Ok(Members::in_cluster(group.readers(named)?, group))
+    }
+
+    /// The same, each with its admin token if this person has one and the group accepts it.
+    pub async fn administered(&self, named: &[String]) -> Result<Members> {
+        if !self.urls.are_given() {
+            let group = self.in_cluster().await?;
+            return Ok(Members::in_cluster(group.administered(named)?, group));
+        }
+        let mut members = self.at_urls().await?;
+        let group = first_answer(&mut members.signers, routes::GROUP, &()).await?;
+        members.others = without_url(&group, members.signers.iter().map(|signer| &signer.member));
+        let mut members = members.only(named)?;
+        for signer in members.signers.iter_mut().filter(|_| group.signed_policy.is_none()) {
+            if let Some(with_token) = self.urls.with_admin_token(&signer.member).await? {
+                *signer = with_token;
+            }
+        }
+        Ok(members)
+    }
+
+    /// Those that do not answer come last.
+    async fn at_urls(&self) -> Result<Members> {
+        let (mut signers, silent, wallet) = self.urls.identify().await?;
+        let names = silent.iter().map(|signer| signer.member.clone()).collect();
+        signers.extend(silent);
+        Ok(Members {
+            signers,
+            wallet,
+            access: self.urls.access(),
+            in_cluster: None,
+            silent: names,
+            others: Vec::new(),
+        })
+    }
+}
+
+impl Members {
+    /// Says of each member that is out of reach that a command has not reached it.
+    pub fn warn_of_others(&self, progress: &Progress, consequence: &str) {
+        self.in_cluster.iter().for_each(|group| group.warn_of_remote_members(progress, consequence));
+        warn_of_missing_urls(&self.others, progress, consequence);
+    }
+
+    fn in_cluster(signers: Vec<Signer>, group: ClusterGroup) -> Self {
+        let (wallet, access) = (group.wallet, Some(group.access.clone()));
+        Self { signers, wallet, access, in_cluster: Some(group), silent: Vec::new(), others: Vec::new() }
+    }
+
+    fn only(mut self, named: &[String]) -> Result<Self> {
+        for name in named {
+            ensure!(
+                self.signers.iter().any(|it| it.member == *name),
+                "no member {name} answers at these URLs"
+            );
+        }
+        self.signers.retain(|signer| named.is_empty() || named.contains(&signer.member));
+        Ok(self)
+    }
+}
+
+/// The members of a group that are not among these.
+pub fn without_url<'a>(
+    group: &GroupAnswer,
+    reached: impl Iterator<Item = &'a String> + Clone,
+) -> Vec<String> {
+    let names = group.members.iter().map(|member| member.name.clone());
+    names.filter(|name| reached.clone().all(|it| it != name)).collect()
+}
+
+pub fn warn_of_missing_urls(members: &[String], progress: &Progress, consequence: &str) {
+    for member in members {
+        progress.warn(format!("{member} answers at no --url and {consequence}"));
+    }
+}

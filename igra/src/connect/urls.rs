@@ -1,0 +1,127 @@
+//! Reaches members without Kubernetes: each at a URL of its own, or all behind one load balancer.
+
+use std::{path::PathBuf, str::FromStr};
+
+use anyhow::{Context, Result, ensure};
+use clap::Args;
+use futures::future::join_all;
+use igra_api::{
+    Client,
+    client::{Token, Url},
+    routes,
+};
+
+use crate::{
+    connect::signer::Signer, keys::credentials::Credentials, payments::request::Wallet,
+    terminal::progress::Progress,
+};
+
+#[derive(Args, Clone, Debug)]
+pub struct UrlFlags {
+    /// Without Kubernetes: the API of a member, as https://HOST or NAME=https://HOST:PORT/PREFIX. Repeat it for each member,
+    /// or give one load balancer before all of them
+    #[arg(long, value_name = "[NAME=]URL")]
+    pub url: Vec<MemberUrl>,
+    /// Without Kubernetes: the folder with your api.token, halt.token and approver.key, as far as you need them
+    #[arg(long, value_name = "FOLDER", requires = "url")]
+    access: Option<PathBuf>,
+}
+
+#[derive(Clone, Debug)]
+pub struct MemberUrl {
+    name: Option<String>,
+    url: Url,
+}
+
+impl UrlFlags {
+    pub fn are_given(&self) -> bool {
+        !self.url.is_empty()
+    }
+
+    pub fn access(&self) -> Option<Credentials> {
+        self.access.clone().map(|folder| Credentials { folder })
+    }
+
+    /// The token that reads and submits, if there is one.
+    pub fn token(&self) -> Result<Option<Token>> {
+        self.access().map_or(Ok(None), |access| access.token_if_there())
+    }
+
+    /// One signer for each URL, or for each member behind the only URL. Among several URLs each counts once, or a faulty
+    /// member could pose as many and outvote the others.
+    pub async fn signers(&self, token: &Option<Token>) -> Vec<Signer> {
+        if let [MemberUrl { name: None, url }] = &self.url[..] {
+            let members = Client::members_at(url).await;
+            if members.len() > 1 {
+                return members.iter().map(|name| Signer::at(url, Some(name), token.clone())).collect();
+            }
+        }
+        self.url.iter().map(|it| Signer::at(&it.url, it.name.as_deref(), token.clone())).collect()
+    }
+
+    /// The members that answer, those that do not, and their wallet. Fails if none answers, or if they belong to different
+    /// groups.
+    pub async fn identify(&self) -> Result<(Vec<Signer>, Vec<Signer>, Wallet)> {
+        let token = self.token()?;
+        let mut all = self.signers(&token).await;
+        let mut identities = join_all(all.iter_mut().map(|signer| signer.call(routes::IDENTITY, &()))).await;
+        let Some((first, wallet)) = all.iter().zip(&identities).find_map(|(signer, identity)| {
+            identity
+                .as_ref()
+                .ok()
+                .map(|it| (signer.member.clone(), Wallet { network: it.network, group: it.group }))
+        }) else {
+            return Err(identities.pop().and_then(Result::err).context("there is no --url")?.context(
+                match token {
+                    Some(_) => "no --url answers",
+                    None => "no --url answers without a token (--access names a folder with one)",
+                },
+            ));
+        };
+        let (mut present, mut silent) = (Vec::new(), Vec::new());
+        for (mut signer, identity) in all.into_iter().zip(identities) {
+            match identity {
+                Ok(identity) => {
+                    ensure!(
+                        identity.group == wallet.group,
+                        "{first} and {} are members of different groups",
+                        signer.member
+                    );
+                    signer.member = identity.member;
+                    present.push(signer);
+                }
+                Err(error) => {
+                    Progress::new().warn(format!("going on without {}: {error:#}", signer.member));
+                    silent.push(signer);
+                }
+            }
+        }
+        Ok((present, silent, wallet))
+    }
+
+    /// The signer of a member with its admin token. One member could use the token of another, so it goes only to a URL
+    /// that the user has given with the name, and that leads to no other member.
+    pub async fn with_admin_token(&self, member: &str) -> Result<Option<Signer>> {
+        let access = self.access().filter(|access| access.admin_token_made(member).is_some());
+        let named = self.url.iter().find(|it| it.name.as_deref() == Some(member));
+        let Some((access, MemberUrl { url, .. })) = access.zip(named) else { return Ok(None) };
+        let found = Client::members_at(url).await;
+        ensure!(
+            found.iter().all(|name| name == member),
+            "{url} leads to other members than {member}, so it gets no admin token"
+        );
+        Ok(Some(Signer::at(url, Some(member), Some(access.admin_token(member)?))))
+    }
+}
+
+impl FromStr for MemberUrl {
+    type Err = igra_api::client::UrlError;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let named = text.split_once('=').filter(|(name, _)| !name.is_empty() && !name.contains(':'));
+        Ok(Self {
+            name: named.map(|(name, _)| name.to_owned()),
+            url: named.map_or(text, |(_, url)| url).parse()?,
+        })
+    }
+}

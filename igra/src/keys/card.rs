@@ -1,0 +1,85 @@
+//! A person's card: the public key and the hashes of the tokens with which a group lets them in.
+
+use std::collections::BTreeMap;
+
+use anyhow::{Context, Result, ensure};
+use igra_config::{Role, TokenEntry, TokenHash};
+use serde::{Deserialize, Serialize};
+
+use crate::keys::credentials::Credentials;
+
+/// The public side of a person's access.
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct Card {
+    pub name: String,
+    /// The wallet for which it was made.
+    pub group_id: String,
+    pub approver_key: String,
+    api_token: TokenHash,
+    halt_token: TokenHash,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub admin_tokens: BTreeMap<String, TokenHash>,
+}
+
+impl Card {
+    pub fn of(name: String, group_id: String, access: &Credentials, administered: &[&str]) -> Result<Self> {
+        let admin =
+            |member: &&str| Ok((member.to_string(), TokenHash::of(access.admin_token(member)?.as_bytes())));
+        Ok(Self {
+            name,
+            group_id,
+            approver_key: access.approver()?.context("the approver's key is gone")?.public_key(),
+            api_token: TokenHash::of(access.token()?.as_bytes()),
+            halt_token: TokenHash::of(access.halt_token()?.as_bytes()),
+            admin_tokens: administered.iter().map(admin).collect::<Result<_>>()?,
+        })
+    }
+
+    /// The entry for the policy's `approvers`.
+    pub fn approver(&self) -> String {
+        format!("{{name: {}, scheme: schnorr, publicKey: {}}}", self.name, self.approver_key)
+    }
+
+    /// The entries for the group's file of tokens.
+    pub fn entries(&self) -> Vec<TokenEntry> {
+        let entry = |name: &str, member: Option<&String>, hash: &TokenHash, roles: &[Role]| TokenEntry {
+            name: name.to_owned(),
+            member: member.cloned(),
+            hash: *hash,
+            roles: roles.to_vec(),
+            in_clear: false,
+        };
+        let usual = [
+            entry(&self.name, None, &self.api_token, &[Role::Submit, Role::Read]),
+            entry(&halt_name(&self.name), None, &self.halt_token, &[Role::Halt]),
+        ];
+        let admin = self
+            .admin_tokens
+            .iter()
+            .map(|(member, hash)| entry(&self.name, Some(member), hash, &[Role::Admin]));
+        usual.into_iter().chain(admin).collect()
+    }
+}
+
+/// The name of a person's token that can only halt.
+pub fn halt_name(person: &str) -> String {
+    format!("{person}-halt")
+}
+
+/// Refuses a name that would have to be changed, because its user would later type another one than the group has.
+pub fn checked(name: String) -> Result<String> {
+    ensure!(name == person(Some(&name)), "{name:?} is no name: a name has only small letters, digits and -");
+    Ok(name)
+}
+
+/// The given name, or the login, in the form that a policy allows.
+pub fn person(given: Option<&str>) -> String {
+    let name = given.map_or_else(|| std::env::var("USER").unwrap_or_default(), str::to_owned).to_lowercase();
+    let name: String = name
+        .chars()
+        .filter(|letter| letter.is_ascii_lowercase() || letter.is_ascii_digit() || *letter == '-')
+        .collect();
+    let name = name.trim_matches('-');
+    if name.is_empty() { "owner".to_owned() } else { name.to_owned() }
+}

@@ -1,0 +1,183 @@
+//! Gathers the members of a new group: from new keys, from backups, or from the entries of several owners.
+
+use std::{fs, path::PathBuf};
+
+use anyhow::{Context, Result, ensure};
+use igra_keys::{Backup, Entry, PublicWallet};
+
+use crate::{
+    cluster::is_forbidden,
+    keys::member::{self, KeyPlaces, Provided, State, secret_name},
+    terminal::progress::Progress,
+};
+
+/// A member of the new group.
+pub struct Joined {
+    pub entry: Entry,
+    pub keys: KeysAre,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum KeysAre {
+    Here,
+    InAnotherCluster,
+    /// The group is made again from backups, and this member's is missing.
+    Missing,
+    /// This person may not look at the member's Secret.
+    Hidden,
+}
+
+/// The members with these names. Makes their keys, unless a backup shows that the group has existed before.
+pub async fn named(
+    names: &[String],
+    threshold: u8,
+    places: &KeyPlaces<'_>,
+    progress: &Progress,
+) -> Result<Vec<Joined>> {
+    // With a wrong folder, some members would get new keys beside the old ones of others.
+    let mut earlier = None;
+    for name in names {
+        if let State::Complete(backup) = places.check(name).await? {
+            earlier = earlier.or(backup.wallet);
+        }
+    }
+    if let Some(wallet) = earlier {
+        let known: Vec<&str> = wallet.members.iter().map(|entry| entry.name.as_str()).collect();
+        ensure!(
+            known == names && wallet.threshold == threshold,
+            "these keys belong to a group with --threshold {} --members {}",
+            wallet.threshold,
+            known.join(",")
+        );
+        return locate(wallet.members, places).await;
+    }
+    let mut members = Vec::new();
+    for name in names {
+        members.push(Joined { entry: provide(name, places, progress).await?, keys: KeysAre::Here });
+    }
+    Ok(members)
+}
+
+/// Makes sure that a member has keys, and says what that took.
+pub async fn provide(name: &str, places: &KeyPlaces<'_>, progress: &Progress) -> Result<Entry> {
+    let (entry, provided) = places.provide(name).await?;
+    let backup = places.backup(name);
+    progress.done(match provided {
+        Provided::Made => format!("keys of {name}, with a backup in {}", backup.display()),
+        Provided::Restored => format!("keys of {name} from the backup {}", backup.display()),
+        Provided::Present => format!("keys of {name} are there already"),
+    });
+    Ok(entry)
+}
+
+/// The members whose entries `igra join` has printed.
+pub async fn from_files(files: &[PathBuf], places: &KeyPlaces<'_>) -> Result<Vec<Joined>> {
+    let read = |file: &PathBuf| {
+        let text = fs::read_to_string(file).with_context(|| format!("could not read {}", file.display()))?;
+        let entry: Entry = serde_yaml::from_str(&text)
+            .with_context(|| format!("{} is not a member's entry", file.display()))?;
+        ensure!(
+            entry.network == places.network,
+            "{}: the keys of {} are for {}",
+            file.display(),
+            entry.name,
+            entry.network
+        );
+        Ok(entry)
+    };
+    let members = locate(files.iter().map(read).collect::<Result<_>>()?, places).await?;
+    for Joined { entry, keys } in &members {
+        ensure!(
+            *keys != KeysAre::Missing,
+            "{} runs elsewhere, so its entry needs a line `addresses: [HOST:PORT]`",
+            entry.name
+        );
+    }
+    Ok(members)
+}
+
+/// The address and the script order of the wallet that the members take over. `None` if their keys are new.
+pub fn existing_wallet(members: &[Joined]) -> Result<Option<(String, Vec<String>)>> {
+    let Some(first) = members.iter().find_map(|member| member.entry.kaspawallet.as_ref()) else {
+        return Ok(None);
+    };
+    let mut order = Vec::new();
+    for Joined { entry, .. } in members {
+        let seat = entry.kaspawallet.as_ref().filter(|seat| seat.address == first.address);
+        let seat = seat.with_context(|| {
+            format!(
+                "{} has no key of {}: all members need the same wallet and --path",
+                entry.name, first.address
+            )
+        })?;
+        order.push((seat.position, entry.name.clone()));
+    }
+    order.sort();
+    Ok(Some((first.address.clone(), order.into_iter().map(|(_, name)| name).collect())))
+}
+
+/// Writes the wallet into the backups of the members that this cluster runs.
+pub fn complete_backups(
+    members: &[Joined],
+    wallet: &PublicWallet,
+    places: &KeyPlaces<'_>,
+    progress: &Progress,
+) -> Result<()> {
+    for Joined { entry, .. } in members.iter().filter(|member| member.keys == KeysAre::Here) {
+        let file = places.backup(&entry.name);
+        let backup = file.exists().then(|| Backup::read(&file)).transpose()?;
+        let Some(backup) = backup.filter(|backup| backup.public_key == entry.public_key) else {
+            progress.warn(format!(
+                "the backup of {} is not here, and cannot save the coins without the other members' public keys: its holder must \
+                 run this same command, or keep all entries with it",
+                entry.name
+            ));
+            continue;
+        };
+        ensure!(
+            backup.kaspawallet == entry.kaspawallet,
+            "the entry of {} is for another wallet than its backup",
+            entry.name
+        );
+        match &backup.wallet {
+            Some(known) => ensure!(
+                known.address == wallet.address,
+                "{} belongs to the wallet {}: another wallet needs new keys",
+                file.display(),
+                known.address
+            ),
+            None => backup.add_wallet(wallet.clone(), &file)?,
+        }
+    }
+    Ok(())
+}
+
+/// Finds out whose keys this cluster has. If an owner's own entry could be replaced, all owners might agree on the address
+/// of a thief's wallet.
+async fn locate(entries: Vec<Entry>, places: &KeyPlaces<'_>) -> Result<Vec<Joined>> {
+    let mut members = Vec::new();
+    for entry in entries {
+        let keys = match member::find(places.cluster, &secret_name(places.group, &entry.name)).await {
+            Err(error) if is_forbidden(&error) => KeysAre::Hidden,
+            Err(error) => return Err(error),
+            Ok(Some(secret)) => {
+                ensure!(
+                    secret.public_key.as_ref() == Some(&entry.public_key),
+                    "this cluster has other keys for {} than its entry: has somebody changed the entry?",
+                    entry.name
+                );
+                places.check_pin(&entry.name, secret.owners)?;
+                KeysAre::Here
+            }
+            Ok(None) if entry.addresses.is_empty() => KeysAre::Missing,
+            Ok(None) => KeysAre::InAnotherCluster,
+        };
+        members.push(Joined { entry, keys });
+    }
+    ensure!(
+        members.iter().any(|member| member.keys == KeysAre::Here),
+        "namespace {} has the keys of none of these members: is this where you ran `igra join`?",
+        places.cluster.namespace
+    );
+    Ok(members)
+}

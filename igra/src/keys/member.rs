@@ -1,0 +1,285 @@
+//! Makes sure that a member has its keys in the cluster, and a backup of them outside.
+
+use std::{
+    collections::BTreeMap,
+    fs,
+    path::{Path, PathBuf},
+};
+
+use anyhow::{Context, Result, bail, ensure};
+use igra_config::KeysConfig;
+use igra_crds::{LocalMember, MEMBER_NAME_MAX, PASSWORD_FILE, RESERVED_MEMBER_NAMES};
+use igra_group::{Digest, Network};
+use igra_keys::{Backup, Entry, MemberSecrets, kaspawallet::FromKaspawallet};
+use k8s_openapi::api::core::v1::Secret;
+use kube::{
+    ResourceExt,
+    api::{DeleteParams, ObjectMeta, Patch, PatchParams, PostParams},
+};
+use zeroize::Zeroizing;
+
+use crate::{cluster::Cluster, keys::passphrase::Passphrase};
+
+/// Annotations of a member's Secret. They let this program compare keys without reading them.
+const PUBLIC_KEY: &str = "igra.dev/public-key";
+const TRANSPORT_ID: &str = "igra.dev/transport-id";
+const OWNERS: &str = "igra.dev/owners";
+
+/// Where the keys of a group's members are.
+pub struct KeyPlaces<'a> {
+    pub cluster: &'a Cluster,
+    pub group: &'a str,
+    pub network: Network,
+    /// The folder of the backups.
+    pub folder: &'a Path,
+    pub passphrase: &'a Passphrase,
+    /// The wallet that new signing keys are taken from, if it names one.
+    pub existing: &'a FromKaspawallet,
+    /// The owners to which the keys must be pinned, if any.
+    pub owners: Option<Digest>,
+}
+
+/// What there is of a member's keys.
+pub enum State {
+    Nothing,
+    OnlyBackup(Backup),
+    Complete(Backup),
+}
+
+/// What had to be done.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Provided {
+    /// The keys are new.
+    Made,
+    /// The Secret was made from the backup.
+    Restored,
+    /// Everything was there.
+    Present,
+}
+
+/// A member's Secret in the cluster.
+pub struct Found {
+    /// `None` if another program made the Secret.
+    pub public_key: Option<String>,
+    /// The owners to which its key is pinned.
+    pub owners: Option<Digest>,
+}
+
+/// Checks a member's name on the command line.
+pub fn member_name(name: &str) -> Result<String> {
+    let fits = (1..=MEMBER_NAME_MAX).contains(&name.len())
+        && name.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit());
+    ensure!(fits, "use up to {MEMBER_NAME_MAX} lower-case letters and digits");
+    ensure!(
+        name != "tokens" && !RESERVED_MEMBER_NAMES.contains(&name),
+        "another object of the group has this name"
+    );
+    Ok(name.to_owned())
+}
+
+/// The name of a member's Secret, and of its backup.
+pub fn secret_name(group: &str, member: &str) -> String {
+    format!("{group}-{member}")
+}
+
+impl KeyPlaces<'_> {
+    /// The file of a member's backup.
+    pub fn backup(&self, member: &str) -> PathBuf {
+        self.folder.join(format!("{}.yaml", secret_name(self.group, member)))
+    }
+
+    /// Fails if the member's Secret and its backup do not belong together. Changes nothing.
+    pub async fn check(&self, member: &str) -> Result<State> {
+        let name = secret_name(self.group, member);
+        let file = self.backup(member);
+        let found = find(self.cluster, &name).await?;
+        if !file.exists() {
+            ensure!(
+                found.is_none(),
+                "the Secret {name} is in the cluster, but its backup {} is not there: name its folder with --backup",
+                file.display()
+            );
+            return Ok(State::Nothing);
+        }
+        let backup = Backup::read(&file)?;
+        ensure!(
+            (backup.group.as_str(), backup.member.as_str(), backup.network)
+                == (self.group, member, self.network),
+            "{} has keys of member {} of the group {} on {}; name another folder with --backup",
+            file.display(),
+            backup.member,
+            backup.group,
+            backup.network
+        );
+        if let Some(multisig) = self.existing.multisig(self.network)? {
+            let address = multisig.wallet.address().to_string();
+            ensure!(
+                backup.kaspawallet.as_ref().is_some_and(|seat| seat.address == address),
+                "{member} has keys in {} already, and they are not for {address}: use another name for the group",
+                file.display()
+            );
+        }
+        match found {
+            Some(Found { public_key: Some(key), .. }) if key != backup.public_key => {
+                bail!("the Secret {name} has other keys than the backup {}", file.display())
+            }
+            Some(found) => self.check_pin(member, found.owners).map(|()| State::Complete(backup)),
+            None if backup.wallet.is_some() => bail!(
+                "{0} belongs to a group that was made before, and a member must never run twice. For a new group, name another \
+                 folder with --backup. If the member runs nowhere any more: igra restore {0} -n {1}",
+                file.display(),
+                self.cluster.namespace
+            ),
+            None => Ok(State::OnlyBackup(backup)),
+        }
+    }
+
+    /// Makes new keys only if the member has none. The backup is on the disk before the Secret is in the cluster, so
+    /// after an interruption the next run continues with the same keys.
+    pub async fn provide(&self, member: &str) -> Result<(Entry, Provided)> {
+        let name = secret_name(self.group, member);
+        let file = self.backup(member);
+        match self.check(member).await? {
+            State::Nothing => {
+                let (backup, secrets) = self.make(member, &file)?;
+                create(self.cluster, &secret(&name, &backup, &secrets, None)).await?;
+                Ok((entry(&backup), Provided::Made))
+            }
+            State::OnlyBackup(backup) => {
+                let secrets = open(&backup, self.passphrase).with_context(|| file.display().to_string())?;
+                self.check_pin(member, secrets.signing().owners())?;
+                create(self.cluster, &secret(&name, &backup, &secrets, None)).await?;
+                Ok((entry(&backup), Provided::Restored))
+            }
+            State::Complete(backup) => Ok((entry(&backup), Provided::Present)),
+        }
+    }
+
+    /// A key without the pin would follow any editor, so it must not get into a group with owners unnoticed.
+    pub fn check_pin(&self, member: &str, pin: Option<Digest>) -> Result<()> {
+        ensure!(
+            self.owners.is_none() || pin == self.owners,
+            "the keys of {member} are there already, with other owners than --owners or with none. Give the same --owners as when \
+             they were made, or change them later with igra owners set"
+        );
+        Ok(())
+    }
+
+    fn make(&self, member: &str, file: &Path) -> Result<(Backup, MemberSecrets)> {
+        let passphrase = self.passphrase.for_new()?;
+        ensure!(
+            passphrase.is_some() || self.network != Network::Mainnet,
+            "keys for mainnet need a passphrase: leave --no-passphrase out"
+        );
+        let (secrets, seat) = self.existing.secrets(self.network)?;
+        let secrets = self.owners.into_iter().fold(secrets, MemberSecrets::pinned);
+        let passphrase = passphrase.as_ref().map(|text| text.as_str());
+        let mut backup = Backup::new(self.group, member, self.network, &secrets, passphrase)?;
+        backup.kaspawallet = seat;
+        fs::create_dir_all(self.folder)
+            .with_context(|| format!("could not make {}", self.folder.display()))?;
+        backup.write_new(file)?;
+        Ok((backup, secrets))
+    }
+}
+
+/// Asks for the passphrase only if the backup is encrypted.
+pub fn open(backup: &Backup, passphrase: &Passphrase) -> Result<MemberSecrets> {
+    let passphrase = backup.is_encrypted().then(|| passphrase.for_existing()).transpose()?;
+    Ok(backup.open(passphrase.as_ref().map(|text| text.as_str()))?)
+}
+
+/// Makes a member's Secret. It never replaces one: a changed key would make the member useless, and a lost one can cost
+/// the coins.
+pub async fn create(cluster: &Cluster, secret: &Secret) -> Result<()> {
+    let name = secret.name_any();
+    cluster.api::<Secret>().create(&PostParams::default(), secret).await.map_err(|error| match error {
+        kube::Error::Api(status) if status.is_already_exists() => {
+            anyhow::anyhow!(
+                "the Secret {name} is in namespace {} already, and is never replaced",
+                cluster.namespace
+            )
+        }
+        // The request holds the keys, so only the server's own words are repeated.
+        kube::Error::Api(status) => anyhow::anyhow!("could not make the Secret {name}: {}", status.message),
+        _ => anyhow::anyhow!("could not make the Secret {name}: the API server did not answer"),
+    })?;
+    Ok(())
+}
+
+/// The Secret that the member's pod mounts.
+pub fn secret(name: &str, backup: &Backup, secrets: &MemberSecrets, password: Option<&str>) -> Secret {
+    let text = |secret: &igra_keys::Secret, password| secret.text_with(password).trim_end().to_owned();
+    let annotations = [(PUBLIC_KEY, backup.public_key.clone()), (TRANSPORT_ID, backup.transport_id.clone())];
+    let pin = secrets.signing().owners().map(|owners| (OWNERS, owners.to_string()));
+    Secret {
+        metadata: ObjectMeta {
+            name: Some(name.to_owned()),
+            annotations: Some(
+                annotations.into_iter().chain(pin).map(|(name, value)| (name.to_owned(), value)).collect(),
+            ),
+            ..ObjectMeta::default()
+        },
+        immutable: Some(true),
+        string_data: Some(BTreeMap::from([
+            (KeysConfig::SIGNING_KEY.to_owned(), text(secrets.signing(), password)),
+            (KeysConfig::TRANSPORT_KEY.to_owned(), text(secrets.transport(), None)),
+        ])),
+        type_: Some("Opaque".to_owned()),
+        ..Secret::default()
+    }
+}
+
+/// Finds a member's Secret without fetching the keys.
+pub async fn find(cluster: &Cluster, name: &str) -> Result<Option<Found>> {
+    let found = cluster.api::<Secret>().get_metadata_opt(name).await;
+    let found = found.with_context(|| format!("could not look for the Secret {name}"))?;
+    Ok(found.map(|secret| Found {
+        public_key: secret.annotations().get(PUBLIC_KEY).cloned(),
+        owners: secret.annotations().get(OWNERS).and_then(|hash| hash.parse().ok()),
+    }))
+}
+
+/// Confirms the deletion of a member's Secret, and deletes it if it is there. The caller has opened its backup.
+pub async fn delete(cluster: &Cluster, name: &str) -> Result<()> {
+    let secrets = cluster.api::<Secret>();
+    let confirmed =
+        Patch::Merge(serde_json::json!({"metadata": {"annotations": {"igra.dev/confirm-delete": name}}}));
+    let deleted = async {
+        secrets.patch_metadata(name, &PatchParams::default(), &confirmed).await?;
+        secrets.delete(name, &DeleteParams::default()).await
+    };
+    match deleted.await {
+        Err(kube::Error::Api(status)) if status.is_not_found() => Ok(()),
+        done => done.map(drop).with_context(|| format!("could not delete the Secret {name}")),
+    }
+}
+
+/// The password with which the member opens its key, if it has one.
+pub async fn password(cluster: &Cluster, local: &LocalMember) -> Result<Option<Zeroizing<String>>> {
+    let Some(name) = local.key_password_secret_ref.as_ref().map(|secret| &secret.name) else {
+        return Ok(None);
+    };
+    let secret = cluster
+        .api::<Secret>()
+        .get(name)
+        .await
+        .with_context(|| format!("could not read the Secret {name}"))?;
+    let bytes =
+        Zeroizing::new(secret.data.and_then(|mut files| files.remove(PASSWORD_FILE)).unwrap_or_default().0);
+    let password =
+        str::from_utf8(&bytes).ok().and_then(|text| text.lines().next()).filter(|line| !line.is_empty());
+    let password = password.with_context(|| format!("the Secret {name} has no {PASSWORD_FILE}"))?;
+    Ok(Some(Zeroizing::new(password.to_owned())))
+}
+
+fn entry(backup: &Backup) -> Entry {
+    Entry {
+        name: backup.member.clone(),
+        network: backup.network,
+        public_key: backup.public_key.clone(),
+        transport_id: backup.transport_id.clone(),
+        addresses: Vec::new(),
+        kaspawallet: backup.kaspawallet.clone(),
+    }
+}

@@ -1,0 +1,90 @@
+//! Asks for the passphrase of backups, once for each command, or for that of a new key.
+
+use std::{cell::RefCell, fs, io::IsTerminal, path::PathBuf};
+
+use anyhow::{Context, Result, bail, ensure};
+use clap::Args;
+use zeroize::Zeroizing;
+
+use crate::keys::personal::PASSPHRASE_FILE;
+
+/// The shortest passphrase for new backups, in characters.
+const MIN_LENGTH: usize = 12;
+
+/// How backups are encrypted.
+#[derive(Args, Debug, Default)]
+pub struct Passphrase {
+    /// A file with the passphrase of the backups [default: asks for it]
+    #[arg(long, value_name = "FILE", conflicts_with = "no_passphrase")]
+    passphrase_file: Option<PathBuf>,
+    /// Write the keys into the backups without encryption, for trials
+    #[arg(long)]
+    no_passphrase: bool,
+    #[arg(skip)]
+    asked: RefCell<Option<Zeroizing<String>>>,
+}
+
+impl Passphrase {
+    /// The passphrase for a new backup, or `None` if it is not to be encrypted.
+    pub fn for_new(&self) -> Result<Option<Zeroizing<String>>> {
+        if self.no_passphrase {
+            return Ok(None);
+        }
+        self.get_new("A passphrase for the backups of the keys: ").map(Some)
+    }
+
+    /// The passphrase with which a person's own key gets encrypted.
+    pub fn for_new_key() -> Result<Zeroizing<String>> {
+        let passphrase_file = std::env::var_os(PASSPHRASE_FILE).map(PathBuf::from);
+        ensure!(
+            passphrase_file.is_some() || std::io::stdin().is_terminal(),
+            "nobody can be asked for a passphrase here: name its file in {PASSPHRASE_FILE}"
+        );
+        Self { passphrase_file, ..Self::default() }.get_new("A passphrase for your key: ")
+    }
+
+    fn get_new(&self, question: &str) -> Result<Zeroizing<String>> {
+        let passphrase = self.get(question, true)?;
+        ensure!(
+            passphrase.chars().count() >= MIN_LENGTH,
+            "the passphrase needs at least {MIN_LENGTH} characters"
+        );
+        Ok(passphrase)
+    }
+
+    /// The passphrase of a backup that is there already.
+    pub fn for_existing(&self) -> Result<Zeroizing<String>> {
+        self.get("The passphrase of the backups: ", false)
+    }
+
+    fn get(&self, question: &str, is_new: bool) -> Result<Zeroizing<String>> {
+        if let Some(passphrase) = &*self.asked.borrow() {
+            return Ok(passphrase.clone());
+        }
+        let passphrase = match &self.passphrase_file {
+            Some(file) => {
+                let text = fs::read_to_string(file).map(Zeroizing::new);
+                let text = text.with_context(|| format!("could not read {}", file.display()))?;
+                Zeroizing::new(text.lines().next().unwrap_or_default().to_owned())
+            }
+            None => ask(question, is_new)?,
+        };
+        ensure!(!passphrase.is_empty(), "the passphrase is empty");
+        self.asked.replace(Some(passphrase.clone()));
+        Ok(passphrase)
+    }
+}
+
+fn ask(question: &str, twice: bool) -> Result<Zeroizing<String>> {
+    if !std::io::stdin().is_terminal() {
+        bail!(
+            "nobody can be asked for a passphrase here: use --passphrase-file, or --no-passphrase for a trial"
+        );
+    }
+    let first = rpassword::prompt_password(question).map(Zeroizing::new)?;
+    if twice {
+        let second = rpassword::prompt_password("The same again: ").map(Zeroizing::new)?;
+        ensure!(first == second, "these are two different passphrases");
+    }
+    Ok(first)
+}

@@ -1,0 +1,165 @@
+//! Follows one payment from request to the end, and shows where it is.
+
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, Result, bail};
+use igra_api::{
+    ErrorCode, Refusal,
+    events::{EventAnswer, PageQuery},
+    routes,
+};
+use igra_config::text::visible;
+use igra_core::SessionState;
+use igra_events::{Request, RequestJson, Submission};
+use igra_group::Network;
+use igra_tx::EventKey;
+use serde_json::{Value, json};
+
+use crate::{
+    connect::signer::{Signer, first_answer, is_refusal},
+    terminal::progress::Progress,
+};
+
+pub const SAME_ID: &str = "A payment that is not void may still be paid. Repeat it only with the same id.";
+
+const EVERY: Duration = Duration::from_millis(500);
+
+/// How a member's event compares with a request of the same id. A later variant outweighs an earlier one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Likeness {
+    /// The member knows only the id.
+    Unknown,
+    /// The member knows from the chain that the same amount went to the same address.
+    SameMoney,
+    Same,
+    Other,
+}
+
+/// Id, amount, recipient and memo in one line.
+pub fn summary(event: &EventAnswer) -> String {
+    let memo = event.memo.as_deref().filter(|memo| !memo.is_empty());
+    let memo = memo.map(|memo| format!(" ({memo})")).unwrap_or_default();
+    let id = event.id.as_deref().map(|id| format!("{id}: ")).unwrap_or_default();
+    let to = named(event.recipient.as_deref().unwrap_or("?"), event.recipient_name.as_deref());
+    visible(&format!("{id}{} to {to}{memo}", event.amount_sompi.unwrap_or_default())).to_string()
+}
+
+/// The output of `igra` has `explanation` also where it is null.
+pub fn event_json(event: &EventAnswer) -> Value {
+    let mut json = json!(event);
+    json["explanation"] = json!(event.explanation);
+    json
+}
+
+/// The transaction of a paid event, for a sentence.
+pub fn transaction_of(event: &EventAnswer) -> String {
+    event.transaction.map_or("of another member".to_owned(), |id| id.to_string())
+}
+
+/// Whether an event has the request's address and amount, if the member knows them.
+pub fn moves_same_money(event: &EventAnswer, request: &Request) -> Option<bool> {
+    let (recipient, amount) = event.recipient.as_ref().zip(event.amount_sompi)?;
+    Some(*recipient == request.recipient && amount.0 == request.amount)
+}
+
+impl Likeness {
+    pub fn of(event: &EventAnswer, request: &Request, network: Network) -> Self {
+        let is_ours = |theirs| request.check(network).is_ok_and(|to| request.payload_hash(&to) == theirs);
+        match (event.payload_hash.map(is_ours), moves_same_money(event, request)) {
+            (Some(false), _) | (_, Some(false)) => Self::Other,
+            (Some(true), _) => Self::Same,
+            (None, Some(true)) => Self::SameMoney,
+            (None, None) => Self::Unknown,
+        }
+    }
+
+    /// Why a paid id does not show that the request is paid.
+    pub fn doubt(self, id: &str, transaction: Option<&str>) -> Option<String> {
+        let paid = || {
+            format!("the id {id} was paid by the transaction {}", transaction.unwrap_or("of another member"))
+        };
+        match self {
+            Self::Same | Self::SameMoney => None,
+            Self::Other => Some(format!(
+                "{}, but a member has another payment under it. A new payment needs a new id",
+                paid()
+            )),
+            Self::Unknown => Some(format!(
+                "{}, but its amount and address are not known to any member here. Look at the chain: only if that was \
+                 another payment, give this one a new id",
+                paid()
+            )),
+        }
+    }
+}
+
+/// An address, with its name if it has one. The address comes first, so that a name cannot pass for it.
+pub fn named(address: &str, name: Option<&str>) -> String {
+    name.map_or(address.to_owned(), |name| format!("{address} [{name}]"))
+}
+
+/// Whether the recipient can rely on a payment in this state.
+pub fn is_done(state: SessionState) -> bool {
+    matches!(state, SessionState::Settled | SessionState::Paid)
+}
+
+/// Sends a request to the first member that takes it.
+pub async fn send(signers: &mut [Signer], request: &RequestJson) -> Result<EventAnswer> {
+    let (submission, mut last) = (Submission::Request(request.clone()), None);
+    for signer in signers {
+        match signer.call(routes::SUBMIT, &submission).await {
+            Ok(receipt) => return Ok(receipt.into()),
+            // This member knows only that the id was paid. Another one may know more.
+            Err(error) if is_refusal(&error, ErrorCode::PaymentUnknown) => last = Some(error),
+            // Another member may have taken it already, or may have another policy.
+            Err(error) if error.downcast_ref().is_some_and(Refusal::is_about_request) => {
+                bail!(
+                    "{} refuses it: {error}\nIt is not known whether another member has taken it. {SAME_ID}",
+                    signer.member
+                )
+            }
+            Err(error) => last = Some(error),
+        }
+    }
+    bail!("{:#}\n{SAME_ID}", last.context("the group has no members here")?)
+}
+
+/// Waits until a payment is settled. Fails if it is void, or if that takes too long. Only `void` ends a payment for good: one
+/// member may deny it while the others pay.
+pub async fn until_settled(
+    signers: &mut [Signer],
+    key: EventKey,
+    timeout: Duration,
+    progress: &Progress,
+) -> Result<EventAnswer> {
+    let began = Instant::now();
+    loop {
+        let why = match first_answer(signers, routes::EVENT.of(key), &()).await {
+            Ok(event) if is_done(event.state) => return Ok(event),
+            Ok(event) if event.state == SessionState::Void => bail!("it will never be paid: {}", event.why()),
+            Ok(event) => event.why().to_owned(),
+            Err(error) => format!("{error:#}"),
+        };
+        if began.elapsed() > timeout {
+            bail!("it is not known yet whether it is paid: {why}\n{SAME_ID}");
+        }
+        progress.doing(why);
+        tokio::time::sleep(EVERY).await;
+    }
+}
+
+/// Calls `each` with the open events, page by page. Returns whether these were all.
+pub async fn open_events(
+    signers: &mut [Signer],
+    max_pages: usize,
+    mut each: impl FnMut(EventAnswer),
+) -> Result<bool> {
+    let mut after = None;
+    for _ in 0..max_pages {
+        let page = first_answer(signers, routes::EVENTS, &PageQuery::open(after)).await?;
+        page.events.into_iter().for_each(&mut each);
+        let Some(next) = page.next else { return Ok(true) };
+        after = Some(next);
+    }
+    Ok(false)
+}

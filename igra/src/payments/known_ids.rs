@@ -1,0 +1,76 @@
+//! Asks all members what they know of one id, so that `igra` neither pays it again nor reports another payment as this one.
+
+use anyhow::{Context, Result, bail};
+use futures::future::join_all;
+use igra_api::{ErrorCode, events::EventAnswer, routes};
+use igra_events::{Request, event_key};
+
+use crate::{
+    connect::signer::is_refusal,
+    payments::{
+        follow::{Likeness, is_done, transaction_of},
+        payer::Payer,
+    },
+};
+
+/// What each member has under the request's id.
+pub async fn find(payer: &mut Payer, request: &Request) -> Result<Vec<EventAnswer>> {
+    ask_all(payer, &request.source, &request.id).await
+}
+
+/// Says why an id of a former source is not sent.
+pub fn under_former_source(id: &str, source: &str, event: &EventAnswer) -> String {
+    let gone = format!("the source {source}, which the policy has no more");
+    match event.transaction.as_ref().filter(|_| is_done(event.state)) {
+        Some(transaction) => {
+            format!(
+                "the id {id} was paid under {gone}, by the transaction {transaction}. A new payment needs a new id"
+            )
+        }
+        None if event.state == igra_core::SessionState::Void => {
+            format!("the id {id} is void under {gone}. Use a new id")
+        }
+        None => format!(
+            "the id {id} was sent under {gone}, and was not paid there so far. Give the source its old \
+             name back to go on. A new id is safe only when the event {} is void",
+            event.event
+        ),
+    }
+}
+
+/// Of the members' answers for a paid id, the one that shows best that this request was paid. Fails if none shows it.
+pub fn confirmed(
+    payer: &Payer,
+    request: &Request,
+    events: impl IntoIterator<Item = EventAnswer>,
+) -> Result<EventAnswer> {
+    let likeness = |event: &EventAnswer| Likeness::of(event, request, payer.wallet.network);
+    let paid = events.into_iter().filter(|event| is_done(event.state));
+    let event = paid.max_by_key(likeness).context("no member here says that it is paid")?;
+    match likeness(&event).doubt(&request.id, Some(&transaction_of(&event))) {
+        Some(doubt) => bail!(doubt),
+        None => Ok(event),
+    }
+}
+
+/// The same for one member's answer. The others are asked if that one leaves a doubt.
+pub async fn confirm(payer: &mut Payer, request: &Request, event: EventAnswer) -> Result<EventAnswer> {
+    if Likeness::of(&event, request, payer.wallet.network) == Likeness::Same {
+        return Ok(event);
+    }
+    let others = ask_all(payer, &request.source, &request.id).await.unwrap_or_default();
+    confirmed(payer, request, [event].into_iter().chain(others))
+}
+
+/// Fails only if no member answers.
+pub async fn ask_all(payer: &mut Payer, source: &str, id: &str) -> Result<Vec<EventAnswer>> {
+    let route = routes::EVENT.of(event_key(payer.wallet.network, source, id));
+    let mut answers = join_all(payer.signers.iter_mut().map(|signer| signer.call(route.clone(), &()))).await;
+    let is_silence = |answer: &Result<EventAnswer>| {
+        answer.as_ref().is_err_and(|error| !is_refusal(error, ErrorCode::UnknownEvent))
+    };
+    if answers.iter().all(is_silence) {
+        answers.pop().transpose()?;
+    }
+    Ok(answers.into_iter().flatten().collect())
+}

@@ -1,0 +1,255 @@
+//! Pays a list: checks all of it first, sends it to all members at once, and writes down what became of
+//! each line.
+
+mod batches;
+mod check;
+mod ids;
+mod known;
+mod lines;
+mod lock;
+mod lookalikes;
+#[cfg(test)]
+mod released;
+mod repeats;
+mod report;
+mod results;
+mod workbook;
+
+use std::{
+    collections::BTreeSet,
+    path::Path,
+    time::{Duration, Instant},
+};
+
+use anyhow::{Context, Result, bail, ensure};
+use clap::Args;
+use igra_api::{
+    Refusal,
+    events::{EventAnswer, Receipt},
+    routes, rpc,
+};
+use igra_core::SessionState;
+use igra_events::list::DecimalMark;
+use serde_json::json;
+use tokio::time::sleep;
+
+use self::{lines::Payment, lock::Lock, report::Report, results::Results};
+use crate::{
+    connect::signer::first_answer,
+    payments::{follow::SAME_ID, payer::Payer},
+    terminal::{
+        confirm,
+        output::Output,
+        progress::{Bar, Progress},
+    },
+};
+
+#[derive(Args, Debug)]
+pub struct Options {
+    /// Only check the list and show its total
+    #[arg(long, conflicts_with = "address")]
+    check: bool,
+    /// Pay a list without asking first
+    #[arg(long, conflicts_with = "address")]
+    yes: bool,
+    /// Pay a list although some lines have the same address, amount and memo
+    #[arg(long, conflicts_with = "address")]
+    allow_doubles: bool,
+    /// Send a list although funds or volumes are not enough now. The rest waits until the source's deadline
+    #[arg(long, conflicts_with = "address")]
+    allow_waiting: bool,
+    /// Pay lines with new ids although they repeat payments that an earlier run has sent, or a spreadsheet has rounded their ids
+    #[arg(long, conflicts_with = "address")]
+    allow_repeats: bool,
+    /// The name of a list that has no ids. Under one name, it is paid once
+    #[arg(long, value_name = "NAME", conflicts_with = "address")]
+    name: Option<String>,
+    /// The mark before the decimals in a list, if an amount such as 1.250 leaves a doubt: point or comma
+    #[arg(long, value_name = "MARK", conflicts_with = "address")]
+    decimal_mark: Option<DecimalMark>,
+}
+
+/// Pays the list in `file`.
+pub async fn pay(
+    mut payer: Payer,
+    file: &Path,
+    options: &Options,
+    timeout: Duration,
+    output: Output,
+) -> Result<()> {
+    ensure!(
+        payer.source.needed <= 1,
+        "the source {} needs {} approvers for each payment, so pay its payments one by one",
+        payer.source.name,
+        payer.source.needed
+    );
+    let form = igra_events::list::Options { name: options.name.clone(), decimal_mark: options.decimal_mark };
+    let (mut payments, mut problems) = lines::read(file, &payer, &form)?;
+    let _lock = (!options.check).then(|| Lock::take(&results::file_for(file))).transpose()?;
+    let predecessor = payer.predecessor().await?;
+    let results =
+        Results::resume(results::file_for(file), &mut payments, (payer.wallet, predecessor), |name| {
+            payer.rules.has_source(name)
+        })?;
+    for Payment { line, request, .. } in payments.iter().filter(|payment| !payment.paid_earlier) {
+        problems.extend(payer.rules.refusal(&request.recipient, request.amount).map(|why| (*line, why)));
+    }
+    lines::refuse(problems)?;
+    let new = check_and_show(&mut payments, &results, &mut payer, options).await?;
+    if options.check {
+        if output == Output::Json {
+            println!(
+                "{}",
+                json!({"payments": payments.len(), "new": new, "totalSompi": check::total(&payments).0.to_string()})
+            );
+        }
+        return Ok(());
+    }
+    confirm::ask("Pay them?", options.yes || payments.iter().all(Payment::has_paid_id))?;
+
+    let began = Instant::now();
+    results.write(&payments)?;
+    let sent = send(&mut payer, &mut payments).await;
+    results.write(&payments)?;
+    if sent.is_err() {
+        payer.check_not_moved().await?;
+    }
+    sent.context("the list was not sent to its end. The same command goes on, and pays nothing twice")?;
+    // The report says what is still under way when the time is over.
+    let _ = tokio::time::timeout(timeout, follow(&mut payer, &mut payments)).await;
+    known::confirm(&mut payments, &mut payer).await;
+    known::complete_fees(&mut payments, &mut payer.signers).await;
+    results.write(&payments)?;
+    let report = Report::of(&payments);
+    report.print(&results.file, began.elapsed(), output);
+    if report.is_success(!timeout.is_zero()) {
+        return Ok(());
+    }
+    payer.check_not_moved().await?;
+    let open =
+        payments.iter().filter(|payment| !payment.is_settled()).min_by_key(|payment| payment.is_under_way());
+    let why = why(&mut payer, open.expect("a list that failed has a line that is not settled")).await;
+    bail!("not all payments are settled. {SAME_ID}\n{why}")
+}
+
+/// Makes the checks that need the whole list, and shows the total. Returns the number of lines that are new to the group.
+async fn check_and_show(
+    payments: &mut [Payment],
+    results: &Results,
+    payer: &mut Payer,
+    options: &Options,
+) -> Result<usize> {
+    if !options.allow_doubles {
+        let double = |(line, first)| {
+            (line, format!("the same payment as on line {first}; if you mean that, add --allow-doubles"))
+        };
+        lines::refuse(check::doubles(payments).into_iter().map(double).collect())?;
+    }
+    let progress = Progress::new();
+    progress.doing("asking the group which payments it has already");
+    let former_sources = &payer.former_sources().await | &results.former_sources;
+    known::find(payments, payer, &former_sources).await?;
+    if !options.allow_repeats {
+        lines::refuse(repeats::in_results(payments, &results.left))?;
+        lines::refuse(repeats::damaged(payments))?;
+        lines::refuse(repeats::in_group(payments, payer).await?)?;
+        lines::refuse(repeats::vanished(payments))?;
+        progress.doing("comparing the ids that a spreadsheet can change with the group's payments");
+        lines::refuse(repeats::in_history(payments, &mut payer.signers).await?)?;
+    }
+    if !payments.iter().all(Payment::has_paid_id) {
+        payer.check_not_moved().await?;
+    }
+    let (balance, shortages) = check::shortages(payments, payer).await?;
+    drop(progress);
+
+    let addresses = BTreeSet::from_iter(payments.iter().map(|payment| &payment.request.recipient)).len();
+    let (count, total, network, group) =
+        (payments.len(), check::total(&*payments), payer.wallet.network, &payer.group);
+    eprintln!(
+        "{count} payments to {addresses} addresses on {network}: {total}. The group {group} has {balance}."
+    );
+    let new: Vec<&Payment> = payments.iter().filter(|payment| payment.state.is_none()).collect();
+    if new.len() < count {
+        eprintln!(
+            "The group has {} of these ids already. {} are new: {}.",
+            count - new.len(),
+            new.len(),
+            check::total(new.clone())
+        );
+    }
+    ensure!(
+        shortages.is_empty() || new.is_empty() || options.allow_waiting,
+        "nothing was sent, because the list cannot be paid now: {}. With --allow-waiting, the rest waits for that",
+        shortages.join("; ")
+    );
+    for shortage in shortages.iter().filter(|_| !new.is_empty()) {
+        Progress::new().warn(format!("{shortage}. Lines that wait beyond the source's deadline expire"));
+    }
+    Ok(new.len())
+}
+
+/// Lines that are under way are sent again too, because the member that took them may be gone.
+async fn send(payer: &mut Payer, payments: &mut [Payment]) -> Result<()> {
+    let unpaid: Vec<&mut Payment> = payments.iter_mut().filter(|payment| !payment.has_paid_id()).collect();
+    let bar = Bar::new("sent", unpaid.len());
+    let signed = |payment: &&mut Payment| payer.source.sign(payer.wallet, payment.request.clone());
+    let answered = |payment: &mut Payment, answer: Result<Receipt, Refusal>| {
+        match answer {
+            Ok(receipt) => payment.note(receipt.into(), payer.wallet.network),
+            Err(refused) => {
+                let why = format!(
+                    "a member refuses it, and it is not known whether another one pays it: {refused}"
+                );
+                (payment.state, payment.refused) = (None, Some(why));
+            }
+        }
+        bar.step();
+    };
+    batches::call_for_each(&mut payer.signers, unpaid, &rpc::SUBMIT, signed, answered).await?;
+    known::find_taken(payments, payer).await;
+    Ok(())
+}
+
+/// Returns when no payment is under way any more. It tells at once why the first held line waits, because a person may
+/// have to act.
+async fn follow(payer: &mut Payer, payments: &mut [Payment]) {
+    let bar = Bar::new("settled", payments.iter().filter(|payment| payment.is_under_way()).count());
+    let (network, mut has_told) = (payer.wallet.network, false);
+    while payments.iter().any(Payment::is_under_way) {
+        let is_stopped =
+            |state| matches!(state, SessionState::Held | SessionState::Denied | SessionState::Expired);
+        if let Some(stopped) =
+            payments.iter().find(|payment| !has_told && payment.state.is_some_and(is_stopped))
+        {
+            Progress::new().warn(why(payer, stopped).await);
+            has_told = true;
+        }
+        let is_in_chain = |payment: &Payment| payment.state == Some(SessionState::Accepted);
+        if !payments.iter().any(is_in_chain) && payer.check_not_moved().await.is_err() {
+            return;
+        }
+        sleep(batches::PAUSE).await;
+        let asked = known::keys(payments, Payment::is_under_way);
+        let known = |at: usize, event| {
+            payments[at].note(event, network);
+            if !payments[at].is_under_way() {
+                bar.step();
+            }
+        };
+        if let Err(error) = batches::look_up(&mut payer.signers, asked, known).await {
+            Progress::new().warn(format!("{error:#}"));
+        }
+    }
+}
+
+/// Says why a line is not settled.
+async fn why(payer: &mut Payer, payment: &Payment) -> String {
+    let why = match payment.doubt().or_else(|| payment.refused.clone().filter(|_| payment.state.is_none())) {
+        Some(why) => why,
+        None => first_answer(&mut payer.signers, routes::EVENT.of(payment.key), &())
+            .await
+            .map_or_else(|error| format!("{error:#}"), |event: EventAnswer| event.why().to_owned()),
+    };
+    format!("line {}: {why}", payment.line)
+}

@@ -1,0 +1,136 @@
+//! Asks the members which ids of a list they have, and whether the payments under these ids are those of the list.
+
+use std::collections::BTreeSet;
+
+use anyhow::Result;
+use igra_api::events::EventAnswer;
+use igra_events::event_key;
+use igra_tx::EventKey;
+
+use super::{
+    batches,
+    lines::{self, Payment, Recorded},
+};
+use crate::{
+    connect::signer::Signer,
+    payments::{fees, follow::Likeness, known_ids, payer::Payer},
+    terminal::progress::Progress,
+};
+
+/// Learns which lines the group has already. Fails if it has one of their ids with another payment.
+pub async fn find(
+    payments: &mut [Payment],
+    payer: &mut Payer,
+    former_sources: &BTreeSet<String>,
+) -> Result<()> {
+    let network = payer.wallet.network;
+    let asked = keys(payments, |payment| !payment.paid_earlier);
+    batches::look_up(&mut payer.signers, asked, |at, event| payments[at].note(event, network)).await?;
+    confirm(payments, payer).await;
+    for source in former_sources {
+        find_under(source, payments, payer).await?;
+    }
+    let mut problems = Vec::new();
+    for payment in payments {
+        payment.paid_earlier = payment.is_settled();
+        let (line, id) = (payment.line, &payment.request.id);
+        if payment.likeness == Likeness::Other {
+            problems.push((line, format!("the group has another payment with the id {id}")));
+        } else if payment.recorded == Recorded::OtherPayment && payment.likeness != Likeness::Same {
+            // Only the group can show that a spreadsheet has changed the results, and not the user the list.
+            problems.push((
+                line,
+                format!("another payment with the id {id} was paid. A new payment needs a new id"),
+            ));
+        }
+    }
+    lines::refuse(problems)
+}
+
+/// Asks each member about the paid ids that leave a doubt. One that was away knows from the chain or from a history that
+/// an id was paid, but not all that it asked for.
+pub async fn confirm(payments: &mut [Payment], payer: &mut Payer) {
+    let network = payer.wallet.network;
+    for member in payer.signers.chunks_mut(1) {
+        let asked = keys(payments, |payment| payment.has_paid_id() && payment.likeness < Likeness::Same);
+        ask_if_there(member, asked, |at, event| payments[at].note(event, network)).await;
+    }
+}
+
+/// Asks each member for the refused lines. One member may have taken a line that another has refused.
+pub async fn find_taken(payments: &mut [Payment], payer: &mut Payer) {
+    let network = payer.wallet.network;
+    for member in payer.signers.chunks_mut(1) {
+        let asked = keys(payments, |payment| payment.state.is_none());
+        ask_if_there(member, asked, |at, event| {
+            if Likeness::of(&event, &payments[at].request, network) != Likeness::Other {
+                payments[at].note(event, network);
+            }
+        })
+        .await;
+    }
+}
+
+/// The keys of the chosen payments, each with its place in the list.
+pub fn keys(payments: &[Payment], is_chosen: impl Fn(&Payment) -> bool) -> Vec<(EventKey, usize)> {
+    payments
+        .iter()
+        .zip(0..)
+        .filter(|(payment, _)| is_chosen(payment))
+        .map(|(payment, at)| (payment.key, at))
+        .collect()
+}
+
+/// Looks for the new ids under a source that the policy has no more. Lines that were paid there stay with that source.
+async fn find_under(source: &str, payments: &mut [Payment], payer: &mut Payer) -> Result<()> {
+    let (network, mut problems) = (payer.wallet.network, Vec::new());
+    // Each member is asked, because only one may have an event that waits.
+    for member in payer.signers.chunks_mut(1) {
+        let new = payments.iter().zip(0..).filter(|(payment, _)| payment.state.is_none());
+        let asked = new.map(|(payment, at)| (event_key(network, source, &payment.request.id), at)).collect();
+        batches::look_up(member, asked, |at, event| {
+            let payment = &mut payments[at];
+            let problem = known_ids::under_former_source(&payment.request.id, source, &event);
+            let mut old = Payment {
+                recorded: payment.recorded,
+                ..Payment::new(payment.line, payment.request.clone(), network)
+            };
+            old.note(event, network);
+            if old.is_settled() {
+                source.clone_into(&mut old.request.source);
+                *payment = old;
+            } else {
+                problems.push((at, problem));
+            }
+        })
+        .await?;
+    }
+    let open = problems.into_iter().filter(|(at, _)| payments[*at].state.is_none());
+    lines::refuse(open.map(|(at, problem)| (payments[at].line, problem)).collect())
+}
+
+/// The silence of one member only leaves lines in doubt.
+pub async fn ask_if_there(
+    member: &mut [Signer],
+    asked: Vec<(EventKey, usize)>,
+    known: impl FnMut(usize, EventAnswer),
+) {
+    if let Err(error) = batches::look_up(member, asked, known).await {
+        Progress::new().warn(format!("{error:#}"));
+    }
+}
+
+/// Finds the fees that the members which were asked did not know, for the lines that this run has settled.
+pub async fn complete_fees(payments: &mut [Payment], signers: &mut [Signer]) {
+    let mut lacking = Vec::from_iter(
+        payments
+            .iter_mut()
+            .filter(|payment| payment.is_settled() && !payment.paid_earlier && payment.fee.is_none()),
+    );
+    let wanted = lacking.iter().filter_map(|payment| Some((payment.transaction.clone()?, payment.key)));
+    let found = fees::find(signers, wanted.collect()).await;
+    for payment in &mut lacking {
+        payment.fee =
+            payment.transaction.as_ref().and_then(|transaction| Some(found.get(transaction)?.fee_sompi?.0));
+    }
+}

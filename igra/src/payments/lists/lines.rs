@@ -1,0 +1,176 @@
+//! Reads a list of payments, and keeps what is known of each line.
+
+use std::{fs::File, io::Read, path::Path};
+
+use anyhow::{Context, Result, bail, ensure};
+use igra_api::events::EventAnswer;
+use igra_config::text::visible;
+use igra_core::SessionState;
+use igra_events::{
+    Request,
+    list::{self, Line, List, ListError, MAX_BYTES},
+};
+use igra_group::{Network, Sompi};
+use igra_tx::EventKey;
+
+use super::workbook;
+use crate::{
+    payments::{
+        follow::{Likeness, is_done},
+        payer::Payer,
+    },
+    terminal::progress::Progress,
+};
+
+/// Problems that are printed one by one.
+const MAX_SHOWN: usize = 20;
+
+/// What is wrong with a line, after its number.
+pub type Problem = (usize, String);
+
+/// A payment of the list, and what is known of it.
+#[derive(Debug)]
+pub struct Payment {
+    /// Its line in the file.
+    pub line: usize,
+    pub request: Request,
+    pub key: EventKey,
+    /// The state of its id. `None` until a member has it.
+    pub state: Option<SessionState>,
+    /// Whether the payment under that id is this one.
+    pub likeness: Likeness,
+    pub transaction: Option<String>,
+    /// The fee of that whole transaction.
+    pub fee: Option<Sompi>,
+    /// Whether it was settled before this run.
+    pub paid_earlier: bool,
+    pub recorded: Recorded,
+    /// Why a member did not take it, or the rule that holds it.
+    pub refused: Option<String>,
+}
+
+/// What the results of earlier runs say of a line's id.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Recorded {
+    Nothing,
+    /// It was in the list before.
+    Seen,
+    /// A member had taken it, and it had not ended.
+    Sent,
+    /// It was paid, with another address, amount or memo.
+    OtherPayment,
+}
+
+impl Payment {
+    pub fn new(line: usize, request: Request, network: Network) -> Self {
+        Self {
+            line,
+            key: request.event_key(network),
+            request,
+            state: None,
+            likeness: Likeness::Unknown,
+            transaction: None,
+            fee: None,
+            paid_earlier: false,
+            recorded: Recorded::Nothing,
+            refused: None,
+        }
+    }
+
+    /// Keeps what a member says about it, unless another member knew more.
+    pub fn note(&mut self, event: EventAnswer, network: Network) {
+        let likeness = Likeness::of(&event, &self.request, network);
+        if self.has_paid_id() && (!is_done(event.state) || likeness < self.likeness) {
+            return;
+        }
+        let transaction = event.transaction.map(|id| id.to_string());
+        let known_fee = self.fee.filter(|_| self.transaction == transaction);
+        (self.state, self.likeness, self.fee) =
+            (Some(event.state), likeness, event.fee_sompi.map(|fee| fee.0).or(known_fee));
+        self.transaction = transaction;
+        self.refused = event.denial.map(|denial| format!("{} ({})", denial.code, denial.rule));
+    }
+
+    /// Whether its id is paid, with this payment or with another one.
+    pub fn has_paid_id(&self) -> bool {
+        self.state.is_some_and(is_done) && self.transaction.is_some()
+    }
+
+    pub fn is_settled(&self) -> bool {
+        self.has_paid_id() && self.doubt().is_none()
+    }
+
+    /// Why its paid id does not show that it is paid.
+    pub fn doubt(&self) -> Option<String> {
+        self.has_paid_id().then(|| self.likeness.doubt(&self.request.id, self.transaction.as_deref()))?
+    }
+
+    /// A payment that one member denies is under way too, because the others may pay it. So is a settled one whose
+    /// transaction is not known here yet.
+    pub fn is_under_way(&self) -> bool {
+        self.state.is_some_and(|state| !self.has_paid_id() && state != SessionState::Void)
+    }
+}
+
+/// Reads the whole list. Returns its good lines, and the problems of the others.
+pub fn read(file: &Path, desk: &Payer, options: &list::Options) -> Result<(Vec<Payment>, Vec<Problem>)> {
+    let network = desk.wallet.network;
+    let list =
+        content(file).and_then(|content| Ok(list::read_with(&content, &desk.source.name, network, options)?));
+    let List { lines, ignored, notes } =
+        list.with_context(|| format!("could not read {}", file.display()))?;
+    let is_results = ["payer", "transaction"].iter().all(|name| ignored.iter().any(|column| column == name));
+    ensure!(!is_results, "{} has the results of a list: name the list itself", file.display());
+    let progress = Progress::new();
+    if !ignored.is_empty() {
+        progress.warn(format!("these columns are ignored: {}", visible(&ignored.join(", "))));
+    }
+    notes.iter().for_each(|note| progress.warn(note));
+    ensure!(!lines.is_empty(), "{} has no payments", file.display());
+    let (mut payments, mut problems) = (Vec::new(), Vec::new());
+    payments.try_reserve_exact(lines.len()).with_context(|| {
+        format!(
+            "the memory is too small for {} lines: split {} into shorter lists",
+            lines.len(),
+            file.display()
+        )
+    })?;
+    for Line { number, request } in lines {
+        match request {
+            Ok(request) => payments.push(Payment::new(number, request, network)),
+            Err(problem) => problems.push((number, problem)),
+        }
+    }
+    Ok((payments, problems))
+}
+
+/// Fails if there are problems.
+pub fn refuse(mut problems: Vec<Problem>) -> Result<()> {
+    problems.sort();
+    problems.dedup_by_key(|(line, _)| *line);
+    let show = |(line, problem): &Problem| format!("\nline {line}: {}", visible(problem));
+    let shown: String = problems.iter().take(MAX_SHOWN).map(show).collect();
+    match problems.len() {
+        0 => Ok(()),
+        1 => bail!("nothing was sent, because the list has a problem:{shown}"),
+        count @ ..=MAX_SHOWN => bail!("nothing was sent, because the list has {count} problems:{shown}"),
+        count => bail!("nothing was sent, because the list has {count} problems. The first ones:{shown}"),
+    }
+}
+
+/// The list as CSV. A file that is too large is refused before it is read. A pipe does not tell its size.
+fn content(file: &Path) -> Result<Vec<u8>> {
+    let opened = File::open(file)?;
+    let size = opened.metadata()?.len();
+    ensure!(size <= MAX_BYTES as u64, ListError::TooLong);
+    let mut content = Vec::with_capacity(size as usize);
+    opened.take(MAX_BYTES as u64 + 1).read_to_end(&mut content)?;
+    if !workbook::is_one(&content) {
+        return Ok(content);
+    }
+    let (text, others) = workbook::read(&content)?;
+    if !others.is_empty() {
+        Progress::new().warn(format!("these sheets are ignored: {}", visible(&others.join(", "))));
+    }
+    Ok(text.into_bytes())
+}

@@ -1,0 +1,37 @@
+//! Tests that a list goes on from the results file that a release wrote.
+
+use std::{fs, path::Path};
+
+use igra_events::list;
+use igra_group::Network;
+
+use super::{lines::Payment, results::Results};
+use crate::payments::request::Wallet;
+
+#[test]
+fn the_lines_that_a_release_settled_count_as_paid_with_their_transactions() {
+    for release in ["ee1e423", "ba67056f"] {
+        resume(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../releases").join(release));
+    }
+}
+
+fn resume(release: &Path) {
+    let read = |file| fs::read_to_string(release.join(file)).unwrap();
+    let answers: serde_json::Value = serde_json::from_str(&read("answers.json")).unwrap();
+    let group = answers["identity"]["group"].as_str().unwrap().parse().unwrap();
+    let (network, results) = (Network::Simnet, release.join("payouts.results.csv"));
+    let lines = list::read(read("payouts.csv").as_bytes(), "desk", network).unwrap().into_iter();
+    let mut payments =
+        Vec::from_iter(lines.map(|line| Payment::new(line.number, line.request.unwrap(), network)));
+
+    let results =
+        Results::resume(results, &mut payments, (Wallet { network, group }, None), |_| true).unwrap();
+
+    let found =
+        Vec::from_iter(payments.iter().map(|payment| (payment.request.id.as_str(), payment.paid_earlier)));
+    assert_eq!(found, [("001", true), ("may-bo", true)]);
+    for (payment, line) in payments.iter().zip(read("payouts.results.csv").lines().skip(1)) {
+        assert!(line.contains(&format!(",settled,{},", payment.transaction.as_ref().unwrap())), "{line}");
+    }
+    assert!(results.left.is_empty());
+}

@@ -1,0 +1,125 @@
+//! Sums up what became of a list. It calls a line paid or refused only if that is so for good.
+
+use std::{collections::BTreeMap, path::Path, time::Duration};
+
+use igra_core::SessionState;
+use igra_group::Sompi;
+use serde_json::json;
+
+use super::lines::Payment;
+use crate::terminal::output::Output;
+
+/// The numbers of lines by their ends.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Report {
+    settled: usize,
+    earlier: usize,
+    under_way: usize,
+    /// A part of those under way.
+    held: usize,
+    /// No member here has taken them, or none knows for what their ids were paid.
+    not_known: usize,
+    void: usize,
+    transactions: usize,
+    /// Of all those transactions, if each one is known.
+    fee: Option<Sompi>,
+}
+
+impl Report {
+    pub fn of(payments: &[Payment]) -> Self {
+        let (mut report, mut fees) = (Self::default(), BTreeMap::new());
+        for payment in payments {
+            match payment.state {
+                _ if payment.paid_earlier => report.earlier += 1,
+                _ if payment.is_settled() => {
+                    report.settled += 1;
+                    let fee = fees.entry(&payment.transaction).or_insert(None);
+                    *fee = payment.fee.or(*fee);
+                }
+                Some(SessionState::Void) => report.void += 1,
+                state if payment.is_under_way() => {
+                    report.under_way += 1;
+                    report.held += usize::from(state == Some(SessionState::Held));
+                }
+                _ => report.not_known += 1,
+            }
+        }
+        let transactions = fees.len();
+        let fee = fees.into_values().collect::<Option<Vec<_>>>().and_then(Sompi::checked_sum);
+        Self { transactions, fee, ..report }
+    }
+
+    /// Lines that are under way are no failure for a user who did not want to wait.
+    pub fn is_success(&self, has_waited: bool) -> bool {
+        self.void == 0 && self.not_known == 0 && (self.under_way == 0 || !has_waited)
+    }
+
+    pub fn print(&self, results: &Path, took: Duration, output: Output) {
+        let Self { settled, earlier, under_way, held, not_known, void, transactions, fee } = *self;
+        let seconds = took.as_secs();
+        if output == Output::Json {
+            let report = json!({
+                "settled": settled, "paidEarlier": earlier, "waiting": under_way + not_known, "refused": void,
+                "held": held, "notKnown": not_known, "transactions": transactions,
+                "feeSompi": fee.map(|fee| fee.0.to_string()), "seconds": seconds, "results": results.to_string_lossy(),
+            });
+            println!("{report}");
+            return;
+        }
+        let held = if held > 0 { format!(" ({held} of them held)") } else { String::new() };
+        let not_known = if not_known > 0 { format!(", {not_known} not known") } else { String::new() };
+        let fee =
+            fee.filter(|_| transactions > 0).map(|fee| format!(", with {fee} of fees")).unwrap_or_default();
+        println!(
+            "{settled} settled now, {earlier} paid earlier, {under_way} under way{held}, {void} void{not_known}.\n\
+             That took {} and {transactions} transactions{fee}. {} has each line.",
+            humantime::format_duration(Duration::from_secs(seconds)),
+            results.display()
+        );
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::payments::{follow::Likeness, lists::results::tests::payment};
+
+    #[test]
+    fn only_a_confirmed_line_is_settled_only_a_void_one_is_refused_and_a_shared_fee_counts_once() {
+        use {Likeness::*, SessionState::*};
+        let line = |(state, likeness)| Payment {
+            state,
+            likeness,
+            transaction: Some("t".into()),
+            fee: Some(Sompi(7)),
+            ..payment(("a", "1", ""))
+        };
+        let payments = [
+            (Some(Settled), Same),
+            (Some(Paid), SameMoney),
+            (Some(Paid), Unknown),
+            (Some(Paid), Other),
+            (None, Unknown),
+            (Some(Held), Same),
+            (Some(Expired), Same),
+            (Some(Void), Same),
+        ];
+
+        let report = Report::of(&payments.map(line));
+
+        let fee = Some(Sompi(7));
+        assert_eq!(
+            report,
+            Report {
+                settled: 2,
+                earlier: 0,
+                under_way: 2,
+                held: 1,
+                not_known: 3,
+                void: 1,
+                transactions: 1,
+                fee
+            }
+        );
+    }
+}

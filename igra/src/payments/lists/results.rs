@@ -1,0 +1,338 @@
+//! Writes the file that says what became of each line of a list, and goes on from it. A spreadsheet may have saved it
+//! meanwhile.
+
+use std::{
+    collections::{BTreeSet, HashMap},
+    fs::{self, File},
+    path::{Path, PathBuf},
+};
+
+use anyhow::{Context, Result, ensure};
+use igra_config::text::decode;
+use igra_core::SessionState;
+use igra_events::{
+    Request,
+    list::{Amount, table},
+};
+use igra_group::{GroupId, Sompi};
+use serde::{
+    Deserialize,
+    de::{IntoDeserializer, value},
+};
+
+use super::lines::{Payment, Recorded};
+use crate::{
+    payments::{
+        follow::{Likeness, is_done},
+        request::Wallet,
+    },
+    terminal::output::as_text,
+};
+
+const COLUMNS: [&str; 10] =
+    ["id", "address", "amount", "memo", "state", "transaction", "earlier", "payer", "problem", "fee"];
+
+/// The results of one list.
+pub struct Results {
+    pub file: PathBuf,
+    /// The lines of earlier runs that have left the list. They stay in the file.
+    pub left: Vec<Fate>,
+    /// The sources under which earlier runs sent lines, and which the policy has no more.
+    pub former_sources: BTreeSet<String>,
+    wallet: Wallet,
+    /// The group whose payments this one knows.
+    predecessor: Option<GroupId>,
+}
+
+/// One line of the file.
+pub struct Fate {
+    pub id: String,
+    pub address: String,
+    pub amount: String,
+    pub memo: String,
+    state: String,
+    transaction: String,
+    earlier: String,
+    /// The id of the group, and the source.
+    payer: String,
+    problem: String,
+    fee: String,
+}
+
+/// `payouts.csv` gets its results in `payouts.results.csv`.
+pub fn file_for(list: &Path) -> PathBuf {
+    list.with_extension("results.csv")
+}
+
+impl Results {
+    /// Reads the results of earlier runs. A list has to go on with the same group and source, because its ids are new to
+    /// any other but a successor. Settled lines are not sent again, so the record of them stays even if the group has lost its own.
+    pub fn resume(
+        file: PathBuf,
+        payments: &mut [Payment],
+        (wallet, predecessor): (Wallet, Option<GroupId>),
+        is_source: impl Fn(&str) -> bool,
+    ) -> Result<Self> {
+        let context = format!("could not go on from {}", file.display());
+        let mut results =
+            Self { file, left: Vec::new(), former_sources: BTreeSet::new(), wallet, predecessor };
+        if results.file.exists() {
+            results.read(payments, is_source).context(context)?;
+        }
+        Ok(results)
+    }
+
+    /// Replaces the file as a whole.
+    pub fn write(&self, payments: &[Payment]) -> Result<()> {
+        let unfinished = self.file.with_extension("unfinished");
+        let written = || -> Result<()> {
+            let file = File::create(&unfinished)?;
+            let mut writer = csv::Writer::from_writer(&file);
+            writer.write_record(COLUMNS)?;
+            let group = self.wallet.group.to_string();
+            payments.iter().try_for_each(|payment| writer.write_record(Fate::of(payment, &group).cells()))?;
+            self.left.iter().try_for_each(|fate| writer.write_record(fate.cells()))?;
+            writer.flush()?;
+            file.sync_all()?;
+            Ok(fs::rename(&unfinished, &self.file)?)
+        };
+        written().with_context(|| format!("could not write {}", self.file.display()))
+    }
+
+    fn read(&mut self, payments: &mut [Payment], is_source: impl Fn(&str) -> bool) -> Result<()> {
+        let content = fs::read(&self.file)?;
+        let text = table::with_plain_line_ends(decode(&content));
+        let place = |row: &table::Row<'_>, name: &str| {
+            row.fields().position(|field| field.eq_ignore_ascii_case(name))
+        };
+        let is_head = |row: &table::Row<'_>| {
+            ["id", "address", "amount", "state", "transaction", "payer"]
+                .iter()
+                .all(|name| place(row, name).is_some())
+        };
+        let (head, rows) = table::find(&text, is_head).context(
+            "it lacks one of the columns id, address, amount, state, transaction and payer. Bring it back from a copy. \
+             If you move it away, only the group knows which ids are paid",
+        )?;
+        let places = COLUMNS.map(|name| place(&head, name));
+        let ids = payments.iter().map(|payment| as_text(&payment.request.id));
+        let mut by_id: HashMap<String, Vec<usize>> = HashMap::with_capacity(payments.len());
+        ids.enumerate().for_each(|(at, id)| by_id.entry(id).or_default().push(at));
+        let group = self.wallet.group.to_string();
+        for row in rows {
+            let row = row?;
+            let fate = Fate::new(places.map(|place| place.map_or("", |at| row.field(at)).to_owned()));
+            // The ids =1 and '=1 have the same cell. The file has them in the order of the list.
+            let unseen = |at: &&usize| payments[**at].recorded == Recorded::Nothing;
+            match by_id.get(&as_text(&fate.id)).and_then(|places| places.iter().find(unseen)).copied() {
+                Some(at) => self.go_on(&mut payments[at], &fate, &group, &is_source)?,
+                None => self.left.push(fate),
+            }
+        }
+        Ok(())
+    }
+
+    fn go_on(
+        &mut self,
+        payment: &mut Payment,
+        fate: &Fate,
+        group: &str,
+        is_source: impl Fn(&str) -> bool,
+    ) -> Result<()> {
+        let (paying_group, source) = fate.payer.split_once('/').unwrap_or_default();
+        let is_former = !is_source(source);
+        let is_inherited = self.predecessor.is_some_and(|old| old.to_string() == paying_group);
+        ensure!(
+            (paying_group == group || is_inherited) && (source == payment.request.source || is_former),
+            "this list went to {}, so {group}/{} would pay it again",
+            fate.payer,
+            payment.request.source
+        );
+        if is_former {
+            self.former_sources.insert(source.to_owned());
+        }
+        let is_under_way = |state| {
+            state == SessionState::Verified
+                || (SessionState::Approved..=SessionState::Accepted).contains(&state)
+        };
+        // A successor knows only what was paid, and not what waited.
+        payment.recorded = if fate.state().is_some_and(is_under_way) && !is_inherited {
+            Recorded::Sent
+        } else {
+            Recorded::Seen
+        };
+        if !fate.state().is_some_and(is_done) {
+            return Ok(());
+        }
+        let Request { recipient, amount, memo, .. } = &payment.request;
+        if fate.address != *recipient || fate.sompi() != Some(*amount) || as_text(&fate.memo) != as_text(memo)
+        {
+            payment.recorded = Recorded::OtherPayment;
+            return Ok(());
+        }
+        if fate.transaction.is_empty() {
+            return Ok(());
+        }
+        (payment.state, payment.transaction) = (fate.state(), Some(fate.transaction.clone()));
+        (payment.likeness, payment.fee, payment.paid_earlier) = (Likeness::Same, sompi(&fate.fee), true);
+        source.clone_into(&mut payment.request.source);
+        Ok(())
+    }
+}
+
+impl Fate {
+    pub fn state(&self) -> Option<SessionState> {
+        let name: value::StringDeserializer<value::Error> = self.state.to_lowercase().into_deserializer();
+        SessionState::deserialize(name).ok()
+    }
+
+    pub fn sompi(&self) -> Option<Sompi> {
+        sompi(&self.amount)
+    }
+
+    fn new(
+        [id, address, amount, memo, state, transaction, earlier, payer, problem, fee]: [String; 10],
+    ) -> Self {
+        Self { id, address, amount, memo, state, transaction, earlier, payer, problem, fee }
+    }
+
+    /// A line whose id may have paid something else gets no state, so that no later run takes it for paid.
+    fn of(payment: &Payment, group: &str) -> Self {
+        let (Request { source, id, recipient, amount, memo, .. }, doubt) =
+            (&payment.request, payment.doubt());
+        let state = payment.state.filter(|state| !is_done(*state) || payment.is_settled());
+        Self {
+            id: id.clone(),
+            address: recipient.clone(),
+            amount: amount.to_kas(),
+            memo: memo.clone(),
+            state: serde_json::json!(state).as_str().unwrap_or_default().to_owned(),
+            transaction: payment.transaction.clone().unwrap_or_default(),
+            earlier: payment.paid_earlier.to_string(),
+            payer: format!("{group}/{source}"),
+            problem: doubt.or_else(|| payment.refused.clone()).unwrap_or_default(),
+            fee: payment.fee.map(Sompi::to_kas).unwrap_or_default(),
+        }
+    }
+
+    fn cells(&self) -> [String; 10] {
+        let Self { id, address, amount, memo, state, transaction, earlier, payer, problem, fee } = self;
+        [id, address, amount, memo, state, transaction, earlier, payer, problem, fee]
+            .map(|cell| as_text(cell))
+    }
+}
+
+fn sompi(cell: &str) -> Option<Sompi> {
+    Amount::read(cell, None).ok().map(|amount| amount.sompi)
+}
+
+#[cfg(test)]
+pub(super) mod tests {
+    use igra_group::{GroupId, Network};
+    use tempfile::TempDir;
+
+    use super::*;
+
+    const WALLET: Wallet = Wallet { network: Network::Simnet, group: GroupId::from_bytes([0xaa; 32]) };
+
+    #[test]
+    fn a_list_goes_on_only_with_its_first_payer_and_keeps_what_was_settled() {
+        let folder = paid(&[("may", "1.5", "")]);
+        let mut shorter_list = [payment(("another", "7", ""))];
+        resume(&folder, &mut shorter_list).unwrap().write(&shorter_list).unwrap();
+        let resumed = |payment| {
+            let mut list = [payment];
+            resume(&folder, &mut list).map(|_| (list[0].paid_earlier, list[0].recorded)).ok()
+        };
+
+        assert_eq!(resumed(payment(("may", "1.5", ""))), Some((true, Recorded::Seen)));
+        assert_eq!(resumed(payment(("may", "6", ""))), Some((false, Recorded::OtherPayment)));
+        assert_eq!(resumed(payment(("may", "1.5", "June"))), Some((false, Recorded::OtherPayment)));
+        let mut of_other_source = payment(("may", "1.5", ""));
+        of_other_source.request.source = "payroll".to_owned();
+        assert_eq!(resumed(of_other_source), None);
+        let other_group = Wallet { group: GroupId::from_bytes([1; 32]), ..WALLET };
+        assert!(
+            Results::resume(file(&folder), &mut [payment(("may", "1.5", ""))], (other_group, None), |_| true)
+                .is_err()
+        );
+    }
+
+    #[test]
+    fn no_cell_is_a_formula_and_the_next_run_knows_each_line() {
+        let lines = [
+            ("=1+1", "2", "=1+1"),
+            ("'=1+1", "3", "a;+2"),
+            ("@SUM(1)", "4", "-5 %"),
+            ("007", "5", "\u{202e}x"),
+        ];
+        let folder = paid(&lines);
+        let mut list = lines.map(payment);
+
+        let results = resume(&folder, &mut list).unwrap();
+
+        assert!(list.iter().all(|payment| payment.paid_earlier) && results.left.is_empty());
+        let text = fs::read_to_string(file(&folder)).unwrap();
+        assert!(!text.split([',', ';', '\n']).any(|cell| cell.starts_with(['=', '+', '-', '@'])), "{text}");
+        assert!(!text.contains('\u{202e}'));
+    }
+
+    #[test]
+    fn results_without_apostrophes_and_fees_serve_also_after_a_spreadsheet_saved_them() {
+        let written = format!(
+            "id,address,amount,memo,state,transaction,earlier,payer,problem\n=a,anna,1.5,+Müller,settled,t,false,{}/desk,\n",
+            WALLET.group
+        );
+        let saved =
+            written.replace(',', ";").replace("1.5", "1,50").replace("false", "FALSE").replace('\n', "\r\n");
+        let wide = format!("\u{feff}{}", saved.replace(';', "\t"));
+        let wide = Vec::from_iter(wide.encode_utf16().flat_map(u16::to_le_bytes));
+        let windows = Vec::from_iter(saved.chars().map(|letter| letter as u8));
+        for content in [written.as_bytes(), saved.as_bytes(), &wide, &windows] {
+            let folder = tempfile::tempdir().unwrap();
+            fs::write(file(&folder), content).unwrap();
+            let mut list = [payment(("=a", "1.5", "+Müller"))];
+            resume(&folder, &mut list).unwrap();
+            assert!(list[0].paid_earlier, "{}", decode(content));
+        }
+    }
+
+    #[test]
+    fn a_paid_id_of_an_unknown_payment_is_not_recorded_as_paid() {
+        let folder = tempfile::tempdir().unwrap();
+        let unknown = Payment { likeness: Likeness::Unknown, ..settled(("a", "1", "")) };
+        resume(&folder, &mut []).unwrap().write(&[unknown]).unwrap();
+        let mut list = [payment(("a", "1", ""))];
+
+        resume(&folder, &mut list).unwrap();
+
+        assert!(!list[0].paid_earlier);
+        assert!(fs::read_to_string(file(&folder)).unwrap().contains("are not known"));
+    }
+
+    /// A folder with the results of a list whose lines are all settled.
+    pub fn paid(lines: &[(&str, &str, &str)]) -> TempDir {
+        let folder = tempfile::tempdir().unwrap();
+        resume(&folder, &mut []).unwrap().write(&Vec::from_iter(lines.iter().copied().map(settled))).unwrap();
+        folder
+    }
+
+    pub fn resume(folder: &TempDir, payments: &mut [Payment]) -> Result<Results> {
+        Results::resume(file(folder), payments, (WALLET, None), |_| true)
+    }
+
+    pub fn payment((id, kas, memo): (&str, &str, &str)) -> Payment {
+        let (source, recipient, amount) = ("desk".into(), "anna".into(), Sompi::from_kas(kas).unwrap());
+        let request = Request { source, id: id.into(), recipient, amount, deadline: None, memo: memo.into() };
+        Payment::new(2, request, WALLET.network)
+    }
+
+    fn settled(line: (&str, &str, &str)) -> Payment {
+        let (state, transaction) = (Some(SessionState::Settled), Some("t".into()));
+        Payment { state, transaction, likeness: Likeness::Same, ..payment(line) }
+    }
+
+    fn file(folder: &TempDir) -> PathBuf {
+        folder.path().join("may.results.csv")
+    }
+}

@@ -1,0 +1,195 @@
+//! Finds a payment by its id or its key, and shows what each member knows of it.
+
+use std::collections::BTreeSet;
+
+use anyhow::{Result, anyhow, bail, ensure};
+use clap::Args;
+use futures::future::join_all;
+use igra_api::{ErrorCode, events::EventAnswer, routes};
+use igra_config::text::visible;
+use igra_events::event_key;
+use igra_group::Network;
+use igra_tx::EventKey;
+use serde_json::{Value, json};
+
+use crate::{
+    connect::signer::{Signer, is_refusal},
+    payments::follow::{event_json, summary},
+    terminal::output::Output,
+};
+
+/// Which payment is meant.
+#[derive(Args, Debug)]
+pub struct Which {
+    /// The payment's id, or the key of its event
+    #[arg(value_name = "PAYMENT")]
+    pub payment: String,
+    /// The source under which it was asked for [default: the one that has the id]
+    #[arg(long, value_name = "NAME")]
+    pub source: Option<String>,
+    /// PAYMENT is the key of an event, such as the id of a bridge's message
+    #[arg(long = "key", conflicts_with = "source")]
+    pub is_key: bool,
+}
+
+/// The error when no member that answers knows the payment.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+struct Unknown(String);
+
+/// A payment, as the members show it.
+pub struct Payment {
+    pub key: EventKey,
+    source: Option<String>,
+    /// Each member's answer. `None` if it does not know the payment.
+    answers: Vec<(String, Result<Option<EventAnswer>>)>,
+}
+
+impl Which {
+    /// The event's key. If no member knows the payment, a wrong key would go unnoticed, so the arguments must
+    /// have only one meaning.
+    pub async fn key(&self, network: Network, signers: &mut [Signer]) -> Result<EventKey> {
+        if let Some(source) = &self.source {
+            let sources = Vec::from_iter(known_sources(signers).await?);
+            // Members of earlier releases name none.
+            let is_known = sources.is_empty() || sources.contains(source);
+            ensure!(is_known, "the group has no source {source}, only {}", sources.join(", "));
+        }
+        let unknown = match self.find(network, signers).await {
+            Err(error) if error.is::<Unknown>() => error,
+            found => return found.map(|payment| payment.key),
+        };
+        match (&self.source, self.payment.parse()) {
+            (None, Ok(key)) if self.is_key => Ok(key),
+            (None, Ok(_)) => bail!(
+                "no member that answers knows it. Add --key if it is an event's key or a bridge's message, or \
+                 --source NAME if it is the id of a request"
+            ),
+            (None, Err(_)) => Err(unknown),
+            (Some(source), as_key) => {
+                let key = event_key(network, source, &self.payment);
+                ensure!(
+                    as_key.is_err(),
+                    "no member that answers knows it. If it is an event's key or a bridge's message, replace --source \
+                     by --key. If it is the id of a request, give its key instead: {key} --key"
+                );
+                Ok(key)
+            }
+        }
+    }
+
+    /// Fails unless the members know exactly one such payment.
+    pub async fn find(&self, network: Network, signers: &mut [Signer]) -> Result<Payment> {
+        let sources = match &self.source {
+            Some(source) => BTreeSet::from([source.clone()]),
+            None if self.is_key => BTreeSet::new(),
+            None => known_sources(signers).await?,
+        };
+        let as_id =
+            sources.iter().map(|source| (event_key(network, source, &self.payment), Some(source.clone())));
+        // A bridge shows the id of a message, which is its key, with 0x.
+        let as_key = self.payment.trim_start_matches("0x").parse().ok().map(|key| (key, None));
+        ensure!(as_key.is_some() || !self.is_key, "the key of an event has 64 digits of hex");
+        let mut payments = Vec::new();
+        for (key, source) in as_id.chain(as_key) {
+            payments.push(Payment::ask(key, source, signers).await);
+        }
+        let (mut known, unknown): (Vec<_>, Vec<_>) =
+            payments.into_iter().partition(|payment| payment.events().next().is_some());
+        let names = Vec::from_iter(known.iter().filter_map(|payment| payment.source.as_deref()));
+        ensure!(
+            known.len() <= 1,
+            "the sources {} each have this id: choose one with --source",
+            names.join(" and ")
+        );
+        if let Some(payment) = known.pop() {
+            return Ok(payment);
+        }
+        let silent =
+            unknown.into_iter().flat_map(|payment| payment.answers).find_map(|(_, answer)| answer.err());
+        let (flag, sources) = match self.is_key {
+            true => ("--key", String::new()),
+            false => ("--source NAME", format!(" (sources: {})", Vec::from_iter(sources).join(", "))),
+        };
+        if let Some(error) = silent {
+            let text = format!(
+                "the members that answer do not know the payment, but another one may. `igra cancel {flag}` forbids it \
+                 all the same"
+            );
+            return Err(error.context(Unknown(text)));
+        }
+        Err(anyhow!(Unknown(format!(
+            "no member here knows a payment {0}{sources}. A request that was refused at once is only in the audit log: \
+             igra audit --payment {0} {flag}",
+            self.payment
+        ))))
+    }
+}
+
+impl Payment {
+    pub async fn ask(key: EventKey, source: Option<String>, signers: &mut [Signer]) -> Self {
+        let answers = signers.iter_mut().map(async |signer| {
+            let answer = match signer.call(routes::EVENT.of(key), &()).await {
+                Err(error) if is_refusal(&error, ErrorCode::UnknownEvent) => Ok(None),
+                answer => answer.map(Some),
+            };
+            (signer.member.clone(), answer)
+        });
+        Self { key, source, answers: join_all(answers).await }
+    }
+
+    pub async fn ask_again(self, signers: &mut [Signer]) -> Self {
+        Self::ask(self.key, self.source, signers).await
+    }
+
+    /// The views of the members that know it.
+    pub fn events(&self) -> impl Iterator<Item = &EventAnswer> {
+        self.answers.iter().filter_map(|(_, answer)| answer.as_ref().ok()?.as_ref())
+    }
+
+    pub fn print(&self, output: Output) {
+        if output == Output::Json {
+            return println!("{}", self.as_json());
+        }
+        if let Some(event) = self.events().find(|event| event.recipient.is_some()) {
+            println!("{}", summary(event));
+        }
+        println!("event {}", self.key);
+        if let Some(transaction) = self.events().find_map(|event| event.transaction) {
+            println!("transaction {transaction}");
+        }
+        for (member, answer) in &self.answers {
+            let text = match answer {
+                Ok(Some(event)) => {
+                    format!("{}. {}", event.state_name(), event.why())
+                }
+                Ok(None) => "does not know it".to_owned(),
+                Err(error) => crate::terminal::output::in_words(error),
+            };
+            println!("\n{member}: {}", visible(&text));
+        }
+    }
+
+    fn as_json(&self) -> Value {
+        let answer = |(member, answer): &(String, Result<Option<EventAnswer>>)| match answer {
+            Ok(event) => json!({"member": member, "event": event.as_ref().map(event_json)}),
+            Err(error) => json!({"member": member, "error": crate::terminal::output::in_words(error)}),
+        };
+        json!({"event": self.key, "source": self.source, "members": Vec::from_iter(self.answers.iter().map(answer))})
+    }
+}
+
+/// The sources that any member has or remembers. Fails if no member answers.
+pub async fn known_sources(signers: &mut [Signer]) -> Result<BTreeSet<String>> {
+    let mut groups = join_all(signers.iter_mut().map(|signer| signer.call(routes::GROUP, &()))).await;
+    if groups.iter().all(Result::is_err) {
+        groups.pop().transpose()?;
+    }
+    Ok(groups
+        .into_iter()
+        .flatten()
+        .filter_map(|group| group.known_sources)
+        .flatten()
+        .map(|name| name.0)
+        .collect())
+}

@@ -1,0 +1,166 @@
+//! Finds all that is needed to ask a group for payments: on Kubernetes, or at the URLs of signers that run elsewhere.
+
+use std::{collections::BTreeSet, path::PathBuf};
+
+use anyhow::{Context, Result, ensure};
+use clap::Args;
+use igra_api::group::GroupAnswer;
+use igra_config::PolicyFile;
+use igra_crds::convert::group_of;
+use igra_group::{GroupId, Quorum, Threshold};
+
+use crate::{
+    connect::{cluster_group::ClusterGroup, group_view, signer::Signer, target::Target},
+    keys::{credentials::Credentials, personal::KeyFile},
+    payments::{
+        request::{Source, Wallet},
+        rules::Rules,
+    },
+};
+
+/// Which wallet pays, and by which rule.
+#[derive(Args, Debug)]
+pub struct PayerFlags {
+    /// The source of the policy under which you ask [default: the only one]
+    #[arg(long, value_name = "NAME")]
+    source: Option<String>,
+    /// Without Kubernetes: the signers' policy.yaml
+    #[arg(long, value_name = "FILE", requires = "url")]
+    policy: Option<PathBuf>,
+    #[command(flatten)]
+    pub key_file: KeyFile,
+    #[command(flatten)]
+    pub target: Target,
+}
+
+/// Everything that is needed to ask a group for payments.
+pub struct Payer {
+    pub wallet: Wallet,
+    pub rules: Rules,
+    pub source: Source,
+    pub signers: Vec<Signer>,
+    /// The number of local members or of URLs, also those that do not answer.
+    pub members: usize,
+    /// How many members may lie, according to the SignerGroup. 0 without Kubernetes.
+    liars: u8,
+    pub group: String,
+    /// `None` without Kubernetes.
+    pub namespace: Option<String>,
+}
+
+impl PayerFlags {
+    /// Takes the group and the source of a PaymentRequest, unless the arguments name others.
+    pub fn default_to(&mut self, spec: &igra_crds::PaymentRequestSpec) {
+        self.target.group.get_or_insert_with(|| spec.group_ref.name.clone());
+        self.source.get_or_insert_with(|| spec.source.clone());
+    }
+
+    pub async fn open(&self) -> Result<Payer> {
+        let mut payer = match &self.policy {
+            None if !self.target.urls.are_given() => self.on_kubernetes().await?,
+            None => anyhow::bail!("--url needs --policy with the signers' policy.yaml"),
+            Some(file) => {
+                self.at_urls(Rules { name: file.display().to_string(), policy: PolicyFile::load(file)? })
+                    .await?
+            }
+        };
+        payer.check_names().await;
+        Ok(payer)
+    }
+
+    async fn on_kubernetes(&self) -> Result<Payer> {
+        let reached = self.target.in_cluster().await?;
+        let ClusterGroup { cluster, group, wallet, access } = &reached;
+        let name = group.metadata.name.clone().unwrap_or_default();
+        let policy = &group.spec.policy_ref.name;
+        let resource = cluster
+            .policies()
+            .get(policy)
+            .await
+            .with_context(|| format!("could not read the policy {policy}"))?;
+        let rules = Rules::of_resource(policy, &resource.spec);
+        let source =
+            Source::choose(&rules, self.source.as_deref(), Credentials::key(Some(access), &self.key_file)?)?;
+        let signers = reached.ready_ones()?;
+        let members = group.spec.members.iter().filter(|member| member.local.is_some()).count();
+        let liars = group_of(&group.spec).map_or(0, |it| it.quorum().tolerates_lying(it.threshold()));
+        Ok(Payer {
+            wallet: *wallet,
+            rules,
+            source,
+            signers,
+            members,
+            liars,
+            group: name,
+            namespace: Some(cluster.namespace.clone()),
+        })
+    }
+
+    async fn at_urls(&self, rules: Rules) -> Result<Payer> {
+        let key = Credentials::key(self.target.urls.access().as_ref(), &self.key_file)?;
+        let source = Source::choose(&rules, self.source.as_deref(), key)?;
+        let (signers, _, wallet) = self.target.urls.identify().await?;
+        let name = self.target.group.clone().unwrap_or_else(|| wallet.group.to_string()[..8].to_owned());
+        let members = self.target.urls.url.len();
+        Ok(Payer { wallet, rules, source, signers, members, liars: 0, group: name, namespace: None })
+    }
+}
+
+impl Payer {
+    /// An editor can write any name into the GroupPolicy. So a name counts only if the members give it the same address.
+    async fn check_names(&mut self) {
+        if !self.rules.policy.destinations.names.is_empty() {
+            let views = self.views().await;
+            let agree = |name: &String, to: &String| {
+                views.iter().all(|view| view.recipient_names.get(name) == Some(to))
+            };
+            self.rules.policy.destinations.names.retain(|name, to| !views.is_empty() && agree(name, to));
+        }
+    }
+
+    async fn views(&mut self) -> Vec<GroupAnswer> {
+        group_view::of_each(&mut self.signers).await
+    }
+
+    /// How many members must say a thing, so that an honest one is among them. The strictest answer counts.
+    pub async fn witnesses(&mut self) -> usize {
+        let network = self.wallet.network;
+        let liars = |view: &GroupAnswer| {
+            let threshold = Threshold::new(network, view.threshold, view.members.len()).ok()?;
+            Some(Quorum::new(threshold, Some(view.quorum)).ok()?.tolerates_lying(threshold))
+        };
+        usize::from(self.views().await.iter().filter_map(liars).fold(self.liars, u8::max)) + 1
+    }
+
+    /// The group whose place this one has taken. Fails while its coins have not come, because it may still pay.
+    pub async fn predecessor(&mut self) -> Result<Option<GroupId>> {
+        let views = self.views().await;
+        let predecessor = views.iter().find_map(|it| it.succeeded());
+        ensure!(
+            predecessor.is_some() || views.iter().all(|it| it.predecessor.is_none()),
+            "{} pays nothing until the coins of its predecessor have come: see igra move",
+            self.group
+        );
+        Ok(predecessor)
+    }
+
+    /// Fails if all members say that the group has moved.
+    pub async fn check_not_moved(&mut self) -> Result<()> {
+        let views = self.views().await;
+        let successor = views.iter().find_map(|it| Some(format!(" {}", it.successor.as_ref()?.address)));
+        ensure!(
+            views.is_empty() || !views.iter().all(|it| it.has_moved()),
+            "{} has moved to its successor{}. When the move is final, run the same command for that group: it goes on, and \
+             pays nothing twice",
+            self.group,
+            successor.unwrap_or_default()
+        );
+        Ok(())
+    }
+
+    /// The sources that the members remember and the policy has no more. Lines of a list may have been paid under them.
+    pub async fn former_sources(&mut self) -> BTreeSet<String> {
+        let names = self.views().await.into_iter().filter_map(|view| view.known_sources).flatten();
+        names.map(|name| name.0).filter(|name| !self.rules.has_source(name)).collect()
+    }
+}

@@ -1,0 +1,91 @@
+//! Compares payments with the rules of a policy before they are sent, so that a mistake is found at once and in all
+//! lines of a list. The signers check everything again.
+
+use igra_config::{ApiSource, PolicyFile, VolumeRule};
+use igra_crds::{
+    GroupPolicySpec,
+    convert::{policy::readable_rules, problems::Problems},
+};
+use igra_group::Sompi;
+use igra_tx::SMALLEST_PAYMENT;
+
+/// A policy from a GroupPolicy or from a file.
+pub struct Rules {
+    /// The name of the resource or the file.
+    pub name: String,
+    pub policy: PolicyFile,
+}
+
+impl Rules {
+    /// Members keep paying while the operator refuses a change of their policy, so a mistake in it is no error here.
+    pub fn of_resource(name: &str, spec: &GroupPolicySpec) -> Self {
+        Self { name: name.to_owned(), policy: readable_rules(spec, None, &mut Problems::default()) }
+    }
+
+    /// The sources of requests, by name.
+    pub fn sources(&self) -> impl Iterator<Item = (&String, &ApiSource)> {
+        self.policy.sources.iter().filter_map(|source| Some((&source.name, source.api()?)))
+    }
+
+    pub fn has_source(&self, name: &str) -> bool {
+        self.sources().any(|(source, _)| source == name)
+    }
+
+    /// Why the policy does not allow a payment, with what to change.
+    pub fn refusal(&self, recipient: &str, amount: Sompi) -> Option<String> {
+        let PolicyFile { destinations, amount: bounds, volumes, .. } = &self.policy;
+        if destinations.deny.iter().any(|denied| denied == recipient) {
+            return Some(format!("the policy forbids payments to {recipient} (destinations.deny)"));
+        }
+        if !destinations.anyone && destinations.allow.iter().all(|allowed| allowed != recipient) {
+            return Some(format!("the policy does not allow payments to {recipient} (destinations.allow)"));
+        }
+        if amount < SMALLEST_PAYMENT {
+            return Some(format!("{amount} is less than Kaspa can pay: at least {SMALLEST_PAYMENT}"));
+        }
+        if let Some(min) = bounds.min_sompi.filter(|min| amount < *min) {
+            return Some(format!("{amount} is less than the policy allows: at least {min} (amount.min)"));
+        }
+        if let Some(max) = bounds.max_sompi.filter(|max| amount > *max) {
+            return Some(format!("{amount} is more than the policy allows: at most {max} (amount.max)"));
+        }
+        volumes.iter().find(|volume| amount > volume.limit_sompi).map(
+            |VolumeRule { name, limit_sompi: limit, .. }| {
+                format!("{amount} is more than may be paid within the window of the volume {name}: {limit}")
+            },
+        )
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn the_refusal_names_the_rule() {
+        let policy: GroupPolicySpec = serde_json::from_value(json!({
+            "amount": {"min": "1", "max": "100"},
+            "volumes": [{"name": "day", "window": {"utcDay": true}, "limit": "50", "scope": "group"}],
+            "destinations": {"allow": ["kaspasim:shop"]},
+        }))
+        .unwrap();
+        let file = "amount: {minSompi: 100000000, maxSompi: 10000000000}\n\
+            volumes: [{name: day, window: {utcDay: true}, limitSompi: 5000000000, scope: group}]\n\
+            destinations: {allow: ['kaspasim:shop']}";
+        let (path, file) = (std::path::Path::new("policy.yaml"), file.as_bytes());
+        let file = PolicyFile::parse(path, file).unwrap();
+        for rules in [Rules::of_resource("shop", &policy), Rules { name: String::new(), policy: file }] {
+            let refused = |to: &str, kas: &str| rules.refusal(to, Sompi::from_kas(kas).unwrap());
+            assert_eq!(refused("kaspasim:shop", "50"), None);
+            for (to, kas, rule) in [
+                ("kaspasim:thief", "1", "destinations.allow"),
+                ("kaspasim:shop", "0.5", "amount.min"),
+                ("kaspasim:shop", "101", "amount.max"),
+                ("kaspasim:shop", "51", "volume day"),
+            ] {
+                assert!(refused(to, kas).unwrap().contains(rule), "{to} {kas}");
+            }
+        }
+    }
+}

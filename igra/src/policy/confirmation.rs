@@ -1,0 +1,176 @@
+//! Confirms the owners' policy at members, unless that would let one of them skip its timelock.
+
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, Result, bail, ensure};
+use igra_config::SignedPolicy;
+use igra_core::SignedPolicyView;
+use igra_crds::{LocalMember, MemberSpec, SignerGroup, convert::group_of};
+use igra_group::Digest;
+use kube::ResourceExt;
+
+use super::describe;
+use crate::{
+    cluster::Cluster,
+    connect::{
+        exec::{self, PodExec},
+        group_view,
+    },
+    keys::member::{self, secret_name},
+    terminal::{
+        output::{in_words, time},
+        progress::Progress,
+    },
+};
+
+pub const QUESTION: &str = "Have the owners told you that this is their newest policy?";
+
+const EVERY: Duration = Duration::from_secs(2);
+/// Parts of those refusals of a member that waiting does not end.
+const LASTING: [&str; 2] = ["is not pinned to owners", "cannot read the policy"];
+
+/// The confirmation of one policy.
+pub struct Order<'a> {
+    pub signed: &'a SignedPolicy,
+    pub reason: &'a str,
+    pub ends_delay: bool,
+    pub timeout: Duration,
+}
+
+impl Order<'_> {
+    /// Repeats the order until the member runs, has this policy, and has heard from its node.
+    pub async fn give(
+        &self,
+        cluster: &Cluster,
+        group: &SignerGroup,
+        member: &str,
+        progress: &Progress,
+    ) -> Result<()> {
+        let (began, hash, reason) =
+            (Instant::now(), self.signed.hash().to_string(), format!("--reason={}", self.reason));
+        let beside = PodExec::new(cluster, group, member);
+        let mut arguments = vec!["policy", "confirm", &reason, &hash];
+        arguments.extend(self.ends_delay.then_some("--end-delay"));
+        while let Err(error) = beside.run(&arguments).await {
+            let is_lasting = LASTING.iter().any(|refusal| error.to_string().contains(refusal));
+            if began.elapsed() > self.timeout || is_lasting || exec::is_forbidden(&error) {
+                bail!("{member}: {}", in_words(&error));
+            }
+            progress.doing(format!("{member}: {}", in_words(&error)));
+            tokio::time::sleep(EVERY).await;
+        }
+        progress.done(format!("the policy is confirmed at {member}"));
+        Ok(())
+    }
+}
+
+/// The local members that must not get a confirmation yet, each with a warning. A new database has no earlier policy, so it
+/// would allow at once what the timelock holds at the other members.
+pub async fn would_skip_timelock(
+    cluster: &Cluster,
+    group: &SignerGroup,
+    signed: &SignedPolicy,
+    progress: &Progress,
+) -> Vec<String> {
+    if signed.owners().delay.is_none() {
+        return Vec::new();
+    }
+    let (mut unproven, mut known) = (Vec::new(), Vec::new());
+    for member in group.spec.members.iter().filter(|member| member.local.is_some()) {
+        let answer = PodExec::new(cluster, group, &member.name).status("policy").await;
+        match answer.ok().and_then(|answer| answer.signed_policy) {
+            Some(status) if group_view::knows_timelock(&status) => known.push(status),
+            Some(_) | None => unproven.push(member.name.clone()),
+        }
+    }
+    known.retain(|status| status.signature.owners == signed.binding().owners);
+    if known.is_empty() {
+        progress.warn(
+            "no member here knows whether the timelock of this policy has ended, and a new database applies the policy at \
+             once. If the timelock may still run, stop now and confirm after its end",
+        );
+        return Vec::new();
+    }
+    let Some(end) = end_of_timelock(signed.hash(), &known) else { return Vec::new() };
+    for member in &unproven {
+        progress.warn(format!(
+            "{member} has a new database or does not respond, and could skip the timelock. Confirm the policy after {end}, once no member is halted. \
+             `igra policy confirm --end-delay` would end the timelock at all members"
+        ));
+    }
+    unproven
+}
+
+/// When the timelock of a policy ends, in words. `None` if the members that have the policy say that it has ended.
+fn end_of_timelock(policy: Digest, known: &[SignedPolicyView]) -> Option<String> {
+    match known
+        .iter()
+        .filter(|status| status.signature.hash == policy)
+        .map(|status| status.delayed_until)
+        .max()
+    {
+        Some(until) => until.map(|until| time(until.0).to_string()),
+        None => Some("its timelock, which begins when the other members get this policy".to_owned()),
+    }
+}
+
+/// Fails unless the policy counts for this group.
+pub fn check_for(signed: &SignedPolicy, group: &SignerGroup) -> Result<()> {
+    let wallet = group_of(&group.spec).context("the SignerGroup is not valid: `igra status` says why")?;
+    let counts = signed.check_for(&wallet, signed.binding().owners);
+    counts.map_err(|problem| anyhow::anyhow!("the policy does not fit the group: {}", problem.what))
+}
+
+/// The members of this cluster. An editor can call a member remote that runs here, so that is looked at too.
+pub async fn local_members<'a>(
+    cluster: &Cluster,
+    group: &'a SignerGroup,
+    progress: &Progress,
+) -> Result<Vec<(&'a MemberSpec, &'a LocalMember)>> {
+    let mut found = Vec::new();
+    for member @ MemberSpec { name, .. } in &group.spec.members {
+        let Some(local) = &member.local else {
+            let has_keys = member::find(cluster, &secret_name(&group.name_any(), name)).await?.is_some();
+            let runs = PodExec::new(cluster, group, name).is_ready().await?.is_some();
+            ensure!(
+                !has_keys && !runs,
+                "the group calls {name} remote, but its Secret or its pod is in this namespace"
+            );
+            progress.warn(format!("{name} runs in another cluster: run this command there too"));
+            continue;
+        };
+        found.push((member, local));
+    }
+    ensure!(!found.is_empty(), "this cluster runs no member of the group");
+    Ok(found)
+}
+
+/// Says which policy it is, so that the administrator can compare that with what the owners told him.
+pub fn show(signed: &SignedPolicy) {
+    eprintln!(
+        "This is {}, signed by {}.\n{}",
+        describe::name(signed),
+        signed.signed_by().join(", "),
+        describe::owners(signed)
+    );
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_member_that_still_has_the_earlier_policy_does_not_show_that_a_timelock_has_ended() {
+        let [old, new] = [1, 2].map(|byte| Digest([byte; 32]));
+        let at = |hash: Digest, until: Option<u64>| {
+            let policy = serde_json::json!({
+                "owners": old, "serial": 1, "hash": hash, "signedBy": [], "confirmed": true, "readable": true, "delayedUntil": until,
+            });
+            serde_json::from_value(policy).unwrap()
+        };
+
+        assert!(end_of_timelock(new, &[at(old, None)]).is_some());
+        assert_eq!(end_of_timelock(new, &[at(new, None), at(new, Some(900))]), Some(time(900).to_string()));
+        assert_eq!(end_of_timelock(new, &[at(old, None), at(new, None)]), None);
+    }
+}

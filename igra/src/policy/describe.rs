@@ -1,0 +1,261 @@
+//! Puts a signed policy into words. Owners sign what they read here, so no field may be left out.
+
+use std::collections::BTreeSet;
+
+use igra_config::{
+    ApiSource, Approver, Binding, FeeRule, PolicyFile, SharedSettings, SignedPolicy, SourceKind, SourceRule,
+};
+use igra_group::Above;
+use k8s_openapi::jiff::Timestamp;
+use serde_json::json;
+
+type Both<'a> = (&'a SignedPolicy, &'a PolicyFile);
+
+pub fn policy(signed: &SignedPolicy, rules: &PolicyFile) -> Vec<String> {
+    let Binding { group: _, settings, owners: _, serial: _, nodes } = signed.binding();
+    let mut lines = [vec![name(signed)], shared(settings), vec![owners(signed)]].concat();
+    lines.extend(signed.owners().keys.iter().map(|owner| key("owner", owner)));
+    for (member, urls) in nodes {
+        lines.extend(urls.iter().map(|url| node(member, url)));
+    }
+    lines.extend(limits(rules));
+    lines
+}
+
+/// What loosens in the rules, and in who and what the members trust.
+pub fn loosens((new, rules): Both<'_>, (old, old_rules): Both<'_>) -> Vec<String> {
+    let (binding, before) = (new.binding(), old.binding());
+    let mut found = rules.loosens(old_rules);
+    if binding.owners != before.owners {
+        found.push(format!("the owners change: {}", owners(new)));
+    }
+    let known = shared(&before.settings);
+    found.extend(shared(&binding.settings).into_iter().filter(|line| !known.contains(line)));
+    for (member, urls) in &binding.nodes {
+        let is_new = |url: &&String| before.nodes.get(member).is_none_or(|known| !known.contains(*url));
+        found.extend(urls.iter().filter(is_new).map(|url| node(member, url)));
+    }
+    found
+}
+
+/// A member that has none of the nodes that it may use signs nothing, and does not start.
+pub fn warnings(signed: &SignedPolicy, rules: &PolicyFile, old: Option<&SignedPolicy>) -> Vec<String> {
+    let Binding { settings, nodes, .. } = signed.binding();
+    let warning = |member: &String| match (
+        nodes.get(member),
+        old.and_then(|old| old.binding().nodes.get(member)),
+    ) {
+        (None, _) => Some(format!(
+            "Warning: it names no node for the member with the key {member}. Give its --config too."
+        )),
+        (Some(new), Some(old)) if new.is_disjoint(old) => Some(format!(
+            "Warning: the member with the key {member} loses all its nodes, and stands still until it has the new ones and any delay has ended."
+        )),
+        (Some(_), _) => None,
+    };
+    let delayed =
+        old.filter(|old| old.owners().delay.is_some() && old.binding().owners == signed.binding().owners);
+    let before = delayed.and_then(|old| old.rules("".as_ref()).ok());
+    let gaps =
+        before.iter().flat_map(|old| rules.sources.iter().filter_map(|source| gap(source, rules, old)));
+    let lines = before
+        .iter()
+        .flat_map(|old| old.restrictions.above.iter().filter_map(|line| former_line(line, rules, old)));
+    let idle = rules.restrictions.above.iter().flat_map(|line| idle_line(line, rules));
+    let administrators = without_administrator(rules, before.as_ref());
+    settings
+        .transport_ids
+        .keys()
+        .filter_map(warning)
+        .chain(gaps)
+        .chain(lines)
+        .chain(idle)
+        .chain(administrators)
+        .collect()
+}
+
+/// A removed administrator stops counting at once, and a new one only after the timelock.
+fn without_administrator(rules: &PolicyFile, during_timelock: Option<&PolicyFile>) -> Option<String> {
+    let keys = |policy: &PolicyFile| {
+        let people = policy.restrictions.administrators.iter().filter_map(|name| policy.approver(name));
+        BTreeSet::from_iter(people.map(|person| person.public_key.clone()))
+    };
+    let need = "only a person who may exec in the members' pods can end a halt";
+    if keys(rules).is_empty() {
+        return Some(format!("Note: it names no `administrators`, so {need}."));
+    }
+    let has_gap = during_timelock.is_some_and(|old| keys(old).is_disjoint(&keys(rules)));
+    has_gap.then(|| {
+        format!("Warning: it keeps no administrator of the last policy, so until the delay ends, {need}.")
+    })
+}
+
+/// During the delay, a payment must still meet the lines of the policy before.
+fn former_line(line: &Above, rules: &PolicyFile, old: &PolicyFile) -> Option<String> {
+    let is_kept = |known: &&Approver| rules.approvers.iter().any(|new| new.public_key == known.public_key);
+    let kept = line.approvers.iter().filter_map(|name| old.approver(name)).filter(is_kept).count();
+    (kept < usize::from(line.approvals))
+        .then(|| format!("Warning: until the delay ends, {line}, although this policy removes keys that are needed for that."))
+}
+
+/// A line that holds less than it seems to.
+fn idle_line(line: &Above, rules: &PolicyFile) -> Vec<String> {
+    let amount = line.amount.0;
+    if rules.amount.max_sompi.is_some_and(|max| max <= amount) {
+        return vec![format!("Warning: no payment may be above {amount}, so that line holds nothing.")];
+    }
+    let is_enough = |source: &&SourceRule| {
+        let Some(api) = source.api() else { return false };
+        let among = api.approvers.iter().filter(|name| line.approvers.contains(name)).count();
+        line.wait.is_none() && among.min(api.approvals.into()) >= usize::from(line.approvals)
+    };
+    let warning = |source: &SourceRule| {
+        format!(
+            "Warning: those who sign a request of {} can meet the line above {amount} without anybody else.",
+            source.name
+        )
+    };
+    rules.sources.iter().filter(is_enough).map(warning).collect()
+}
+
+/// During the delay, an event needs a proof that both policies accept.
+fn gap(source: &SourceRule, rules: &PolicyFile, old: &PolicyFile) -> Option<String> {
+    let (name, before) = (&source.name, old.source(&source.name)?);
+    let Some((api, old_api)) = source.api().zip(before.api()) else {
+        let warning =
+            format!("Warning: until the delay ends, a message of {name} must fit its old settings too.");
+        return (source.kind != before.kind).then_some(warning);
+    };
+    let is_kept = |known: &&Approver| {
+        api.approvers
+            .iter()
+            .filter_map(|name| rules.approver(name))
+            .any(|new| new.public_key == known.public_key)
+    };
+    let kept = old_api.approvers.iter().filter_map(|name| old.approver(name)).filter(is_kept).count();
+    (kept < usize::from(old_api.approvals)).then(|| {
+        format!("Warning: {name} keeps too few of its approvers, and pays nothing until the delay ends. Add the new ones a delay earlier.")
+    })
+}
+
+/// The old policy is named, because against a looser one of long ago nothing would loosen.
+pub fn comparison(compared: Option<(&SignedPolicy, &[String])>) -> Vec<String> {
+    let Some((old, loosens)) = compared else {
+        return vec![
+            String::new(),
+            "It was compared with no earlier policy. If there is one, give it with --old.".to_owned(),
+        ];
+    };
+    let head = if loosens.is_empty() { "It loosens nothing." } else { "It loosens:" };
+    let each = loosens.iter().map(|line| format!("- {line}"));
+    [String::new(), format!("It was compared with {}.", name(old)), head.to_owned()]
+        .into_iter()
+        .chain(each)
+        .collect()
+}
+
+pub fn name(signed: &SignedPolicy) -> String {
+    let date =
+        i64::try_from(signed.binding().serial).ok().and_then(|seconds| Timestamp::from_second(seconds).ok());
+    format!("the policy {} of {}", signed.hash(), date.unwrap_or(Timestamp::MAX))
+}
+
+fn shared(settings: &SharedSettings) -> Vec<String> {
+    let SharedSettings { network, address, quorum, depths, dust_sompi, transport_ids, predecessor } =
+        settings;
+    let mut lines = vec![
+        format!("the wallet is {address} on {network}"),
+        format!("{quorum} members must approve a transaction"),
+        format!("the depths are {}", json!(depths)),
+        format!("coins below {dust_sompi} are never spent"),
+        predecessor.as_ref().map_or("the group has no predecessor".to_owned(), |(from, dust)| {
+            format!("the group waits for the coins of {from}, but for those below {dust}")
+        }),
+    ];
+    lines.extend(
+        transport_ids
+            .iter()
+            .map(|(member, id)| format!("the member with the key {member} has the transport id {id}")),
+    );
+    lines
+}
+
+pub fn limits(rules: &PolicyFile) -> Vec<String> {
+    let PolicyFile {
+        amount,
+        volumes,
+        destinations,
+        sources,
+        approvers,
+        fee,
+        batch,
+        consolidate,
+        successor,
+        internal_fees,
+        restrictions,
+    } = rules;
+    let mut lines: Vec<String> = approvers.iter().map(|approver| key("approver", approver)).collect();
+    lines.extend(sources.iter().map(source));
+    lines.extend(amount.min_sompi.map(|min| format!("a payment is at least {min}")));
+    lines.push(
+        amount
+            .max_sompi
+            .map_or("a payment may have any size".to_owned(), |max| format!("a payment is at most {max}")),
+    );
+    lines.extend(volumes.iter().map(|volume| format!("volume {}: at most {volume}", volume.name)));
+    lines.extend(volumes.is_empty().then(|| "nothing limits the sum of payments".to_owned()));
+    lines.extend(destinations.anyone.then(|| "anyone may be paid".to_owned()));
+    lines.extend(destinations.allow.iter().map(|to| format!("{to} may be paid")));
+    lines.extend(destinations.deny.iter().map(|to| format!("{to} is never paid")));
+    lines.extend(destinations.names.iter().map(|(name, to)| format!("the name {name} stands for {to}")));
+    lines.extend(restrictions.sentences());
+    let FeeRule { max_sompi_per_gram, max_sompi, replace_after_ms } = fee;
+    lines.extend(max_sompi.map(|max| format!("a fee is at most {max}")));
+    lines.extend(max_sompi_per_gram.map(|max| format!("a fee is at most {max} sompi for each gram")));
+    lines.extend(replace_after_ms.map(|after| format!("a fee may be raised after {after} ms")));
+    lines.extend(batch.most.map(|most| format!("at most {most} payments share a transaction")));
+    lines.extend(batch.wait_ms.map(|wait| format!("a payment waits {wait} ms for others")));
+    lines.extend(consolidate.iter().map(|rule| {
+        format!(
+            "{} coins are consolidated at up to {} sompi for each gram",
+            rule.coins, rule.max_sompi_per_gram
+        )
+    }));
+    lines.extend(internal_fees.iter().map(|fees| {
+        format!(
+            "the group's own transactions cost at most {} in any {} seconds",
+            fees.max_sompi, fees.seconds
+        )
+    }));
+    lines.extend(
+        successor.iter().map(|to| format!("all coins may move to {to}, once administrators confirm it")),
+    );
+    lines
+}
+
+fn source(SourceRule { name, deadline_seconds, max_waiting, kind }: &SourceRule) -> String {
+    let proof = match kind {
+        // A policy with `trustIngress` cannot be signed.
+        SourceKind::Api(ApiSource { approvers, approvals, trust_ingress: _, without_token }) => {
+            let token = if *without_token { ", also without a token" } else { "" };
+            format!("{approvals} of {} must approve a request{token}", approvers.join(", "))
+        }
+        SourceKind::Hyperlane(_) | SourceKind::LayerZero(_) => format!("messages of {}", json!(kind)),
+    };
+    format!("source {name}: {proof}; at most {max_waiting} wait, for at most {deadline_seconds} seconds")
+}
+
+pub fn owners(signed: &SignedPolicy) -> String {
+    let (owners, hash) = (signed.owners(), signed.binding().owners);
+    let delay = owners.delay.map_or("at once".to_owned(), |delay| format!("after {delay}"));
+    let (needed, all) = (owners.threshold, owners.keys.len());
+    format!("{needed} of {all} owners must sign, and what they loosen counts {delay}; their hash is {hash}")
+}
+
+fn key(role: &str, Approver { name, scheme, public_key }: &Approver) -> String {
+    format!("{role} {name} has the {scheme:?} key {public_key}")
+}
+
+fn node(member: &str, url: &str) -> String {
+    format!("the member with the key {member} may believe the Kaspa node {url}")
+}

@@ -1,0 +1,53 @@
+//! The form in which results and errors are printed.
+
+use clap::ValueEnum;
+use igra_config::text::visible;
+use k8s_openapi::jiff::Timestamp;
+
+/// The end of an error about a missing right in Kubernetes.
+pub(crate) const RIGHTS: &str = "docs/guides/people.md lists the rights of each role";
+
+/// How results are printed.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
+pub(crate) enum Output {
+    /// For people.
+    #[default]
+    Text,
+    /// For programs.
+    Json,
+}
+
+/// The error and its causes. Only the message is taken from an answer of the API server.
+pub(crate) fn in_words(error: &anyhow::Error) -> String {
+    let mut words = Vec::new();
+    for cause in error.chain() {
+        if let Some(kube::Error::Api(status)) = cause.downcast_ref() {
+            let is_about_rights = status.is_forbidden() && status.message.contains(" cannot ");
+            words.push(if is_about_rights {
+                format!("{} ({RIGHTS})", status.message)
+            } else {
+                status.message.clone()
+            });
+            break;
+        }
+        words.push(cause.to_string());
+    }
+    words.join(": ")
+}
+
+/// An apostrophe keeps a spreadsheet from running a cell as a formula. In some countries a semicolon begins a cell. A
+/// second pass changes nothing.
+pub(crate) fn as_text(cell: &str) -> String {
+    let is_formula = |part: &str| part.trim_start_matches([' ', '"']).starts_with(['=', '+', '-', '@']);
+    let shown = visible(cell);
+    let parts = shown.split_inclusive(';').flat_map(|part| [if is_formula(part) { "'" } else { "" }, part]);
+    parts.collect()
+}
+
+/// Seconds since 1970 as a date.
+pub fn time(seconds: u64) -> Timestamp {
+    i64::try_from(seconds)
+        .ok()
+        .and_then(|seconds| Timestamp::from_second(seconds).ok())
+        .unwrap_or(Timestamp::MAX)
+}

@@ -1,0 +1,244 @@
+//! Caches groups, policies, and the objects that groups consist of. When an object changes, its group is queued for a
+//! reconcile. A standby fills its caches too, so it can take over at once.
+
+pub(crate) mod found;
+mod packed;
+pub(crate) mod resources;
+mod scopes;
+mod slim;
+pub(crate) mod strict;
+mod watch;
+
+use self::{
+    found::{FoundGroup, FoundPayment, FoundPolicy, Key},
+    packed::Packed,
+};
+pub(crate) use self::{resources::Resources, scopes::Scopes, watch::Watch};
+use std::{collections::BTreeMap, fmt, sync::Arc, time::Duration};
+
+use k8s_openapi::api::core::v1::Pod;
+use kube::{
+    Api, Client, Resource, ResourceExt,
+    api::{ApiResource, DynamicObject},
+    core::{DeserializeGuard, NamespaceResourceScope},
+};
+use serde::de::DeserializeOwned;
+use tokio::{
+    task::JoinSet,
+    time::{sleep, timeout},
+};
+
+use crate::{
+    group::{
+        build::{GROUP_LABEL, MANAGED_BY, MANAGED_BY_LABEL, MEMBER_LABEL, START_CONFIG, kind::Kind},
+        health::poll::Signers,
+        members::is_seen,
+        wallets::Wallets,
+    },
+    metrics::Metrics,
+    payment_request::status::{has_ended, unreadable_has_ended},
+};
+
+/// How long a reconcile waits for its own write to arrive in the cache.
+const CATCH_UP: Duration = Duration::from_millis(500);
+
+/// The objects that the watches have seen.
+pub(crate) struct Cache {
+    pub groups: Arc<Resources<FoundGroup>>,
+    pub policies: Resources<FoundPolicy>,
+    /// Only the requests that have not ended.
+    pub payments: Resources<FoundPayment>,
+    pub signers: Signers,
+    pub wallets: Wallets,
+    pods: Packed<Pod>,
+    objects: BTreeMap<Kind, Packed<DynamicObject>>,
+}
+
+/// The watches that fill a cache. They end when this value is dropped.
+pub(crate) struct Watches {
+    pub cache: Arc<Cache>,
+    pub all: Scopes,
+    pub tasks: JoinSet<()>,
+    metrics: Arc<Metrics>,
+}
+
+impl Watches {
+    /// Starts the watches of each scope. A scope is a namespace, or `None` for the whole cluster.
+    pub fn start(client: &Client, scopes: &[Option<&str>], metrics: Arc<Metrics>) -> Self {
+        let mut this =
+            Self { cache: Arc::new(Cache::new()), all: Scopes::default(), tasks: JoinSet::new(), metrics };
+        let ours = format!("{MANAGED_BY_LABEL}={MANAGED_BY}");
+        for &scope in scopes {
+            this.add_ours("SignerGroup", client, scope, Cache::keep_group);
+            this.add_ours("GroupPolicy", client, scope, Cache::keep_policy);
+            this.add_ours("PaymentRequest", client, scope, Cache::keep_payment);
+            this.add("Pod", scope, api(client, scope), GROUP_LABEL, Cache::keep_pod);
+            for kind in Kind::ALL {
+                let api = match scope {
+                    Some(namespace) => kind.api(client, namespace),
+                    None => Api::all_with(client.clone(), &kind.api_resource()),
+                };
+                this.add(kind.as_str(), scope, api, &ours, move |cache, key, object| {
+                    cache.keep_object(kind, key, object)
+                });
+            }
+        }
+        this
+    }
+
+    /// Watches one of our custom resources.
+    fn add_ours<K>(
+        &mut self,
+        kind: &'static str,
+        client: &Client,
+        scope: Option<&str>,
+        keep: fn(&Cache, Key, Option<DeserializeGuard<K>>),
+    ) where
+        K: Resource<DynamicType = ()> + DeserializeOwned + 'static,
+    {
+        let resource = ApiResource::erase::<K>(&());
+        let api: Api<DynamicObject> = match scope {
+            Some(namespace) => Api::namespaced_with(client.clone(), namespace, &resource),
+            None => Api::all_with(client.clone(), &resource),
+        };
+        self.add(kind, scope, api, "", move |cache, key, object| keep(cache, key, object.map(strict::read)));
+    }
+
+    fn add<K>(
+        &mut self,
+        kind: &'static str,
+        scope: Option<&str>,
+        api: Api<K>,
+        labels: &str,
+        keep: impl Fn(&Cache, Key, Option<K>) + Send + 'static,
+    ) where
+        K: Resource + Clone + DeserializeOwned + fmt::Debug + Send + 'static,
+    {
+        let (watch, cache) = (Watch::new(kind), self.cache.clone());
+        self.all.add(scope, watch.clone());
+        self.tasks.spawn(
+            watch.run(api, labels.to_owned(), self.metrics.clone(), move |key, object| {
+                keep(&cache, key, object)
+            }),
+        );
+    }
+}
+
+impl Cache {
+    fn new() -> Self {
+        let groups = Arc::new(Resources::new());
+        Self {
+            signers: Signers::new(groups.clone()),
+            groups,
+            policies: Resources::new(),
+            payments: Resources::new(),
+            wallets: Wallets::default(),
+            pods: Packed::new(),
+            objects: Kind::ALL.into_iter().map(|kind| (kind, Packed::new())).collect(),
+        }
+    }
+
+    /// The groups that name this policy, also those that cannot be read.
+    pub fn users_of(&self, policy: &Key) -> Vec<Arc<FoundGroup>> {
+        self.groups.store.state_filter(|group: &FoundGroup| {
+            group.meta().namespace.as_ref() == Some(&policy.namespace)
+                && policy_of(group).as_ref() == Some(&policy.name)
+        })
+    }
+
+    /// The group's pods by member. If a member has two pods, it is the younger one.
+    pub fn pods(&self, group: &Key) -> BTreeMap<String, Pod> {
+        let mut pods = self.pods.all_of(group);
+        pods.sort_by_key(|pod| pod.metadata.creation_timestamp.clone());
+        pods.into_iter().filter_map(|pod| Some((pod.labels().get(MEMBER_LABEL)?.clone(), pod))).collect()
+    }
+
+    /// Whether a signer of the group started from this ConfigMap, or may still do so.
+    pub fn is_start_config(&self, map: &str, group: &Key) -> bool {
+        let started = |pod: &Pod| pod.annotations().get(START_CONFIG).is_some_and(|name| name == map);
+        // Until its controller has seen the newest template, a StatefulSet may make a pod from an older one.
+        let may_start = |set: &DynamicObject| {
+            !is_seen(set) || set.data["spec"]["template"]["metadata"]["annotations"][START_CONFIG] == map
+        };
+        self.pods.all_of(group).iter().any(started)
+            || self.objects(Kind::StatefulSet, group).iter().any(may_start)
+    }
+
+    pub fn object(&self, kind: Kind, key: &Key) -> Option<DynamicObject> {
+        self.objects[&kind].get(key)
+    }
+
+    /// The resource version of an object.
+    pub fn version(&self, kind: Kind, key: &Key) -> Option<String> {
+        self.objects[&kind].version(key)
+    }
+
+    /// All objects of a kind that have the group's label.
+    pub fn objects(&self, kind: Kind, group: &Key) -> Vec<DynamicObject> {
+        self.objects[&kind].all_of(group)
+    }
+
+    /// The keys of these objects, which are quicker to get.
+    pub fn keys(&self, kind: Kind, group: &Key) -> Vec<Key> {
+        self.objects[&kind].keys_of(group)
+    }
+
+    fn keep_group(&self, key: Key, group: Option<FoundGroup>) {
+        // A reconcile that finds the group must find its wallet too.
+        self.wallets.note(&key, group.as_ref());
+        let policy = || Some(key.sibling(&policy_of(&*self.groups.get(&key)?)?));
+        let before = policy();
+        if self.groups.set(&key, group) {
+            self.groups.queue(key.clone());
+        }
+        // The status of a policy says whether its groups enforce it.
+        before.into_iter().chain(policy()).for_each(|policy| self.policies.queue(policy));
+    }
+
+    fn keep_policy(&self, key: Key, policy: Option<FoundPolicy>) {
+        if self.policies.set(&key, policy) {
+            self.users_of(&key).iter().for_each(|group| self.groups.queue(Key::of(&**group)));
+            self.policies.queue(key);
+        }
+    }
+
+    fn keep_payment(&self, key: Key, payment: Option<FoundPayment>) {
+        let is_open = |found: &FoundPayment| !found.0.as_ref().map_or_else(unreadable_has_ended, has_ended);
+        if self.payments.set(&key, payment.filter(is_open)) {
+            self.payments.queue(key);
+        }
+    }
+
+    fn keep_pod(&self, key: Key, pod: Option<Pod>) {
+        self.signers.note(&key, pod.as_ref());
+        let groups = self.pods.set(&key, pod.map(slim::pod).as_ref());
+        groups.into_iter().for_each(|group| self.groups.queue(group));
+    }
+
+    fn keep_object(&self, kind: Kind, key: Key, object: Option<DynamicObject>) {
+        let groups = self.objects[&kind].set(&key, object.map(slim::object).as_ref());
+        groups.into_iter().for_each(|group| self.groups.queue(group));
+    }
+}
+
+fn policy_of(group: &FoundGroup) -> Option<String> {
+    group.0.as_ref().map_or_else(strict::policy_of, |group| Some(group.spec.policy_ref.name.clone()))
+}
+
+/// Waits a short time until a cache shows our own write. Otherwise the next reconcile would decide by the older object.
+pub(crate) async fn catch_up(has_arrived: impl Fn() -> bool) {
+    let arrival = async {
+        while !has_arrived() {
+            sleep(Duration::from_millis(2)).await;
+        }
+    };
+    // A watch that is late must not stop the work.
+    let _ = timeout(CATCH_UP, arrival).await;
+}
+
+pub(crate) fn api<K: Resource<DynamicType = (), Scope = NamespaceResourceScope>>(
+    client: &Client,
+    scope: Option<&str>,
+) -> Api<K> {
+    scope.map_or_else(|| Api::all(client.clone()), |namespace| Api::namespaced(client.clone(), namespace))
+}

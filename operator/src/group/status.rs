@@ -1,0 +1,127 @@
+//! Builds the status of a group from what is known about it. These are pure functions.
+
+mod conditions;
+pub(crate) mod events;
+pub(crate) mod facts;
+mod paused;
+mod policy;
+pub(crate) mod stamp;
+pub(crate) mod summary;
+#[cfg(test)]
+mod tests;
+pub(crate) mod words;
+
+pub use self::facts::{Facts, Sync};
+pub(crate) use self::policy::{name_other_images, policy_status_beside};
+pub use self::{
+    events::{events, payment_events},
+    policy::{policy_status, revision},
+};
+use self::{stamp::stamped, summary::summarised};
+#[allow(deprecated, reason = "the old name is exported")]
+pub use crate::old_names::transitions;
+pub use crate::payment_request::status as payment;
+use igra_crds::{
+    ConditionStatus, ConditionType, GroupPolicyStatus, MemberStatus, Reason, SettingsState,
+    SignerGroupStatus, Tolerates, condition,
+};
+use igra_group::Group;
+use k8s_openapi::{
+    apimachinery::pkg::apis::meta::v1::{Condition, Time},
+    jiff::Timestamp,
+};
+use kube::core::error_boundary::InvalidObject;
+use serde_json::Value;
+
+use crate::group::{members::Line, rollout::Step};
+
+/// Builds the whole status. A condition whose status has not changed keeps its time.
+pub fn status(facts: &Facts<'_>) -> SignerGroupStatus {
+    let threshold = facts.group.as_ref().map(Group::threshold);
+    let quorum = facts.group.as_ref().map(Group::quorum);
+    let ready = facts.ready_count();
+    let old = facts.old.map(|old| old.conditions.as_slice()).unwrap_or_default();
+    let stamp = |(type_, verdict)| stamped(type_, verdict, facts.generation, old, facts.now);
+    let mut members: Vec<MemberStatus> = facts
+        .lines
+        .iter()
+        .map(|line| MemberStatus {
+            settings: settings(line, facts.rollout.as_ref(), facts.old),
+            ..line.status.clone()
+        })
+        .collect();
+    members.sort_by(|a, b| a.name.cmp(&b.name));
+    SignerGroupStatus {
+        observed_generation: facts.generation,
+        group_id: facts.group.as_ref().map(|group| group.id().to_string()),
+        address: facts.group.as_ref().map(|group| group.wallet().address().to_string()),
+        threshold: threshold.map(|threshold| format!("{}-of-{}", threshold.needed(), threshold.members())),
+        quorum: quorum.map(|quorum| quorum.get()),
+        tolerates: threshold.zip(quorum).map(|(threshold, quorum)| Tolerates {
+            stopped: quorum.tolerates_stopped(threshold),
+            lying: quorum.tolerates_lying(threshold),
+        }),
+        ready_members: Some(format!("{ready}/{}", facts.lines.len())),
+        balance: facts
+            .lines
+            .iter()
+            .find_map(|line| line.health.as_ref()?.balance)
+            .map(|balance| balance.to_string()),
+        policy_in_force: policy::in_force(facts),
+        known_sources: policy::known_sources(facts),
+        conditions: summarised(conditions::all(facts).into_iter().chain(paused::condition(facts)).map(stamp)),
+        members,
+    }
+}
+
+/// The member that gets new settings, according to a status.
+pub fn updating(status: Option<&SignerGroupStatus>) -> Option<&str> {
+    let member = status?.members.iter().find(|member| member.settings == Some(SettingsState::Updating))?;
+    Some(&member.name)
+}
+
+/// `Updating` is not only for display: the next reconcile reads from it which member has the turn.
+fn settings(line: &Line, rollout: Option<&Step>, old: Option<&SignerGroupStatus>) -> Option<SettingsState> {
+    let changing = match rollout {
+        Some(Step::Replace(member) | Step::Await(member) | Step::Stalled(member)) => Some(member.as_str()),
+        Some(Step::Written) | None => updating(old),
+        Some(Step::Done | Step::NoneToSpare) => None,
+    };
+    line.is_wanted().then_some(match line.pod.outdated {
+        _ if changing == Some(&line.status.name) => SettingsState::Updating,
+        true => SettingsState::Outdated,
+        false => SettingsState::Updated,
+    })
+}
+
+/// The status of a group that this version of the operator cannot read.
+pub fn unreadable_group(why: &InvalidObject, old: &Value) -> SignerGroupStatus {
+    let conditions =
+        summarised([ConditionType::Valid, ConditionType::Ready].map(|type_| unreadable(type_, why)));
+    SignerGroupStatus {
+        observed_generation: why.metadata.generation,
+        conditions,
+        group_id: old["groupId"].as_str().map(str::to_owned),
+        address: old["address"].as_str().map(str::to_owned),
+        known_sources: serde_json::from_value(old["knownSources"].clone()).unwrap_or_default(),
+        ..SignerGroupStatus::default()
+    }
+}
+
+/// The status of a policy that this version of the operator cannot read.
+pub fn unreadable_policy(why: &InvalidObject) -> GroupPolicyStatus {
+    GroupPolicyStatus {
+        observed_generation: why.metadata.generation,
+        conditions: summarised(
+            [ConditionType::Accepted, ConditionType::Programmed].map(|type_| unreadable(type_, why)),
+        ),
+    }
+}
+
+fn unreadable(type_: ConditionType, InvalidObject { error, metadata }: &InvalidObject) -> Condition {
+    let message =
+        format!("this version of the operator cannot read it, so the members stay as they are: {error}");
+    // The old status cannot be read either. With the present time, each reconcile would change it.
+    let since = metadata.creation_timestamp.clone().unwrap_or(Time(Timestamp::UNIX_EPOCH));
+    condition(type_, ConditionStatus::False, Reason::Unreadable, message, metadata.generation, since)
+}

@@ -1,0 +1,273 @@
+//! Decides the conditions of a group. Those about its policy are in `policy.rs`.
+
+use igra_config::health::{FROZEN, HISTORY, PREDECESSOR};
+use igra_crds::{ConditionStatus, ConditionType, RECONCILE, Reason};
+
+use super::{
+    facts::{Facts, Sync, Verdict},
+    paused, policy,
+    words::{described, names, said_of, words},
+};
+use crate::group::{
+    health::Health,
+    members::{Line, Suspension},
+    rollout::Step,
+    storage::Volume,
+};
+
+pub(super) fn all(facts: &Facts<'_>) -> Vec<(ConditionType, Verdict)> {
+    vec![
+        (ConditionType::Valid, valid(facts)),
+        (ConditionType::Synced, synced(&facts.sync)),
+        (ConditionType::Available, available(facts)),
+        (ConditionType::Ready, ready(facts)),
+        (ConditionType::TrustDistributed, trust_distributed(facts)),
+        (ConditionType::ApproversRequired, policy::approvers_required(facts)),
+        (ConditionType::OwnersRequired, policy::owners_required(facts)),
+        (ConditionType::Progressing, progressing(facts)),
+        (ConditionType::PolicyProgrammed, policy::programmed(facts)),
+        (ConditionType::Quarantined, quarantined(facts)),
+        (ConditionType::StorageResizing, storage_resizing(facts)),
+    ]
+}
+
+fn valid(facts: &Facts<'_>) -> Verdict {
+    match facts.problems.first() {
+        None => (ConditionStatus::True, Reason::Valid, "the group can be run".to_owned()),
+        Some(first) => (ConditionStatus::False, first.reason, words(facts.problems)),
+    }
+}
+
+fn synced(sync: &Sync) -> Verdict {
+    match sync {
+        Sync::UpToDate => (ConditionStatus::True, Reason::UpToDate, "all objects are as wanted".to_owned()),
+        Sync::Disabled => (
+            ConditionStatus::Unknown,
+            Reason::ReconcileDisabled,
+            format!(
+                "no change of the group or its policy is applied until you remove the annotation {RECONCILE}"
+            ),
+        ),
+        Sync::Paused => (ConditionStatus::Unknown, Reason::Paused, paused::MESSAGE.to_owned()),
+        Sync::Nothing => (
+            ConditionStatus::Unknown,
+            Reason::NothingDeployed,
+            "the group is invalid, so the operator only stops suspended members and delivers a valid policy"
+                .to_owned(),
+        ),
+        Sync::ForeignFields(what) => {
+            (ConditionStatus::False, Reason::ForeignFields, format!("{what}; remove that with kubectl edit"))
+        }
+        Sync::ForeignOwner(what) => (ConditionStatus::False, Reason::ForeignOwner, what.clone()),
+        Sync::ClaimDeleted(claims) => (
+            ConditionStatus::False,
+            Reason::ClaimDeleted,
+            format!(
+                "somebody has deleted the claims {claims}. Each store is lost when its pod ends, so the operator restarts \
+                 nobody: back the stores up now (runbook, \"A claim was deleted by mistake\")"
+            ),
+        ),
+        Sync::Failed(what) => (ConditionStatus::False, Reason::ApplyFailed, what.clone()),
+    }
+}
+
+fn available(facts: &Facts<'_>) -> Verdict {
+    let Some(group) = &facts.group else {
+        return (ConditionStatus::False, Reason::NothingDeployed, "the specification is invalid".to_owned());
+    };
+    let quorum = usize::from(group.quorum().get());
+    let remote = facts.spec.members.len() - facts.lines.len();
+    let (ready, elsewhere) = (facts.ready_count(), facts.remote_able.unwrap_or_default());
+    let mut counted = format!(
+        "{ready} of {} local members are ready, and approvals need {quorum} members",
+        facts.lines.len()
+    );
+    if remote > 0 && facts.remote_able.is_some() {
+        counted += &format!("; {elsewhere} of {remote} members in other clusters can approve");
+    }
+    let ready_with =
+        |check| facts.lines.iter().filter(|line| line.status.ready && line.has_trouble(check)).count();
+    let (waiting, holding) = (ready_with(PREDECESSOR), ready_with(HISTORY));
+    // While local members wait for a predecessor, those elsewhere probably do too.
+    let able = if waiting == 0 { ready + elsewhere } else { ready - waiting };
+    // A freeze reaches all members, so one report stands for those elsewhere too.
+    if let Some(members) = described(facts.lines.iter().filter(|line| line.has_trouble(FROZEN)).take(1)) {
+        (ConditionStatus::False, Reason::Frozen, members)
+    } else if able.saturating_sub(holding) >= quorum {
+        (ConditionStatus::True, Reason::QuorumReady, counted)
+    } else if able >= quorum {
+        let why = format!(
+            "{counted}; {holding} of the ready members hold every request, because it may have been paid. Say how new ids \
+             begin: igra-signer unpaid 'PREFIX*'"
+        );
+        (ConditionStatus::False, Reason::LacksHistory, why)
+    } else if waiting > 0 && ready + remote >= quorum {
+        (
+            ConditionStatus::False,
+            Reason::AwaitsPredecessor,
+            format!("{counted}; {waiting} of the ready members still wait for the predecessor's coins"),
+        )
+    } else if facts.remote_able.is_none() && ready + remote >= quorum {
+        (
+            ConditionStatus::Unknown,
+            Reason::RemoteMembersUnseen,
+            format!("{counted}; {remote} members run in other clusters"),
+        )
+    } else {
+        (ConditionStatus::False, Reason::BelowQuorum, counted)
+    }
+}
+
+/// People wait for this condition after a change, so it is true only when the change is in force.
+fn ready(facts: &Facts<'_>) -> Verdict {
+    let not = |(_, reason, message): Verdict| (ConditionStatus::False, reason, message);
+    // After a suspension they wait until the last pod is gone, whatever else is wrong.
+    if !facts.lines.is_empty() && !facts.lines.iter().any(Line::is_wanted) {
+        return members_not_ready(facts);
+    }
+    if let Some(first) = facts.problems.first() {
+        let last_good =
+            "running members still use the last good policy and configuration; set suspend to stop them";
+        return (ConditionStatus::False, first.reason, format!("{}; {last_good}", words(facts.problems)));
+    }
+    if let (Sync::Failed(_), refused @ (_, Reason::ResizeRefused, _)) = (&facts.sync, storage_resizing(facts))
+    {
+        return refused;
+    }
+    if facts.sync != Sync::UpToDate {
+        return not(synced(&facts.sync));
+    }
+    if matches!(facts.rollout, Some(Step::Stalled(_))) {
+        return progressing(facts);
+    }
+    if !facts.lines.iter().all(|line| line.status.ready && line.is_wanted()) {
+        return members_not_ready(facts);
+    }
+    if facts.rollout != Some(Step::Done) {
+        return not(progressing(facts));
+    }
+    let refusing = facts.lines.iter().filter(|line| line.health.as_ref().is_some_and(Health::refuses_tokens));
+    if let Some(members) = described(refusing) {
+        return (ConditionStatus::False, Reason::TokensRefused, members);
+    }
+    match (policy::programmed(facts), available(facts)) {
+        (bad @ (ConditionStatus::False, _, _), _)
+        | (_, bad @ (_, Reason::BelowQuorum | Reason::LacksHistory | Reason::Frozen, _)) => bad,
+        (_, _) => (
+            ConditionStatus::True,
+            Reason::AllMembersReady,
+            format!("{0} of {0} local members are ready", facts.lines.len()),
+        ),
+    }
+}
+
+fn members_not_ready(facts: &Facts<'_>) -> Verdict {
+    let waiting: Vec<&Line> =
+        facts.lines.iter().filter(|line| !line.status.ready || !line.is_wanted()).collect();
+    let mut each: Vec<String> = waiting.iter().map(|line| said_of(line)).collect();
+    // A group is suspended only when the pods of these members have stopped too.
+    let strays = if facts.spec.suspend { facts.strays.as_slice() } else { &[] };
+    each.extend(
+        strays.iter().map(|name| format!("{name}: stopping: its pod still runs, but does not belong here")),
+    );
+    let reason = if waiting.iter().any(|line| line.is_wanted()) {
+        Reason::MembersNotReady
+    } else if !strays.is_empty() || waiting.iter().any(|line| line.suspension == Suspension::Stopping) {
+        Reason::Stopping
+    } else if waiting.len() < facts.lines.len() {
+        Reason::SomeSuspended
+    } else {
+        Reason::Suspended
+    };
+    (ConditionStatus::False, reason, each.join("; "))
+}
+
+fn trust_distributed(facts: &Facts<'_>) -> Verdict {
+    let (local, needed) = (facts.lines.len(), usize::from(facts.spec.threshold));
+    let counted =
+        format!("{local} of {} members are local and the threshold is {needed}", facts.spec.members.len());
+    if local < needed {
+        (ConditionStatus::True, Reason::LocalMembersBelowThreshold, counted)
+    } else {
+        let message = format!("{counted}: anyone who controls this cluster can pay alone");
+        (ConditionStatus::False, Reason::LocalMembersReachThreshold, message)
+    }
+}
+
+/// As for a Deployment, it is also true when everything has arrived, and false only if a change does not work.
+fn progressing(facts: &Facts<'_>) -> Verdict {
+    let Some(step) = &facts.rollout else {
+        let message = "the operator restarts no member while Synced is not True";
+        return (ConditionStatus::Unknown, synced(&facts.sync).1, message.to_owned());
+    };
+    let needs_all = facts
+        .group
+        .as_ref()
+        .is_some_and(|group| usize::from(group.quorum().get()) == facts.spec.members.len());
+    match step {
+        Step::Done => (ConditionStatus::True, Reason::RolledOut, words_of(step)),
+        Step::Stalled(member) => {
+            let line = facts.lines.iter().find(|line| line.status.name == *member);
+            let why = line.map(said_of).unwrap_or_default();
+            (ConditionStatus::False, Reason::Stalled, format!("{}: {why}", words_of(step)))
+        }
+        Step::Replace(_) | Step::Await(_) if needs_all => {
+            let pause = "payments pause while a member restarts, because the group needs all of them";
+            (ConditionStatus::True, Reason::RollingOut, format!("{}; {pause}", words_of(step)))
+        }
+        Step::Replace(_) | Step::Await(_) | Step::Written | Step::NoneToSpare => {
+            (ConditionStatus::True, Reason::RollingOut, words_of(step))
+        }
+    }
+}
+
+fn words_of(step: &Step) -> String {
+    match step {
+        Step::Done => "every member has the present settings".to_owned(),
+        Step::Written => "new settings were written just now".to_owned(),
+        Step::Replace(member) => format!("member {member} is restarted with new settings"),
+        Step::Await(member) => {
+            format!("the change goes on when {member} has been ready for a while")
+        }
+        Step::NoneToSpare => {
+            "the next member gets the new settings when the group can pay without it".to_owned()
+        }
+        Step::Stalled(member) => format!(
+            "member {member} does not get ready with the new settings, so no other member gets them until it does, or until \
+             they are corrected (suspending the group for a moment gives them to all at once)"
+        ),
+    }
+}
+
+fn quarantined(facts: &Facts<'_>) -> Verdict {
+    if let Some(members) = described(facts.lines.iter().filter(|line| line.status.quarantined == Some(true)))
+    {
+        return (ConditionStatus::True, Reason::MembersQuarantined, members);
+    }
+    match names(facts.lines.iter().filter(|line| line.is_wanted() && line.health.is_none())) {
+        Some(silent) => (ConditionStatus::Unknown, Reason::NotReported, format!("no report from {silent}")),
+        None => {
+            (ConditionStatus::False, Reason::NoQuarantine, "no running member is in quarantine".to_owned())
+        }
+    }
+}
+
+fn storage_resizing(facts: &Facts<'_>) -> Verdict {
+    if matches!(facts.sync, Sync::Disabled | Sync::Paused | Sync::Nothing) {
+        return synced(&facts.sync);
+    }
+    let notes = facts.volumes.iter().filter_map(|(member, volume)| match volume {
+        Volume::CannotGrow(why) => Some((Reason::ResizeRefused, format!("{member}: {why}"))),
+        Volume::Growing(how) => Some((Reason::Resizing, format!("{member}: {how}"))),
+        Volume::Differs(how) => Some((Reason::ClaimDiffers, format!("{member}: {how}"))),
+        Volume::AsWanted | Volume::Pending => None,
+    });
+    let (reasons, messages): (Vec<Reason>, Vec<String>) = notes.unzip();
+    match [Reason::ResizeRefused, Reason::Resizing, Reason::ClaimDiffers]
+        .into_iter()
+        .find(|reason| reasons.contains(reason))
+    {
+        Some(worst) => ((worst == Reason::Resizing).into(), worst, messages.join("; ")),
+        None => (ConditionStatus::False, Reason::SizeReached, "no volume has to grow".to_owned()),
+    }
+}

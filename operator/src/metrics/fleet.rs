@@ -1,0 +1,125 @@
+//! Looks at all groups for the operator's metrics: how many of their signers run, and which groups the operator refuses.
+//!
+//! Prometheus knows neither. A pod that waits for a machine has no metrics, and signers never get the settings that the
+//! operator refuses.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
+
+use igra_crds::{ConditionStatus, ConditionType, SignerGroup};
+use kube::{Resource, ResourceExt};
+
+use crate::{
+    cluster::cache::found::{FoundGroup, Key},
+    group::suspended::is_suspended,
+};
+
+/// A number for each group, by its namespace and name.
+pub(crate) type ByGroup = BTreeMap<(String, String), i64>;
+
+/// What the metrics say about the groups.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Facts {
+    /// How many signers run. Groups without a member that should run in this cluster are left out.
+    pub running: ByGroup,
+    /// 1 if the operator refuses the group or its policy, and 0 if not.
+    pub refused: ByGroup,
+}
+
+/// `running` has the group and the member of each signer that runs.
+pub(crate) fn facts(groups: &[Arc<FoundGroup>], running: &BTreeSet<(Key, String)>) -> Facts {
+    let mut facts = Facts::default();
+    for found in groups.iter().filter(|group| group.meta().deletion_timestamp.is_none()) {
+        let (namespace, name) = (found.namespace().unwrap_or_default(), found.name_any());
+        let Ok(group) = &found.0 else {
+            facts.refused.insert((namespace, name), 1);
+            continue;
+        };
+        let members = group.spec.members.iter();
+        let wanted = members
+            .filter(|member| member.local.is_some() && !is_suspended(&group.spec, &member.name))
+            .map(|member| (Key::of(group), member.name.clone()));
+        let runs: Vec<bool> = wanted.map(|member| running.contains(&member)).collect();
+        facts.refused.insert((namespace.clone(), name.clone()), i64::from(is_refused(group)));
+        if !runs.is_empty() {
+            let count = runs.into_iter().filter(|runs| *runs).count();
+            facts.running.insert((namespace, name), count as i64);
+        }
+    }
+    facts
+}
+
+fn is_refused(group: &SignerGroup) -> bool {
+    group.status.as_ref().is_some_and(|status| status.has(ConditionType::Valid, ConditionStatus::False))
+}
+
+#[cfg(test)]
+mod tests {
+    use k8s_openapi::api::core::v1::Pod;
+    use kube::core::DeserializeGuard;
+    use serde_json::{Value, json};
+
+    use super::*;
+    use crate::{
+        cluster::cache::resources::Resources,
+        group::{
+            build::{GROUP_LABEL, MEMBER_LABEL},
+            health::poll::Signers,
+        },
+        metrics::Metrics,
+        samples,
+    };
+
+    fn pod(member: &str, state: Value) -> Arc<Pod> {
+        let labels = json!({GROUP_LABEL: "treasury", MEMBER_LABEL: member});
+        let container = json!({"name": "signer", "image": "", "imageID": "", "ready": false, "restartCount": 0, "state": state});
+        let pod = json!({
+            "metadata": {"namespace": "money", "name": format!("treasury-{member}-0"), "uid": member, "labels": labels},
+            "status": {"podIP": "127.0.0.1", "containerStatuses": [container]},
+        });
+        Arc::new(serde_json::from_value(pod).unwrap())
+    }
+
+    fn shown(group: SignerGroup, pods: &[Arc<Pod>]) -> Option<String> {
+        line("igra_operator_signers_running", group, pods)
+    }
+
+    fn line(name: &str, group: SignerGroup, pods: &[Arc<Pod>]) -> Option<String> {
+        let signers = Signers::new(Arc::new(Resources::new()));
+        pods.iter().for_each(|pod| signers.note(&Key::of(&**pod), Some(pod)));
+        let text = Metrics::new().text(&facts(&[Arc::new(DeserializeGuard(Ok(group)))], &signers.running()));
+        text.lines().find(|line| line.starts_with(name)).map(str::to_owned)
+    }
+
+    #[test]
+    fn a_group_that_the_operator_refuses_is_seen() {
+        for (valid, refused) in [("True", 0), ("False", 1)] {
+            let group = samples::group(|group| {
+                let time = "2026-01-01T00:00:00Z";
+                group["status"] = json!({"members": [], "conditions": [{
+                    "type": "Valid", "status": valid, "reason": "Any", "message": "", "lastTransitionTime": time,
+                }]});
+            });
+            let expected =
+                format!("igra_operator_group_refused{{group=\"treasury\",namespace=\"money\"}} {refused}");
+            assert_eq!(line("igra_operator_group_refused", group, &[]), Some(expected));
+        }
+    }
+
+    #[tokio::test]
+    async fn a_group_without_a_running_signer_is_seen_unless_nobody_wants_one_here() {
+        let line = |count| {
+            let labels = "{group=\"treasury\",namespace=\"money\"}";
+            Some(format!("igra_operator_signers_running{labels} {count}"))
+        };
+        let runs = pod("alpha", json!({"running": {}}));
+        let waits = pod("beta", json!({"waiting": {"reason": "ContainerCreating"}}));
+        assert_eq!(shown(samples::group(|_| {}), &[runs.clone(), waits.clone()]), line(1));
+        assert_eq!(shown(samples::group(|_| {}), std::slice::from_ref(&waits)), line(0));
+        assert_eq!(shown(samples::group(|_| {}), &[]), line(0));
+        let suspended = samples::group(|group| group["spec"]["suspend"] = json!(true));
+        assert_eq!(shown(suspended, &[waits]), None);
+    }
+}

@@ -1,0 +1,204 @@
+//! Carries a PaymentRequest to the local members of its group, and asks them until its outcome cannot change any more. The
+//! operator adds no authority: each signer checks the approvals, and pays an id once.
+
+mod ask;
+pub mod status;
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use futures::future::join_all;
+use igra_api::RequestJson;
+use igra_crds::{GroupPolicy, MemberSpec, PaymentRequest, Refusal, SignerGroup};
+use k8s_openapi::{api::core::v1::Pod, jiff::Timestamp};
+use kube::{Resource, runtime::controller::Action};
+
+use self::{
+    ask::{Answer, Question, ask},
+    status::Heard,
+};
+use crate::{
+    Error,
+    cluster::cache::found::{FoundPayment, Key},
+    context::Operator,
+    group::{
+        pod::is_ready,
+        status::{payment_events, revision},
+    },
+};
+
+/// Faults in the fields that cannot be changed. No member takes such a request, whatever its policy.
+const MALFORMED: [&str; 6] =
+    ["amount_invalid", "amount_zero", "invalid_id", "invalid_memo", "invalid_recipient", "wrong_network"];
+
+/// The code with which a member refuses an id that another source has used.
+const OTHER_SOURCE: &str = "id_of_other_source";
+
+/// The members of a group, and their pods in this cluster.
+struct Members<'a> {
+    group: &'a SignerGroup,
+    pods: BTreeMap<String, Pod>,
+}
+
+pub(crate) async fn reconcile_payment(
+    found: Arc<FoundPayment>,
+    operator: Arc<Operator>,
+) -> Result<Action, Error> {
+    let cache = &operator.cache.payments;
+    let request = match &found.0 {
+        Ok(request) => request,
+        Err(why) => {
+            return operator
+                .write_status(cache, &found, &status::unreadable(why))
+                .await
+                .map(|_| Action::await_change());
+        }
+    };
+    let heard = operator.carry(request).await;
+    let now = Timestamp::now();
+    let new = status::status(request, heard, now);
+    let old = request.status.as_ref();
+    if old != Some(&new) && operator.write_status(cache, &found, &new).await? {
+        operator.publish_events(request.object_ref(&()), payment_events(old, &new)).await;
+    }
+    // A request that has ended leaves the cache, and is not reconciled again.
+    Ok(Action::requeue(status::next_look(&new, now)))
+}
+
+impl Operator {
+    async fn carry(&self, request: &PaymentRequest) -> Heard {
+        let never = |code: &str, message| Heard::Never(Refusal { code: code.to_owned(), message });
+        let body = match request.spec.body().map(serde_json::from_value) {
+            Ok(Ok(body)) => body,
+            Ok(Err(_)) => return never("malformed_request", "its deadline is before 1970".to_owned()),
+            Err(error) => return never("amount_invalid", error.to_string()),
+        };
+        let key = Key::of(request).sibling(&request.spec.group_ref.name);
+        let found = self.cache.groups.get(&key);
+        let group = match found.as_ref().map(|found| &found.0) {
+            Some(Ok(group)) => group,
+            Some(Err(_)) => {
+                return Heard::Nothing(format!("the operator cannot read SignerGroup {}", key.name));
+            }
+            None => return Heard::Nothing(format!("there is no SignerGroup {} in this namespace", key.name)),
+        };
+        let members = Members { group, pods: self.cache.pods(&key) };
+        // A later policy must not pay a denied request, long after people have paid it in another way.
+        if let Some(refusal) = status::denial(request) {
+            return members.look(&body, Answer::Denied { refusal: refusal.clone(), event: None }).await;
+        }
+        if !status::was_taken(request) && !self.has_policy_in_force(group) {
+            return Heard::Nothing(format!(
+                "it waits for the condition PolicyProgrammed of SignerGroup {}",
+                key.name
+            ));
+        }
+        match members.send(&body).await {
+            // Another member may have taken it.
+            Answer::Denied { refusal, .. } if refusal.code == OTHER_SOURCE => {
+                match members.look(&body, Answer::Silent(refusal.message.clone())).await {
+                    Heard::Never(_) => Heard::Renamed(refusal.message),
+                    Heard::Nothing(_) if !status::was_taken(request) => Heard::Renamed(refusal.message),
+                    heard => heard,
+                }
+            }
+            Answer::Known(event) => Heard::Known(event),
+            Answer::Denied { refusal, .. } if MALFORMED.contains(&refusal.code.as_str()) => {
+                Heard::Never(refusal)
+            }
+            sent => members.look(&body, sent).await,
+        }
+    }
+
+    /// One commit often brings a request together with the policy that allows it.
+    fn has_policy_in_force(&self, group: &SignerGroup) -> bool {
+        let found = self.cache.policies.get(&Key::of(group).sibling(&group.spec.policy_ref.name));
+        found.is_some_and(|found| found.0.as_ref().is_ok_and(|policy| is_in_force(policy, group)))
+    }
+}
+
+fn is_in_force(policy: &GroupPolicy, group: &SignerGroup) -> bool {
+    group.status.as_ref().is_some_and(|status| status.policy_in_force == Some(revision(policy)))
+}
+
+impl Members<'_> {
+    /// Sends the request until a member has it. A denial counts only if each ready member denies it, because one that gave
+    /// no answer may have taken it.
+    async fn send(&self, body: &RequestJson) -> Answer {
+        let (mut unclear, mut denied) = (None, None);
+        for (member, pod) in self.pods.iter().filter(|(_, pod)| is_ready(pod)) {
+            match ask(member, pod, self.group.spec.api.port, Question::Take, body).await {
+                // The next member would take the request as a new one if it has not heard of the id.
+                answer @ (Answer::Known(_) | Answer::Conflict { .. } | Answer::Unconfirmed { .. }) => {
+                    return answer;
+                }
+                Answer::Denied { refusal, event } if refusal.code == OTHER_SOURCE => {
+                    return Answer::Denied { refusal, event };
+                }
+                answer @ Answer::Denied { .. } => denied = Some(answer),
+                answer @ (Answer::Never(_) | Answer::Absent { .. } | Answer::Silent(_)) => {
+                    unclear = Some(answer)
+                }
+            }
+        }
+        unclear.or(denied).unwrap_or_else(|| Answer::Silent("no member of its group is ready".to_owned()))
+    }
+
+    /// Asks all members what they know of a request that sending has not placed. `sent` is the answer to that.
+    async fn look(&self, body: &RequestJson, sent: Answer) -> Heard {
+        let (mut known, mut conflict, mut unconfirmed) = (Vec::new(), None, None);
+        let (mut never, mut doubt, mut key) = (None, None, None);
+        for (member, answer) in self.look_at_each(body).await {
+            match answer {
+                Answer::Known(event) => known.push(event),
+                Answer::Conflict { event } => conflict = Some(Heard::Conflict(event)),
+                Answer::Unconfirmed { event } => unconfirmed = Some(Heard::Unconfirmed(event)),
+                Answer::Never(refusal) => never = Some(refusal),
+                Answer::Absent { why, event, .. } => {
+                    (doubt, key) = (Some(format!("{member}: {why}")), event.or(key))
+                }
+                Answer::Denied { refusal, .. } => doubt = Some(format!("{member}: {}", refusal.message)),
+                Answer::Silent(why) => doubt = Some(why),
+            }
+        }
+        let furthest = known.into_iter().max_by_key(status::progress);
+        let is_paid_unconfirmed = unconfirmed.is_some() || matches!(sent, Answer::Unconfirmed { .. });
+        let furthest = furthest.filter(|event| event.is_paid() || !is_paid_unconfirmed);
+        if let Some(heard) = furthest.map(Heard::Known).or(conflict).or(unconfirmed) {
+            return heard;
+        }
+        match (sent, never.filter(|_| doubt.is_none())) {
+            (Answer::Known(event), _) => Heard::Known(event),
+            (Answer::Conflict { event }, _) => Heard::Conflict(event),
+            (Answer::Unconfirmed { event }, _) => Heard::Unconfirmed(event),
+            // The rule that denied it tells more than the deadline that has passed since.
+            (Answer::Denied { refusal, .. }, Some(_)) | (Answer::Never(refusal), _) | (_, Some(refusal)) => {
+                Heard::Never(refusal)
+            }
+            (Answer::Denied { refusal, event }, None) => {
+                Heard::Denied { refusal, event: event.or(key), doubt: doubt.unwrap_or_default() }
+            }
+            (Answer::Absent { why, .. } | Answer::Silent(why), None) => Heard::Nothing(why),
+        }
+    }
+
+    /// One answer for each member of the group. A member that is not ready may still know the request.
+    async fn look_at_each(&self, body: &RequestJson) -> Vec<(&str, Answer)> {
+        let answers = self.group.spec.members.iter().map(|member| self.look_at(member, body));
+        self.group
+            .spec
+            .members
+            .iter()
+            .map(|member| member.name.as_str())
+            .zip(join_all(answers).await)
+            .collect()
+    }
+
+    async fn look_at(&self, member: &MemberSpec, body: &RequestJson) -> Answer {
+        let name = &member.name;
+        match (&member.local, self.pods.get(name)) {
+            (None, _) => Answer::Silent(format!("{name} runs in another cluster: ask its administrator")),
+            (Some(_), None) => Answer::Silent(format!("{name} does not run")),
+            (Some(_), Some(pod)) => ask(name, pod, self.group.spec.api.port, Question::Look, body).await,
+        }
+    }
+}

@@ -1,0 +1,95 @@
+//! Asks one member about a signed request.
+
+use std::{net::SocketAddr, time::Duration};
+
+use anyhow::{Context as _, bail};
+use igra_api::{DenialCode, ErrorCode, RequestJson, client::Error, routes};
+use igra_crds::Refusal;
+use k8s_openapi::api::core::v1::Pod;
+use tokio::time::timeout;
+
+use crate::{group::health::client, payment_request::status::Event};
+
+/// Longer than a signer waits for its own loop.
+const PATIENCE: Duration = Duration::from_secs(6);
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Question {
+    /// The member takes the request if its policy allows it.
+    Take,
+    /// The member only says what it knows.
+    Look,
+}
+
+/// The answer of one member. Each `event` is the key of the event with the request's id.
+#[expect(clippy::large_enum_variant, reason = "there is one for each member, and only for a moment")]
+pub(super) enum Answer {
+    Known(Event),
+    /// The id came before with another request.
+    Conflict {
+        event: String,
+    },
+    /// The id was paid, and the member does not know with what.
+    Unconfirmed {
+        event: String,
+    },
+    /// The member does not take it under its present policy.
+    Denied {
+        refusal: Refusal,
+        event: Option<String>,
+    },
+    /// The member knows that the request was not paid, has approved nothing for it, and will not be the first to do so.
+    Never(Refusal),
+    /// The member does not have it, which proves nothing.
+    Absent {
+        why: String,
+        event: Option<String>,
+    },
+    /// Why there is no answer.
+    Silent(String),
+}
+
+pub(super) async fn ask(
+    member: &str,
+    pod: &Pod,
+    port: u16,
+    question: Question,
+    body: &RequestJson,
+) -> Answer {
+    let answer = try_to_ask(pod, port, question, body).await;
+    answer.unwrap_or_else(|error| Answer::Silent(format!("could not ask {member}: {error:#}")))
+}
+
+async fn try_to_ask(pod: &Pod, port: u16, question: Question, body: &RequestJson) -> anyhow::Result<Answer> {
+    let ip =
+        pod.status.as_ref().and_then(|status| status.pod_ip.as_ref()).context("its pod has no address")?;
+    let route = match question {
+        Question::Take => routes::SUBMIT_SIGNED,
+        Question::Look => routes::SIGNED_STATE,
+    };
+    let mut client = client(SocketAddr::new(ip.parse()?, port))?;
+    let refused = match timeout(PATIENCE, client.call(route, body)).await.context("no answer in time")? {
+        // Earlier signers show the payment of an id for every request with that id, if they do not know its amount.
+        Ok(known) if known.is_paid() && known.amount_sompi.is_none() => {
+            return Ok(Answer::Unconfirmed { event: known.event.to_string() });
+        }
+        Ok(known) => return Ok(Answer::Known(known)),
+        Err(Error::Refused(refused)) => refused,
+        Err(error) => return Err(error.into()),
+    };
+    let event = refused.event().map(str::to_owned);
+    let refusal = Refusal { code: refused.code.clone(), message: refused.message.clone() };
+    let named = || event.clone().context("its answer names no event");
+    Ok(match refused.status {
+        409 if refused.is(ErrorCode::PaymentUnknown) => Answer::Unconfirmed { event: named()? },
+        409 => Answer::Conflict { event: named()? },
+        404 if refused.is(ErrorCode::UnknownEvent) => Answer::Absent { why: refusal.message, event },
+        404 => bail!("its signer is too old for this question"),
+        422 if question == Question::Look => Answer::Never(refusal),
+        // The source may still come, and a dispute may end.
+        403 => Answer::Absent { why: refusal.message, event },
+        422 if refused.is(DenialCode::Disputed) => Answer::Absent { why: refusal.message, event },
+        400 | 413 | 422 => Answer::Denied { refusal, event },
+        _ => bail!(refusal.message),
+    })
+}

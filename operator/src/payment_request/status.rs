@@ -1,0 +1,356 @@
+//! Builds the status of a PaymentRequest from the answers of the signers, and says when to ask them again.
+
+use std::time::Duration;
+
+use igra_api::SessionState;
+pub use igra_api::events::EventAnswer as Event;
+use igra_crds::{ConditionStatus, ConditionType, PaymentRequest, PaymentRequestStatus, Reason, Refusal};
+use k8s_openapi::jiff::Timestamp;
+use kube::core::error_boundary::InvalidObject;
+
+use crate::{
+    cluster::cache::strict,
+    group::status::{stamp::stamped, summary::summarised},
+};
+
+// Six states of the operator, and six of `SessionState` in the core, whose names are stable.
+const CONFLICT: &str = "conflict";
+const MOVED: &str = "moved";
+const PENDING: &str = "pending";
+const REFUSED: &str = "refused";
+const UNKNOWN: &str = "unknown";
+const VOIDING: &str = "voiding";
+const HELD: &str = "held";
+const DENIED: &str = "denied";
+const EXPIRED: &str = "expired";
+const SETTLED: &str = "settled";
+const PAID: &str = "paid";
+const VOID: &str = "void";
+
+/// Ends the message of a refused request. Earlier versions refused on less evidence and did not write this, so their
+/// refusals are looked at again.
+const FOR_GOOD: &str = "No member can ever pay it";
+
+const SOONEST: Duration = Duration::from_secs(2);
+const LATEST: Duration = Duration::from_secs(300);
+/// A request that no member has yet should not wait long once its group is back.
+const LATEST_WHILE_PENDING: Duration = Duration::from_secs(15);
+
+/// The answer of a group's members.
+#[expect(clippy::large_enum_variant, reason = "a box would change a released type")]
+pub enum Heard {
+    /// A member has taken the request, and shows this event for it.
+    Known(Event),
+    /// The same as `Denied`, without a word on the other members.
+    Refused(Refusal, Option<String>),
+    /// The members that were asked do not take it, but it may have been paid or may still be paid.
+    Denied {
+        /// The code and the reason that a member gave.
+        refusal: Refusal,
+        /// The key of the event, if a member has named it.
+        event: Option<String>,
+        /// Why a payment cannot be ruled out.
+        doubt: String,
+    },
+    /// It was not paid, and no member can ever pay it.
+    Never(Refusal),
+    /// The key of another request with the same id.
+    Conflict(String),
+    /// Another source has used its id. The text is the member's.
+    Renamed(String),
+    /// The key of an event that was paid, with an amount and a recipient that no member here knows.
+    Unconfirmed(String),
+    /// Why there is no answer.
+    Nothing(String),
+}
+
+/// Orders the answers of several members.
+pub(crate) fn progress(event: &Event) -> impl Ord + use<> {
+    (
+        matches!(event.state, SessionState::Paid | SessionState::Void),
+        event.is_paid(),
+        event.transaction.is_some(),
+    )
+}
+
+/// Builds the status from the old one and the members' answer. A state that is final stays, whatever they answer.
+pub fn status(request: &PaymentRequest, heard: Heard, now: Timestamp) -> PaymentRequestStatus {
+    let (old, generation) = (request.status.clone().unwrap_or_default(), request.metadata.generation);
+    let (new, message) = if is_for_good(&old) {
+        let message = old.conditions.first().map(|paid| paid.message.clone()).unwrap_or_default();
+        (old, message)
+    } else {
+        next_state(request, old, heard, now)
+    };
+    let verdict = match new.state.as_str() {
+        // The signer's own text counts blocks, and would change at each look.
+        SETTLED | PAID => (ConditionStatus::True, Reason::Settled, "the recipient has the coins".to_owned()),
+        VOID => (ConditionStatus::False, Reason::Void, message),
+        REFUSED => (ConditionStatus::False, Reason::Refused, message),
+        CONFLICT => (ConditionStatus::Unknown, Reason::Conflict, message),
+        UNKNOWN | MOVED => (ConditionStatus::Unknown, Reason::NotKnown, message),
+        DENIED if new.event.is_none() => (ConditionStatus::Unknown, Reason::Refused, message),
+        PENDING => (ConditionStatus::Unknown, Reason::Pending, message),
+        _ => (ConditionStatus::Unknown, Reason::UnderWay, message),
+    };
+    let conditions = summarised([stamped(ConditionType::Paid, verdict, generation, &new.conditions, now)]);
+    PaymentRequestStatus { observed_generation: generation, conditions, ..new }
+}
+
+/// The new status without its condition, and the message for that.
+fn next_state(
+    request: &PaymentRequest,
+    old: PaymentRequestStatus,
+    heard: Heard,
+    now: Timestamp,
+) -> (PaymentRequestStatus, String) {
+    let with =
+        |state: &str, refusal| PaymentRequestStatus { state: state.to_owned(), refusal, ..old.clone() };
+    let about = |state, event| PaymentRequestStatus { event: Some(event), ..with(state, None) };
+    let is_over = now > request.spec.deadline.0;
+    match heard {
+        // The signatures name the old group, so the operator cannot pass the request on.
+        Heard::Known(event)
+            if event.explanation.as_ref().is_some_and(|it| it.reason == igra_api::Reason::Moved) =>
+        {
+            let message = format!(
+                "{} This group will not pay it, and does not see whether its successor does. Replace this resource by one \
+                 with the same id, signed for the successor",
+                event.why()
+            );
+            (about(MOVED, event.event.to_string()), message)
+        }
+        Heard::Known(known) => {
+            // A void goes through the same states as a payment, and must not look like one.
+            let is_voiding = known.is_voiding() && known.state != SessionState::Void;
+            let state = if is_voiding { VOIDING.to_owned() } else { known.state_name() };
+            let (why, event) = (known.why().to_owned(), Some(known.event.to_string()));
+            let refusal =
+                known.denial.map(|denial| Refusal { code: denial.code.to_string(), message: why.clone() });
+            let transaction = known.transaction.map(|id| id.to_string());
+            (PaymentRequestStatus { state, event, transaction, refusal, ..old }, why)
+        }
+        Heard::Refused(refusal, event) => {
+            let doubt = "not every member has ruled it out".to_owned();
+            next_state(request, old, Heard::Denied { refusal, event, doubt }, now)
+        }
+        // A member has shown a transaction for this very request, so the members of today must have lost something.
+        Heard::Never(_) | Heard::Unconfirmed(_) if old.state == SETTLED => (old, String::new()),
+        Heard::Never(_) if old.transaction.is_some() => (
+            with(UNKNOWN, None),
+            "the members do not know its transaction any more: look for it on the chain".to_owned(),
+        ),
+        Heard::Never(refusal) => {
+            let message = format!("{}. {FOR_GOOD}", refusal.message);
+            (with(REFUSED, Some(refusal)), message)
+        }
+        Heard::Conflict(event) => {
+            let message = format!(
+                "the group has this id already, with another deadline or payment, and may have paid that one. \
+                 Look before you take a new id: igra-signer debug inspect-request {event}"
+            );
+            (about(CONFLICT, event), message)
+        }
+        // Without the event it does not count as taken.
+        Heard::Renamed(message) => (with(CONFLICT, None), message),
+        Heard::Unconfirmed(event) => {
+            let message = format!(
+                "this id was paid, but no member here knows with which amount and to whom. Look at its transaction: \
+                 igra-signer debug inspect-request {event}"
+            );
+            (about(UNKNOWN, event), message)
+        }
+        // The group may still pay what it has taken, so this must not look like an end.
+        Heard::Denied { doubt: why, .. } | Heard::Nothing(why) if was_taken(request) => {
+            let state = if old.state == REFUSED { UNKNOWN } else { old.state.as_str() };
+            (with(state, old.refusal.clone()), format!("this is the last known state: {why}"))
+        }
+        Heard::Denied { refusal, doubt, .. } if is_over => {
+            let message =
+                format!("{}. It is not known whether it was or will be paid: {doubt}", refusal.message);
+            (with(UNKNOWN, Some(refusal)), message)
+        }
+        Heard::Denied { refusal, event, .. } => {
+            let order = event.map(|event| {
+                format!(". To end them, at each member: igra-signer forbid {event} --reason TEXT")
+            });
+            let message = format!(
+                "{}. It is sent again only if its approvals change. Until its deadline, its signatures stay valid for \
+                 any member whose policy allows it, also in another cluster{}",
+                refusal.message,
+                order.unwrap_or_default()
+            );
+            (with(DENIED, Some(refusal)), message)
+        }
+        Heard::Nothing(why) => match denial(request) {
+            Some(refusal) => (with(UNKNOWN, Some(refusal.clone())), why),
+            None => (with(PENDING, None), why),
+        },
+    }
+}
+
+/// The status of a request that this version of the operator cannot read. It keeps all that was known.
+pub fn unreadable(why: &InvalidObject) -> PaymentRequestStatus {
+    let old: PaymentRequestStatus = strict::status_of(why).unwrap_or_default();
+    let message =
+        format!("this version of the operator cannot read it, and does not ask about it: {}", why.error);
+    let verdict = (ConditionStatus::Unknown, Reason::Unreadable, message);
+    let paid =
+        stamped(ConditionType::Paid, verdict, why.metadata.generation, &old.conditions, Timestamp::now());
+    PaymentRequestStatus { state: UNKNOWN.to_owned(), conditions: summarised([paid]), ..old }
+}
+
+/// Whether the status names an event, which means that the group has one with the request's id.
+pub fn was_taken(request: &PaymentRequest) -> bool {
+    request.status.as_ref().is_some_and(|status| status.event.is_some())
+}
+
+/// The reason why no member took the request with its present approvals. Such a request is not sent again.
+pub(crate) fn denial(request: &PaymentRequest) -> Option<&Refusal> {
+    let status = request.status.as_ref()?;
+    let is_current = status.observed_generation == request.metadata.generation;
+    let is_given_up = [REFUSED, UNKNOWN].contains(&status.state.as_str());
+    status.refusal.as_ref().filter(|_| is_current && (status.event.is_none() || is_given_up))
+}
+
+/// Whether there is nothing more to ask about the request.
+pub fn has_ended(request: &PaymentRequest) -> bool {
+    request.status.as_ref().is_some_and(|status| {
+        status.observed_generation == request.metadata.generation
+            && (is_for_good(status) || status.state == CONFLICT)
+    })
+}
+
+/// The same for a request that this version of the operator cannot read.
+pub(crate) fn unreadable_has_ended(why: &InvalidObject) -> bool {
+    strict::status_of(why)
+        .is_some_and(|status: PaymentRequestStatus| is_for_good(&status) || status.state == CONFLICT)
+}
+
+/// No later answer changes such a state.
+fn is_for_good(status: &PaymentRequestStatus) -> bool {
+    let is_proven = status.conditions.iter().any(|paid| paid.message.ends_with(FOR_GOOD));
+    [PAID, VOID].contains(&status.state.as_str()) || status.state == REFUSED && is_proven
+}
+
+/// Whether something keeps the request from being paid, for now or for ever.
+pub(crate) fn needs_attention(status: &PaymentRequestStatus) -> bool {
+    [HELD, DENIED, EXPIRED, VOIDING, VOID, REFUSED, CONFLICT, UNKNOWN, MOVED].contains(&status.state.as_str())
+}
+
+/// The longer nothing has changed, the less often the signers are asked.
+pub fn next_look(status: &PaymentRequestStatus, now: Timestamp) -> Duration {
+    let since = status.conditions.first().map_or(now, |paid| paid.last_transition_time.0);
+    let latest = if status.state == PENDING { LATEST_WHILE_PENDING } else { LATEST };
+    (now.duration_since(since).unsigned_abs() / 4).clamp(SOONEST, latest)
+}
+
+#[cfg(test)]
+mod tests {
+    use kube::runtime::events::EventType::{Normal, Warning};
+    use serde_json::{Value, json};
+
+    use super::*;
+    use crate::group::status::payment_events;
+
+    #[test]
+    fn a_denied_request_is_not_sent_again_until_its_approvals_change() {
+        let mut request = after(Value::Null, "too_few_approvals");
+        assert!(denial(&request).is_some() && !has_ended(&request));
+        request.status = Some(status(&request, Heard::Nothing("no group".to_owned()), Timestamp::UNIX_EPOCH));
+        assert!(denial(&request).is_some());
+        request.metadata.generation = Some(2);
+        assert!(denial(&request).is_none());
+    }
+
+    #[test]
+    fn a_request_is_refused_only_if_no_member_can_pay_it_and_none_has_shown_a_transaction() {
+        for (old, expected) in [
+            (Value::Null, REFUSED),
+            (json!({"state": "expired", "event": "e"}), REFUSED),
+            (json!({"state": "submitted", "event": "e", "transaction": "t"}), UNKNOWN),
+            (json!({"state": "settled", "event": "e", "transaction": "t"}), SETTLED),
+        ] {
+            let request = after(old, "deadline_passed");
+            assert!(!has_ended(&request), "the denial of some members proves nothing");
+            assert_eq!(status(&request, never(), Timestamp::UNIX_EPOCH).state, expected);
+        }
+    }
+
+    #[test]
+    fn paid_and_refused_stay_whatever_is_heard_later() {
+        let event = |state| json!({"event": "ee".repeat(32), "state": state});
+        let known = |state| Heard::Known(serde_json::from_value(event(state)).unwrap());
+        for (end, expected) in [(known(PAID), PAID), (never(), REFUSED)] {
+            let mut request = after(Value::Null, "too_few_approvals");
+            request.status = Some(status(&request, end, Timestamp::UNIX_EPOCH));
+            request.metadata.generation = Some(2);
+            for later in
+                [known("verified"), never(), Heard::Conflict("e".to_owned()), Heard::Nothing(String::new())]
+            {
+                request.status = Some(status(&request, later, Timestamp::UNIX_EPOCH));
+                assert_eq!(request.status.as_ref().unwrap().state, expected);
+                assert!(has_ended(&request));
+            }
+        }
+    }
+
+    #[test]
+    fn a_void_on_its_way_does_not_look_like_a_payment() {
+        let event = json!({"event": "ee".repeat(32), "state": "accepted", "kind": "void"});
+        let heard = Heard::Known(serde_json::from_value(event).unwrap());
+        assert_eq!(
+            status(&after(Value::Null, "too_few_approvals"), heard, Timestamp::UNIX_EPOCH).state,
+            VOIDING
+        );
+    }
+
+    #[test]
+    fn an_open_request_of_a_group_that_has_moved_says_so_and_is_not_called_unpaid() {
+        for state in [HELD, "verified", EXPIRED] {
+            let event = json!({"event": "ee".repeat(32), "state": state, "explanation": {"reason": "moved", "text": ""}});
+            let heard = Heard::Known(serde_json::from_value(event).unwrap());
+
+            let status = status(&after(Value::Null, "too_few_approvals"), heard, Timestamp::UNIX_EPOCH);
+
+            assert_eq!((status.state.as_str(), status.conditions[0].status.as_str()), (MOVED, "Unknown"));
+            assert!(needs_attention(&status));
+        }
+    }
+
+    #[test]
+    fn each_trouble_of_a_request_causes_one_warning() {
+        let mut request = after(Value::Null, "too_few_approvals");
+        for (state, expected) in [
+            ("verified", &[Normal][..]),
+            ("approved", &[]),
+            ("denied", &[Warning]),
+            ("expired", &[Warning]),
+            ("expired", &[]),
+            ("void", &[Warning]),
+        ] {
+            let event = json!({"event": "ee".repeat(32), "state": state});
+            let new =
+                status(&request, Heard::Known(serde_json::from_value(event).unwrap()), Timestamp::UNIX_EPOCH);
+            let events = payment_events(request.status.as_ref(), &new);
+            assert_eq!(Vec::from_iter(events.iter().map(|event| event.type_)), expected, "{state}");
+            request.status = Some(new);
+        }
+    }
+
+    fn never() -> Heard {
+        Heard::Never(Refusal { code: "deadline_passed".to_owned(), message: String::new() })
+    }
+
+    fn after(old: Value, code: &str) -> PaymentRequest {
+        let spec = json!({
+            "groupRef": {"name": "g"}, "source": "git", "id": "a", "recipient": "r", "amount": "1",
+            "deadline": "2030-01-01T00:00:00Z", "approvals": [],
+        });
+        let request =
+            serde_json::from_value(json!({"metadata": {"generation": 1}, "spec": spec, "status": old}))
+                .unwrap();
+        let heard = Heard::Refused(Refusal { code: code.to_owned(), message: String::new() }, None);
+        PaymentRequest { status: Some(status(&request, heard, Timestamp::UNIX_EPOCH)), ..request }
+    }
+}

@@ -1,0 +1,56 @@
+//! Tests that the types of `igra-api` read the responses of each release, and those of a later version.
+
+use igra_api::{
+    Open,
+    events::EventAnswer,
+    group::{GroupAnswer, Identity},
+};
+use serde::{Serialize, de::DeserializeOwned};
+use serde_json::{Value, json};
+
+use crate::frozen;
+
+#[test]
+fn no_field_of_a_released_response_is_lost() {
+    for release in frozen::having("names") {
+        let answers = frozen::value(&release.join("answers.json"));
+
+        assert_survives::<Identity>(&answers["identity"]);
+        assert_survives::<GroupAnswer>(&answers["group"]);
+        let events = answers["events"].as_object().unwrap().values().map(|event| &event["answer"]);
+        events.for_each(assert_survives::<EventAnswer>);
+    }
+}
+
+#[test]
+fn a_halt_stays_readable_among_codes_and_fields_of_a_later_version() {
+    let mut group = frozen::value(&frozen::today("releases/ba67056f/answers.json"))["group"].take();
+    group["halt"] = json!({"cause": "meteor", "text": "a later alarm", "since": 5});
+    group["members"][0]["trouble"] = json!("asleep");
+    group["quarantine"] = json!({"causes": ["moon"], "since": 5, "tag": null, "missing": []});
+    group["later"] = json!(1);
+
+    let read: GroupAnswer = serde_json::from_value(group).unwrap();
+
+    assert_eq!(read.halt.as_ref().unwrap().text, "a later alarm");
+    assert_eq!(read.members[0].trouble, Some(Open::Unknown(json!("asleep"))));
+    assert!(read.quarantine.is_some());
+}
+
+#[test]
+fn the_first_release_names_unswept_utxos_by_another_field() {
+    let mut group = frozen::value(&frozen::today("releases/8ba3da8/answers.json"))["group"].take();
+    let missing = json!([{"missing": "coins", "unwashed": 2, "of": 3}]);
+    group["quarantine"] = json!({"causes": ["store_empty"], "since": 5, "tag": null, "missing": missing});
+
+    let read: GroupAnswer = serde_json::from_value(group).unwrap();
+
+    let missing = &read.quarantine.as_ref().and_then(Open::known).unwrap().missing;
+    assert_eq!(*missing, [igra_core::Missing::Coins { unswept: 2, of: 3 }]);
+}
+
+fn assert_survives<T: Serialize + DeserializeOwned>(response: &Value) {
+    let read: T =
+        serde_json::from_value(response.clone()).unwrap_or_else(|error| panic!("{error}: {response}"));
+    frozen::assert_kept(response, &json!(read), "response");
+}

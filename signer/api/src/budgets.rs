@@ -1,0 +1,202 @@
+//! What the policy's spending limits have left, and what would happen to a payment now.
+
+use derive_new::new;
+use igra_core::{
+    BudgetOf, BudgetView, DenialCode, Forecast, HeldBy, SessionState, UnixSeconds, VolumeWindow,
+};
+use igra_tx::EventKey;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::{events::Denial, values::Amount};
+
+/// The volumes as this signer counts them.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
+#[non_exhaustive]
+pub struct Budgets {
+    pub member: String,
+    pub budgets: Vec<Budget>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Budget {
+    pub rule: String,
+    pub window: Window,
+    pub scope: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub source: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub destination: Option<String>,
+    pub limit_sompi: Amount,
+    pub used_sompi: Amount,
+    pub promised_sompi: Amount,
+    pub free_sompi: Amount,
+    pub frees_at: Option<UnixSeconds>,
+}
+
+/// As in the policy's file.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub enum Window {
+    Seconds(u64),
+    UtcDay(bool),
+}
+
+/// The answer to a simulated payment.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Simulated {
+    pub event: EventKey,
+    #[serde(flatten)]
+    pub fate: Fate,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "result", rename_all = "snake_case", rename_all_fields = "camelCase")]
+#[non_exhaustive]
+pub enum Fate {
+    Allowed { fee_sompi: Amount },
+    Held { denial: Denial, until: Option<UnixSeconds>, by: Vec<Holding> },
+    LacksFunds { needed_sompi: Amount, available_sompi: Amount },
+    NoTransaction { code: String, why: String },
+    NotReady { code: String, why: String },
+    Denied { denial: Denial },
+    Full { allowed: usize },
+    Replayed { first_payload: String },
+    Known { state: SessionState },
+}
+
+/// A volume without room.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Holding {
+    pub rule: String,
+    pub used_sompi: Amount,
+    pub limit_sompi: Amount,
+    pub until: Option<UnixSeconds>,
+}
+
+impl Budget {
+    /// `names` has the name of each limit of the policy.
+    pub fn new(view: BudgetView, names: &[String]) -> Self {
+        let BudgetView { rule, window, limit, of, used, promised, free, frees_at } = view;
+        let (scope, source, destination) = match of {
+            BudgetOf::Group => ("group", None, None),
+            BudgetOf::Source(name) => ("source", Some(name.0), None),
+            BudgetOf::Destination(address) => ("destination", None, address),
+        };
+        Self {
+            rule: name_of(rule, names),
+            window: match window {
+                VolumeWindow::Rolling { seconds } => Window::Seconds(seconds),
+                VolumeWindow::UtcDay => Window::UtcDay(true),
+            },
+            scope: scope.to_owned(),
+            source,
+            destination,
+            limit_sompi: Amount(limit),
+            used_sompi: Amount(used),
+            promised_sompi: Amount(promised),
+            free_sompi: Amount(free),
+            frees_at,
+        }
+    }
+}
+
+impl Fate {
+    /// Makes the response from the core's forecast.
+    pub fn new(forecast: Forecast, recipient: Option<&str>, names: &[String]) -> Self {
+        match forecast {
+            Forecast::Allowed { fee } => Self::Allowed { fee_sompi: Amount(fee) },
+            Forecast::Held { denial, by } => {
+                // The payment has room when the last of these volumes has.
+                let until = by.iter().map(|held| held.until).collect::<Option<Vec<_>>>();
+                let until =
+                    until.filter(|_| denial.code == DenialCode::VolumeExceeded).into_iter().flatten().max();
+                let by = by.into_iter().map(|held| Holding::new(held, names)).collect();
+                Self::Held { denial: Denial::new(denial, None), until, by }
+            }
+            Forecast::LacksFunds { needed, available } => {
+                Self::LacksFunds { needed_sompi: Amount(needed), available_sompi: Amount(available) }
+            }
+            Forecast::NoTransaction { code, why } => Self::NoTransaction { code: code.to_owned(), why },
+            Forecast::NotReady { code, why } => Self::NotReady { code: code.as_str().to_owned(), why },
+            Forecast::Denied(denial) => Self::Denied { denial: Denial::new(denial, recipient) },
+            Forecast::Full { waiting } => Self::Full { allowed: waiting },
+            Forecast::Replayed { first } => Self::Replayed { first_payload: first.to_string() },
+            Forecast::Known(state) => Self::Known { state },
+        }
+    }
+}
+
+impl Holding {
+    fn new(held: HeldBy, names: &[String]) -> Self {
+        let HeldBy { rule, used, limit, until } = held;
+        Self { rule: name_of(rule, names), used_sompi: Amount(used), limit_sompi: Amount(limit), until }
+    }
+}
+
+fn name_of(rule: usize, names: &[String]) -> String {
+    names.get(rule).cloned().unwrap_or_else(|| rule.to_string())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use igra_group::Sompi;
+    use serde_json::json;
+
+    fn names() -> Vec<String> {
+        ["day", "hour"].map(str::to_owned).into()
+    }
+
+    #[test]
+    fn a_payment_is_held_until_the_last_volume_has_room() {
+        let denial = igra_core::Denial {
+            code: DenialCode::VolumeExceeded,
+            rule: "volume".to_owned(),
+            actual: "2 KAS".to_owned(),
+            allowed: "1 KAS".to_owned(),
+        };
+        let held = |rule, until: Option<u64>| HeldBy {
+            rule,
+            used: Sompi(3),
+            limit: Sompi(4),
+            until: until.map(UnixSeconds),
+        };
+        let fate = |by| {
+            let fate = Fate::new(Forecast::Held { denial: denial.clone(), by }, None, &names());
+            serde_json::to_value(fate).unwrap()
+        };
+        let told = fate(vec![held(1, Some(70)), held(0, Some(90))]);
+        assert_eq!((&told["result"], &told["until"]), (&json!("held"), &json!(90)));
+        let first = json!({"rule": "hour", "usedSompi": "3", "limitSompi": "4", "until": 70});
+        assert_eq!(told["by"][0], first);
+        assert_eq!(fate(vec![held(1, Some(70)), held(0, None)])["until"], json!(null));
+    }
+
+    #[test]
+    fn a_budget_is_shown_with_its_rule_and_its_window_as_the_policy_writes_them() {
+        let view = BudgetView {
+            rule: 1,
+            window: VolumeWindow::Rolling { seconds: 3_600 },
+            limit: Sompi(9),
+            of: BudgetOf::Destination(Some("kaspasim:qq".to_owned())),
+            used: Sompi(7),
+            promised: Sompi(2),
+            free: Sompi(2),
+            frees_at: Some(UnixSeconds(50)),
+        };
+        let shown = serde_json::to_value(Budget::new(view, &names())).unwrap();
+        let expected = json!({
+            "rule": "hour", "window": {"seconds": 3600}, "scope": "destination", "destination": "kaspasim:qq",
+            "limitSompi": "9", "usedSompi": "7", "promisedSompi": "2", "freeSompi": "2", "freesAt": 50,
+        });
+        assert_eq!(shown, expected);
+    }
+}

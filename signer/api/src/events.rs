@@ -1,0 +1,339 @@
+//! Payment requests, which the API calls events: the queries for them, and how a member shows them.
+
+use derive_new::new;
+use igra_core::{
+    AboveView, DenialCode, Reason, RefusalCode, SessionState, SessionView, SourceName, UnixSeconds,
+};
+use igra_tx::{EventKey, Outpoint, PayloadHash, ProposalId, ProposalKind, TransactionId};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    group::Identity,
+    values::{Amount, Open, is_default},
+};
+
+/// The most events in a page.
+pub const LARGEST_PAGE: usize = 500;
+
+/// The query of `GET /v1/events`.
+#[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct PageQuery {
+    /// The `next` of the page before
+    pub after: Option<String>,
+    /// 1 to 500, and 50 without it
+    pub limit: Option<usize>,
+    /// `true`: only those that have not ended
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub open: bool,
+    /// `true`: only those that are held
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub held: bool,
+}
+
+/// The query of `GET /v1/request`.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct RequestQuery {
+    /// The name of the source
+    pub source: String,
+    /// The id that the client gave the request
+    pub id: String,
+}
+
+/// The answer to a sent event.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
+#[non_exhaustive]
+pub struct Receipt {
+    pub event: EventKey,
+    #[schemars(with = "SourceName")]
+    pub source: Option<SourceName>,
+    /// The id that the client gave a request.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub id: Option<String>,
+    pub state: SessionState,
+    /// Whether the state can never change, which is so only for `paid` and `void`.
+    #[serde(rename = "final")]
+    #[schemars(with = "bool")]
+    #[new(value = "Some(is_final(state))")]
+    pub is_final: Option<bool>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub transaction: Option<TransactionId>,
+}
+
+/// A page of events.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
+#[non_exhaustive]
+pub struct Page {
+    pub events: Vec<EventAnswer>,
+    /// The value of `after` for the next page. Absent on the last page.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub next: Option<EventKey>,
+}
+
+/// One event.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct EventAnswer {
+    pub event: EventKey,
+    pub state: SessionState,
+    /// Whether the state can never change, which is so only for `paid` and `void`.
+    #[serde(rename = "final")]
+    #[schemars(with = "bool")]
+    pub is_final: Option<bool>,
+    pub source: Option<SourceName>,
+    /// The id that the client gave a request. Null for a bridge's message, and if this member never had the request.
+    pub id: Option<String>,
+    pub amount_sompi: Option<Amount>,
+    pub recipient: Option<String>,
+    /// The name that the policy gives the recipient.
+    pub recipient_name: Option<String>,
+    pub memo: Option<String>,
+    /// The hash of recipient, amount, deadline and memo. Null if this member knows the event only from the chain.
+    pub payload_hash: Option<PayloadHash>,
+    pub first_seen: Option<UnixSeconds>,
+    pub deadline: Option<UnixSeconds>,
+    /// The deadline that the request itself has. It is part of the payload.
+    pub own_deadline: Option<UnixSeconds>,
+    /// The lines of the policy's `above` that it must meet, while it waits.
+    #[serde(default)]
+    pub above: Vec<AboveView>,
+    pub denial: Option<Denial>,
+    pub blocked: Option<String>,
+    #[serde(default)]
+    pub contradicted: bool,
+    /// The purpose of the transaction.
+    pub kind: Option<Open<ProposalKind>>,
+    pub proposal: Option<ProposalId>,
+    pub transaction: Option<TransactionId>,
+    /// The fee of that whole transaction. Null if this member neither approved it nor saw it signed.
+    pub fee_sompi: Option<Amount>,
+    /// The number of events that share this fee.
+    pub fee_shared_by: Option<u32>,
+    #[serde(default)]
+    pub approvals: Vec<String>,
+    #[serde(default)]
+    pub partials: Vec<String>,
+    #[serde(default)]
+    pub own_approvals: Vec<ProposalId>,
+    #[serde(default)]
+    pub refusals: Vec<RefusalAnswer>,
+    #[serde(default)]
+    pub missing_coins: Vec<String>,
+    /// For how many blocks the node has shown none of them.
+    pub missing_for: Option<u64>,
+    /// A transaction that may have paid the event while this member's node showed nothing.
+    pub maybe_paid_by: Option<TransactionId>,
+    pub accepted_daa: Option<u64>,
+    pub depth: Option<u64>,
+    /// Explains what the payment waits for. Only in the answer for one event.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub explanation: Option<Explanation>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct RefusalAnswer {
+    pub member: String,
+    pub code: Open<RefusalCode>,
+    /// The cause, as that member gave it.
+    #[serde(default)]
+    pub detail: String,
+}
+
+/// The rule that forbids a payment, with the actual and the allowed value.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Denial {
+    /// The reason, for programs.
+    pub code: Open<DenialCode>,
+    /// The rule's place in the policy, for example `amount.max`.
+    pub rule: String,
+    /// The value that the event asks for.
+    pub actual: String,
+    /// The value that the rule allows.
+    pub allowed: String,
+}
+
+/// Why a payment is where it is.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Explanation {
+    /// For programs. It stays the same when the wording of the text changes.
+    pub reason: Open<Reason>,
+    /// One sentence: the reason with its details, and what would move the payment.
+    pub text: String,
+}
+
+impl PageQuery {
+    /// The largest page of the events whose keys follow this one.
+    pub fn all(after: Option<EventKey>) -> Self {
+        Self { after: after.map(|key| key.to_string()), limit: Some(LARGEST_PAGE), ..Self::default() }
+    }
+
+    /// The same for the events that have not ended.
+    pub fn open(after: Option<EventKey>) -> Self {
+        Self { open: true, ..Self::all(after) }
+    }
+
+    /// The same for the events that are held.
+    pub fn held(after: Option<EventKey>) -> Self {
+        Self { held: true, ..Self::all(after) }
+    }
+}
+
+impl EventAnswer {
+    /// Makes the answer from the core's view, with members by name. [`Self::explained`] adds the explanation.
+    pub fn new(view: SessionView, identity: &Identity<&'static str>) -> Self {
+        let SessionView {
+            event,
+            state,
+            source,
+            id,
+            amount,
+            recipient,
+            recipient_name,
+            memo,
+            payload,
+            first_seen,
+            deadline,
+            own_deadline,
+            above,
+            denial,
+            blocked,
+            // The explanation says these.
+            funds_under_way: _,
+            shortage: _,
+            told_otherwise: _,
+            fee,
+            refusal_details,
+            contradicted,
+            kind,
+            proposal,
+            transaction,
+            approvals,
+            partials,
+            own_approvals,
+            refusals,
+            missing_coins,
+            missing_for,
+            maybe_paid_by,
+            accepted_daa,
+            depth,
+        } = view;
+        let refusal = |(member, code)| {
+            let detail =
+                refusal_details.iter().find(|(of, _)| *of == member).map(|(_, detail)| detail.clone());
+            RefusalAnswer {
+                member: identity.name(member),
+                code: Open::Known(code),
+                detail: detail.unwrap_or_default(),
+            }
+        };
+        Self {
+            event,
+            state,
+            is_final: Some(is_final(state)),
+            source,
+            id,
+            amount_sompi: amount.map(Amount),
+            payload_hash: payload,
+            memo,
+            first_seen,
+            deadline,
+            own_deadline,
+            above,
+            denial: denial.map(|denial| Denial::new(denial, recipient.as_deref())),
+            recipient,
+            recipient_name,
+            blocked,
+            contradicted,
+            kind: kind.map(Open::Known),
+            proposal,
+            transaction,
+            fee_sompi: fee.map(|fee| Amount(fee.amount)),
+            fee_shared_by: fee.map(|fee| fee.events),
+            approvals: identity.names(&approvals),
+            partials: identity.names(&partials),
+            own_approvals,
+            refusals: refusals.into_iter().map(refusal).collect(),
+            missing_coins: missing_coins.iter().map(Outpoint::to_string).collect(),
+            missing_for,
+            maybe_paid_by,
+            accepted_daa,
+            depth,
+            explanation: None,
+        }
+    }
+
+    /// Adds the explanation.
+    pub fn explained(self, igra_core::Explanation { reason, text }: igra_core::Explanation) -> Self {
+        Self { explanation: Some(Explanation { reason: Open::Known(reason), text }), ..self }
+    }
+
+    /// Why the payment is in its state. Empty in a page of events.
+    pub fn why(&self) -> &str {
+        self.explanation.as_ref().map_or("", |explanation| &explanation.text)
+    }
+
+    /// The name of its state, as JSON has it.
+    pub fn state_name(&self) -> String {
+        Open::Known(self.state).to_string()
+    }
+
+    /// Whether the recipient can rely on the payment.
+    pub fn is_paid(&self) -> bool {
+        matches!(self.state, SessionState::Settled | SessionState::Paid) && !self.is_voiding()
+    }
+
+    /// Whether its transaction voids it.
+    pub fn is_voiding(&self) -> bool {
+        self.kind == Some(Open::Known(ProposalKind::Void))
+    }
+}
+
+impl From<Receipt> for EventAnswer {
+    fn from(receipt: Receipt) -> Self {
+        serde_json::from_value(serde_json::json!(receipt))
+            .expect("a receipt has all fields that an event needs")
+    }
+}
+
+impl Denial {
+    /// The core knows a denied recipient only by its script, so this puts in the address.
+    pub fn new(denial: igra_core::Denial, recipient: Option<&str>) -> Self {
+        let igra_core::Denial { code, rule, actual, allowed } = denial;
+        let is_about_recipient =
+            matches!(code, DenialCode::DestinationNotAllowed | DenialCode::DestinationDenied);
+        let actual = recipient.filter(|_| is_about_recipient).map_or(actual, str::to_owned);
+        Self { code: Open::Known(code), rule, actual, allowed }
+    }
+}
+
+/// Every other state is one member's view, and a quorum of the others may still pay.
+fn is_final(state: SessionState) -> bool {
+    matches!(state, SessionState::Paid | SessionState::Void)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_denied_destination_is_shown_as_an_address_and_other_denials_stay() {
+        let denial = |code| igra_core::Denial {
+            code,
+            rule: String::new(),
+            actual: "20ab".to_owned(),
+            allowed: String::new(),
+        };
+        let shown = |code, address| Denial::new(denial(code), address).actual;
+        assert_eq!(shown(DenialCode::DestinationNotAllowed, Some("kaspasim:qq")), "kaspasim:qq");
+        assert_eq!(shown(DenialCode::DestinationNotAllowed, None), "20ab");
+        assert_eq!(shown(DenialCode::VolumeExceeded, Some("kaspasim:qq")), "20ab");
+    }
+}

@@ -1,0 +1,272 @@
+//! The group as one member sees it, and that member's identity.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::Deref,
+};
+
+use igra_core::{
+    AuditHead, Equivocation, GroupView, MemberHealth, MemberView, PolicyDigest, SourceName, Trouble,
+    UnixSeconds,
+};
+use igra_group::{ConfigDigest, Depths, Group, GroupId, MemberIndex, Network, TransportId};
+use igra_tx::Tag;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    member::{Halt, Intervention, MemberState, Predecessor},
+    values::{Amount, Open},
+};
+
+/// The identity of this signer.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[schemars(rename = "Identity")]
+#[non_exhaustive]
+pub struct Identity<Version = String> {
+    /// The name of the member that this signer runs for.
+    pub member: String,
+    /// The member's public key in the group's script, in hex.
+    pub public_key: String,
+    /// The Ed25519 public key by which peers check the member's messages.
+    pub transport_id: TransportId,
+    /// The Kaspa network that the group pays on. Approvers sign it with each request.
+    pub network: Network,
+    /// The id of the group. Approvers sign it with each request.
+    pub group: GroupId,
+    /// The address at which the group can be paid.
+    pub address: String,
+    /// The version of the signer's program.
+    pub version: Version,
+    /// Names of the members in script order.
+    #[serde(skip)]
+    names: Vec<String>,
+}
+
+/// The group.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct GroupAnswer {
+    pub group: GroupId,
+    pub network: Network,
+    pub address: String,
+    pub threshold: u8,
+    pub quorum: u8,
+    #[schemars(with = "Depths")]
+    pub depths: Option<Depths>,
+    pub members: Vec<MemberAnswer>,
+    pub config_digest: ConfigDigest,
+    pub policy_digest: PolicyDigest,
+    pub epoch: u64,
+    pub promise: u64,
+    pub view: u64,
+    pub proposer: String,
+    pub node_synced: bool,
+    pub balance_sompi: Amount,
+    pub coins: usize,
+    pub spendable_sompi: Amount,
+    pub live_sessions: usize,
+    pub held_sessions: usize,
+    pub final_events: u64,
+    /// The sources that the policy has or had. The member looks for a new id under each of them.
+    #[schemars(with = "Vec<SourceName>")]
+    pub known_sources: Option<Vec<SourceName>>,
+    /// The tags that the group's transactions carry for members in quarantine.
+    pub tags: BTreeSet<Tag>,
+    /// The public keys whose signed commands this member obeys now.
+    #[serde(default)]
+    pub administrators: BTreeSet<String>,
+    /// The address for which each name stands. During a delay it has only those on which both policies agree.
+    #[serde(default)]
+    pub recipient_names: BTreeMap<String, String>,
+    #[serde(flatten)]
+    pub state: MemberState,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct MemberAnswer {
+    pub index: MemberIndex,
+    pub name: String,
+    pub up: bool,
+    pub view: u64,
+    pub epoch: u64,
+    pub promise: u64,
+    pub config_digest: Option<ConfigDigest>,
+    pub policy_digest: Option<PolicyDigest>,
+    pub version: Option<String>,
+    pub last_heard: Option<UnixSeconds>,
+    pub health: Option<MemberHealth>,
+    #[serde(default)]
+    pub quarantined: bool,
+    /// The first reason why the member would not sign a payment now. Null if it would.
+    pub trouble: Option<Open<Trouble>>,
+    /// The newest entry of the member's audit log, as far as the member has said so.
+    pub audit: Option<AuditHead>,
+    pub equivocations: Vec<Equivocation>,
+}
+
+impl Identity<&'static str> {
+    /// The identity of a member of a group. `None` if the group has no such member.
+    pub fn new(group: &Group, me: MemberIndex) -> Option<Self> {
+        let member = group.member(me)?;
+        Some(Self {
+            member: member.name.clone(),
+            public_key: member.key.to_string(),
+            transport_id: member.transport,
+            network: group.network(),
+            group: group.id(),
+            address: group.wallet().address().to_string(),
+            version: env!("CARGO_PKG_VERSION"),
+            names: group.members().iter().map(|member| member.name.clone()).collect(),
+        })
+    }
+
+    pub(crate) fn name(&self, index: MemberIndex) -> String {
+        self.names.get(usize::from(index.0)).cloned().unwrap_or_else(|| index.0.to_string())
+    }
+
+    pub(crate) fn names(&self, indices: &[MemberIndex]) -> Vec<String> {
+        indices.iter().map(|index| self.name(*index)).collect()
+    }
+}
+
+impl GroupAnswer {
+    /// Makes the response from the core's view.
+    pub fn new(view: GroupView, identity: &Identity<&'static str>) -> Self {
+        let GroupView {
+            group,
+            address,
+            me,
+            threshold,
+            quorum,
+            depths,
+            members,
+            config,
+            policy,
+            epoch,
+            promise,
+            view,
+            proposer,
+            node_synced,
+            virtual_daa,
+            balance,
+            coins,
+            spendable,
+            live_sessions,
+            held_sessions,
+            final_events,
+            stopped,
+            halt,
+            quarantine,
+            lacks_history,
+            known_sources,
+            tags,
+            successor,
+            predecessor,
+            interventions,
+            signed_policy,
+            stops,
+            administrators,
+            recipient_names,
+            history,
+            cancelled_keys: _,
+        } = view;
+        let state = MemberState {
+            member: identity.name(me),
+            virtual_daa,
+            stopped,
+            halt: halt.map(Halt::from),
+            quarantine: quarantine.map(Open::Known),
+            lacks_history,
+            successor,
+            predecessor: predecessor.map(Predecessor::from),
+            interventions: interventions.into_iter().map(Intervention::from).collect(),
+            signed_policy,
+            stops,
+            history: Some(Open::Known(history)),
+        };
+        Self {
+            group,
+            network: identity.network,
+            address,
+            threshold,
+            quorum,
+            depths: Some(depths),
+            members: members.into_iter().map(MemberAnswer::new).collect(),
+            config_digest: config,
+            policy_digest: policy,
+            epoch,
+            promise,
+            view,
+            proposer: identity.name(proposer),
+            node_synced,
+            balance_sompi: Amount(balance),
+            coins,
+            spendable_sompi: Amount(spendable),
+            live_sessions,
+            held_sessions,
+            final_events,
+            known_sources: Some(known_sources),
+            tags,
+            administrators,
+            recipient_names,
+            state,
+        }
+    }
+
+    /// Whether this member says that it cannot sign.
+    pub fn is_troubled(&self) -> bool {
+        self.members.iter().any(|it| it.name == self.member && it.trouble.is_some())
+    }
+}
+
+impl Deref for GroupAnswer {
+    type Target = MemberState;
+
+    fn deref(&self) -> &MemberState {
+        &self.state
+    }
+}
+
+impl MemberAnswer {
+    fn new(view: MemberView) -> Self {
+        let MemberView {
+            index,
+            name,
+            up,
+            view,
+            epoch,
+            promise,
+            config,
+            policy,
+            software,
+            last_heard,
+            health,
+            quarantined,
+            trouble,
+            audit,
+            equivocations,
+        } = view;
+        Self {
+            index,
+            name,
+            up,
+            view,
+            epoch,
+            promise,
+            config_digest: config,
+            policy_digest: policy,
+            version: software,
+            last_heard,
+            health,
+            quarantined,
+            trouble: trouble.map(Open::Known),
+            audit,
+            equivocations,
+        }
+    }
+}

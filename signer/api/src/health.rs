@@ -1,0 +1,43 @@
+//! The response of `GET /health` on a signer's admin port. `igra_config::health` has the names of checks and details.
+
+use derive_new::new;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+
+/// The health of a signer.
+#[derive(Clone, Debug, Serialize, Deserialize, new)]
+#[non_exhaustive]
+pub struct Health {
+    /// `healthy`, `degraded` or `unhealthy`.
+    #[serde(default)]
+    pub status: String,
+    pub version: Option<String>,
+    pub checks: Vec<Check>,
+    pub timestamp: Option<String>,
+}
+
+/// The result of one check.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, new)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Check {
+    pub name: String,
+    pub status: CheckStatus,
+    pub message: String,
+    #[serde(default)]
+    pub details: Map<String, Value>,
+    #[serde(default)]
+    pub latency_ms: u64,
+}
+
+/// The result of one check. `/health` reports the worst of them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum CheckStatus {
+    /// The part works, and needs no attention.
+    Pass,
+    /// It works, but somebody should look at it.
+    Warn,
+    /// The part does not work, and `/health/ready` fails.
+    Fail,
+}

@@ -1,0 +1,145 @@
+//! Refusals: a status, a stable code, a message, and the details that a program needs to act on it.
+
+use igra_core::{DenialCode, Ignored};
+use igra_events::VerifyCode;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+use strum::{IntoStaticStr, VariantArray};
+
+/// The details that refusals may have: name, types and meaning.
+pub const DETAILS: &[(&str, &[&str], &str)] = &[
+    ("actual", &["string"], "What the payment asks for"),
+    ("allowed", &["string", "integer"], "What the rule allows, or how many events may be open"),
+    ("allowedBytes", &["integer"], "The largest body"),
+    ("cause", &["string"], "Why the signer is halted"),
+    ("event", &["string"], "The key of the event"),
+    ("field", &["string"], "The part of the request that is wrong"),
+    ("firstPayload", &["string"], "The hash of the payload that came first with this id"),
+    ("firstSeen", &["integer"], "When that one came"),
+    ("from", &["integer"], "The beginning of the time for which the member cannot account"),
+    ("mayHaveMissed", &["boolean"], "The member does not know all that the group has paid"),
+    ("member", &["string"], "The member that got a request which was meant for another one"),
+    (
+        "retryAfterSeconds",
+        &["integer"],
+        "How many seconds to wait before another try, as in the header `Retry-After`",
+    ),
+    ("role", &["string"], "The role that the token lacks"),
+    ("rule", &["string"], "The place in the policy of the rule that denies"),
+    ("since", &["integer"], "Since when the signer is halted"),
+    ("source", &["string"], "The source that has too many open events"),
+    ("successor", &["string"], "The address of the group to which this one has moved"),
+    ("to", &["integer"], "The end of the time for which the member cannot account"),
+    ("transaction", &["string"], "The transaction that paid the id"),
+    ("waiting", &["integer"], "How many requests wait"),
+    ("why", &["string"], "Why an order would change nothing"),
+    ("withinMs", &["integer"], "The time limit that was exceeded"),
+];
+
+/// The signer has responded, and has refused the request.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+#[error("{message} ({code})")]
+#[non_exhaustive]
+pub struct Refusal {
+    /// The HTTP status. A JSON-RPC error has the one that the same request would get alone.
+    #[serde(default)]
+    pub status: u16,
+    /// Compare it with [`Self::is`].
+    pub code: String,
+    pub message: String,
+    /// See [`DETAILS`].
+    #[serde(default)]
+    pub details: Map<String, Value>,
+}
+
+/// The codes of the API itself. `docs/reference/api.md` explains each.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case")]
+#[non_exhaustive]
+pub enum ErrorCode {
+    AuditUnreadable,
+    BackupFailed,
+    BodyTooLarge,
+    Busy,
+    ChallengeInvalid,
+    DiskNearlyFull,
+    EventReplayed,
+    Forbidden,
+    GroupMoved,
+    Internal,
+    Late,
+    MalformedCursor,
+    MethodNotAllowed,
+    Misdirected,
+    NotFound,
+    NothingToDo,
+    PaymentUnknown,
+    RateLimited,
+    ReasonMissing,
+    Stopped,
+    Stopping,
+    Timeout,
+    TlsRequired,
+    TokensUnreadable,
+    TooManyWaiting,
+    Unauthorized,
+    Unavailable,
+    UnknownEvent,
+}
+
+/// The code of a refusal: from the API itself, from the check of a request's proof, or from the policy.
+pub trait Code: Into<&'static str> {}
+impl Code for ErrorCode {}
+impl Code for VerifyCode {}
+impl Code for DenialCode {}
+
+impl Refusal {
+    pub fn new(status: u16, code: impl Code, message: impl Into<String>) -> Self {
+        Self { status, code: code.into().to_owned(), message: message.into(), details: Map::new() }
+    }
+
+    pub fn is(&self, code: impl Code) -> bool {
+        self.code == code.into()
+    }
+
+    /// Whether the refusal is about the request itself, so that sending it again now is of no use.
+    pub fn is_about_request(&self) -> bool {
+        matches!(self.status, 400 | 409 | 413 | 422)
+    }
+
+    /// Whether an admin command would change nothing for this reason.
+    pub fn is_because(&self, why: &Ignored) -> bool {
+        self.detail("why") == Some(why.as_str())
+    }
+
+    /// The key of the event that the refusal is about.
+    pub fn event(&self) -> Option<&str> {
+        self.detail("event")
+    }
+
+    /// The error message of an `igra-signer` command that got this refusal.
+    pub fn to_command_error(&self) -> String {
+        format!("{COMMAND_ERROR}{}): {}", self.code, self.message)
+    }
+
+    /// Reads such a message, which has neither status nor details.
+    pub fn from_command_error(text: &str) -> Option<Self> {
+        let (code, message) = text.strip_prefix(COMMAND_ERROR)?.split_once("): ")?;
+        Some(Self { status: 0, code: code.to_owned(), message: message.to_owned(), details: Map::new() })
+    }
+
+    pub(crate) fn detail(&self, name: &str) -> Option<&str> {
+        self.details.get(name)?.as_str()
+    }
+}
+
+/// `igra` runs commands in the pods of released signers too, so this text must stay.
+const COMMAND_ERROR: &str = "the signer refuses (";
+
+/// Every code that a refusal can have, sorted.
+pub fn codes() -> Vec<&'static str> {
+    let own = ErrorCode::VARIANTS.iter().map(<&str>::from);
+    let others =
+        VerifyCode::ALL.map(VerifyCode::as_str).into_iter().chain(DenialCode::ALL.map(DenialCode::as_str));
+    Vec::from_iter(std::collections::BTreeSet::from_iter(own.chain(others)))
+}

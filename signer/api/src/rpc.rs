@@ -1,0 +1,98 @@
+//! The methods of `POST /rpc`, which speaks JSON-RPC 2.0. `docs/reference/sources.md` describes them.
+
+use std::marker::PhantomData;
+
+use derive_new::new;
+use igra_config::HexBytes;
+use igra_events::{
+    Bytes, RequestJson,
+    hyperlane::{Delivery, Numbered, Route},
+};
+use igra_tx::{EventKey, TransactionId};
+use serde::{Deserialize, Serialize};
+
+use crate::events::{EventAnswer, Receipt};
+
+pub const SUBMIT: Method<RequestJson, Receipt> = Method::named("signing_event.submit");
+pub const STATUS: Method<ByEvent, EventAnswer> = Method::named("events.status");
+pub const DELIVER: Method<Delivery, Receipt> = Method::named("hyperlane.mailbox_process");
+pub const VALIDATORS: Method<ByMessage, Validators> = Method::named("hyperlane.validators_and_threshold");
+pub const DELIVERED: Method<ByMessageId, Delivered> = Method::named("hyperlane.delivered");
+pub const TAKEN: Method<ByRoute, TakenMessages> = Method::named("hyperlane.taken");
+
+/// A method, with the types of its parameters and its result.
+pub struct Method<Params, Out> {
+    pub name: &'static str,
+    types: PhantomData<fn(Params) -> Out>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize, new)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct ByEvent {
+    pub event: EventKey,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize, new)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct ByMessage {
+    pub message: Bytes,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize, new)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[non_exhaustive]
+pub struct ByMessageId {
+    pub message_id: HexBytes<32>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize, new)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[non_exhaustive]
+pub struct ByRoute {
+    pub route: Route,
+    pub from_nonce: u32,
+}
+
+/// Whose signatures prove a Hyperlane message.
+#[derive(Clone, Debug, Serialize, Deserialize, new)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Validators {
+    pub validators: Vec<HexBytes<20>>,
+    pub threshold: u8,
+    pub first_nonce: u32,
+}
+
+/// What has become of a Hyperlane message.
+#[derive(Clone, Debug, Serialize, Deserialize, new)]
+#[non_exhaustive]
+pub struct Delivered {
+    pub delivered: bool,
+    #[serde(rename = "final")]
+    pub is_final: bool,
+    #[serde(default)]
+    pub cancelled: bool,
+    pub transaction: Option<TransactionId>,
+}
+
+/// A page of the Hyperlane messages that a member has accepted.
+#[derive(Clone, Debug, Serialize, Deserialize, new)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct TakenMessages {
+    pub more: bool,
+    pub messages: Vec<Numbered>,
+    /// The last message before this page.
+    pub before: Option<Numbered>,
+    pub member: String,
+    /// Among this many members, one is from each possible quorum.
+    pub members_needed: usize,
+}
+
+impl<Params, Out> Method<Params, Out> {
+    const fn named(name: &'static str) -> Self {
+        Self { name, types: PhantomData }
+    }
+}

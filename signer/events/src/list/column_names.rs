@@ -1,0 +1,43 @@
+//! The names that the columns of a list may have.
+
+use super::words::is_among;
+pub(super) const ID: &[&str] = &["id", "paymentid payoutid invoiceid invoice invoiceno invoicenumber"];
+
+pub(super) const ADDRESS: &[&str] = &[
+    "address",
+    "kaspaaddress kasaddress walletaddress recipientaddress payoutaddress toaddress wallet recipient destination to",
+    "receiveraddress receivingaddress destinationaddress payeeaddress beneficiaryaddress paymentaddress \
+     withdrawaladdress recipientwallet kaspawallet kaswallet addr adresse dirección direccion endereço",
+    "receiver payee beneficiary payto sendto account miner empfänger",
+];
+
+pub(super) const AMOUNT: &[&str] = &[
+    "amount amountkas amountinkas kasamount kas",
+    "value valuekas payout payoutkas payoutamount payoutamountkas paymentamount paymentamountkas amt reward rewardkas \
+     quantity qty sum sumkas total totalkas betrag betragkas montant importe monto valor",
+];
+
+pub(super) const MEMO: &[&str] = &["memo", "note notes description comment message purpose"];
+
+/// Whether a column with this name could have the amounts to pay.
+pub(super) fn is_amount(name: &str) -> bool {
+    AMOUNT.iter().any(|rank| is_among(&plain(name), rank))
+}
+
+/// Whether a column's name leaves no doubt that it has the amounts to pay.
+pub(super) fn is_plain_amount(name: &str) -> bool {
+    is_among(&plain(name), AMOUNT[0])
+}
+
+/// The places of the fields with a name of the first rank that occurs.
+pub(super) fn places<'a>(fields: impl Iterator<Item = &'a str>, ranks: &[&str]) -> Vec<usize> {
+    let names = Vec::from_iter(fields.map(plain));
+    let of_rank = |rank: &&str| Vec::from_iter((0..names.len()).filter(|at| is_among(&names[*at], rank)));
+    ranks.iter().map(of_rank).find(|places| !places.is_empty()).unwrap_or_default()
+}
+
+/// A name in lower case, without blanks and punctuation. "Amount ($)" keeps its sign, so it is not taken for KAS.
+pub(super) fn plain(name: &str) -> String {
+    name.to_lowercase()
+        .replace(|letter: char| letter.is_whitespace() || "_-.:#*()[]\u{feff}".contains(letter), "")
+}

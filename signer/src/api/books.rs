@@ -1,0 +1,41 @@
+//! Reads the books for a request.
+
+use std::{sync::Arc, time::Duration};
+
+use axum::http::StatusCode;
+use igra_api::ErrorCode;
+use igra_core::GroupView;
+use tokio::time::timeout;
+
+use super::{Api, error::ApiError};
+use crate::{
+    books::{Books, BooksError},
+    handle::{readers::on_reader_thread, request::NoAnswer},
+    log::in_one_line,
+};
+
+/// How long a response waits for the books to read the audit log.
+const BOOKS_WITHIN: Duration = Duration::from_secs(3);
+
+/// The books, once they have all that this member's audit log has now, and the group at that moment.
+pub(super) async fn caught_up(api: &Api) -> Result<(Arc<Books>, GroupView), ApiError> {
+    let books = api.handle.books().ok_or(NoAnswer::Stopping)?;
+    let group = api.handle.group().await?;
+    let head = group.members.iter().find(|member| member.index == group.me).and_then(|me| me.audit);
+    timeout(BOOKS_WITHIN, books.until_entry(head.map_or(0, |head| head.number))).await.map_err(|_| {
+        let message = "the member's books have not read all of its audit log yet";
+        ApiError::new(StatusCode::SERVICE_UNAVAILABLE, ErrorCode::Late, message)
+            .with("withinMs", BOOKS_WITHIN.as_millis() as u64)
+    })?;
+    Ok((books, group))
+}
+
+/// Reads the books on another thread.
+pub(crate) async fn in_books<T: Send + 'static>(
+    books: &Arc<Books>,
+    read: impl FnOnce(&Books) -> Result<T, BooksError> + Send + 'static,
+) -> Result<T, ApiError> {
+    let books = books.clone();
+    let read = on_reader_thread(move || read(&books)).await?;
+    read.map_err(|error| ApiError::new(StatusCode::CONFLICT, ErrorCode::AuditUnreadable, in_one_line(&error)))
+}

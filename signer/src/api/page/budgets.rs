@@ -1,0 +1,78 @@
+//! Shows the policy's budgets as bars.
+
+use std::cmp::Reverse;
+
+use igra_core::{BudgetOf, BudgetView, UnixSeconds, VolumeWindow};
+use maud::{Markup, html};
+
+use super::words;
+use crate::handle::request::RuleNames;
+
+/// The most bars. Only the fullest budgets are shown.
+const MOST: usize = 8;
+
+/// A budget is nearly used from this percentage on.
+const NEARLY: u64 = 90;
+
+pub(super) struct Budgets {
+    pub(super) views: Vec<BudgetView>,
+    /// The names of the rules in the policy's file.
+    pub(super) names: RuleNames,
+}
+
+impl Budgets {
+    pub(super) fn nearly_used(&self) -> usize {
+        self.views.iter().filter(|budget| percent(budget) >= NEARLY).count()
+    }
+
+    /// Empty if the policy has no volumes.
+    pub(super) fn section(&self, now: UnixSeconds) -> Markup {
+        let mut fullest: Vec<&BudgetView> = self.views.iter().collect();
+        fullest.sort_by_key(|budget| Reverse(percent(budget)));
+        html! {
+            @if !fullest.is_empty() {
+                section aria-labelledby="budgets" {
+                    h2 #budgets { "Budgets" }
+                    ul.budgets { @for budget in fullest.iter().take(MOST) { li { (self.bar(budget, now)) } } }
+                    @if fullest.len() > MOST { p.soft { "and " (fullest.len() - MOST) " with more room" } }
+                }
+            }
+        }
+    }
+
+    fn bar(&self, budget: &BudgetView, now: UnixSeconds) -> Markup {
+        let (percent, name) = (percent(budget), self.names.get(budget.rule).map_or("", String::as_str));
+        html! {
+            p { bdi { (name) } " " span.soft { (whose(budget)) ", " (window(budget.window)) } }
+            progress.full[percent >= NEARLY] max="100" value=(percent) aria-label={ "Used of " (name) } {}
+            p.soft {
+                (words::kas(budget.used)) " of " (words::kas(budget.limit)) " used"
+                @if let Some(at) = budget.frees_at { ", some of it is free again " (words::relative(at, now)) }
+            }
+        }
+    }
+}
+
+fn percent(budget: &BudgetView) -> u64 {
+    let percent = u128::from(budget.used.0) * 100 / u128::from(budget.limit.0.max(1));
+    u64::try_from(percent).unwrap_or(u64::MAX).min(100)
+}
+
+fn whose(budget: &BudgetView) -> Markup {
+    html! {
+        @match &budget.of {
+            BudgetOf::Group => "the whole group",
+            BudgetOf::Source(name) => { "from " bdi { (name.0) } },
+            BudgetOf::Destination(Some(address)) => { "to " (words::id(address)) },
+            BudgetOf::Destination(None) => "each recipient",
+        }
+    }
+}
+
+fn window(window: VolumeWindow) -> String {
+    match window {
+        VolumeWindow::UtcDay => "each day (UTC)".to_owned(),
+        VolumeWindow::Rolling { seconds: 86_400 } => "in 24\u{a0}h".to_owned(),
+        VolumeWindow::Rolling { seconds } => format!("in {}", words::duration(seconds)),
+    }
+}

@@ -1,0 +1,241 @@
+//! Tests the page as a client gets it, made from the state of real coordinators.
+
+mod browser;
+mod driver;
+mod group;
+
+use std::{
+    net::SocketAddr,
+    sync::{Arc, Mutex},
+};
+
+use axum::http::{Method, StatusCode};
+use base64::{Engine, prelude::BASE64_STANDARD};
+use igra_config::{Role, TokenEntry, TokenHash, TokensFile};
+use igra_group::MemberIndex;
+use tokio::{
+    net::TcpListener,
+    sync::{oneshot, watch},
+};
+
+use self::group::{ME, Trio};
+use crate::{
+    api::{
+        Access, Api, Identity, RateLimit, Tokens,
+        tests::http::{self, Answer},
+    },
+    handle::{ApiHandle, request::Request},
+    metrics::Metrics,
+};
+
+const READ: &str = "read-token-of-16-or-more";
+const SUBMIT: &str = "submit-token-of-16";
+const OPEN: Access = Access::Open { orders: false };
+
+/// A signer's API in front of one member of a group.
+struct Served {
+    address: SocketAddr,
+    trio: Arc<Mutex<Trio>>,
+    _stop: oneshot::Sender<()>,
+}
+
+async fn serve(trio: Trio, access: Access) -> Served {
+    let identity = Arc::new(Identity::new(&trio.group, ME).unwrap());
+    let trio = Arc::new(Mutex::new(trio));
+    let (handle, mut requests) = ApiHandle::new();
+    let seen = trio.clone();
+    tokio::spawn(async move {
+        while let Some(request) = requests.recv().await {
+            let trio = seen.lock().unwrap();
+            match request {
+                Request::Overview { answer } => drop(answer.send(trio.overview())),
+                Request::Budgets { answer } => drop(answer.send(trio.budgets())),
+                other => panic!("the page does not ask {other:?}"),
+            }
+        }
+    });
+    let verifier = Arc::new(|| panic!("nobody sends an event"));
+    let api = Api { handle, verifier, access, identity, metrics: Metrics::new() };
+    let often = 10_000.try_into().unwrap();
+    let rate = RateLimit { per_second: often, burst: often, proxies: Arc::new([]) };
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let address = listener.local_addr().unwrap();
+    let (stop, stopped) = oneshot::channel::<()>();
+    tokio::spawn(api.serve(listener, rate, async move { drop(stopped.await) }));
+    Served { address, trio, _stop: stop }
+}
+
+impl Served {
+    async fn get(&self, path: &str, authorization: &str) -> Answer {
+        http::send(self.address, Method::GET, path, &[("authorization", authorization)], "").await
+    }
+
+    async fn page(&self) -> String {
+        let answer = self.get("/", "").await;
+        assert_eq!(answer.status, StatusCode::OK, "{}", answer.text);
+        answer.text
+    }
+}
+
+const HOUR: u64 = 3_600;
+
+/// A group that has money and much to do.
+fn busy() -> Trio {
+    let mut trio = Trio::new(6 * HOUR);
+    for kas in [250_000, 180_000, 95_500, 62_345, 40_000, 12_000, 9_000, 6_500] {
+        trio.deposit(kas);
+    }
+    trio.pass(HOUR);
+    for (source, place, kas, memo) in [
+        ("payroll", 2, "48250.12345678", "Salaries for December"),
+        ("invoices", 3, "81900", "Invoice 2026-118, servers until March"),
+        ("invoices", 4, "26100.75", "Invoice 2026-121"),
+    ] {
+        trio.ask(source, place, kas, memo);
+        trio.mine();
+        trio.pass(HOUR);
+    }
+    trio.ask("invoices", 5, "30000", "Invoice 2026-124, deposit for the new office");
+    trio.ask("invoices", 3, "900000", "Invoice 2026-125");
+    trio.pass(HOUR);
+    trio.ask("invoices", 12, "4200", "Invoice 2026-126");
+    trio.pass(HOUR - 60);
+    trio.ask("payroll", 6, "7500", "Travel");
+    trio.mine();
+    trio.pass(35);
+    trio.ask("payroll", 7, "1999.99", "");
+    trio.pass(5);
+    trio.is_silent = true;
+    trio.ask("payroll", 8, "640", "Lunch for the people who look after the signers");
+    trio
+}
+
+/// A group that was just made.
+fn empty() -> Trio {
+    let mut trio = Trio::new(60);
+    trio.pass(58);
+    trio
+}
+
+/// A group with too few working members.
+fn sick() -> Trio {
+    let mut trio = Trio::new(HOUR);
+    trio.deposit(50_000);
+    trio.leave(MemberIndex(2));
+    trio.pass(HOUR / 2);
+    trio.halt(MemberIndex(1), "anna: the desk's laptop was stolen");
+    trio.ask("payroll", 2, "1200", "Salaries for December");
+    trio.pass(HOUR / 2 - 10);
+    trio
+}
+
+fn tokens() -> Access {
+    let entry = |token: &str, role| TokenEntry {
+        name: "somebody".to_owned(),
+        member: None,
+        hash: TokenHash::of(token.as_bytes()),
+        roles: vec![role],
+        in_clear: false,
+    };
+    let file = TokensFile { tokens: vec![entry(READ, Role::Read), entry(SUBMIT, Role::Submit)] };
+    Access::Tokens(watch::channel(Some(Tokens::new(&file, "alpha"))).1)
+}
+
+/// The header that a browser sends after somebody has typed this password.
+fn typed(password: &str) -> String {
+    format!("Basic {}", BASE64_STANDARD.encode(format!("treasurer:{password}")))
+}
+
+#[tokio::test]
+async fn a_browser_is_asked_for_a_token_and_sees_the_page_with_one_that_may_read() {
+    let served = serve(empty(), tokens()).await;
+    for refused in ["", "Basic ?", &typed("a-token-of-nobody"), &typed(SUBMIT)] {
+        let answer = served.get("/", refused).await;
+        assert_eq!(answer.status, StatusCode::UNAUTHORIZED, "{refused}");
+        assert!(answer.headers["www-authenticate"].starts_with("Basic realm="), "{refused}");
+        assert!(answer.text.contains("needs a token with the role read") && !answer.text.contains("KAS"));
+    }
+    for allowed in [typed(READ), format!("Bearer {READ}")] {
+        let answer = served.get("/", &allowed).await;
+        assert_eq!(answer.status, StatusCode::OK);
+        assert!(answer.text.contains("All is well"), "{}", answer.text);
+    }
+}
+
+/// Another page could make the browser send a request, and the browser would add the password to it.
+#[tokio::test]
+async fn a_password_counts_for_the_page_and_for_nothing_else() {
+    let served = serve(empty(), tokens()).await;
+    assert_eq!(served.get("/v1/identity", &typed(READ)).await.status, StatusCode::UNAUTHORIZED);
+    assert_eq!(served.get("/v1/identity", &format!("Bearer {READ}")).await.status, StatusCode::OK);
+}
+
+#[tokio::test]
+async fn a_text_from_a_client_cannot_add_markup_to_the_page() {
+    let mut trio = empty();
+    trio.ask("payroll", 2, "5", "</small><script>alert(1)</script><img src=x onerror='alert(2)'>");
+    let page = serve(trio, OPEN).await.page().await;
+    assert!(page.contains("&lt;/small&gt;&lt;script&gt;alert(1)"), "{page}");
+    assert_eq!(page.matches("<script").count(), 1);
+    assert!(!page.contains("<img"));
+}
+
+#[tokio::test]
+async fn a_memo_cannot_reverse_text_on_the_page() {
+    let mut trio = empty();
+    trio.ask("payroll", 2, "5", "refund \u{202e}001");
+    let page = serve(trio, OPEN).await.page().await;
+    assert!(page.contains(r"refund \u{202e}001") && !page.contains('\u{202e}'), "{page}");
+}
+
+#[tokio::test]
+async fn all_payments_that_wait_are_counted_and_a_stuck_one_comes_before_held_ones() {
+    let mut trio = Trio::new(HOUR);
+    trio.deposit(200_000);
+    trio.deposit(10_000);
+    trio.ask("invoices", 2, "119000", "Rent");
+    trio.mine();
+    (0..70).for_each(|_| trio.ask("invoices", 3, "2000", "Invoice"));
+    trio.is_silent = true;
+    trio.ask("payroll", 4, "5", "Lunch");
+    trio.pass(11 * 60);
+
+    let page = serve(trio, OPEN).await.page().await;
+
+    assert!(page.contains("71 payments wait.") && page.contains("and 51 more"), "{page}");
+    let place = |memo: &str| page.find(memo).unwrap_or_else(|| panic!("{memo} is not in\n{page}"));
+    assert!(place("Lunch") < place("Invoice"), "{page}");
+}
+
+#[tokio::test]
+async fn the_browser_may_run_and_load_only_what_is_in_the_page() {
+    let served = serve(empty(), OPEN).await;
+    let answer = served.get("/", "").await;
+    let policy = &answer.headers["content-security-policy"];
+    assert!(policy.starts_with("default-src 'none'; style-src 'sha256-"), "{policy}");
+    assert!(!policy.contains("unsafe") && !policy.contains("http"), "{policy}");
+    assert_eq!(answer.headers["cache-control"], "no-store");
+}
+
+#[tokio::test]
+async fn a_signer_that_is_stopping_says_so_to_people_too() {
+    let (handle, requests) = ApiHandle::new();
+    drop(requests);
+    let error = handle.overview().await.unwrap_err();
+    let answer = super::unavailable(error);
+    assert_eq!(answer.status(), StatusCode::SERVICE_UNAVAILABLE);
+    assert_eq!(answer.headers()["content-type"], "text/html; charset=utf-8");
+}
+
+#[test]
+fn the_three_groups_stand_as_they_should() {
+    for (trio, waits, refused, spendable) in
+        [(busy(), 3, 2, true), (empty(), 0, 0, false), (sick(), 1, 0, true)]
+    {
+        let view = trio.overview();
+        let waiting: usize = view.waiting.iter().map(|some| some.total).sum();
+        assert_eq!((waiting, view.refused.len()), (waits, refused), "{view:#?}");
+        assert_eq!(view.group.spendable > igra_group::Sompi::ZERO, spendable);
+        assert_eq!(view.group.quarantine, None);
+    }
+}

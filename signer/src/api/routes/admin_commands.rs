@@ -1,0 +1,220 @@
+//! The routes for an administrator's orders: halt the signer or clear the halt, cancel an event, give up its missing
+//! coins, say that it was paid unseen, end a quarantine, end the wait for the predecessor.
+
+use axum::{
+    Json,
+    body::Bytes,
+    extract::{Path, State},
+    http::StatusCode,
+};
+use igra_api::{
+    ErrorCode,
+    admin::{Clearing, HaltAnswer, Order},
+    events::EventAnswer,
+    group::GroupAnswer,
+};
+use igra_core::{Ignored, Input};
+use igra_tx::EventKey;
+
+use crate::{
+    api::{
+        Api,
+        error::ApiError,
+        routes::events::{self, event_key},
+        server::auth::{MayAdmin, MayHalt},
+    },
+    handle::queues::Priority,
+};
+
+/// Longest reason, in bytes.
+const LONGEST_REASON: usize = 500;
+
+/// Halts this signer. The answer shows nothing more of the group, because the caller may not be allowed to see it.
+pub async fn halt(
+    caller: MayHalt,
+    State(api): State<Api>,
+    body: Bytes,
+) -> Result<Json<HaltAnswer>, ApiError> {
+    let reason = with_caller(caller.caller.as_deref(), &reason(&body)?)?;
+    match api.handle.order(Input::Halt { reason }).await? {
+        // Giving the same order twice is not an error.
+        Ok(()) | Err(Ignored::Stopped) => {}
+        Err(why) => return Err(nothing_to_do(&why)),
+    }
+    let halt = api.handle.with_priority(Priority::Halt).group().await?.halt;
+    Ok(Json(HaltAnswer::new(api.identity.member.clone(), halt.map(Into::into))))
+}
+
+/// Asks the group never to pay an event. The event ends as expired, cancelled or void, or as paid if it is too late.
+pub async fn cancel(
+    caller: MayAdmin,
+    State(api): State<Api>,
+    Path(key): Path<String>,
+    body: Bytes,
+) -> Result<Json<EventAnswer>, ApiError> {
+    let (event, by) = order_for(&api, caller.caller.as_deref(), &key, &body).await?;
+    tracing::warn!(%event, by, "an administrator cancels an event");
+    object(&api, event, Input::Cancel { event, by }).await
+}
+
+/// Cancels an event that may be unknown here. It is an order of its own, so that a mistyped key in a cancel is noticed.
+pub async fn forbid(
+    caller: MayAdmin,
+    State(api): State<Api>,
+    Path(key): Path<String>,
+    body: Bytes,
+) -> Result<Json<EventAnswer>, ApiError> {
+    let (event, by) = (event_key(&key, "key")?, with_caller(caller.caller.as_deref(), &reason(&body)?)?);
+    tracing::warn!(%event, by, "an administrator forbids an event");
+    object(&api, event, Input::Forbid { event, by }).await
+}
+
+/// The administrator vouches that the missing coins of the event's transactions never come back.
+pub async fn coins_lost(
+    caller: MayAdmin,
+    State(api): State<Api>,
+    Path(key): Path<String>,
+    body: Bytes,
+) -> Result<Json<EventAnswer>, ApiError> {
+    let (event, reason) = order_for(&api, caller.caller.as_deref(), &key, &body).await?;
+    tracing::warn!(%event, reason, "an administrator gives up the missing coins of an event");
+    obey_for(&api, event, Input::CoinsLost { event, reason }).await
+}
+
+/// The administrator says that an event was paid while the signer's node showed nothing.
+pub async fn event_paid(
+    caller: MayAdmin,
+    State(api): State<Api>,
+    Path(key): Path<String>,
+    body: Bytes,
+) -> Result<Json<EventAnswer>, ApiError> {
+    let (event, reason) = order_for(&api, caller.caller.as_deref(), &key, &body).await?;
+    tracing::warn!(%event, reason, "an administrator says that an event was paid unseen");
+    obey_for(&api, event, Input::EventPaid { event, reason }).await
+}
+
+/// Clears a halt, because its cause is gone. The order has the text that the administrator read, so it does not clear
+/// anything that was added after that.
+pub async fn clear_halt(
+    caller: MayAdmin,
+    State(api): State<Api>,
+    body: Bytes,
+) -> Result<Json<GroupAnswer>, ApiError> {
+    let Clearing { reason, halt: read, .. } = serde_json::from_slice(&body).map_err(|_| {
+        reason_missing("the body is {\"reason\": \"…\", \"halt\": \"the halt's text\"} and nothing else")
+    })?;
+    let reason = with_caller(caller.caller.as_deref(), &reason)?;
+    obey(&api, Input::ClearHalt { reason, read }).await
+}
+
+/// The administrator vouches that the signer's records are complete.
+pub async fn release_quarantine(
+    caller: MayAdmin,
+    State(api): State<Api>,
+    body: Bytes,
+) -> Result<Json<GroupAnswer>, ApiError> {
+    let reason = with_caller(caller.caller.as_deref(), &reason(&body)?)?;
+    obey(&api, Input::ReleaseQuarantine { reason }).await
+}
+
+/// The administrator vouches that the predecessor pays nothing more, and that this signer knows what it paid.
+pub async fn release_predecessor(
+    caller: MayAdmin,
+    State(api): State<Api>,
+    body: Bytes,
+) -> Result<Json<GroupAnswer>, ApiError> {
+    let reason = with_caller(caller.caller.as_deref(), &reason(&body)?)?;
+    obey(&api, Input::ReleasePredecessor { reason }).await
+}
+
+pub(crate) async fn obey(api: &Api, input: Input) -> Result<Json<GroupAnswer>, ApiError> {
+    api.handle.order(input).await?.map_err(|why| nothing_to_do(&why))?;
+    Ok(Json(GroupAnswer::new(api.handle.with_priority(Priority::Order).group().await?, &api.identity)))
+}
+
+/// Reads an order about one event: the event, which has to be known here, and the reason.
+async fn order_for(
+    api: &Api,
+    caller: Option<&str>,
+    key: &str,
+    body: &[u8],
+) -> Result<(EventKey, String), ApiError> {
+    let event = event_key(key, "key")?;
+    let reason = with_caller(caller, &reason(body)?)?;
+    api.handle.with_priority(Priority::Order).session(event).await?.ok_or_else(ApiError::unknown_event)?;
+    Ok((event, reason))
+}
+
+async fn obey_for(api: &Api, event: EventKey, input: Input) -> Result<Json<EventAnswer>, ApiError> {
+    api.handle.order(input).await?.map_err(|why| nothing_to_do(&why))?;
+    events::explained(&api.with_priority(Priority::Order), event).await
+}
+
+async fn object(api: &Api, event: EventKey, input: Input) -> Result<Json<EventAnswer>, ApiError> {
+    let answer = obey_for(api, event, input).await;
+    refuse_if_moved(api).await.and(answer)
+}
+
+/// The successor may have got the history already, so an objection here does not keep it from paying.
+pub(crate) async fn refuse_if_moved(api: &Api) -> Result<(), ApiError> {
+    let group = api.handle.with_priority(Priority::Order).group().await?;
+    if group.history.moved {
+        Err(ApiError::moved(&group, "only a stop or a cancel there keeps that group from paying"))
+    } else {
+        Ok(())
+    }
+}
+
+fn reason(body: &[u8]) -> Result<String, ApiError> {
+    let order: Order = serde_json::from_slice(body)
+        .map_err(|_| reason_missing("the body is {\"reason\": \"…\"} and nothing else"))?;
+    Ok(order.reason)
+}
+
+/// The reason, after the name of the caller who gives it.
+pub(crate) fn with_caller(caller: Option<&str>, reason: &str) -> Result<String, ApiError> {
+    let reason = reason.trim();
+    if reason.is_empty() || reason.len() > LONGEST_REASON {
+        return Err(reason_missing("give a reason of 1 to 500 bytes, for people who look at this later"));
+    }
+    if reason.chars().any(char::is_control) {
+        return Err(reason_missing("a reason has no line breaks and no other control characters"));
+    }
+    Ok(match caller {
+        Some(name) => format!("{name}: {reason}"),
+        None => reason.to_owned(),
+    })
+}
+
+fn reason_missing(message: &str) -> ApiError {
+    ApiError::bad_request(ErrorCode::ReasonMissing, "reason", message)
+}
+
+pub(crate) fn nothing_to_do(why: &Ignored) -> ApiError {
+    let message = match why {
+        Ignored::FinalEvent => "it is too late: the event has ended",
+        Ignored::OtherSuccessor => "the policy in force names another successor, or none",
+        Ignored::OtherHalt => {
+            "the order does not name the halt's present text, to which something may have been added: read it first"
+        }
+        Ignored::NotFollowed => {
+            "the history ends before this signer's node begins to remember: print it again"
+        }
+        Ignored::MissingTooShort => {
+            "the coin may still come back, and then the event would be paid twice: wait until it has been missing for the group's \
+             final depth"
+        }
+        Ignored::MaybePaid => {
+            "a transaction may have paid the event while this signer's node showed nothing, so its coins are not lost: look for \
+             that transaction, and if it is there, say that the event is paid"
+        }
+        Ignored::AwaitsHistory => {
+            "this signer still waits for its history: give it a history file, or release its quarantine first"
+        }
+        Ignored::NotInDoubt => {
+            "nothing suggests that the event was paid while this signer's node showed nothing"
+        }
+        _ => "there is nothing that this would change",
+    };
+    ApiError::new(StatusCode::CONFLICT, ErrorCode::NothingToDo, message).with("why", why.as_str())
+}

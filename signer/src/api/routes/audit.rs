@@ -1,0 +1,50 @@
+//! The route that shows the audit log, so that a reader needs no access to the signer's disk and keys.
+
+use axum::{
+    Json,
+    extract::{Query, State, rejection::QueryRejection},
+    http::StatusCode,
+};
+use igra_api::{
+    ErrorCode,
+    audit::{AuditItem, AuditPage, AuditQuery},
+};
+use igra_core::UnixSeconds;
+use igra_events::VerifyCode;
+use serde_json::{json, value::to_raw_value};
+
+use crate::{
+    api::{Api, error::ApiError, routes::events::event_key, server::auth::MayRead},
+    audit::{Found, Line, Search, in_words},
+};
+
+pub async fn list(
+    _: MayRead,
+    State(api): State<Api>,
+    query: Result<Query<AuditQuery>, QueryRejection>,
+) -> Result<Json<AuditPage>, ApiError> {
+    let Query(AuditQuery { after, since, event, proposals, .. }) = query.map_err(|_| {
+        let message = "the query may have after=NUMBER, since=SECONDS, event=KEY and proposals=ID,ID";
+        ApiError::new(StatusCode::BAD_REQUEST, VerifyCode::MalformedRequest, message)
+    })?;
+    let event = event.map(|key| event_key(&key, "event")).transpose()?;
+    let proposals =
+        proposals.split_terminator(',').map(str::parse).collect::<Result<_, _>>().map_err(|_| {
+            ApiError::bad_request(
+                VerifyCode::MalformedRequest,
+                "proposals",
+                "the id of a proposal has 64 digits of hex",
+            )
+        })?;
+    let found = api.handle.audit(Search { after, since: since.map(UnixSeconds), event, proposals }).await?;
+    let Found { entries, next } =
+        found.map_err(|why| ApiError::new(StatusCode::CONFLICT, ErrorCode::AuditUnreadable, why))?;
+    let names: Vec<String> =
+        api.handle.group().await?.members.into_iter().map(|member| member.name).collect();
+    let item = |(place, value): (u64, Vec<u8>)| {
+        let line = to_raw_value(&json!(Line::of(place, &value))).expect("a JSON value can be written");
+        AuditItem::new(line, in_words(place, &value, &names))
+    };
+    let entries = entries.into_iter().map(item).collect();
+    Ok(Json(AuditPage::new(api.identity.member.clone(), entries, next)))
+}

@@ -1,0 +1,29 @@
+//! The routes that show what the policy's volumes have left, and what would happen to a payment now.
+
+use axum::{Json, body::Bytes, extract::State};
+use igra_api::budgets::{Budget, Budgets, Fate, Simulated};
+use igra_events::Submission;
+
+use crate::api::{
+    Api,
+    error::ApiError,
+    server::auth::{MayRead, MaySubmit},
+};
+
+pub async fn list(_: MayRead, State(api): State<Api>) -> Result<Json<Budgets>, ApiError> {
+    let (budgets, names) = api.handle.budgets().await?;
+    let budgets = budgets.into_iter().map(|budget| Budget::new(budget, &names)).collect();
+    Ok(Json(Budgets::new(api.identity.member.clone(), budgets)))
+}
+
+/// Takes the same body as an event, and changes nothing.
+pub async fn simulate(
+    _: MaySubmit,
+    State(api): State<Api>,
+    body: Bytes,
+) -> Result<Json<Simulated>, ApiError> {
+    let event = api.verify(Submission::parse(&body)?)?;
+    let (key, recipient) = (event.payment.event, event.payment.recipient.to_address(api.identity.network));
+    let (forecast, names) = api.handle.simulate(event).await?;
+    Ok(Json(Simulated::new(key, Fate::new(forecast, recipient.as_deref(), &names))))
+}

@@ -1,0 +1,51 @@
+//! The route with which an administrator confirms the policy that the owners signed.
+
+use axum::{Json, body::Bytes, extract::State, http::StatusCode};
+use igra_api::{ErrorCode, admin::PolicyConfirmation, group::GroupAnswer};
+use igra_core::{Ignored, Input};
+
+use crate::{
+    api::{
+        Api,
+        error::ApiError,
+        routes::{admin_commands::with_caller, history::read},
+        server::auth::{AT_THE_SOCKET, IsBeside},
+    },
+    handle::queues::Priority,
+};
+
+/// The administrator vouches that the owners have signed no later policy than this one.
+pub async fn confirm(
+    _: IsBeside,
+    State(api): State<Api>,
+    body: Bytes,
+) -> Result<Json<GroupAnswer>, ApiError> {
+    let PolicyConfirmation { hash, end_delay, reason, .. } =
+        read(&body, "{\"hash\": \"…\", \"reason\": \"…\"}")?;
+    let reason = with_caller(Some(AT_THE_SOCKET), &reason)?;
+    let refusal = match api.handle.order(Input::ConfirmPolicy { hash, ends_delay: end_delay, reason }).await?
+    {
+        // Giving the same order twice is not an error.
+        Ok(()) | Err(Ignored::Duplicate) => {
+            return Ok(Json(GroupAnswer::new(
+                api.handle.with_priority(Priority::Order).group().await?,
+                &api.identity,
+            )));
+        }
+        Err(why) => why,
+    };
+    let message = match refusal {
+        Ignored::OtherPolicy => {
+            "this member has another policy: give it the newest signed-policy.yaml of the owners, and confirm again"
+        }
+        Ignored::NotFollowed => {
+            "this member's Kaspa node has not shown the wallet yet, which may still show that its store is old: try again. If \
+             the baseline names none of its nodes, end the delay"
+        }
+        Ignored::Stopped => {
+            "this member cannot read the policy: upgrade it, or let the owners sign another one"
+        }
+        _ => "this member's key is not pinned to owners, so there is nothing to confirm",
+    };
+    Err(ApiError::new(StatusCode::CONFLICT, ErrorCode::NothingToDo, message).with("why", refusal.as_str()))
+}

@@ -1,0 +1,79 @@
+//! Writes a place in the books as a text that a client keeps. It names the group, and a changed character is noticed.
+
+use axum::http::StatusCode;
+use base64::{Engine, prelude::BASE64_URL_SAFE_NO_PAD};
+use igra_api::ErrorCode;
+use igra_events::VerifyCode;
+use igra_group::{GroupId, tagged_hash};
+
+use crate::{api::error::ApiError, books::Place};
+
+/// Also keeps a cursor from beginning with a dash, which commands would take for a flag.
+const PREFIX: &str = "c1";
+const GROUP_BYTES: usize = 8;
+
+pub(crate) fn write(group: GroupId, place: Place) -> String {
+    let content = [&group.as_bytes()[..GROUP_BYTES], &place.to_bytes()].concat();
+    PREFIX.to_owned() + &BASE64_URL_SAFE_NO_PAD.encode([&content, &checksum(&content)[..]].concat())
+}
+
+pub(crate) fn read(group: GroupId, text: &str) -> Result<Place, ApiError> {
+    let (of, place) = parts(text).ok_or_else(|| {
+        let message = "this is no cursor: give the `next` of a page of the feed, without any change";
+        ApiError::bad_request(ErrorCode::MalformedCursor, "after", message)
+    })?;
+    if !group.as_bytes().starts_with(&of) {
+        let message = format!(
+            "this cursor is from the group {}…, and this is the group {group}. Each group has its own feed: after a move, \
+             read the old one to its end, and begin the new one without a cursor",
+            hex::encode(of)
+        );
+        return Err(
+            ApiError::new(StatusCode::BAD_REQUEST, VerifyCode::WrongGroup, message).with("field", "after")
+        );
+    }
+    Ok(place)
+}
+
+fn parts(text: &str) -> Option<([u8; GROUP_BYTES], Place)> {
+    let bytes = BASE64_URL_SAFE_NO_PAD.decode(text.strip_prefix(PREFIX)?).ok()?;
+    let (content, _) = bytes.split_last_chunk().filter(|(content, sum)| checksum(content) == **sum)?;
+    let (group, place) = content.split_first_chunk()?;
+    Some((*group, Place::from_bytes(place)?))
+}
+
+fn checksum(content: &[u8]) -> [u8; 6] {
+    *tagged_hash("igra.dev 2026 cursor v1", content).first_chunk().expect("a hash has 32 bytes")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const GROUP: GroupId = GroupId::from_bytes([7; 32]);
+    /// Clients keep such texts for ever.
+    const KEPT: &str = "c1BwcHBwcHBwcAAAAAAAAE0v__________________________________________IPmQghY0";
+
+    #[test]
+    fn a_cursor_keeps_its_meaning() {
+        assert_eq!(write(GROUP, Place::after(1_234)), KEPT);
+        assert_eq!(read(GROUP, KEPT), Ok(Place::after(1_234)));
+    }
+
+    #[test]
+    fn a_cursor_that_is_cut_or_changed_anywhere_is_refused() {
+        for at in 0..KEPT.len() {
+            let other = if &KEPT[at..=at] == "A" { "B" } else { "A" };
+            for text in [KEPT[..at].to_owned(), [&KEPT[..at], other, &KEPT[at + 1..]].concat()] {
+                assert_eq!(read(GROUP, &text).unwrap_err().refusal.code, "malformed_cursor", "{text}");
+            }
+        }
+    }
+
+    #[test]
+    fn a_cursor_of_another_group_is_refused_with_both_groups() {
+        let refused = read(GroupId::from_bytes([8; 32]), KEPT).unwrap_err();
+        assert_eq!(refused.refusal.code, "wrong_group");
+        assert!(refused.refusal.message.contains("07070707") && refused.refusal.message.contains("08080808"));
+    }
+}

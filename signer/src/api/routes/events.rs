@@ -1,0 +1,126 @@
+//! The routes that submit and show events.
+
+use axum::{
+    Json,
+    body::Bytes,
+    extract::{Path, Query, State, rejection::QueryRejection},
+    http::StatusCode,
+    response::{IntoResponse, Response},
+};
+use igra_api::{
+    ErrorCode,
+    events::{EventAnswer, LARGEST_PAGE, Page, PageQuery, RequestQuery},
+};
+use igra_core::{SessionView, SourceName, VerifiedEvent};
+use igra_events::{Submission, VerifyCode};
+use igra_tx::EventKey;
+
+use crate::api::{
+    Api,
+    books::in_books,
+    error::ApiError,
+    server::auth::{MayRead, MaySubmit},
+};
+
+const DEFAULT_PAGE: usize = 50;
+/// Takes an event. Sending the same one again is harmless, and returns its state.
+pub async fn submit(caller: MaySubmit, State(api): State<Api>, body: Bytes) -> Result<Response, ApiError> {
+    let (status, receipt) = api.take(Submission::parse(&body), caller.caller.as_deref()).await?;
+    Ok((status, Json(receipt)).into_response())
+}
+
+pub async fn event(
+    _: MayRead,
+    State(api): State<Api>,
+    Path(key): Path<String>,
+) -> Result<Json<EventAnswer>, ApiError> {
+    explained(&api, event_key(&key, "key")?).await
+}
+
+/// An event, with the reason why it is where it is.
+pub(crate) async fn explained(api: &Api, event: EventKey) -> Result<Json<EventAnswer>, ApiError> {
+    let (session, explanation) = api.handle.explain(event).await?.ok_or_else(ApiError::unknown_event)?;
+    let answer = answers(api, vec![session]).await.remove(0);
+    Ok(Json(answer.explained(explanation)))
+}
+
+pub async fn request(
+    _: MayRead,
+    State(api): State<Api>,
+    query: Result<Query<RequestQuery>, QueryRejection>,
+) -> Result<Json<EventAnswer>, ApiError> {
+    let Query(RequestQuery { source, id, .. }) = query.map_err(|_| {
+        ApiError::new(
+            StatusCode::BAD_REQUEST,
+            VerifyCode::MalformedRequest,
+            "the query needs source=NAME and id=ID",
+        )
+    })?;
+    let event = EventKey::of_request(api.identity.network, &source, &id);
+    // This comes first. In the other order, the member could learn of the event between the two questions.
+    let may_have_missed = api.handle.may_have_missed(event).await?;
+    match explained(&api, event).await {
+        Ok(mut answer) => {
+            (answer.source, answer.id) = (Some(SourceName(source)), Some(id));
+            Ok(answer)
+        }
+        Err(error) if error == ApiError::unknown_event() => {
+            let message = "this member has no request with this source and id. Another one may have it, so send it \
+                           again only with the same id";
+            let error = ApiError::new(error.status, ErrorCode::UnknownEvent, message);
+            Err(error.with("event", event.to_string()).with("mayHaveMissed", may_have_missed))
+        }
+        Err(error) => Err(error),
+    }
+}
+
+/// The core forgets the request of an event that has ended, but the audit log has it.
+pub(crate) async fn answers(api: &Api, mut sessions: Vec<SessionView>) -> Vec<EventAnswer> {
+    let ended: Vec<EventKey> = sessions.iter().filter(|it| it.source.is_none()).map(|it| it.event).collect();
+    if let Some(books) = api.handle.books().filter(|_| !ended.is_empty()) {
+        let asked = in_books(&books, move |books| ended.iter().map(|event| books.asked(event)).collect());
+        // The state of a payment must not depend on an old entry of the log.
+        let asked: Vec<Option<VerifiedEvent>> = asked.await.unwrap_or_default();
+        for (session, asked) in sessions.iter_mut().filter(|it| it.source.is_none()).zip(asked) {
+            let Some(asked) = asked else { continue };
+            (session.source, session.id) = (Some(asked.source), asked.evidence.request_id());
+            session.memo = Some(asked.memo).filter(|_| session.payload == Some(asked.payment.payload));
+        }
+    }
+    sessions.into_iter().map(|session| EventAnswer::new(session, &api.identity)).collect()
+}
+
+/// Events in order of their keys.
+pub async fn list(
+    _: MayRead,
+    State(api): State<Api>,
+    query: Result<Query<PageQuery>, QueryRejection>,
+) -> Result<Json<Page>, ApiError> {
+    let Query(query) = query.map_err(|_| {
+        let message = format!(
+            "the query may have after=KEY, limit=N with N up to {LARGEST_PAGE}, open=true and held=true"
+        );
+        ApiError::new(StatusCode::BAD_REQUEST, VerifyCode::MalformedRequest, message)
+    })?;
+    let after = query.after.map(|key| event_key(&key, "after")).transpose()?;
+    let limit = query.limit.unwrap_or(DEFAULT_PAGE);
+    if !(1..=LARGEST_PAGE).contains(&limit) {
+        let message = format!("a page has from 1 to {LARGEST_PAGE} events");
+        return Err(ApiError::bad_request(VerifyCode::MalformedRequest, "limit", message));
+    }
+    // One event more than wanted shows whether there is a next page.
+    let mut sessions = match query.held {
+        true => api.handle.held(after, limit + 1).await?,
+        false => api.handle.sessions(after, limit + 1, query.open).await?,
+    };
+    let more = sessions.len() > limit;
+    sessions.truncate(limit);
+    let next = sessions.last().filter(|_| more).map(|session| session.event);
+    Ok(Json(Page::new(answers(&api, sessions).await, next)))
+}
+
+pub(crate) fn event_key(text: &str, field: &str) -> Result<EventKey, ApiError> {
+    let bad =
+        |_| ApiError::bad_request(VerifyCode::MalformedRequest, field, "an event key has 64 digits of hex");
+    text.parse().map_err(bad)
+}

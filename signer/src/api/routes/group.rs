@@ -1,0 +1,14 @@
+//! The routes for the group and for the signer's identity.
+
+use axum::{Json, extract::State};
+use igra_api::group::GroupAnswer;
+
+use crate::api::{Api, Identity, error::ApiError, server::auth::MayRead};
+
+pub async fn group(_: MayRead, State(api): State<Api>) -> Result<Json<GroupAnswer>, ApiError> {
+    Ok(Json(GroupAnswer::new(api.handle.group().await?, &api.identity)))
+}
+
+pub async fn identity(_: MayRead, State(api): State<Api>) -> Json<Identity> {
+    Json((*api.identity).clone())
+}

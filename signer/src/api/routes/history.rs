@@ -1,0 +1,133 @@
+//! The routes for moving a group's coins to another group: they confirm the new address, and hand over what was paid
+//! before.
+
+use std::collections::BTreeSet;
+
+use axum::{
+    Json,
+    body::Bytes,
+    extract::{Query, State, rejection::QueryRejection},
+    http::StatusCode,
+};
+use igra_api::{
+    admin::Confirmation,
+    group::GroupAnswer,
+    history::{History, HistoryQuery, Known, LARGEST_PAGE, Told},
+};
+use igra_core::{Input, SourceName};
+use igra_events::VerifyCode;
+use igra_tx::{EventKey, Script};
+use serde::Deserialize;
+
+use crate::api::{
+    Api,
+    error::ApiError,
+    routes::{
+        admin_commands::{obey, with_caller},
+        events::event_key,
+    },
+    server::auth::{MayAdmin, MayRead},
+};
+
+/// The events of a page without `limit`. As many also fit into the body of one request.
+const USUAL_PAGE: usize = 100;
+/// Allows this member to move the group's coins to the address that the policy names as successor.
+pub async fn confirm_successor(
+    caller: MayAdmin,
+    State(api): State<Api>,
+    body: Bytes,
+) -> Result<Json<GroupAnswer>, ApiError> {
+    let Confirmation { address, reason, .. } = read(&body, "{\"address\": \"kaspa:…\", \"reason\": \"…\"}")?;
+    let reason = with_caller(caller.caller.as_deref(), &reason)?;
+    let successor = Script::of_address(api.identity.network, &address)
+        .map_err(|error| ApiError::bad_request(VerifyCode::MalformedRequest, "address", error.to_string()))?;
+    tracing::warn!(address, reason, "an administrator confirms the successor");
+    obey(&api, Input::ConfirmSuccessor { successor, reason }).await
+}
+
+/// Lists what ended or came to nothing in this group, in the order of the events' keys.
+pub async fn history(
+    _: MayRead,
+    State(api): State<Api>,
+    query: Result<Query<HistoryQuery>, QueryRejection>,
+) -> Result<Json<History>, ApiError> {
+    let query =
+        query.ok().filter(|query| query.limit.is_none_or(|limit| (1..=LARGEST_PAGE).contains(&limit)));
+    let Query(HistoryQuery { after, limit, amounts, .. }) = query.ok_or_else(|| {
+        let message =
+            format!("the query may have after=KEY, amounts=true, and a limit from 1 to {LARGEST_PAGE}");
+        ApiError::new(StatusCode::BAD_REQUEST, VerifyCode::MalformedRequest, message)
+    })?;
+    let (after, limit) =
+        (after.map(|key| event_key(&key, "after")).transpose()?, limit.unwrap_or(USUAL_PAGE));
+    let (through, mut events) = api.handle.past(after, limit + 1).await?;
+    // With amounts, a usual page would not fit into the body of a request.
+    events.iter_mut().filter(|_| !amounts).for_each(|past| *past = past.ended.into());
+    let mut closed = api.handle.closed(after, limit + 1).await?;
+    let ended = events.iter().map(|past| past.ended.event);
+    let keys: BTreeSet<EventKey> = ended.chain(closed.iter().map(|closed| closed.event)).collect();
+    let next = keys.iter().nth(limit - 1).copied().filter(|_| keys.len() > limit);
+    events.retain(|past| next.is_none_or(|last| past.ended.event <= last));
+    closed.retain(|closed| next.is_none_or(|last| closed.event <= last));
+    let (through, incomplete) = (through.ok(), through.err());
+    let view = api.handle.group().await?;
+    let (group, sources, moved) = (view.group, view.known_sources, view.history.migrated);
+    Ok(Json(History::new(group, through, incomplete, events, closed, sources, moved, next)))
+}
+
+/// Takes a page of the history of the group's predecessor, or of this group.
+pub async fn take_history(
+    caller: MayAdmin,
+    State(api): State<Api>,
+    body: Bytes,
+) -> Result<Json<GroupAnswer>, ApiError> {
+    let shape =
+        "{\"events\": […], \"closed\": […], \"reason\": \"…\"}, with the lists of a page of /v1/history";
+    let Told { events: ended, closed, sources, moved, reason, .. } = read(&body, shape)?;
+    let reason = with_caller(caller.caller.as_deref(), &reason)?;
+    tracing::warn!(
+        ended = ended.len(),
+        closed = closed.len(),
+        reason,
+        "an administrator gives events not to be paid"
+    );
+    if moved {
+        let _ = obey(&api, Input::Moved).await?;
+    }
+    if !sources.is_empty() {
+        let taken = obey(&api, Input::SourceNames(sources.into_iter().map(SourceName).collect())).await?;
+        if ended.is_empty() && closed.is_empty() {
+            return Ok(taken);
+        }
+    }
+    if !closed.is_empty() {
+        let taken = obey(&api, Input::ClosedElsewhere { closed, reason: reason.clone() }).await?;
+        if ended.is_empty() {
+            return Ok(taken);
+        }
+    }
+    obey(&api, Input::PastEvents { events: ended, reason }).await
+}
+
+/// The administrator vouches that the pages were the whole history.
+pub async fn know_history(
+    caller: MayAdmin,
+    State(api): State<Api>,
+    body: Bytes,
+) -> Result<Json<GroupAnswer>, ApiError> {
+    let Known { group, through, reason, .. } = read(&body, "{\"through\": DAA score, \"reason\": \"…\"}")?;
+    let reason = with_caller(caller.caller.as_deref(), &reason)?;
+    if group == Some(api.identity.group) {
+        tracing::warn!(through, reason, "an administrator vouches for the group's history");
+        return obey(&api, Input::HistoryKnown { through, reason }).await;
+    }
+    tracing::warn!(through, reason, "an administrator vouches for the predecessor's history");
+    obey(&api, Input::PredecessorKnown { through, reason }).await
+}
+
+pub(crate) fn read<'a, T: Deserialize<'a>>(body: &'a [u8], shape: &str) -> Result<T, ApiError> {
+    let bad = |error| {
+        ApiError::bad_request(VerifyCode::MalformedRequest, "body", format!("the body is {shape}: {error}"))
+    };
+    serde_json::from_slice(body).map_err(bad)
+}

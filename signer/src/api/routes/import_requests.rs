@@ -1,0 +1,35 @@
+//! The route that gives a new database the requests from an earlier audit log, so that its feed can name them.
+
+use axum::{Json, body::Bytes, extract::State};
+use igra_api::history::{Import, Imported};
+use igra_core::VerifiedEvent;
+use igra_events::{VerifyCode, event_key};
+
+use super::history::read;
+use crate::{
+    api::{Api, books::in_books, error::ApiError, server::auth::IsBeside},
+    handle::request::NoAnswer,
+};
+
+/// Nothing is paid or refused because of an imported request, so its signatures are not checked.
+pub(crate) async fn import(
+    _: IsBeside,
+    State(api): State<Api>,
+    body: Bytes,
+) -> Result<Json<Imported>, ApiError> {
+    let Import { requests, .. } = read(&body, "{\"requests\": [\"…\"]}")?;
+    let decode = |text: &String| borsh::from_slice(&hex::decode(text).ok()?).ok();
+    let events: Option<Vec<VerifiedEvent>> = requests.iter().map(decode).collect();
+    let mut events = events.ok_or_else(|| {
+        ApiError::bad_request(VerifyCode::MalformedRequest, "requests", "a request is damaged")
+    })?;
+    let verifier = (api.verifier)();
+    events.retain(|event| match event.evidence.request_id() {
+        Some(id) => event_key(api.identity.network, &event.source.0, &id) == event.payment.event,
+        None => verifier.is_bridge(&event.source.0),
+    });
+    let imported = events.len();
+    let books = api.handle.books().ok_or(NoAnswer::Stopping)?;
+    in_books(&books, move |books| books.import(&events)).await?;
+    Ok(Json(Imported::new(imported)))
+}

@@ -1,0 +1,178 @@
+//! Answers JSON-RPC 2.0, for relayers and for clients that send many payments at once.
+
+use axum::{
+    Json,
+    body::{Body, to_bytes},
+    extract::State,
+    http::StatusCode,
+    response::{IntoResponse, Response},
+};
+use futures::{StreamExt, stream};
+use igra_api::{
+    ErrorCode,
+    rpc::{self, ByEvent, ByMessage, ByMessageId, ByRoute, Delivered, TakenMessages, Validators},
+};
+use igra_core::{DenialCode, SessionState};
+use igra_events::{
+    Submission, VerifyError,
+    hyperlane::{self, Message},
+    parse_object,
+    rpc::{Call, Calls, Fault},
+};
+use serde::Serialize;
+use serde_json::{Value, json, value::RawValue};
+
+use super::events::answers;
+use crate::api::{
+    Api, MAX_BATCH_BYTES,
+    books::{caught_up, in_books},
+    error::ApiError,
+    server::auth::{MayRead, MaySubmit, Refused},
+};
+
+/// Calls of one batch that are with the loop at the same time. They share a write to the disk, and leave room in the loop's
+/// queue for others.
+const CONCURRENT_CALLS: usize = 8;
+/// In one answer to `hyperlane.taken`.
+const MAX_MESSAGES: usize = 200;
+
+const METHOD_NOT_FOUND: i32 = -32601;
+const INVALID_PARAMS: i32 = -32602;
+const REFUSED: i32 = -32000;
+const TRY_AGAIN: i32 = -32001;
+
+struct Caller {
+    name: Option<String>,
+    may_read: bool,
+}
+
+#[derive(Serialize)]
+struct Answer<'a> {
+    jsonrpc: &'static str,
+    id: Option<&'a RawValue>,
+    #[serde(flatten)]
+    outcome: Outcome,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "lowercase")]
+enum Outcome {
+    Result(Value),
+    Error(Value),
+}
+
+pub async fn serve(
+    submitter: MaySubmit,
+    reader: Result<MayRead, Refused>,
+    State(api): State<Api>,
+    body: Body,
+) -> Result<Response, ApiError> {
+    let body = to_bytes(body, MAX_BATCH_BYTES).await.map_err(|_| {
+        let message = format!("the body is larger than {} KiB, or is not complete", MAX_BATCH_BYTES / 1024);
+        ApiError::new(StatusCode::PAYLOAD_TOO_LARGE, ErrorCode::BodyTooLarge, message)
+            .with("allowedBytes", MAX_BATCH_BYTES)
+    })?;
+    let caller = Caller { name: submitter.caller, may_read: reader.is_ok() };
+    let Calls { is_batch, calls } = Calls::parse(&body);
+    let answers: Vec<_> = calls.into_iter().map(|call| answer(&api, &caller, call)).collect();
+    let answers: Vec<_> = stream::iter(answers).buffered(CONCURRENT_CALLS).collect().await;
+    Ok(match Vec::from_iter(answers.into_iter().flatten()).as_slice() {
+        [] => StatusCode::NO_CONTENT.into_response(),
+        [only] if !is_batch => Json(only).into_response(),
+        all => Json(all).into_response(),
+    })
+}
+
+async fn answer<'a>(api: &Api, caller: &Caller, call: Result<Call<'a>, Fault>) -> Option<Answer<'a>> {
+    let (outcome, id) = match call {
+        Ok(call) => {
+            let outcome = perform(api, caller, &call).await.map_or_else(refusal, Outcome::Result);
+            // A call without an id is performed, but not answered.
+            let id = call.id?;
+            (outcome, Some(id))
+        }
+        Err(fault) => (Outcome::Error(json!({"code": fault.code(), "message": fault.to_string()})), None),
+    };
+    Some(Answer { jsonrpc: "2.0", id, outcome })
+}
+
+/// The table of methods. `docs/reference/sources.md` has the same.
+async fn perform(api: &Api, caller: &Caller, call: &Call<'_>) -> Result<Value, ApiError> {
+    let params = call.params();
+    match call.method.as_str() {
+        name if name == rpc::SUBMIT.name => submit(api, caller, Submission::parse(params)).await,
+        name if name == rpc::STATUS.name => status(api, caller, parse_object(params)?).await,
+        name if name == rpc::DELIVER.name => {
+            submit(api, caller, parse_object(params).map(Submission::Hyperlane)).await
+        }
+        name if name == rpc::VALIDATORS.name => validators(api, parse_object(params)?),
+        name if name == rpc::DELIVERED.name => delivered(api, parse_object(params)?).await,
+        name if name == rpc::TAKEN.name => taken(api, parse_object(params)?).await,
+        _ => Err(ApiError::new(
+            StatusCode::METHOD_NOT_ALLOWED,
+            ErrorCode::MethodNotAllowed,
+            "there is no such method",
+        )),
+    }
+}
+
+async fn submit(
+    api: &Api,
+    caller: &Caller,
+    parsed: Result<Submission, VerifyError>,
+) -> Result<Value, ApiError> {
+    api.take(parsed, caller.name.as_deref()).await.map(|(_, receipt)| json!(receipt))
+}
+
+async fn status(api: &Api, caller: &Caller, ByEvent { event, .. }: ByEvent) -> Result<Value, ApiError> {
+    if !caller.may_read {
+        return Err(ApiError::lacks_role(igra_config::Role::Read));
+    }
+    let session = api.handle.session(event).await?.ok_or_else(ApiError::unknown_event)?;
+    Ok(json!(answers(api, vec![session]).await[0]))
+}
+
+fn validators(api: &Api, ByMessage { message, .. }: ByMessage) -> Result<Value, ApiError> {
+    let verifier = (api.verifier)();
+    let source = verifier.source_of(&Message::parse(&message.0)?)?;
+    Ok(json!(Validators::new(source.validators.clone(), source.threshold, source.first_nonce)))
+}
+
+/// This needs no right to read, because the chain shows payments to everybody, and a delivery shows a cancel.
+async fn delivered(api: &Api, ByMessageId { message_id, .. }: ByMessageId) -> Result<Value, ApiError> {
+    let session = api.handle.session(hyperlane::event_key(message_id)).await?;
+    let denial = session.as_ref().and_then(|session| Some(session.denial.as_ref()?.code));
+    let is_void = session.as_ref().is_some_and(|session| session.state == SessionState::Void);
+    let paid = session.filter(|session| matches!(session.state, SessionState::Settled | SessionState::Paid));
+    let is_final = paid.as_ref().is_some_and(|session| session.state == SessionState::Paid);
+    let is_cancelled = paid.is_none() && (is_void || denial == Some(DenialCode::Cancelled));
+    Ok(json!(Delivered::new(
+        paid.is_some(),
+        is_final,
+        is_cancelled,
+        paid.and_then(|session| session.transaction)
+    )))
+}
+
+/// This needs no right to read either: the origin shows the same messages.
+async fn taken(api: &Api, ByRoute { route, from_nonce, .. }: ByRoute) -> Result<Value, ApiError> {
+    (api.verifier)().check_route(route)?;
+    let (books, group) = caught_up(api).await?;
+    let (messages, before) = in_books(&books, move |books| {
+        Ok((books.messages(route, from_nonce, MAX_MESSAGES)?, books.message_before(route, from_nonce)?))
+    })
+    .await?;
+    let (more, needed) =
+        (messages.len() == MAX_MESSAGES, group.members.len() - usize::from(group.quorum) + 1);
+    Ok(json!(TakenMessages::new(more, messages, before, api.identity.member.clone(), needed)))
+}
+
+fn refusal(error: ApiError) -> Outcome {
+    let code = match error.status {
+        StatusCode::METHOD_NOT_ALLOWED => METHOD_NOT_FOUND,
+        StatusCode::BAD_REQUEST => INVALID_PARAMS,
+        status if status.is_server_error() => TRY_AGAIN,
+        _ => REFUSED,
+    };
+    Outcome::Error(json!({"code": code, "message": error.refusal.message, "data": error.of_item()}))
+}

@@ -1,0 +1,76 @@
+//! The routes for yeses and stops. Their signatures are all the authority that they need.
+
+use axum::{Json, body::Bytes, extract::State, http::StatusCode};
+use igra_api::{
+    ErrorCode,
+    rulings::{Stops, Taken},
+};
+use igra_core::{Ignored, Input, MAX_REASON_BYTES, MAX_STOPS, Ruling, Says};
+use igra_events::VerifyCode;
+
+use super::{admin_commands::refuse_if_moved, history::read};
+use crate::{
+    api::{Api, error::ApiError, server::auth::MayRead},
+    date::utc_now,
+};
+
+/// For this long a stop lets its sender read the stops. Every reader has a copy of it, and may lose their token later.
+const FRESH_SECONDS: u64 = 15 * 60;
+
+/// Takes a yes or a stop. Sending it twice is not an error.
+pub(crate) async fn take(State(api): State<Api>, body: Bytes) -> Result<Json<Taken>, ApiError> {
+    let ruling: Ruling = read(&body, "{\"publicKey\": \"…\", \"says\": {…}, \"signature\": \"…\"}")?;
+    if !ruling.says.is_well_formed() {
+        let message = format!("a reason has from 1 to {MAX_REASON_BYTES} bytes, and no control characters");
+        return Err(ApiError::bad_request(VerifyCode::MalformedRequest, "reason", message));
+    }
+    // Anybody may call, so a false signature does not get as far as the loop.
+    (api.verifier)().check_ruling(&ruling)?;
+    let (hash, is_stop) = (ruling.says.hash(api.identity.group), ruling.says.is_stop());
+    let is_fresh =
+        matches!(ruling.says, Says::Stop { time, .. } if time.0.abs_diff(utc_now().0) <= FRESH_SECONDS);
+    let taken = api.handle.order(Input::Ruling(ruling)).await?;
+    if is_stop {
+        refuse_if_moved(&api).await?;
+    }
+    match taken {
+        Ok(()) | Err(Ignored::Duplicate) => {
+            let shown = if is_fresh { Some(stops(&api).await?) } else { None };
+            Ok(Json(Taken::new(hash, taken.is_ok(), shown)))
+        }
+        Err(why) => Err(refusal(&why, is_stop)),
+    }
+}
+
+pub(crate) async fn list(_: MayRead, State(api): State<Api>) -> Result<Json<Stops>, ApiError> {
+    stops(&api).await.map(Json)
+}
+
+async fn stops(api: &Api) -> Result<Stops, ApiError> {
+    let (stops, proofs) = api.handle.stops().await?;
+    Ok(Stops::new(api.identity.member.clone(), stops, proofs.iter().map(hex::encode).collect()))
+}
+
+fn refusal(why: &Ignored, is_stop: bool) -> ApiError {
+    let not_allowed = |message| {
+        ApiError::new(StatusCode::FORBIDDEN, ErrorCode::Forbidden, message).with("field", "publicKey")
+    };
+    let message = match why {
+        Ignored::UnknownEvent => return ApiError::unknown_event(),
+        Ignored::UnknownPerson if is_stop => {
+            return not_allowed("the policy does not name this key under `guardians`");
+        }
+        Ignored::UnknownPerson => return not_allowed("no line of the policy's `above` names this key"),
+        Ignored::VerifyFailed => return not_allowed("this key did not sign it for this group"),
+        Ignored::Mismatch => {
+            "this member holds another payment under this event, so the yes does not count here"
+        }
+        Ignored::Lifted => "the policy has lifted this stop: sign a new one",
+        Ignored::TooMany => {
+            &format!("this guardian has {MAX_STOPS} stops: let the owners lift some, or freeze the group")
+        }
+        Ignored::ClosedEvent => "the event has expired, or was cancelled or denied",
+        _ => "a transaction has paid or voided the event",
+    };
+    ApiError::new(StatusCode::CONFLICT, ErrorCode::NothingToDo, message).with("why", why.as_str())
+}

@@ -1,0 +1,92 @@
+//! Tells a caller who knows a whole request what became of it, and takes nothing. The operator asks here about a
+//! PaymentRequest that it must not send again, or whose source has left the policy.
+
+use axum::{Json, body::Bytes, extract::State, http::StatusCode};
+use igra_api::{ErrorCode, events::EventAnswer};
+use igra_core::{DenialCode, SessionState, SessionView};
+use igra_events::{Request, RequestJson};
+use igra_tx::{PayloadHash, ProposalKind};
+
+use super::events::explained;
+use crate::{
+    api::{Api, error::ApiError},
+    date::utc_now,
+};
+
+/// A clock that is corrected may go back a little, so a deadline has passed for good only this much later.
+const CLOCK_MARGIN_SECONDS: u64 = 60;
+
+pub async fn look(State(api): State<Api>, body: Bytes) -> Result<Json<EventAnswer>, ApiError> {
+    let request = RequestJson::parse(&body)?.request()?;
+    if (api.verifier)().needs_token(&request.source) {
+        let message = format!("the source {:?} lacks api.withoutToken: true", request.source);
+        return Err(
+            ApiError::new(StatusCode::FORBIDDEN, ErrorCode::Forbidden, message).with("field", "source")
+        );
+    }
+    let network = api.identity.network;
+    let (key, payload) = (request.event_key(network), request.payload_hash(&request.check(network)?));
+    // This comes first. In the other order, the member could learn of the event between the two questions.
+    let may_have_missed = api.handle.may_have_missed(key).await?;
+    let session = api.handle.session(key).await?;
+
+    let is_over = request.deadline.is_some_and(|at| at.saturating_add(CLOCK_MARGIN_SECONDS) < utc_now().0);
+    let is_cancelled =
+        session.as_ref().and_then(|known| Some(known.denial.as_ref()?.code)) == Some(DenialCode::Cancelled);
+    // A restore may undo an administrator's order, but not the signed deadline.
+    let is_ruled_out = is_over && session.as_ref().is_none_or(is_closed) && !may_have_missed;
+    let unknown = |message| ApiError::new(StatusCode::NOT_FOUND, ErrorCode::UnknownEvent, message);
+    let unpaid = |code: DenialCode, message| ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, code, message);
+    let conflict = |code: ErrorCode, message| ApiError::new(StatusCode::CONFLICT, code, message);
+    let refusal = match session.as_ref().map_or(Match::Nothing, |known| compare(known, &request, payload)) {
+        Match::Other => conflict(ErrorCode::EventReplayed, "this id came before with another request"),
+        Match::Unconfirmed => conflict(
+            ErrorCode::PaymentUnknown,
+            "a transaction names this id, but this member does not know its amount and recipient",
+        ),
+        Match::Same | Match::Nothing if is_ruled_out && is_cancelled => {
+            unpaid(DenialCode::Cancelled, "it was not paid, and it is cancelled")
+        }
+        Match::Same | Match::Nothing if is_ruled_out => {
+            unpaid(DenialCode::DeadlinePassed, "it was not paid, and its deadline has passed")
+        }
+        Match::Same => return explained(&api, key).await,
+        Match::Nothing if may_have_missed => {
+            unknown("this member does not know all that the group has paid or approved")
+                .with("mayHaveMissed", true)
+        }
+        Match::Nothing if is_cancelled => unknown("it is forbidden here, and its deadline has not passed"),
+        Match::Nothing => unknown("this member does not have it, and could still take it"),
+    };
+    Err(refusal.with("event", key.to_string()))
+}
+
+/// How the event with a request's id compares with that request.
+enum Match {
+    Same,
+    Other,
+    /// The id was paid, and this member does not know with what.
+    Unconfirmed,
+    /// There is no event, or only an order that forbids it.
+    Nothing,
+}
+
+fn compare(known: &SessionView, request: &Request, payload: PayloadHash) -> Match {
+    let same_if = |is_same| if is_same { Match::Same } else { Match::Other };
+    match (known.payload, known.amount) {
+        (Some(first), _) => same_if(first == payload),
+        // The chain shows the amount and the recipient, but neither deadline nor memo.
+        (None, Some(amount)) => {
+            same_if(amount == request.amount && known.recipient.as_ref() == Some(&request.recipient))
+        }
+        (None, None) if is_closed(known) => Match::Nothing,
+        // A void ends every request with this id.
+        (None, None) if known.kind == Some(ProposalKind::Void) => Match::Same,
+        (None, None) => Match::Unconfirmed,
+    }
+}
+
+/// Whether only a note is left of the event. An open event has its source.
+fn is_closed(known: &SessionView) -> bool {
+    known.source.is_none() && matches!(known.state, SessionState::Expired | SessionState::Denied)
+}

@@ -1,0 +1,35 @@
+//! Takes signed requests from callers without a token, for sources whose policy allows that. The operator brings
+//! PaymentRequests this way, and repeats them to learn their state.
+
+use axum::{Json, body::Bytes, extract::State, http::StatusCode};
+use igra_api::{ErrorCode, events::EventAnswer};
+use igra_events::{RequestJson, Submission};
+
+use super::events::explained;
+use crate::{
+    api::{Api, error::ApiError},
+    handle::queues::Priority,
+};
+
+pub async fn submit(State(api): State<Api>, body: Bytes) -> Result<Json<EventAnswer>, ApiError> {
+    let json = RequestJson::parse(&body)?;
+    let request = json.request()?;
+    if !(api.verifier)().needs_no_token(&request.source) {
+        let message = format!("the policy has no source {:?} with api.withoutToken: true", request.source);
+        return Err(
+            ApiError::new(StatusCode::FORBIDDEN, ErrorCode::Forbidden, message).with("field", "source")
+        );
+    }
+    let key = request.event_key(api.identity.network);
+    if let Err(refusal) = api.take(Ok(Submission::Request(json)), None).await {
+        // The request may have been taken before its approver was removed, or before a halt. Then a refusal would hide a
+        // payment. Only a caller who knows the whole payment gets this answer.
+        let payload = request.payload_hash(&request.check(api.identity.network)?);
+        let is_known = api.handle.session(key).await?.is_some_and(|known| known.payload == Some(payload));
+        let is_denied = refusal.status == StatusCode::UNPROCESSABLE_ENTITY;
+        if is_denied || !is_known {
+            return Err(refusal);
+        }
+    }
+    explained(&api.with_priority(Priority::Payment), key).await
+}

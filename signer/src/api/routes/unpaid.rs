@@ -1,0 +1,49 @@
+//! The route with which an administrator says that ids were not paid in the history that this signer lacks.
+
+use axum::{Json, body::Bytes, extract::State};
+use igra_api::{admin::Unpaid, group::GroupAnswer};
+use igra_core::{Ignored, Input, SourceName};
+use igra_events::{VerifyCode, limits::ID_BYTES};
+
+use super::admin_commands::{nothing_to_do, with_caller};
+use crate::{
+    api::{Api, error::ApiError, server::auth::MayAdmin},
+    handle::queues::Priority,
+};
+
+/// Takes the order. Giving it twice is not an error.
+pub async fn take(
+    caller: MayAdmin,
+    State(api): State<Api>,
+    body: Bytes,
+) -> Result<Json<GroupAnswer>, ApiError> {
+    let Unpaid { reason, source, ids, .. } = serde_json::from_slice(&body)
+        .map_err(|error| ApiError::bad_request(VerifyCode::MalformedRequest, "body", error.to_string()))?;
+    let reason = with_caller(caller.caller.as_deref(), &reason)?;
+    if ids.is_empty() || !ids.iter().all(|id| is_id(id)) {
+        let message =
+            format!("name at least one id; each has 1 to {ID_BYTES} visible ASCII characters, no blanks");
+        return Err(ApiError::bad_request(VerifyCode::InvalidId, "ids", message));
+    }
+    let api = api.with_priority(Priority::Order);
+    let known = api.handle.group().await?.known_sources;
+    if let Some(source) = source.as_ref().filter(|source| known.iter().all(|name| name.0 != **source)) {
+        let message =
+            format!("the policy has no source {source:?}: correct the name, or add the source first");
+        return Err(ApiError::bad_request(VerifyCode::UnknownSource, "source", message));
+    }
+    tracing::warn!(source, ids = ids.len(), reason, "an administrator says that ids were not paid");
+    match api.handle.order(Input::Unpaid { source: source.map(SourceName), ids, reason }).await? {
+        Ok(()) | Err(Ignored::Duplicate) => {}
+        Err(Ignored::TooMany) => {
+            let message = "too many ids were named: name the beginning that they share, followed by *";
+            return Err(ApiError::bad_request(VerifyCode::InvalidId, "ids", message));
+        }
+        Err(why) => return Err(nothing_to_do(&why)),
+    }
+    Ok(Json(GroupAnswer::new(api.handle.group().await?, &api.identity)))
+}
+
+fn is_id(id: &str) -> bool {
+    (1..=ID_BYTES).contains(&id.len()) && id.bytes().all(|byte| byte.is_ascii_graphic())
+}

@@ -1,0 +1,239 @@
+//! Decides whether a caller may do what it asks for, by its bearer token. Tokens are compared in constant time.
+
+use axum::{
+    extract::FromRequestParts,
+    http::{
+        HeaderMap, StatusCode,
+        header::{AUTHORIZATION, WWW_AUTHENTICATE},
+        request::Parts,
+    },
+    response::{IntoResponse, Response},
+};
+use base64::{Engine, prelude::BASE64_STANDARD};
+use igra_api::ErrorCode;
+use igra_config::{Role, TokenEntry, TokenHash, TokensFile};
+use subtle::ConstantTimeEq;
+use tokio::sync::watch;
+use zeroize::Zeroizing;
+
+use crate::api::{Api, error::ApiError};
+
+/// The callers that an API accepts.
+#[derive(Clone)]
+pub enum Access {
+    /// Callers with a token of the newest tokens file. Nobody until such a file could be read.
+    Tokens(watch::Receiver<Option<Tokens>>),
+    /// Everybody who reaches the port. With `orders` they may also give orders, which is only for coins without value.
+    Open {
+        /// Whether callers may also halt the signer and give it other orders.
+        orders: bool,
+    },
+    /// Everybody who can use the socket in the signer's data folder. They can read the keys as well.
+    Socket,
+    /// The same callers, but none may give another order than to halt. A member with owners has this, because somebody who
+    /// may edit its settings can give himself any token.
+    WithoutOrders(Box<Access>),
+}
+
+/// The name under which orders over the socket are recorded. `igra move` knows its own halt by it.
+pub(crate) const AT_THE_SOCKET: &str = "console";
+
+/// The tokens that one member accepts, as hashes.
+pub struct Tokens(Vec<TokenEntry>);
+
+impl Tokens {
+    /// The tokens of a checked file, without those that are only for other members.
+    pub fn new(file: &TokensFile, member: &str) -> Self {
+        let mine = |entry: &&TokenEntry| entry.member.as_ref().is_none_or(|only| only == member);
+        Self(file.tokens.iter().filter(mine).cloned().collect())
+    }
+
+    /// Always compares with every token, so that the time does not show which one fits.
+    fn find(&self, token: &[u8]) -> Option<&TokenEntry> {
+        let hash = TokenHash::of(token);
+        let mut found = None;
+        for known in &self.0 {
+            if bool::from(known.hash.as_bytes().ct_eq(hash.as_bytes())) {
+                found = Some(known);
+            }
+        }
+        found
+    }
+}
+
+/// A caller who may send events.
+pub struct MaySubmit {
+    /// The name of the caller's token. `None` if no token is needed.
+    pub caller: Option<String>,
+}
+
+/// A caller who may look.
+pub struct MayRead;
+
+/// The same, with the name of the caller's token. `None` if no token is needed.
+pub struct MayReadAs(pub Option<String>);
+
+/// A caller who may see the group's page. The token comes as programs send it, or as a password from a browser.
+///
+/// Once somebody has typed a password, the browser adds it to every request to this address, even if another website
+/// causes the request. So a password counts only for this page, which takes no orders.
+pub struct MayLook;
+
+/// A caller who may halt this signer.
+pub struct MayHalt {
+    /// The name of the caller's token. `None` if no token is needed.
+    pub caller: Option<String>,
+}
+
+/// A caller who may give orders.
+pub struct MayAdmin {
+    /// The name of the caller's token. `None` if no token is needed.
+    pub caller: Option<String>,
+}
+
+/// A caller beside the signer, who can change its files anyway.
+pub struct IsBeside;
+
+impl FromRequestParts<Api> for IsBeside {
+    type Rejection = Refused;
+
+    async fn from_request_parts(_: &mut Parts, api: &Api) -> Result<Self, Refused> {
+        if matches!(api.access, Access::Socket) { Ok(Self) } else { Err(Refused::Elsewhere) }
+    }
+}
+
+impl FromRequestParts<Api> for MaySubmit {
+    type Rejection = Refused;
+
+    async fn from_request_parts(parts: &mut Parts, api: &Api) -> Result<Self, Refused> {
+        Ok(Self { caller: admit(api, &parts.headers, Role::Submit)? })
+    }
+}
+
+impl FromRequestParts<Api> for MayRead {
+    type Rejection = Refused;
+
+    async fn from_request_parts(parts: &mut Parts, api: &Api) -> Result<Self, Refused> {
+        admit(api, &parts.headers, Role::Read).map(|_| Self)
+    }
+}
+
+impl FromRequestParts<Api> for MayReadAs {
+    type Rejection = Refused;
+
+    async fn from_request_parts(parts: &mut Parts, api: &Api) -> Result<Self, Refused> {
+        admit(api, &parts.headers, Role::Read).map(Self)
+    }
+}
+
+impl FromRequestParts<Api> for MayLook {
+    type Rejection = Refused;
+
+    async fn from_request_parts(parts: &mut Parts, api: &Api) -> Result<Self, Refused> {
+        let password = password(&parts.headers);
+        let token = password.as_ref().map(|password| password.as_slice());
+        admit_token(&api.access, token.or(bearer(&parts.headers)), Role::Read).map(|_| Self)
+    }
+}
+
+impl FromRequestParts<Api> for MayHalt {
+    type Rejection = Refused;
+
+    async fn from_request_parts(parts: &mut Parts, api: &Api) -> Result<Self, Refused> {
+        Ok(Self { caller: admit(api, &parts.headers, Role::Halt)? })
+    }
+}
+
+impl FromRequestParts<Api> for MayAdmin {
+    type Rejection = Refused;
+
+    async fn from_request_parts(parts: &mut Parts, api: &Api) -> Result<Self, Refused> {
+        Ok(Self { caller: admit(api, &parts.headers, Role::Admin)? })
+    }
+}
+
+fn admit(api: &Api, headers: &HeaderMap, role: Role) -> Result<Option<String>, Refused> {
+    admit_token(&api.access, bearer(headers), role)
+}
+
+fn admit_token(access: &Access, token: Option<&[u8]>, role: Role) -> Result<Option<String>, Refused> {
+    let tokens = match access {
+        Access::Tokens(tokens) => tokens.borrow(),
+        Access::Open { orders } => {
+            let is_order = matches!(role, Role::Halt | Role::Admin);
+            return if is_order && !orders { Err(Refused::Nobody) } else { Ok(None) };
+        }
+        Access::Socket => return Ok(Some(AT_THE_SOCKET.to_owned())),
+        Access::WithoutOrders(_) if role == Role::Admin => return Err(Refused::Owned),
+        Access::WithoutOrders(access) => return admit_token(access, token, role),
+    };
+    let tokens = tokens.as_ref().ok_or(Refused::Closed)?;
+    let known = token.and_then(|token| tokens.find(token)).ok_or(Refused::Unknown)?;
+    if !known.roles.contains(&role) && !known.roles.contains(&Role::Admin) {
+        return Err(Refused::Role(role));
+    }
+    Ok(Some(known.name.clone()))
+}
+
+fn bearer(headers: &HeaderMap) -> Option<&[u8]> {
+    let (scheme, token) = headers.get(AUTHORIZATION)?.as_bytes().split_at_checked(7)?;
+    scheme.eq_ignore_ascii_case(b"bearer ").then_some(token)
+}
+
+/// The password that somebody typed into a browser. It is a token, and the name beside it can be any.
+fn password(headers: &HeaderMap) -> Option<Zeroizing<Vec<u8>>> {
+    let (scheme, pair) = headers.get(AUTHORIZATION)?.as_bytes().split_at_checked(6)?;
+    if !scheme.eq_ignore_ascii_case(b"basic ") {
+        return None;
+    }
+    let mut pair = Zeroizing::new(BASE64_STANDARD.decode(pair).ok()?);
+    let colon = pair.iter().position(|byte| *byte == b':')?;
+    Some(Zeroizing::new(pair.split_off(colon + 1)))
+}
+
+/// Why a caller is refused.
+pub enum Refused {
+    /// There is no token, or an unknown one. The answer does not say which of the two.
+    Unknown,
+    Role(Role),
+    /// The signer has no tokens, so nobody may give orders.
+    Nobody,
+    /// The tokens file could not be read since the signer started.
+    Closed,
+    /// No token is enough for this.
+    Elsewhere,
+    /// The signer has owners.
+    Owned,
+}
+
+impl IntoResponse for Refused {
+    fn into_response(self) -> Response {
+        match self {
+            Self::Unknown => {
+                let message = "a bearer token of this signer is needed";
+                let error = ApiError::new(StatusCode::UNAUTHORIZED, ErrorCode::Unauthorized, message);
+                ([(WWW_AUTHENTICATE, "Bearer")], error).into_response()
+            }
+            Self::Role(role) => ApiError::lacks_role(role).into_response(),
+            Self::Nobody => {
+                let message = "this signer has no tokens, so nobody may give it orders over the network: run igra-signer \
+                               beside the signer, or set api.auth to tokens";
+                ApiError::new(StatusCode::FORBIDDEN, ErrorCode::Forbidden, message).into_response()
+            }
+            Self::Elsewhere => {
+                let message = "only igra-signer beside the signer may do this";
+                ApiError::new(StatusCode::FORBIDDEN, ErrorCode::Forbidden, message).into_response()
+            }
+            Self::Owned => {
+                let message = "this member has owners, so it accepts no admin token. The policy's `administrators` can cancel \
+                               and resume with signed commands; other commands need igra-signer in the member's pod";
+                ApiError::new(StatusCode::FORBIDDEN, ErrorCode::Forbidden, message).into_response()
+            }
+            Self::Closed => {
+                let message = "the signer cannot read its tokens, so its API is closed; its /health says why";
+                ApiError::new(StatusCode::SERVICE_UNAVAILABLE, ErrorCode::TokensUnreadable, message)
+                    .into_response()
+            }
+        }
+    }
+}

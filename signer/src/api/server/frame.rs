@@ -1,0 +1,125 @@
+//! Wraps every route: adds a request id and one log line, and gives all refusals the same form.
+
+use std::{sync::Arc, time::Instant};
+
+use axum::{
+    body::{Body, to_bytes},
+    extract::{Request, State},
+    http::{
+        HeaderMap, HeaderName, HeaderValue, StatusCode,
+        header::{CONTENT_LENGTH, CONTENT_TYPE, RETRY_AFTER},
+    },
+    middleware::Next,
+    response::{IntoResponse, Response},
+};
+use igra_api::{ErrorCode, routes::MEMBER_HEADER};
+use rand::{Rng, distributions::Alphanumeric, thread_rng};
+use tokio::time::timeout;
+use tracing::Instrument;
+
+use crate::{
+    api::{Identity, MAX_BATCH_BYTES, REQUEST_TIMEOUT, error::ApiError},
+    date,
+    metrics::{ErrorKind, Metrics},
+};
+
+/// A client may choose its own id, to find it again in the log.
+const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
+const MAX_ID_BYTES: usize = 64;
+
+/// The outermost layer. Bodies, queries and headers are never logged.
+pub async fn frame(request: Request, next: Next) -> Response {
+    let id = given_id(request.headers()).unwrap_or_else(new_id);
+    // Every log line about a request has its id, at every level.
+    let span = tracing::error_span!("request", id, method = %request.method(), path = request.uri().path());
+    let start = Instant::now();
+    let response = next.run(request).instrument(span.clone()).await;
+    let took_ms = start.elapsed().as_millis() as u64;
+    span.in_scope(|| tracing::debug!(status = response.status().as_u16(), took_ms, "answered"));
+    let mut response = shaped(response, &id);
+    let id = HeaderValue::from_str(&id).expect("an id has visible ASCII characters only");
+    response.headers_mut().insert(REQUEST_ID, id);
+    response
+}
+
+/// Counts an answer that says that the signer could not serve the request.
+pub async fn count_failure(State(metrics): State<Metrics>, request: Request, next: Next) -> Response {
+    let response = next.run(request).await;
+    if response.status().is_server_error() {
+        metrics.error(ErrorKind::Api);
+    }
+    response
+}
+
+/// Refuses a request that is meant for another member. This comes before the rate limit, because a client behind a load
+/// balancer repeats its request until it reaches the right member.
+pub async fn refuse_misdirected(State(me): State<Arc<Identity>>, request: Request, next: Next) -> Response {
+    if request.headers().get(MEMBER_HEADER).is_none_or(|wanted| *wanted == me.member) {
+        return next.run(request).await;
+    }
+    let message = format!("the request has reached {}, and not the member that it is meant for", me.member);
+    let error = ApiError::new(StatusCode::MISDIRECTED_REQUEST, ErrorCode::Misdirected, message);
+    // If the body stayed unread, the connection would be reset before the client has the response.
+    let _ = timeout(REQUEST_TIMEOUT, to_bytes(request.into_body(), MAX_BATCH_BYTES)).await;
+    error.with("member", me.member.as_str()).into_response()
+}
+
+fn given_id(headers: &HeaderMap) -> Option<String> {
+    let id = headers.get(REQUEST_ID)?.to_str().ok()?;
+    let fits = (1..=MAX_ID_BYTES).contains(&id.len()) && id.bytes().all(|byte| byte.is_ascii_graphic());
+    fits.then(|| id.to_owned())
+}
+
+fn new_id() -> String {
+    thread_rng().sample_iter(Alphanumeric).take(16).map(char::from).collect()
+}
+
+fn has_body_of_its_own(kind: &HeaderValue) -> bool {
+    kind == "application/json" || kind.as_bytes().starts_with(b"text/html")
+}
+
+/// Gives refusals their body. Ours carry an [`ApiError`], and those of libraries have only a status.
+fn shaped(mut response: Response, id: &str) -> Response {
+    let status = response.status();
+    if !status.is_client_error() && !status.is_server_error() {
+        return response;
+    }
+    let error = match response.extensions_mut().remove::<ApiError>() {
+        Some(error) => error,
+        // Readiness answers with a body of its own, and so does the page for people.
+        None if response.headers().get(CONTENT_TYPE).is_some_and(has_body_of_its_own) => return response,
+        None => ApiError::of_status(status),
+    };
+    let retry_after = response.headers().get(RETRY_AFTER).and_then(|seconds| seconds.to_str().ok());
+    let error = match retry_after.and_then(|seconds| seconds.parse::<u64>().ok()) {
+        Some(seconds) => error.with("retryAfterSeconds", seconds),
+        None => error,
+    };
+    let (mut parts, _) = response.into_parts();
+    parts.headers.remove(CONTENT_LENGTH);
+    parts.headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
+    Response::from_parts(parts, Body::from(error.body(date::now(), id).to_string()))
+}
+
+#[cfg(test)]
+mod tests {
+    use axum::{Router, middleware, routing::get};
+    use tower::ServiceExt;
+
+    use super::*;
+    use crate::log::tests::all_lines;
+
+    #[tokio::test]
+    async fn log_lines_about_a_request_have_its_id_without_any_setting() {
+        let log = all_lines();
+        let handler = get(|| async { tracing::info!("handled for the test of request ids") });
+        let routes = Router::new().route("/", handler).layer(middleware::from_fn(frame));
+        let request = Request::get("/").header(REQUEST_ID, "invoice-7-again").body(Body::empty()).unwrap();
+
+        routes.oneshot(request).await.unwrap();
+
+        let text = log.text();
+        let line = text.lines().find(|line| line.contains("for the test of request ids")).unwrap();
+        assert!(line.contains("\"id\":\"invoice-7-again\""), "{line}");
+    }
+}

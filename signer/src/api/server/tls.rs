@@ -1,0 +1,136 @@
+//! Speaks TLS on the API's port. The same port goes on taking plain HTTP where no token crosses a network: from this
+//! machine, and for the routes without a token.
+
+use std::{
+    io,
+    net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr},
+    sync::Arc,
+    time::Duration,
+};
+
+use axum::{
+    extract::Request,
+    http::StatusCode,
+    middleware::Next,
+    response::{IntoResponse, Response},
+};
+use igra_api::ErrorCode;
+use rustls::{
+    CertificateError::ExpiredContext,
+    Error::InvalidCertificate,
+    RootCertStore, ServerConfig,
+    client::verify_server_cert_signed_by_trust_anchor,
+    crypto::ring,
+    pki_types::{CertificateDer, PrivateKeyDer, UnixTime, pem::PemObject},
+    server::ParsedCertificate,
+};
+use tokio::{
+    io::{AsyncRead, AsyncWrite},
+    net::TcpStream,
+    sync::watch,
+};
+use tokio_rustls::TlsAcceptor;
+
+use crate::api::error::ApiError;
+
+/// The first byte of a TLS handshake. No HTTP request begins with it.
+const HANDSHAKE: u8 = 0x16;
+/// Both PEM formats of a key with a password have this word.
+const ENCRYPTED: &[u8] = b"ENCRYPTED";
+/// `kubectl port-forward` comes from one of these. The rest of 127.0.0.0/8 may stand for other machines: a service mesh
+/// passes their connections on from there.
+const THIS_MACHINE: [IpAddr; 2] = [IpAddr::V4(Ipv4Addr::LOCALHOST), IpAddr::V6(Ipv6Addr::LOCALHOST)];
+
+/// The newest certificate that is valid. None until there is one.
+pub(crate) type Newest = watch::Receiver<Option<Certificate>>;
+
+/// A certificate and its key.
+#[derive(Clone)]
+pub(crate) struct Certificate {
+    acceptor: TlsAcceptor,
+    /// In seconds since 1970.
+    pub ends: Option<u64>,
+}
+
+/// The texts never quote a file, which may hold any secret.
+#[derive(Debug, PartialEq, Eq, thiserror::Error)]
+pub(crate) enum CertificateError {
+    #[error("api.tls.certificateFile has no certificate in PEM")]
+    Certificate,
+    #[error("api.tls.keyFile has no private key in PEM")]
+    Key,
+    #[error("the key in api.tls.keyFile has a password: remove it with `openssl pkey -in OLD -out NEW`")]
+    Password,
+    #[error(
+        "the key in api.tls.keyFile is not supported: use RSA with 2048 to 4096 bits, ECDSA with P-256 or P-384, or Ed25519"
+    )]
+    Unsupported,
+    #[error(
+        "the certificate and the key of api.tls do not belong together, or the first certificate is not the server's own"
+    )]
+    Pair,
+}
+
+/// Marks a request that crossed a network in plain text although the port has TLS.
+#[derive(Clone, Copy)]
+pub(crate) struct Exposed;
+
+pub(crate) trait Stream: AsyncRead + AsyncWrite + Send + Unpin {}
+impl<T: AsyncRead + AsyncWrite + Send + Unpin> Stream for T {}
+
+impl Certificate {
+    pub(crate) fn from_pem(chain: &[u8], key: &[u8]) -> Result<Self, CertificateError> {
+        let chain: Option<Vec<_>> = CertificateDer::pem_slice_iter(chain).map(Result::ok).collect();
+        let chain = chain.filter(|chain| !chain.is_empty()).ok_or(CertificateError::Certificate)?;
+        let ends = end_of(&chain[0]);
+        if key.windows(ENCRYPTED.len()).any(|text| text == ENCRYPTED) {
+            return Err(CertificateError::Password);
+        }
+        let key = PrivateKeyDer::from_pem_slice(key).map_err(|_| CertificateError::Key)?;
+        #[expect(deprecated, reason = "iroh uses this provider, and the tree has no other")]
+        let provider = Arc::new(ring::default_provider());
+        provider.key_provider.load_private_key(key.clone_key()).map_err(|_| CertificateError::Unsupported)?;
+        let config = ServerConfig::builder_with_provider(provider)
+            .with_safe_default_protocol_versions()
+            .and_then(|builder| builder.with_no_client_auth().with_single_cert(chain, key))
+            .map_err(|_| CertificateError::Pair)?;
+        Ok(Self { acceptor: TlsAcceptor::from(Arc::new(config)), ends })
+    }
+}
+
+/// rustls shows the end of a certificate only in its refusal of one that has ended.
+fn end_of(certificate: &CertificateDer<'_>) -> Option<u64> {
+    let (parsed, never) =
+        (ParsedCertificate::try_from(certificate).ok()?, UnixTime::since_unix_epoch(Duration::MAX));
+    match verify_server_cert_signed_by_trust_anchor(&parsed, &RootCertStore::empty(), &[], never, &[]) {
+        Err(InvalidCertificate(ExpiredContext { not_after, .. })) => Some(not_after.as_secs()),
+        Ok(()) | Err(_) => None,
+    }
+}
+
+/// Makes the handshake if the client begins one.
+pub(crate) async fn open(
+    stream: TcpStream,
+    peer: SocketAddr,
+    tls: Option<Newest>,
+) -> io::Result<(Box<dyn Stream>, Option<Exposed>)> {
+    let Some(newest) = tls else { return Ok((Box::new(stream), None)) };
+    let mut first = [0];
+    stream.peek(&mut first).await?;
+    if first != [HANDSHAKE] {
+        let is_local = THIS_MACHINE.contains(&peer.ip().to_canonical());
+        return Ok((Box::new(stream), (!is_local).then_some(Exposed)));
+    }
+    let Certificate { acceptor, .. } =
+        newest.borrow().clone().ok_or_else(|| io::Error::other("no certificate"))?;
+    Ok((Box::new(acceptor.accept(stream).await?), None))
+}
+
+/// The layer of all routes that need a token.
+pub(crate) async fn required(request: Request, next: Next) -> Response {
+    if request.extensions().get::<Exposed>().is_none() {
+        return next.run(request).await;
+    }
+    let message = "this API has TLS: use https://, and replace a token that was sent without it";
+    ApiError::new(StatusCode::FORBIDDEN, ErrorCode::TlsRequired, message).into_response()
+}

@@ -1,0 +1,75 @@
+//! Starts a signer, runs its loop, and stops it.
+
+pub(crate) mod auditing;
+pub(crate) mod event_folder;
+pub(crate) mod last_error;
+pub(crate) mod offline;
+pub(crate) mod process;
+pub(crate) mod reload;
+pub(crate) mod resources;
+pub(crate) mod serving;
+pub(crate) mod start;
+pub(crate) mod tasks;
+#[cfg(test)]
+mod tests;
+
+use igra_config::Config;
+
+use self::reload::log::{self, WatchedLog};
+use crate::{error::RunError, handle::ApiHandle};
+
+/// Runs one signer until `stop` resolves, or until something that it cannot do without fails.
+pub async fn run(config: Config, stop: impl Future<Output = ()> + Send) -> Result<(), RunError> {
+    run_with(config, None, stop).await
+}
+
+/// As [`run`], with a log that follows the configuration's file.
+async fn run_with(
+    config: Config,
+    log: Option<WatchedLog>,
+    stop: impl Future<Output = ()> + Send,
+) -> Result<(), RunError> {
+    let data_dir = config.data_dir.clone();
+    let ended = run_to_its_end(config, log, stop).await;
+    if let Err(error) = &ended {
+        last_error::remember(&data_dir, error.kind());
+    }
+    ended
+}
+
+async fn run_to_its_end(
+    config: Config,
+    log: Option<WatchedLog>,
+    stop: impl Future<Output = ()> + Send,
+) -> Result<(), RunError> {
+    let mut started = start::start(config.clone()).await?;
+    if let Some(log) = log {
+        let metrics = started.signer.metrics.clone();
+        started.tasks.spawn("the watch over the configuration", log::watch(log, config, metrics));
+    }
+    let ended = started.run_until(stop).await;
+    started.shutdown().await;
+    ended
+}
+
+/// A signer inside another program, which speaks to it by function calls.
+pub struct Embedded(start::Started);
+
+impl Embedded {
+    /// Reads the store and opens all ports. The signer answers once it [runs](Self::run).
+    pub async fn start(config: Config) -> Result<Self, RunError> {
+        Ok(Self(start::start(config).await?))
+    }
+
+    /// With this handle the program asks for payments and looks at them.
+    pub fn handle(&self) -> ApiHandle {
+        self.0.handle.clone()
+    }
+
+    /// See [`run`].
+    pub async fn run(mut self, stop: impl Future<Output = ()> + Send) -> Result<(), RunError> {
+        let ended = self.0.run_until(stop).await;
+        self.0.shutdown().await;
+        ended
+    }
+}

@@ -1,0 +1,64 @@
+//! Keeps the copies of the audit log up to date.
+
+use std::time::Duration;
+
+use tokio::{sync::watch, task::spawn_blocking, time::sleep};
+
+use crate::{
+    audit::Copies,
+    health::{CheckStatus, Concern},
+    log::in_one_line,
+    metrics::{ErrorKind, Metrics},
+};
+
+/// Entries of this much time are written together.
+const GATHER: Duration = Duration::from_millis(500);
+
+/// The time between two tries while a copy cannot be written.
+const TRY_AGAIN: Duration = Duration::from_secs(5);
+
+/// Writes new entries for as long as the signer runs. If a copy cannot be written, `concern` and the metrics say so,
+/// and its lines follow when it can.
+pub(crate) async fn keep_copies(
+    mut copies: Copies,
+    mut newest: watch::Receiver<u64>,
+    concern: Concern,
+    metrics: Metrics,
+) {
+    let mut waits = false;
+    loop {
+        let upto = *newest.borrow_and_update();
+        let writing = spawn_blocking(move || (copies.write_up_to(upto), copies));
+        let Ok((written, back)) = writing.await else { return };
+        copies = back;
+        let missing = (upto + 1).saturating_sub(copies.next());
+        metrics.audit_unwritten_entries.set(i64::try_from(missing).unwrap_or(i64::MAX));
+        if let Err(error) = written {
+            let text = in_one_line(&error);
+            metrics.error(ErrorKind::Audit);
+            if !waits {
+                tracing::error!(
+                    error = text,
+                    "could not write a copy of the audit log; the store has the missing lines"
+                );
+            }
+            waits = true;
+            concern.set(Some((CheckStatus::Warn, text)));
+            sleep(TRY_AGAIN).await;
+            continue;
+        }
+        if std::mem::take(&mut waits) {
+            tracing::info!("the copies of the audit log can be written again");
+        }
+        let last = copies.next() - 1;
+        concern.set(Some((CheckStatus::Pass, format!("the copies are complete up to entry {last}"))));
+        sleep(GATHER).await;
+        if missing > 0 {
+            continue;
+        }
+        // The sender is dropped only when the signer ends.
+        if newest.changed().await.is_err() {
+            return std::future::pending().await;
+        }
+    }
+}

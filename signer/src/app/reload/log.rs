@@ -1,0 +1,63 @@
+//! Changes the log when its settings in the configuration file change. All other settings need another start.
+
+use std::path::{Path, PathBuf};
+
+use igra_config::{Config, ConfigError, LogConfig};
+
+use crate::{
+    log::{Log, LogError, in_one_line},
+    metrics::{ErrorKind, Metrics, WatchedFile},
+    watched_file::Reread,
+};
+
+/// The log of this process, and the file with its settings.
+pub struct WatchedLog {
+    /// The running log that takes the new level and format.
+    pub log: Log,
+    /// The configuration file. If it names a separate file for the log settings, that one is watched instead.
+    pub file: PathBuf,
+}
+
+/// Why a changed file changes nothing.
+#[derive(Debug, thiserror::Error)]
+enum Refused {
+    #[error(transparent)]
+    File(#[from] ConfigError),
+    #[error(transparent)]
+    Log(#[from] LogError),
+}
+
+/// Changes the log each time its settings in the file change. Logs an error if the file cannot be taken.
+pub(crate) async fn watch(watched: WatchedLog, running: Config, metrics: Metrics) {
+    let WatchedLog { log, file } = watched;
+    let settings = running.log_settings_file.as_deref().unwrap_or(&file);
+    let (mut reread, mut in_force) = (Reread::unread(settings), running.log.clone());
+    loop {
+        // The content only shows that something has changed. `take` reads the file again, with the environment's
+        // variables.
+        reread.next().await;
+        match take(&log, &file, &in_force) {
+            Ok(found) => {
+                metrics.process.refused(WatchedFile::Config, false);
+                in_force = found.log.clone();
+                if found != (Config { log: in_force.clone(), ..running.clone() }) {
+                    tracing::info!("the configuration has changed, and the next start will use it");
+                }
+            }
+            Err(error) => {
+                metrics.error(ErrorKind::Config);
+                metrics.process.refused(WatchedFile::Config, true);
+                tracing::error!(error = in_one_line(&error), "the new configuration cannot be taken");
+            }
+        }
+    }
+}
+
+fn take(log: &Log, file: &Path, in_force: &LogConfig) -> Result<Config, Refused> {
+    let found = Config::load(file)?;
+    if found.log != *in_force {
+        log.change(&found.log)?;
+        tracing::info!(filter = found.log.level, format = ?found.log.format, "the log has changed");
+    }
+    Ok(found)
+}

@@ -1,0 +1,85 @@
+//! Reads the API's tokens, and reads them again when their file changes, so that a token can be removed without a
+//! restart. The API is closed until a valid file was read.
+
+use std::path::Path;
+
+use igra_config::{ConfigError, TokensFile, health::TOKENS_REFUSED};
+use tokio::sync::watch;
+
+use crate::{
+    api::Tokens,
+    health::{CheckStatus, Concern},
+    log::in_one_line,
+    metrics::{ErrorKind, Metrics, WatchedFile},
+    watched_file::Reread,
+};
+
+/// Watches the tokens file of one member.
+pub(crate) struct TokensWatch {
+    file: Reread,
+    member: String,
+    newest: watch::Sender<Option<Tokens>>,
+    concern: Concern,
+    metrics: Metrics,
+}
+
+impl TokensWatch {
+    /// Reads the tokens for the first time.
+    pub(crate) fn open(file: &Path, member: &str, concern: Concern, metrics: Metrics) -> Self {
+        let (file, newest) = (Reread::unread(file), watch::channel(None).0);
+        let mut watch = Self { file, member: member.to_owned(), newest, concern, metrics };
+        let content = watch.file.read();
+        watch.take(content);
+        watch
+    }
+
+    pub(crate) fn newest(&self) -> watch::Receiver<Option<Tokens>> {
+        self.newest.subscribe()
+    }
+
+    /// Puts new tokens in force, for as long as the signer runs. Reports a file that is not valid, and keeps the old
+    /// tokens.
+    pub(crate) async fn run(mut self) {
+        loop {
+            let content = self.file.next().await;
+            self.take(Ok(content));
+        }
+    }
+
+    fn take(&self, content: Result<Vec<u8>, ConfigError>) {
+        match content.and_then(|content| TokensFile::parse(self.file.file(), &content)) {
+            Ok(file) => {
+                let in_clear = told_in_clear(&file);
+                if let Some(in_clear) = &in_clear {
+                    tracing::warn!("{in_clear}");
+                }
+                self.metrics.process.refused(WatchedFile::Tokens, false);
+                self.newest.send_replace(Some(Tokens::new(&file, &self.member)));
+                self.concern.set(in_clear.map(|in_clear| (CheckStatus::Warn, in_clear)));
+                tracing::info!(count = file.tokens.len(), "took the tokens");
+            }
+            Err(error) => {
+                // If the check fails, clients are sent to other members. This member still signs with the others.
+                let (status, result) = match *self.newest.borrow() {
+                    Some(_) => (CheckStatus::Warn, TOKENS_REFUSED),
+                    None => (CheckStatus::Fail, "the API is closed, because its tokens cannot be read"),
+                };
+                let error = in_one_line(&error);
+                tracing::error!(error, "{result}");
+                // Counted before it is shown, so that somebody who sees the message finds the count as well.
+                self.metrics.error(ErrorKind::Config);
+                self.metrics.process.refused(WatchedFile::Tokens, true);
+                self.concern.set(Some((status, format!("{result}: {error}"))));
+            }
+        }
+    }
+}
+
+fn told_in_clear(file: &TokensFile) -> Option<String> {
+    let names: Vec<&str> = file.in_clear().collect();
+    let names = (!names.is_empty()).then(|| names.join(", "))?;
+    Some(format!(
+        "the tokens of {names} are in plain text, so they do not give the role admin: `igra-signer token --existing` \
+         prints the hash to write in their place"
+    ))
+}

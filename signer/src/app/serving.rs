@@ -1,0 +1,129 @@
+//! Starts and stops the HTTP servers of a signer.
+
+use std::{net::SocketAddr, sync::Arc, time::Duration};
+
+use igra_config::Config;
+use igra_group::{Group, MemberIndex};
+use rustix::io::Errno;
+use tokio::{
+    net::{TcpListener, TcpSocket},
+    sync::watch,
+    time::timeout,
+};
+
+use super::tasks::Tasks;
+use crate::{
+    api::{Access, Api, Identity, RateLimit, serve_admin, server::tls, socket},
+    error::RunError,
+    handle::ApiHandle,
+    health::Health,
+    log::in_one_line,
+    metrics::Metrics,
+    policy::Rules,
+};
+
+/// How long open requests may take when the signer stops.
+const CLOSING: Duration = Duration::from_secs(2);
+
+/// Connections that may wait until the server accepts them. If the kernel has no room for another one, its client tries
+/// again after one second, then after two, and so on.
+const BACKLOG: u32 = 4096;
+
+/// The running servers.
+pub(crate) struct Serving {
+    // Dropping it tells the servers to stop.
+    stop: watch::Sender<()>,
+    servers: Tasks,
+}
+
+/// Makes the API from this signer's configuration.
+pub(crate) fn api(
+    config: &Config,
+    (group, me): (&Group, MemberIndex),
+    handle: ApiHandle,
+    metrics: &Metrics,
+    rules: watch::Receiver<Rules>,
+    access: Access,
+) -> Result<Api, RunError> {
+    let identity = Identity::new(group, me).ok_or_else(|| RunError::NoSuchMember(config.member.clone()))?;
+    let verifier = Arc::new(move || rules.borrow().verifier.clone());
+    Ok(Api { handle, verifier, access, identity: Arc::new(identity), metrics: metrics.clone() })
+}
+
+impl Serving {
+    /// Opens the admin port.
+    pub(crate) fn start(config: &Config, health: Health, metrics: Metrics) -> Result<Self, RunError> {
+        let mut serving = Self { stop: watch::channel(()).0, servers: Tasks::default() };
+        let listener = listen(config.admin.listen)?;
+        let admin = serve_admin(listener, health, metrics, serving.told_to_stop());
+        serving.servers.spawn("the server of health and metrics", admin);
+        Ok(serving)
+    }
+
+    /// Opens the API: its port, and the socket for the commands beside the signer.
+    pub(crate) fn open_api(
+        &mut self,
+        config: &Config,
+        api: Api,
+        tls: Option<tls::Newest>,
+    ) -> Result<(), RunError> {
+        let rate = RateLimit {
+            per_second: config.api.rate_limit_per_second,
+            burst: config.api.rate_limit_burst,
+            proxies: config.api.trusted_proxies.clone().into(),
+        };
+        let listener = listen(config.api.listen)?;
+        match socket::listen(&config.data_dir) {
+            Ok(listener) => {
+                let commands = api.clone().serve_socket(listener, self.told_to_stop());
+                self.servers.spawn("the server of the commands", commands);
+            }
+            // A member that cannot write here must not pass for healthy, or a wrong user would reach all members.
+            Err(source) if Errno::from_io_error(&source) == Some(Errno::ACCESS) => {
+                return Err(RunError::DataFolder { folder: config.data_dir.clone(), source });
+            }
+            // A member with owners could get no order at all.
+            Err(source) if matches!(api.access, Access::WithoutOrders(_)) => {
+                return Err(RunError::Socket { socket: socket::path(&config.data_dir), source });
+            }
+            // Some file systems have no sockets. The group pays without it, and orders can go over the API's port.
+            Err(error) => {
+                let socket = socket::path(&config.data_dir);
+                tracing::warn!(error = in_one_line(&error), socket = %socket.display(), "could not open the socket for commands");
+            }
+        }
+        self.servers.spawn("the API server", api.serve_with(listener, rate, tls, self.told_to_stop()));
+        Ok(())
+    }
+
+    fn told_to_stop(&self) -> impl Future<Output = ()> + Send + 'static {
+        let mut stopped = self.stop.subscribe();
+        // Nothing is ever sent; the error says that the sender is gone.
+        async move { while stopped.changed().await.is_ok() {} }
+    }
+
+    /// Waits until a server ends although nobody stopped it, and returns its name.
+    pub(crate) async fn ended(&mut self) -> &'static str {
+        self.servers.ended().await
+    }
+
+    /// Answers the open requests and closes the ports.
+    pub(crate) async fn shutdown(self) {
+        let Self { stop, mut servers } = self;
+        drop(stop);
+        if timeout(CLOSING, servers.all_ended()).await.is_err() {
+            tracing::debug!("a client held on to its connection");
+        }
+    }
+}
+
+fn listen(listen: SocketAddr) -> Result<TcpListener, RunError> {
+    let socket = || {
+        let socket = if listen.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
+        // The last run's connections may still be closing.
+        socket.set_reuseaddr(true)?;
+        socket.bind(listen)?;
+        socket.listen(BACKLOG)
+    };
+    socket().map_err(|source| RunError::Listen { listen, source })
+}

@@ -1,0 +1,420 @@
+//! Starts a signer in this order: keys, policy, admin port, store, chain, gossip, API. Stops it in the reverse order.
+
+use std::{collections::VecDeque, future::Future, sync::Arc, time::Duration};
+
+use igra_config::Config;
+use igra_core::{Coordinator, Input, Millis, Records, SourceName, StoreWarnings, Timing, UnixSeconds};
+use igra_group::{Group, MemberIndex};
+use tokio::{sync::watch, task::spawn_blocking, time::timeout};
+
+use super::{
+    auditing::keep_copies,
+    event_folder, last_error,
+    reload::{certificate::CertificateWatch, tokens::TokensWatch},
+    resources,
+    serving::{self, Serving},
+    tasks::Tasks,
+};
+use crate::{
+    api::{Access, folder::Folder},
+    audit::Copies,
+    books::Books,
+    chain::{Beginning, BreakerSettings, CLOCKS_DIFFER, Chain, ChainMetrics, Node, WatchedCoins},
+    date::utc_now,
+    disk::Disk,
+    error::{PolicyError, RunError},
+    gossip::{Gossip, GossipHandle, GossipMetrics, Settings},
+    handle::{ApiHandle, pace::Pace, queues::Queues},
+    health::{Concern, Health, Heartbeat, checks::Checks, loop_state::Standing},
+    keys::{SigningKey, TransportKey},
+    memory,
+    metrics::Metrics,
+    policy::{
+        self, Rules, Setting,
+        baseline::BothPolicies,
+        is_for_play,
+        owners::{Pinned, check_nodes},
+        source_names,
+    },
+    runtime::{
+        Signer, Turn,
+        arrivals::Arrivals,
+        bookkeeping::{Bookkeeping, witness},
+        clock::Clock,
+        effects::Performer,
+        last_backup::LastBackup,
+        submitting::{Submitting, submitting},
+    },
+    store::{Identity, Store, StoreError},
+    watched_file::Reread,
+};
+
+/// The most time for each edge to close. The process has 20 seconds in all.
+const CLOSING: Duration = Duration::from_secs(6);
+
+/// A signer with all its edges.
+pub(crate) struct Started {
+    pub(crate) signer: Signer,
+    pub(crate) arrivals: Arrivals,
+    pub(crate) handle: ApiHandle,
+    chain: Chain,
+    gossip: Gossip,
+    serving: Serving,
+    /// The tasks beside the loop. They end when dropped.
+    pub(crate) tasks: Tasks,
+}
+
+/// Everything that comes from the configuration. It is checked before anything is opened.
+struct Ready {
+    config: Config,
+    group: Group,
+    me: MemberIndex,
+    signing_key: SigningKey,
+    transport_key: TransportKey,
+    policy: PolicySource,
+    source_names: Vec<SourceName>,
+}
+
+/// Where the policy comes from.
+enum PolicySource {
+    File(Box<Rules>, Reread),
+    /// The store may have a later policy than the file, so the choice waits until it is open.
+    Owners(Box<Pinned>),
+}
+
+pub(crate) async fn start(config: Config) -> Result<Started, RunError> {
+    let ready = ready(config)?;
+    let (health, metrics) = (Health::starting(), Metrics::new());
+    metrics.group.begin(&ready.group);
+    if let Some(kind) = last_error::take(&ready.config.data_dir) {
+        metrics.error(kind);
+    }
+    // Reading a large store takes a while. The admin port shows meanwhile that the process is alive.
+    let serving = Serving::start(&ready.config, health.clone(), metrics.clone())?;
+    let (store, records) = open(&ready).await?;
+    start_edges(ready, (store, records), serving, health, metrics).await
+}
+
+fn ready(config: Config) -> Result<Ready, RunError> {
+    let group = config.group().map_err(RunError::Group)?;
+    let me =
+        group.index_by_name(&config.member).ok_or_else(|| RunError::NoSuchMember(config.member.clone()))?;
+    let signing_key = SigningKey::load(&config.keys)?;
+    signing_key.check_member(&group, me)?;
+    let transport_key = TransportKey::read(&config.keys.transport_key_file)?;
+    transport_key.check_member(&group, me)?;
+    let policy = match signing_key.owners() {
+        Some(pin) => PolicySource::Owners(Box::new(Pinned::new(pin, &config, &group))),
+        None => {
+            let (rules, file) = Rules::load(&config.policy_file, &Setting::of(&config, &group))?;
+            PolicySource::File(Box::new(rules), file)
+        }
+    };
+    let source_names = source_names::read(&config.policy_file)?;
+    Ok(Ready { config, group, me, signing_key, transport_key, policy, source_names })
+}
+
+/// Opens and reads the store on another thread, because that blocks for long if the store is large.
+async fn open(ready: &Ready) -> Result<(Store, Records), RunError> {
+    let identity = Identity::of(&ready.group, ready.me, ready.config.volume_id.clone())
+        .ok_or_else(|| RunError::NoSuchMember(ready.config.member.clone()))?;
+    let dir = ready.config.data_dir.join("store");
+    let opened = spawn_blocking(move || {
+        let store = Store::open(&dir, &identity)?;
+        let mut records = Records::load(Arc::new(store.clone())).map_err(RunError::Records)?;
+        if store.is_behind() {
+            records.note_lost_writes();
+        }
+        Ok((store, records))
+    });
+    opened.await.map_err(|_| StoreError::Interrupted)?
+}
+
+async fn start_edges(
+    ready: Ready,
+    (store, records): (Store, Records),
+    mut serving: Serving,
+    health: Health,
+    metrics: Metrics,
+) -> Result<Started, RunError> {
+    let Ready { config, group, me, signing_key, transport_key, policy, source_names } = ready;
+    let (rules, policy_file, pinned) = match policy {
+        PolicySource::File(..) if records.signed_policy().is_some() => {
+            return Err(PolicyError::Unpinned.into());
+        }
+        PolicySource::File(rules, file) => (*rules, file, None),
+        PolicySource::Owners(pinned) => {
+            (pinned.at_start(&records)?, Reread::unread(&pinned.file), Some(pinned))
+        }
+    };
+    let mut tasks = Tasks::default();
+    let books = Arc::new(Books::open(store.clone(), &group)?);
+    let (senders, requests) = Queues::new();
+    let handle = ApiHandle::with_senders(senders).with_books(&books);
+    let (senders, arrivals) = Arrivals::new(requests);
+
+    check_nodes(&config.kaspa_node.endpoints, &rules)?;
+    let chain_metrics = ChainMetrics::register(metrics.registry())?;
+    let node = Node::new(&config.kaspa_node.endpoints, BreakerSettings::default(), chain_metrics.clone());
+    if let Some(most) = memory::room_for_utxos() {
+        node.limit_utxos(most);
+    }
+    let mut both = pinned.clone().map(|pinned| BothPolicies::new(pinned, node.clone()));
+    both.iter_mut().for_each(|both| _ = both.follow(&rules, records.baseline()));
+    let (watching, watched_coins) = watch::channel(Arc::new(records.watched()));
+    let born = signing_key.born().and_then(|born| birthday(born, utc_now(), records.cursor().is_some()));
+    let beginning = Beginning { cursor: records.cursor(), born, watched: watched_coins };
+    let cursor_daa = records.cursor_daa();
+    let chain = Chain::start(
+        node,
+        &group,
+        beginning,
+        cursor_daa,
+        senders.chain,
+        chain_metrics,
+        witness(books.clone()),
+    );
+    let (submitting, work_off) = submitting(chain.submitter(), senders.outcomes);
+    tasks.spawn("the queue of transactions to submit", work_off);
+
+    let settings = Settings { drop_gossip: gossip_is_dropped(), ..Settings::of(&config, &group, me) };
+    let secret = transport_key.for_endpoint();
+    let gossip = Gossip::spawn(settings, &secret, senders.gossip, GossipMetrics::register(&metrics)?).await?;
+
+    let disk = Disk::default();
+    let checks = Checks::new(&group, &store, chain.health(), gossip.handle(), &metrics, disk.clone());
+    let standing = checks.standing.clone();
+    let reader = match pinned {
+        Some(pinned) => pinned.reader(rules.clone()),
+        None => policy::unsigned(policy_file.file(), Setting::of(&config, &group)),
+    };
+    let watched = policy::watch(policy_file, reader, senders.rules, checks.policy.clone(), metrics.clone());
+    tasks.spawn("the watch over the policy", watched);
+    let resources = resources::watch(config.data_dir.clone(), metrics.process.clone(), disk.clone());
+    tasks.spawn("the watch over memory and disk", resources);
+    let (audited, newest_entry) = watch::channel(0);
+    if let Some(copies) = Copies::of(&config, &store) {
+        let writing = keep_copies(copies, newest_entry, checks.audit.clone(), metrics.clone());
+        tasks.spawn("the writer of the audit log's copies", writing);
+    }
+    let (bookkeeping, keeping) = Bookkeeping::new(books, disk.clone(), metrics.clone());
+    tasks.spawn("the keeper of the books", keeping);
+    let access = access(&config, &mut tasks, checks.tokens.clone(), &metrics);
+    let access = if rules.signed.is_some() { Access::WithoutOrders(Box::new(access)) } else { access };
+    let (newest, newest_rules) = watch::channel(rules.clone());
+    let api = serving::api(&config, (&group, me), handle.clone(), &metrics, newest_rules, access)?;
+    if let Some(events) = &config.events {
+        let folder = Folder::new(events.folder.clone(), api.clone());
+        tasks
+            .spawn("the watch over the folder of events", event_folder::watch(folder, checks.folder.clone()));
+    }
+    let tls = config.api.tls.as_ref().map(|files| {
+        let watch = CertificateWatch::open(files, checks.certificate.clone(), metrics.clone());
+        let newest = watch.newest();
+        tasks.spawn("the watch over the certificate", watch.run());
+        newest
+    });
+    serving.open_api(&config, api, tls)?;
+
+    let heartbeat = Heartbeat::new();
+    let own = Own { config, group, me, signing_key, transport_key, rules, both, source_names };
+    let edges = Edges {
+        gossip: gossip.handle(),
+        submitting,
+        watching,
+        audited,
+        bookkeeping,
+        disk,
+        rules: newest,
+        heartbeat: heartbeat.clone(),
+        pace: handle.pace(),
+        standing,
+        metrics,
+    };
+    let signer = begin(own, store, records, edges).await?;
+    health.begin(heartbeat, move || checks.clone().run());
+    Ok(Started { signer, arrivals, handle, chain, gossip, serving, tasks })
+}
+
+fn access(config: &Config, tasks: &mut Tasks, concern: Concern, metrics: &Metrics) -> Access {
+    let Some(file) = &config.api.tokens_file else {
+        return Access::Open { orders: is_for_play(config.network) };
+    };
+    let watch = TokensWatch::open(file, &config.member, concern, metrics.clone());
+    let newest = watch.newest();
+    tasks.spawn("the watch over the tokens", watch.run());
+    Access::Tokens(newest)
+}
+
+/// The keys, rules and settings that the loop needs.
+struct Own {
+    config: Config,
+    group: Group,
+    me: MemberIndex,
+    signing_key: SigningKey,
+    transport_key: TransportKey,
+    rules: Rules,
+    both: Option<BothPolicies>,
+    source_names: Vec<SourceName>,
+}
+
+/// The handles of the edges that the loop needs.
+struct Edges {
+    gossip: GossipHandle,
+    submitting: Submitting,
+    watching: watch::Sender<WatchedCoins>,
+    audited: watch::Sender<u64>,
+    bookkeeping: Bookkeeping,
+    disk: Disk,
+    rules: watch::Sender<Rules>,
+    heartbeat: Heartbeat,
+    standing: Standing,
+    pace: Pace,
+    metrics: Metrics,
+}
+
+/// Restores the core and takes its first step, which begins a new epoch and repeats what was not finished.
+async fn begin(own: Own, store: Store, records: Records, edges: Edges) -> Result<Signer, StoreError> {
+    let Own { config, group, me, signing_key, transport_key, rules, both, source_names } = own;
+    let signed = rules.signed.is_some().then(|| rules.input(&signing_key));
+    let Rules { policy, verifier, .. } = rules;
+    let Edges {
+        gossip,
+        submitting,
+        watching,
+        audited,
+        bookkeeping,
+        disk,
+        rules,
+        heartbeat,
+        standing,
+        pace,
+        metrics,
+    } = edges;
+    let clock = Clock::new();
+    let (timing, warnings) = (timing(&config), store.warnings());
+    let (coordinator, step) =
+        Coordinator::restore(group.clone(), me, policy, timing, records, warnings, clock.now());
+    let epoch = coordinator.epoch();
+    let performer = Performer {
+        group,
+        me,
+        signing_key,
+        transport_key,
+        gossip,
+        submitting,
+        verifier,
+        disk: disk.clone(),
+        metrics: metrics.clone(),
+        spans: Default::default(),
+    };
+    let (own, suspected) = (VecDeque::new(), warnings != StoreWarnings::default() || store.is_behind());
+    let mut signer = Signer {
+        last_backup: LastBackup::read(&config.data_dir, &metrics),
+        coordinator,
+        store,
+        performer,
+        clock,
+        heartbeat,
+        metrics,
+        pace,
+        standing,
+        troubles: Vec::new(),
+        suspected,
+        rules,
+        both,
+        watching,
+        watched: 0,
+        room_for_events: memory::room_for_events(),
+        disk,
+        audited,
+        bookkeeping,
+        own,
+    };
+    let mut turn = Turn::default();
+    let _ = turn.add(step, &signer.metrics);
+    for input in signed.into_iter().chain([Input::SourceNames(source_names)]) {
+        let _ = signer.input(input, &mut turn);
+    }
+    signer.finish(turn).await?;
+    let view = signer.coordinator.view();
+    signer.show_standing(&view);
+    tracing::info!(member = config.member, epoch, "the signer runs");
+    Ok(signer)
+}
+
+pub(crate) fn timing(config: &Config) -> Timing {
+    let timing = &config.timing;
+    Timing {
+        view_timeout: Millis(timing.view_timeout_ms),
+        view_timeout_cap: Millis(timing.view_timeout_cap_ms),
+        rank_delay: Millis(timing.rank_delay_ms),
+        catch_up: Millis(timing.catch_up_interval_ms),
+    }
+}
+
+/// Checks the date of a key. A first start waits for it, however far ahead it is. An earlier version did not, so a signer
+/// that has read the chain may have signed before a date in the future. That date says nothing.
+fn birthday(born: UnixSeconds, now: UnixSeconds, has_read_chain: bool) -> Option<UnixSeconds> {
+    if born.0 > now.0.saturating_add(CLOCKS_DIFFER) {
+        tracing::warn!(born = born.0, now = now.0, "the signing key is dated in the future");
+        return (!has_read_chain).then_some(born);
+    }
+    Some(born)
+}
+
+/// A switch for tests, which show with it that the group pays without gossip.
+fn gossip_is_dropped() -> bool {
+    let dropped = std::env::var_os("IGRA_TEST_DROP_GOSSIP").is_some_and(|value| value == "1");
+    if dropped {
+        tracing::warn!("IGRA_TEST_DROP_GOSSIP is set: no message goes by gossip");
+    }
+    dropped
+}
+
+impl Started {
+    /// Runs the loop until `stop` resolves, the store fails, or a task beside the loop ends by itself.
+    pub(crate) async fn run_until(&mut self, stop: impl Future<Output = ()> + Send) -> Result<(), RunError> {
+        let Self { signer, arrivals, chain, serving, tasks, handle: _, gossip: _ } = self;
+        let broken = tokio::select! {
+            ended = signer.turn_until(stop, arrivals) => return Ok(ended?),
+            () = chain.ended() => "the watch over the kaspa node",
+            name = serving.ended() => name,
+            name = tasks.ended() => name,
+        };
+        Err(RunError::Ended(broken))
+    }
+
+    /// Takes no more requests, says goodbye to the peers, disconnects from the node and closes the store.
+    pub(crate) async fn shutdown(self) {
+        let Self { signer, arrivals, handle: _, chain, gossip, serving, mut tasks } = self;
+        drop(arrivals);
+        serving.shutdown().await;
+        tasks.abort().await;
+        closing("gossip", gossip.shutdown()).await;
+        closing("the kaspa node", chain.shutdown()).await;
+        drop(signer);
+        tracing::info!("the signer has stopped");
+    }
+}
+
+async fn closing(what: &str, close: impl Future<Output = ()>) {
+    if timeout(CLOSING, close).await.is_err() {
+        tracing::warn!("{what} did not close in time");
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_date_in_the_far_future_is_dropped_only_by_a_signer_that_has_run_before() {
+        let now = UnixSeconds(1_800_000_000);
+        let is_kept =
+            |ahead: u64, has_read_chain| birthday(UnixSeconds(now.0 + ahead), now, has_read_chain).is_some();
+
+        assert!(is_kept(3_600, true) && !is_kept(3_601, true));
+        assert!(is_kept(7 * 86_400, false));
+    }
+}

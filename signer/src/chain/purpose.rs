@@ -1,0 +1,25 @@
+//! What a connection to a Kaspa node is used for.
+
+use strum::{IntoStaticStr, VariantArray};
+
+/// The purpose of a connection.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case")]
+pub(super) enum Purpose {
+    /// Following the virtual chain.
+    Chain,
+    /// Reading the group's coins, which may be many.
+    Coins,
+    /// Submitting transactions.
+    Submissions,
+}
+
+impl Purpose {
+    pub(super) const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.first_chunk().unwrap();
+
+    /// The name in logs and metrics.
+    pub(super) fn as_str(self) -> &'static str {
+        self.into()
+    }
+}

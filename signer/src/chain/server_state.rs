@@ -1,0 +1,31 @@
+//! Asks a Kaspa node for its network and its state.
+
+use std::time::{Duration, Instant};
+
+use igra_group::Network;
+use kaspa_grpc_client::GrpcClient;
+use kaspa_rpc_core::{GetServerInfoResponse, api::rpc::RpcApi};
+
+use super::{NodeError, NodeHealth, rpc::Line};
+
+const LIMIT: Duration = Duration::from_secs(5);
+
+pub(super) async fn server_state(line: &Line, network: Network) -> Result<NodeHealth, NodeError> {
+    let call = |client: GrpcClient| async move { client.get_server_info().await };
+    let info: GetServerInfoResponse = line.ask("get_server_info", LIMIT, call).await?;
+    Ok(NodeHealth {
+        endpoint: line.endpoint().to_owned(),
+        answers: true,
+        network_ok: info.network_id.to_string() == network.as_str(),
+        utxo_index: info.has_utxo_index,
+        synced: info.is_synced,
+        virtual_daa: info.virtual_daa_score,
+        last_block: None,
+        clock_ahead: None,
+        latency_ms: 0,
+        error: None,
+        coins_error: None,
+        is_read: false,
+        seen: Instant::now(),
+    })
+}

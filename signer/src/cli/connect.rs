@@ -1,0 +1,166 @@
+//! Connects commands to the API of a running signer: over the socket in its data folder, or at an address with a token.
+
+use std::{
+    io::{Read, stdin},
+    path::{Path, PathBuf},
+    str::FromStr,
+};
+
+use anyhow::{Context, bail};
+use clap::Args;
+use igra_api::{
+    Client, ErrorCode, Refusal, Verbatim,
+    client::{Error, Url},
+    group::GroupAnswer,
+    routes::{self, Route},
+};
+use igra_config::{Config, HostPort, defaults::CONFIG_FILE};
+use serde::{Serialize, de::DeserializeOwned};
+use zeroize::Zeroizing;
+
+use crate::api::socket;
+
+/// A bearer token, which is wiped when it is dropped.
+pub type Token = Zeroizing<String>;
+
+/// Which signer a command calls.
+#[derive(Debug, Args)]
+pub struct Target {
+    /// The config.yaml of the signer that runs here, which is asked over the socket in its data folder
+    #[arg(long, value_name = "FILE", default_value = CONFIG_FILE)]
+    config: PathBuf,
+    /// Ask the signer whose API is at this URL or HOST:PORT; --config is then not read
+    #[arg(long, visible_alias = "url", value_name = "URL")]
+    api: Option<Address>,
+    /// The token for that API: a file, or - for standard input
+    #[arg(long, value_name = "FILE", requires = "api")]
+    token_file: Option<PathBuf>,
+}
+
+/// Where the API of a signer is.
+#[derive(Clone, Debug)]
+pub enum Address {
+    Url(Url),
+    /// The signer says whether it needs TLS.
+    HostPort(HostPort),
+}
+
+/// The connection to one signer.
+pub struct Signer {
+    client: Client,
+    place: String,
+}
+
+/// The signer has refused a command.
+#[derive(Debug, thiserror::Error)]
+#[error("{}", .0.to_command_error())]
+pub struct Refused(pub Refusal);
+
+impl Target {
+    pub async fn connect(&self) -> anyhow::Result<Signer> {
+        let Some(api) = &self.api else { return Ok(Signer::local(&Config::load(&self.config)?)) };
+        api.connect(self.token_file.as_deref().map(read_token).transpose()?, None).await
+    }
+}
+
+impl Address {
+    /// A member passes its own certificate, because the others usually have the same one.
+    pub async fn connect(
+        &self,
+        token: Option<Token>,
+        own_certificate: Option<PathBuf>,
+    ) -> anyhow::Result<Signer> {
+        let url: Url = match self {
+            Self::Url(url) => url.clone(),
+            Self::HostPort(address) => {
+                // This request has no token, so a signer with TLS never gets one in plain text.
+                let has_tls = match Client::at(format!("http://{address}").parse()?)
+                    .call(routes::IDENTITY, &())
+                    .await
+                {
+                    Ok(_) => false,
+                    Err(Error::Refused(refusal)) => refusal.is(ErrorCode::TlsRequired),
+                    Err(error) => {
+                        return Err(error).with_context(|| format!("no signer answers at {address}"));
+                    }
+                };
+                format!("{}://{address}", if has_tls { "https" } else { "http" }).parse()?
+            }
+        };
+        Ok(Signer {
+            place: url.to_string(),
+            client: Client::at(url.sharing(own_certificate)).with_token(token),
+        })
+    }
+}
+
+impl FromStr for Address {
+    type Err = anyhow::Error;
+
+    fn from_str(text: &str) -> anyhow::Result<Self> {
+        Ok(if text.contains("://") { Self::Url(text.parse()?) } else { Self::HostPort(text.parse()?) })
+    }
+}
+
+impl Signer {
+    /// The signer that runs here with this configuration.
+    pub fn local(config: &Config) -> Self {
+        Self::at_socket(socket::path(&config.data_dir))
+    }
+
+    pub fn at_socket(path: PathBuf) -> Self {
+        Self { place: path.display().to_string(), client: Client::at_socket(path) }
+    }
+
+    /// For an address that may be a load balancer.
+    pub fn for_member(self, name: &str) -> Self {
+        Self { client: self.client.for_member(name), ..self }
+    }
+
+    pub async fn call<In: Serialize, Out: DeserializeOwned>(
+        &mut self,
+        route: Route<In, Out>,
+        request: &In,
+    ) -> anyhow::Result<Out> {
+        self.client.call(route, request).await.map_err(|error| match error {
+            Error::Refused(refusal) => Refused(refusal).into(),
+            other => anyhow::Error::new(other).context(format!("no signer answers at {}", self.place)),
+        })
+    }
+
+    pub async fn group(&mut self) -> anyhow::Result<Verbatim<GroupAnswer>> {
+        self.call(routes::GROUP.verbatim(), &()).await
+    }
+}
+
+/// Makes one call from a command that is not async.
+pub fn call_now<In: Serialize, Out: DeserializeOwned>(
+    socket: &Path,
+    route: Route<In, Out>,
+    request: &In,
+) -> anyhow::Result<Out> {
+    wait_for(Signer::at_socket(socket.to_owned()).call(route, request))
+}
+
+/// Blocks until a command's calls have ended.
+pub fn wait_for<T>(calls: impl Future<Output = anyhow::Result<T>>) -> anyhow::Result<T> {
+    tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(calls)
+}
+
+/// Reads the first line of a file, or of standard input if the file is `-`.
+pub fn read_token(file: &Path) -> anyhow::Result<Token> {
+    let mut text = Zeroizing::new(String::new());
+    match file.as_os_str() == "-" {
+        true => stdin().read_to_string(&mut text).map(drop).context("could not read standard input")?,
+        false => {
+            text = std::fs::read_to_string(file)
+                .map(Zeroizing::new)
+                .with_context(|| format!("could not read {}", file.display()))?;
+        }
+    }
+    let token = text.lines().next().unwrap_or_default().trim();
+    if token.is_empty() {
+        bail!("there is no token in {}", file.display());
+    }
+    Ok(Zeroizing::new(token.to_owned()))
+}

@@ -1,0 +1,58 @@
+//! Calls a signer's API by paths and JSON values, for programs that were written before `igra-api` had typed calls.
+
+use std::path::PathBuf;
+
+use hyper::Method;
+use igra_api::routes::Route;
+use igra_config::{Config, HostPort};
+use serde_json::{Value, json};
+
+use super::connect::{Address, Refused, Signer, Token};
+use crate::api::socket;
+
+/// How a command reaches a signer's API.
+pub enum Way {
+    /// Over the Unix socket at this path in the signer's data folder. It needs no token.
+    Socket(PathBuf),
+    /// Over TCP, with TLS if the signer requires it.
+    Address {
+        /// The address of the API's port.
+        api: HostPort,
+        /// The bearer token. With `None`, requests have no `Authorization` header.
+        token: Option<Token>,
+    },
+}
+
+impl Way {
+    /// The way to the signer that runs here with this configuration: the socket in its data folder, without a token.
+    pub fn beside(config: &Config) -> Self {
+        Self::Socket(socket::path(&config.data_dir))
+    }
+
+    /// Asks a question and returns the answer.
+    pub async fn get(&self, path: &str) -> anyhow::Result<Value> {
+        self.connect().await?.call(Route::untyped(Method::GET, path), &()).await
+    }
+
+    /// Sends something to take or to do, and returns the answer.
+    pub async fn post(&self, path: &str, body: Value) -> anyhow::Result<Value> {
+        self.connect().await?.call(Route::untyped(Method::POST, path), &body).await
+    }
+
+    /// Gives an order with its reason, and returns the answer.
+    pub async fn order(&self, path: &str, reason: &str) -> anyhow::Result<Value> {
+        self.post(path, json!({"reason": reason})).await
+    }
+
+    /// Asks a question, and returns the answer even if its status is an error. `/health` needs that.
+    pub async fn look(&self, path: &str) -> anyhow::Result<Value> {
+        self.get(path).await.or_else(|error| error.downcast().map(|Refused(refusal)| json!(refusal)))
+    }
+
+    async fn connect(&self) -> anyhow::Result<Signer> {
+        match self {
+            Self::Socket(path) => Ok(Signer::at_socket(path.clone())),
+            Self::Address { api, token } => Address::HostPort(api.clone()).connect(token.clone(), None).await,
+        }
+    }
+}

@@ -1,0 +1,164 @@
+//! Why a signer does not start or does not go on, and the exit code that says so.
+
+use std::{collections::BTreeSet, path::PathBuf};
+
+use igra_config::ConfigError;
+use igra_core::RecordError;
+use igra_group::GroupError;
+
+use crate::{
+    events::VerifierError,
+    exit::{EXIT_CONFIG, EXIT_SOFTWARE, EXIT_STORAGE, EXIT_UNAVAILABLE},
+    gossip::GossipError,
+    keys::KeyError,
+    metrics::ErrorKind,
+    store::StoreError,
+};
+
+/// The reason why a signer did not start, or ended.
+#[derive(Debug, thiserror::Error)]
+pub enum RunError {
+    /// The members and settings in the configuration do not make a valid group.
+    #[error("the configured group is not valid")]
+    Group(#[source] GroupError),
+    /// The configuration could not be read, or is not valid.
+    #[error(transparent)]
+    Config(#[from] ConfigError),
+    /// The configuration's `member` has this name, but no member of the group has it.
+    #[error("the group has no member named {0}")]
+    NoSuchMember(String),
+    /// A key could not be loaded, or is not this member's key on this network.
+    #[error(transparent)]
+    Key(#[from] KeyError),
+    /// The policy file cannot be used at the start. A bad file later on leaves the old policy in force.
+    #[error("the policy cannot be taken")]
+    Policy(#[from] PolicyError),
+    /// The store could not be opened, or failed while the signer ran.
+    #[error(transparent)]
+    Store(#[from] StoreError),
+    /// The store opened, but the core could not load its records.
+    #[error("the store's records cannot be read")]
+    Records(#[source] RecordError),
+    /// The endpoint for peers could not be started.
+    #[error(transparent)]
+    Gossip(#[from] GossipError),
+    /// The TCP port of the API or the admin port could not be opened.
+    #[error("could not listen on {listen}")]
+    Listen {
+        /// The configured address.
+        listen: std::net::SocketAddr,
+        /// The error of the operating system.
+        source: std::io::Error,
+    },
+    /// The signer has no permission to make the socket for commands in its data folder.
+    #[error("this user may not write to the data folder {}: check the pod's user and fsGroup", folder.display())]
+    DataFolder {
+        /// The configured data folder.
+        folder: PathBuf,
+        /// The error of the operating system.
+        source: std::io::Error,
+    },
+    /// A member with owners has no socket for commands.
+    #[error("could not open the socket {}, over which a member with owners takes its orders: move dataDir", socket.display())]
+    Socket {
+        /// The path of the socket.
+        socket: PathBuf,
+        /// The error of the operating system.
+        source: std::io::Error,
+    },
+    /// A panic, or an end that nobody asked for.
+    #[error("{0} ended by itself")]
+    Ended(&'static str),
+    /// A metric could not be registered. That is a fault of the program.
+    #[error("two metrics have one name")]
+    Metrics(#[from] prometheus::Error),
+}
+
+/// Why a policy file cannot be used in this group.
+#[derive(Debug, thiserror::Error)]
+pub enum PolicyError {
+    /// The file cannot be read or parsed, or its rules do not fit this group.
+    #[error(transparent)]
+    File(#[from] ConfigError),
+    /// An address in the policy is not a Kaspa address of the group's network.
+    #[error("{}, key destinations or successor", file.display())]
+    Address {
+        /// The path of the policy file.
+        file: PathBuf,
+        /// What is wrong with the address.
+        source: igra_tx::AddressError,
+    },
+    /// An approver of a source has a public key that cannot be used.
+    #[error("{}, key sources", file.display())]
+    Source {
+        /// The path of the policy file.
+        file: PathBuf,
+        /// Names the approver.
+        source: VerifierError,
+    },
+    /// On testnet, a source pays without approvals while the API needs no token.
+    #[error(
+        "{}, key sources: {name} has trustIngress, and api.auth is none, so anybody who reaches the port could pay: use \
+         tokens, or name approvers",
+        file.display()
+    )]
+    OpenDoor {
+        /// The path of the policy file.
+        file: PathBuf,
+        /// The name of the first source with `trustIngress`.
+        name: String,
+    },
+    /// On mainnet, a source pays without approvals. That is refused even if the API needs tokens.
+    #[error(
+        "{}, key sources: {name} has trustIngress, which is for tests and not for mainnet: name approvers",
+        file.display()
+    )]
+    MainnetIngress {
+        /// The path of the policy file.
+        file: PathBuf,
+        /// The name of the first source with `trustIngress`.
+        name: String,
+    },
+    /// The store has had owners, and the key is not pinned to any.
+    #[error(
+        "this member's store has had owners, and its key is not pinned: give it the key file that has the line `owners`"
+    )]
+    Unpinned,
+    /// The owners' policy names none of the member's Kaspa nodes.
+    #[error("no node of kaspaNode.endpoints is among those that the owners allow this member: {allowed:?}")]
+    NoNode {
+        /// The nodes that the policy names for this member.
+        allowed: BTreeSet<String>,
+    },
+}
+
+impl RunError {
+    /// Under which kind the metrics count it.
+    pub fn kind(&self) -> ErrorKind {
+        match self {
+            Self::Config(_) | Self::Group(_) | Self::NoSuchMember(_) | Self::Policy(_) => ErrorKind::Config,
+            Self::DataFolder { .. } | Self::Socket { .. } => ErrorKind::Config,
+            Self::Key(_) => ErrorKind::Keys,
+            Self::Store(error) if error.is_configuration() => ErrorKind::Config,
+            Self::Store(_) | Self::Records(_) => ErrorKind::Storage,
+            Self::Gossip(_) => ErrorKind::Gossip,
+            Self::Listen { .. } => ErrorKind::Api,
+            Self::Ended(_) | Self::Metrics(_) => ErrorKind::Fault,
+        }
+    }
+
+    /// The process's exit code, after sysexits.
+    pub fn exit_code(&self) -> u8 {
+        match self {
+            Self::DataFolder { .. } | Self::Socket { .. } => EXIT_CONFIG,
+            Self::Config(_) | Self::Group(_) | Self::NoSuchMember(_) | Self::Key(_) | Self::Policy(_) => {
+                EXIT_CONFIG
+            }
+            Self::Store(error) if error.is_configuration() => EXIT_CONFIG,
+            Self::Store(_) | Self::Records(_) => EXIT_STORAGE,
+            Self::Ended(_) => EXIT_SOFTWARE,
+            Self::Gossip(GossipError::NotAKey(_)) => EXIT_CONFIG,
+            Self::Gossip(_) | Self::Listen { .. } | Self::Metrics(_) => EXIT_UNAVAILABLE,
+        }
+    }
+}

@@ -1,0 +1,225 @@
+//! The handle with which the API, or a program that embeds a signer, sends requests to the loop.
+
+pub(crate) mod pace;
+pub(crate) mod queues;
+pub(crate) mod readers;
+pub(crate) mod request;
+
+use std::{
+    collections::BTreeSet,
+    path::PathBuf,
+    sync::{Arc, Weak},
+    time::Duration,
+};
+
+use igra_core::{
+    BudgetView, ClosedEvent, EndedEvent, Explanation, Forecast, GroupView, Ignored, Incomplete, Input,
+    Overview, PastEvent, SessionView, StopView, UnixSeconds,
+};
+use igra_events::ProvenEvent;
+use igra_group::Digest;
+use igra_keys::BackupSeal;
+use igra_tx::EventKey;
+use tokio::{
+    sync::{Semaphore, mpsc, oneshot},
+    time::timeout,
+};
+
+use self::{
+    pace::Pace,
+    queues::{Priority, Senders},
+    request::{NoAnswer, Request, RuleNames, Submitted},
+};
+use crate::{
+    audit::{Found, Search},
+    books::Books,
+};
+
+/// The most requests of one kind in the queue: halts, other orders, payments or reads. With more, callers of that kind
+/// hear that the signer is busy.
+pub const QUEUE: usize = 256;
+
+/// The most payment requests without a response, including those that are being slowed down. Each may hold one of the
+/// API's connections, and some of those must remain for a halt.
+pub(crate) const OPEN_PAYMENTS: usize = 384;
+
+/// How long a handle waits for the loop. Shorter than the API's `REQUEST_TIMEOUT`, so that the client hears `late`.
+pub const LOOP_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The callers' end of the queue to the loop.
+#[derive(Clone, Debug)]
+pub struct ApiHandle {
+    senders: Senders,
+    /// The priority of this handle's reads.
+    reads: Priority,
+    open_payments: Arc<Semaphore>,
+    pace: Pace,
+    /// A handle must not keep the store open after the signer has stopped.
+    books: Weak<Books>,
+}
+
+impl ApiHandle {
+    /// A handle, and the loop's end of its queue. All kinds of requests share this one queue.
+    pub fn new() -> (Self, mpsc::Receiver<Request>) {
+        let (requests, queue) = mpsc::channel(QUEUE);
+        (Self::with_senders(std::array::from_fn(|_| requests.clone())), queue)
+    }
+
+    pub(crate) fn with_senders(senders: Senders) -> Self {
+        let open_payments = Arc::new(Semaphore::new(OPEN_PAYMENTS));
+        Self { senders, reads: Priority::Read, open_payments, pace: Pace::default(), books: Weak::new() }
+    }
+
+    /// A handle for the reads that are part of a more urgent request.
+    pub(crate) fn with_priority(&self, reads: Priority) -> Self {
+        Self { reads, ..self.clone() }
+    }
+
+    pub(crate) fn with_books(self, books: &Arc<Books>) -> Self {
+        Self { books: Arc::downgrade(books), ..self }
+    }
+
+    /// They are read beside the loop.
+    pub(crate) fn books(&self) -> Option<Arc<Books>> {
+        self.books.upgrade()
+    }
+
+    pub(crate) fn pace(&self) -> Pace {
+        self.pace.clone()
+    }
+
+    /// See [`Request::Submit`]. While there is more to pay than the group can pay, it takes a little longer.
+    pub async fn submit(&self, event: ProvenEvent) -> Result<Submitted, NoAnswer> {
+        let _place = self.open_payments.try_acquire().map_err(|_| NoAnswer::Busy)?;
+        self.pace.wait().await;
+        self.ask(|answer| Request::Submit { event: Box::new(event), answer }).await?
+    }
+
+    /// See [`Request::Simulate`].
+    pub async fn simulate(&self, event: ProvenEvent) -> Result<(Forecast, RuleNames), NoAnswer> {
+        self.ask(|answer| Request::Simulate { event: Box::new(event), answer }).await
+    }
+
+    /// See [`Request::Budgets`].
+    pub async fn budgets(&self) -> Result<(Vec<BudgetView>, RuleNames), NoAnswer> {
+        self.ask(|answer| Request::Budgets { answer }).await
+    }
+
+    /// See [`Request::Session`].
+    pub async fn session(&self, key: EventKey) -> Result<Option<SessionView>, NoAnswer> {
+        self.ask(|answer| Request::Session { key, answer }).await
+    }
+
+    /// See [`Request::MayHaveMissed`].
+    pub async fn may_have_missed(&self, key: EventKey) -> Result<bool, NoAnswer> {
+        self.ask(|answer| Request::MayHaveMissed { key, answer }).await
+    }
+
+    /// See [`Request::Explain`].
+    pub async fn explain(&self, key: EventKey) -> Result<Option<(SessionView, Explanation)>, NoAnswer> {
+        self.ask(|answer| Request::Explain { key, answer }).await
+    }
+
+    /// See [`Request::Sessions`].
+    pub async fn sessions(
+        &self,
+        after: Option<EventKey>,
+        limit: usize,
+        open: bool,
+    ) -> Result<Vec<SessionView>, NoAnswer> {
+        self.ask(|answer| Request::Sessions { after, limit, open, answer }).await
+    }
+
+    /// See [`Request::Group`].
+    pub async fn group(&self) -> Result<GroupView, NoAnswer> {
+        self.ask(|answer| Request::Group { answer }).await
+    }
+
+    /// See [`Request::Held`].
+    pub async fn held(&self, after: Option<EventKey>, limit: usize) -> Result<Vec<SessionView>, NoAnswer> {
+        self.ask(|answer| Request::Held { after, limit, answer }).await
+    }
+
+    /// See [`Request::Stops`].
+    pub async fn stops(&self) -> Result<(Vec<StopView>, BTreeSet<Vec<u8>>), NoAnswer> {
+        self.ask(|answer| Request::Stops { answer }).await
+    }
+
+    /// See [`Request::Overview`].
+    pub async fn overview(&self) -> Result<Overview, NoAnswer> {
+        self.ask(|answer| Request::Overview { answer }).await
+    }
+
+    /// See [`Request::History`].
+    pub async fn history(
+        &self,
+        after: Option<EventKey>,
+        limit: usize,
+    ) -> Result<(Result<u64, Incomplete>, Vec<EndedEvent>), NoAnswer> {
+        self.ask(|answer| Request::History { after, limit, answer }).await
+    }
+
+    /// See [`Request::Closed`].
+    pub async fn closed(&self, after: Option<EventKey>, limit: usize) -> Result<Vec<ClosedEvent>, NoAnswer> {
+        self.ask(|answer| Request::Closed { after, limit, answer }).await
+    }
+
+    /// See [`Request::Audit`].
+    pub async fn audit(&self, search: Search) -> Result<Result<Found, String>, NoAnswer> {
+        self.ask(|answer| Request::Audit { search, answer }).await
+    }
+
+    /// See [`Request::BackUp`].
+    pub async fn back_up(&self, folder: PathBuf) -> Result<Result<(), String>, NoAnswer> {
+        self.ask(|answer| Request::BackUp { folder, answer }).await
+    }
+
+    /// See [`Request::Compact`].
+    pub async fn compact(&self) -> Result<(), NoAnswer> {
+        self.ask(|answer| Request::Compact { answer }).await
+    }
+
+    /// See [`Request::Past`].
+    pub async fn past(
+        &self,
+        after: Option<EventKey>,
+        limit: usize,
+    ) -> Result<(Result<u64, Incomplete>, Vec<PastEvent>), NoAnswer> {
+        self.ask(|answer| Request::Past { after, limit, answer }).await
+    }
+
+    /// See [`Request::SealBackup`].
+    pub async fn seal_backup(&self, hash: Digest, by: String) -> Result<BackupSeal, NoAnswer> {
+        self.ask(|answer| Request::SealBackup { hash, by, answer }).await
+    }
+
+    /// See [`Request::LastBackup`].
+    pub async fn last_backup(&self, is_now: bool) -> Result<Option<UnixSeconds>, NoAnswer> {
+        self.ask(|answer| Request::LastBackup { is_now, answer }).await
+    }
+
+    /// See [`Request::Order`].
+    pub(crate) async fn order(&self, input: Input) -> Result<Result<(), Ignored>, NoAnswer> {
+        self.ask(|answer| Request::Order { input: Box::new(input), answer }).await
+    }
+
+    async fn ask<T>(&self, request: impl FnOnce(oneshot::Sender<T>) -> Request) -> Result<T, NoAnswer> {
+        let (answer, answered) = oneshot::channel();
+        let request = request(answer);
+        let priority = match &request {
+            Request::Order { input, .. } if matches!(**input, Input::Halt { .. }) => Priority::Halt,
+            Request::Order { .. } => Priority::Order,
+            Request::Submit { .. } => Priority::Payment,
+            _ => self.reads,
+        };
+        self.senders[priority as usize].try_send(request).map_err(|error| match error {
+            mpsc::error::TrySendError::Full(_) => NoAnswer::Busy,
+            mpsc::error::TrySendError::Closed(_) => NoAnswer::Stopping,
+        })?;
+        match timeout(LOOP_TIMEOUT, answered).await {
+            Ok(Ok(answer)) => Ok(answer),
+            Ok(Err(_)) => Err(NoAnswer::Stopping),
+            Err(_) => Err(NoAnswer::Late),
+        }
+    }
+}

@@ -1,0 +1,141 @@
+//! The signer's health: the loop's heartbeat, and the checks of its parts.
+
+pub(crate) mod checks;
+pub(crate) mod loop_state;
+
+use std::{
+    sync::{
+        Arc, Mutex, OnceLock,
+        atomic::{AtomicU64, Ordering},
+    },
+    time::{Duration, Instant},
+};
+
+use futures::future::BoxFuture;
+pub use igra_api::health::CheckStatus;
+use serde::Serialize;
+use serde_json::{Map, Value};
+
+/// Without a beat for this long the loop counts as dead: a commit and a full queue take far less.
+pub const DEAD_AFTER: Duration = Duration::from_secs(20);
+
+const STARTING: &str = "the signer is still reading its store";
+
+/// The loop beats; `/health/live` listens.
+#[derive(Clone, Debug)]
+pub struct Heartbeat {
+    start: Instant,
+    last_ms: Arc<AtomicU64>,
+}
+
+/// The health routes ask this.
+#[derive(Clone)]
+pub struct Health(Arc<OnceLock<Running>>);
+
+/// The health of a signer whose loop is running.
+struct Running {
+    heartbeat: Heartbeat,
+    checks: Box<dyn Fn() -> BoxFuture<'static, Vec<Check>> + Send + Sync>,
+}
+
+/// One check of `/health`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Check {
+    /// `start` until the loop turns, and then `storage`, `kaspa-node`, `gossip`, `alarm`, `quarantine`, `successor`,
+    /// `predecessor`, `policy`, `tokens`, `memory`, `audit` and `clock`.
+    pub name: &'static str,
+    /// The result. One check that fails makes the signer not ready.
+    pub status: CheckStatus,
+    /// What the check found, for people.
+    pub message: String,
+    /// The same for programs.
+    pub details: Map<String, Value>,
+    /// How long the check itself took.
+    pub latency_ms: u64,
+}
+
+impl Health {
+    /// The health of a signer that is still reading its store. That takes longer for a larger store.
+    pub fn starting() -> Self {
+        Self(Arc::default())
+    }
+
+    /// The loop starts. `checks` looks at the signer's parts, and answers in bounded time.
+    pub fn begin<F>(&self, heartbeat: Heartbeat, checks: impl Fn() -> F + Send + Sync + 'static)
+    where
+        F: Future<Output = Vec<Check>> + Send + 'static,
+    {
+        heartbeat.beat();
+        // A signer begins once.
+        let _ = self.0.set(Running { heartbeat, checks: Box::new(move || Box::pin(checks())) });
+    }
+
+    /// For `/health/live`.
+    pub fn alive(&self) -> bool {
+        self.0.get().is_none_or(|running| running.heartbeat.alive())
+    }
+
+    /// For `/health` and `/health/ready`; the latter asks that none fails.
+    pub async fn checks(&self) -> Vec<Check> {
+        let Some(running) = self.0.get() else {
+            return vec![Check::timed("start", async { (CheckStatus::Fail, STARTING.to_owned()) }).await];
+        };
+        (running.checks)().await
+    }
+}
+
+impl Check {
+    /// Runs a check and measures how long it takes.
+    pub async fn timed(name: &'static str, check: impl Future<Output = (CheckStatus, String)>) -> Self {
+        let start = Instant::now();
+        let (status, message) = check.await;
+        let latency_ms = start.elapsed().as_millis() as u64;
+        Self { name, status, message, details: Map::new(), latency_ms }
+    }
+
+    /// Adds a detail to the check.
+    pub fn with(mut self, detail: &str, value: impl Into<Value>) -> Self {
+        self.details.insert(detail.to_owned(), value.into());
+        self
+    }
+}
+
+impl Heartbeat {
+    /// The first beat is now.
+    pub fn new() -> Self {
+        Self { start: Instant::now(), last_ms: Arc::default() }
+    }
+
+    /// The loop turned.
+    pub fn beat(&self) {
+        self.last_ms.store(self.start.elapsed().as_millis() as u64, Ordering::Relaxed);
+    }
+
+    /// Whether the loop turned within [`DEAD_AFTER`].
+    pub fn alive(&self) -> bool {
+        let last = Duration::from_millis(self.last_ms.load(Ordering::Relaxed));
+        self.start.elapsed().saturating_sub(last) < DEAD_AFTER
+    }
+}
+
+impl Default for Heartbeat {
+    fn default() -> Self {
+        Self::new()
+    }
+}
+
+/// A problem with a file, and how bad it is. The task that reads the file sets it, and the health checks show it.
+#[derive(Clone, Default)]
+pub(crate) struct Concern(Arc<Mutex<Option<(CheckStatus, String)>>>);
+
+impl Concern {
+    pub(crate) fn get(&self) -> Option<(CheckStatus, String)> {
+        self.0.lock().expect(UNBROKEN).clone()
+    }
+
+    pub(crate) fn set(&self, concern: Option<(CheckStatus, String)>) {
+        *self.0.lock().expect(UNBROKEN) = concern;
+    }
+}
+
+const UNBROKEN: &str = "nothing panics while it holds a concern";

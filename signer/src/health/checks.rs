@@ -1,0 +1,331 @@
+//! Runs the checks of `/health`.
+
+use std::{
+    sync::Arc,
+    time::{Duration, UNIX_EPOCH},
+};
+
+use futures::join;
+use igra_config::health::{
+    ABLE, ALARM, BALANCE, DELAYED_UNTIL, FROZEN, GOSSIP, HISTORY, KASPA_NODE, LAG, OWNERS, POLICY,
+    POLICY_HASH, PREDECESSOR, QUARANTINE, REACHED,
+};
+use igra_core::SignedPolicyView;
+use igra_group::Group;
+use tokio::{
+    sync::Mutex,
+    task::JoinHandle,
+    time::{Instant, timeout},
+};
+
+use super::{Check, CheckStatus, Concern, loop_state::Standing};
+use crate::{
+    chain::{CLOCK_TOLERANCE, HealthReader, shows_time},
+    disk::Disk,
+    gossip::GossipHandle,
+    log::in_one_line,
+    memory,
+    metrics::{ErrorKind, Metrics},
+    store::{Store, StoreError},
+};
+
+/// A check that takes longer has failed.
+const PATIENCE: Duration = Duration::from_secs(2);
+
+/// A node that was last heard of so long ago counts as silent.
+const NODE_SILENT_AFTER: Duration = Duration::from_secs(15);
+
+/// For this long, one check of the disk answers all callers.
+const SHARED_FOR: Duration = Duration::from_secs(1);
+
+type Verdict = (CheckStatus, String);
+
+/// The parts of the signer that the checks look at.
+#[derive(Clone)]
+pub(crate) struct Checks {
+    group: Group,
+    storage: Arc<Mutex<Storage>>,
+    chain: HealthReader,
+    gossip: GossipHandle,
+    pub(crate) standing: Standing,
+    pub(crate) policy: Concern,
+    pub(crate) tokens: Concern,
+    pub(crate) audit: Concern,
+    /// Set only if the signer has a folder of events.
+    pub(crate) folder: Concern,
+    /// Set only if the API has TLS.
+    pub(crate) certificate: Concern,
+}
+
+impl Checks {
+    pub(crate) fn new(
+        group: &Group,
+        store: &Store,
+        chain: HealthReader,
+        gossip: GossipHandle,
+        metrics: &Metrics,
+        disk: Disk,
+    ) -> Self {
+        let (store, metrics) = (store.clone(), metrics.clone());
+        let storage = Arc::new(Mutex::new(Storage { store, metrics, disk, last: None, running: None }));
+        let (standing, policy, tokens, audit, folder, certificate) = Default::default();
+        Self {
+            group: group.clone(),
+            storage,
+            chain,
+            gossip,
+            standing,
+            policy,
+            tokens,
+            audit,
+            folder,
+            certificate,
+        }
+    }
+
+    pub(crate) async fn run(self) -> Vec<Check> {
+        let (storage, node, gossip) = join!(self.storage(), self.kaspa_node(), self.gossip());
+        let facts = self.standing.facts();
+        let mut checks = vec![
+            storage,
+            node.with(BALANCE, facts.balance_sompi.to_string()),
+            gossip.with(ABLE, facts.able),
+            // These only read what is known, so none of them waits.
+            Check::timed(ALARM, async { self.alarm() }).await,
+            Check::timed(QUARANTINE, async { self.quarantine() }).await,
+            Check::timed("successor", async { self.successor() }).await,
+            Check::timed(PREDECESSOR, async { self.predecessor() }).await,
+            Check::timed(POLICY, async { as_in_file(&self.policy) })
+                .await
+                .with(POLICY_HASH, facts.policy_hash),
+            Check::timed("tokens", async { as_in_file(&self.tokens) }).await,
+            Check::timed("memory", async { memory::check() }).await,
+            Check::timed("audit", async { self.audit() }).await,
+            Check::timed("clock", async { clock(self.chain.get().clock_ahead) }).await,
+        ];
+        if self.standing.lacks_history() {
+            let message = "holds every request that nobody has called unpaid, because it may have been paid: see igra-signer quarantine status";
+            checks.push(Check::timed(HISTORY, async { (CheckStatus::Warn, message.to_owned()) }).await);
+        }
+        if let Some(signed) = self.standing.signed_policy() {
+            let check = Check::timed(OWNERS, async { owners(&signed) }).await;
+            checks.push(check.with(DELAYED_UNTIL, signed.delayed_until.map(|until| until.0)));
+        }
+        if let Some(freeze) = self.standing.freeze() {
+            checks.push(Check::timed(FROZEN, async { (CheckStatus::Warn, freeze) }).await);
+        }
+        if let Some(high) = self.standing.high_fee_rate() {
+            let check = Check::timed("fee-rate", async { (CheckStatus::Warn, high.to_string()) }).await;
+            let check = check.with("networkSompiPerGram", high.network_sompi_per_gram);
+            checks.push(check.with("maxSompiPerGram", high.max_sompi_per_gram));
+        }
+        for (name, concern) in [("folder", &self.folder), ("certificate", &self.certificate)] {
+            if let Some(verdict) = concern.get() {
+                checks.push(Check::timed(name, async { verdict }).await);
+            }
+        }
+        checks
+    }
+
+    async fn storage(&self) -> Check {
+        let mut error = None;
+        let check = Check::timed("storage", async {
+            let looked = self.storage.lock().await.check().await;
+            error = looked.error;
+            looked.verdict
+        });
+        let check = check.await;
+        match error {
+            Some(error) => check.with("error", error),
+            None => check,
+        }
+    }
+
+    fn alarm(&self) -> Verdict {
+        match self.standing.halt() {
+            Some(halt) => (CheckStatus::Fail, halt),
+            None => (CheckStatus::Pass, "nothing has halted the signer".to_owned()),
+        }
+    }
+
+    fn quarantine(&self) -> Verdict {
+        match self.standing.quarantine() {
+            Some(quarantine) => (CheckStatus::Fail, quarantine),
+            None => (CheckStatus::Pass, "nothing says that the store has forgotten a promise".to_owned()),
+        }
+    }
+
+    fn successor(&self) -> Verdict {
+        match self.standing.successor() {
+            Some(successor) => (CheckStatus::Warn, successor),
+            None => (CheckStatus::Pass, "no successor waits to be confirmed".to_owned()),
+        }
+    }
+
+    /// Waiting for the old group's coins is not a fault: a restart or another node would not end it.
+    fn predecessor(&self) -> Verdict {
+        match self.standing.predecessor() {
+            Some(predecessor) => (CheckStatus::Warn, predecessor),
+            None => (CheckStatus::Pass, "waits for no other group's coins".to_owned()),
+        }
+    }
+
+    /// The store has every entry, so missing lines in a copy are only a warning.
+    fn audit(&self) -> Verdict {
+        let unwanted = || (CheckStatus::Pass, "no copy of the audit log is configured".to_owned());
+        self.audit.get().unwrap_or_else(unwanted)
+    }
+
+    /// This shows the node's last known state, so the latency is that of the last call to it.
+    async fn kaspa_node(&self) -> Check {
+        let health = self.chain.get();
+        let silent = health.seen.elapsed();
+        let verdict = match (health.is_ready(), silent < NODE_SILENT_AFTER) {
+            (true, true) => (CheckStatus::Pass, self.chain.message()),
+            (true, false) => (
+                CheckStatus::Fail,
+                format!("{} has not answered for {} seconds", health.endpoint, silent.as_secs()),
+            ),
+            (false, _) => (CheckStatus::Fail, self.chain.message()),
+        };
+        let check = Check::timed(KASPA_NODE, async { verdict }).await;
+        let mut check = check.with("endpoint", health.endpoint).with("virtualDaa", health.virtual_daa);
+        if let Some(made) = health.last_block.filter(|_| shows_time(self.group.network())) {
+            let now = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();
+            check = check.with(LAG, now.saturating_sub(made.0));
+        }
+        if let Some(error) = health.error {
+            check = check.with("error", error.code()).with("method", error.method());
+        }
+        Check { latency_ms: health.latency_ms, ..check }
+    }
+
+    /// Passes if all peers can be reached, and warns if only enough for the quorum can.
+    async fn gossip(&self) -> Check {
+        let peers = self.gossip.peers();
+        let (up, others) = (peers.len(), self.group.members().len() - 1);
+        let needed = usize::from(self.group.quorum().get()) - 1;
+        let status = match (up >= others, up >= needed) {
+            (true, _) => CheckStatus::Pass,
+            (false, true) => CheckStatus::Warn,
+            (false, false) => CheckStatus::Fail,
+        };
+        let message = format!("{up} of {others} peers can be reached, {needed} are needed");
+        let reached = peers.iter().filter_map(|peer| self.group.member(*peer));
+        let reached: Vec<String> = reached.map(|member| member.name.clone()).collect();
+        let check = Check::timed(GOSSIP, async { (status, message) }).await;
+        check.with(REACHED, reached).with("needed", needed)
+    }
+}
+
+/// A wrong clock is only a warning, because neither a restart nor another node would correct it.
+fn clock(ahead: Option<i64>) -> Verdict {
+    let Some(ahead) = ahead else {
+        return (CheckStatus::Pass, "not compared with the chain yet".to_owned());
+    };
+    let seconds = ahead.unsigned_abs();
+    if seconds <= CLOCK_TOLERANCE {
+        return (CheckStatus::Pass, format!("{seconds} seconds from the last block of the chain"));
+    }
+    let direction = if ahead > 0 { "ahead of" } else { "behind" };
+    let advice = "set this machine's clock by NTP, because deadlines and volumes depend on it";
+    (CheckStatus::Warn, format!("{seconds} seconds {direction} the chain: {advice}"))
+}
+
+fn owners(signed: &SignedPolicyView) -> Verdict {
+    let failure = match (signed.readable, signed.confirmed) {
+        (false, _) => "it cannot read the policy of its owners: upgrade it, or let them sign another one",
+        (true, false) => {
+            "nobody has confirmed the policy of its owners: see igra-signer policy confirm --help"
+        }
+        (true, true) => {
+            let follows = format!("follows the policy signed by {}", signed.signature.signed_by.join(", "));
+            return match signed.delayed_until.map(crate::date::time) {
+                Some(until) => {
+                    (CheckStatus::Warn, format!("{follows}, and holds what it loosens until {until}"))
+                }
+                None => (CheckStatus::Pass, follows),
+            };
+        }
+    };
+    (CheckStatus::Fail, format!("signs nothing, because {failure}"))
+}
+
+fn as_in_file(concern: &Concern) -> Verdict {
+    concern.get().unwrap_or_else(|| (CheckStatus::Pass, "as in the file".to_owned()))
+}
+
+/// Checks the disk, one check at a time: probes must not pile up writes on a disk that hangs.
+struct Storage {
+    store: Store,
+    metrics: Metrics,
+    disk: Disk,
+    last: Option<(Instant, Looked)>,
+    running: Option<JoinHandle<Result<(), StoreError>>>,
+}
+
+#[derive(Clone)]
+struct Looked {
+    verdict: Verdict,
+    /// For programs.
+    error: Option<&'static str>,
+}
+
+impl Storage {
+    async fn check(&mut self) -> Looked {
+        if let Some((at, looked)) = &self.last
+            && at.elapsed() < SHARED_FOR
+        {
+            return looked.clone();
+        }
+        let looked = match self.look().await {
+            Ok(()) => self.judge_room(),
+            Err((error, message)) => {
+                self.metrics.error(ErrorKind::Storage);
+                Looked { verdict: (CheckStatus::Fail, message), error: Some(error) }
+            }
+        };
+        self.last = Some((Instant::now(), looked.clone()));
+        looked
+    }
+
+    /// While the disk is nearly full, clients are sent to other members.
+    fn judge_room(&self) -> Looked {
+        let room = self.disk.room();
+        if room.is_short() {
+            let message = format!("{room}: the signer takes no new events until there is more room");
+            return Looked { verdict: (CheckStatus::Fail, message), error: Some("disk_nearly_full") };
+        }
+        let size = format!("{} bytes", self.store.size_bytes());
+        Looked { verdict: (CheckStatus::Pass, size), error: None }
+    }
+
+    /// Waits for the check that is running, or for a new one.
+    async fn look(&mut self) -> Result<(), (&'static str, String)> {
+        let store = self.store.clone();
+        let running = self.running.get_or_insert_with(|| tokio::spawn(async move { store.check().await }));
+        let Ok(ended) = timeout(PATIENCE, running).await else {
+            return Err(("late", format!("no answer within {} s", PATIENCE.as_secs())));
+        };
+        self.running = None;
+        let ended = ended.unwrap_or(Err(StoreError::Interrupted));
+        ended.map_err(|error| (error.code(), in_one_line(&error)))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_wrong_clock_is_a_warning_that_says_in_which_direction() {
+        let told = |ahead| {
+            let (status, message) = clock(ahead);
+            (status, message.split(':').next().unwrap_or_default().to_owned())
+        };
+        assert_eq!(told(Some(-60)).0, CheckStatus::Pass);
+        assert_eq!(told(None).0, CheckStatus::Pass);
+        assert_eq!(told(Some(61)), (CheckStatus::Warn, "61 seconds ahead of the chain".to_owned()));
+        assert_eq!(told(Some(-900)), (CheckStatus::Warn, "900 seconds behind the chain".to_owned()));
+    }
+}

@@ -1,0 +1,205 @@
+//! Keeps the state of the loop for the health checks: what stops this signer from promising, and facts for the operator.
+
+use std::sync::{Arc, Mutex, MutexGuard};
+
+use igra_core::{
+    Awaited, GroupView, HighFeeRate, Missing, PredecessorView, QuarantineView, SignedPolicyView,
+    SuccessorView, Trouble,
+};
+
+/// The loop writes, the checks read.
+#[derive(Clone, Default)]
+pub(crate) struct Standing(Arc<Mutex<Known>>);
+
+const STRANDED: &str = "the group has moved, but its policy names no successor, so deposits stay at the old address: name the \
+                        successor again, and run igra move";
+
+#[derive(Default)]
+struct Known {
+    halt: Option<String>,
+    quarantine: Option<String>,
+    successor: Option<String>,
+    predecessor: Option<String>,
+    lacks_history: bool,
+    freeze: Option<String>,
+    signed_policy: Option<SignedPolicyView>,
+    high_fee_rate: Option<HighFeeRate>,
+    facts: Facts,
+}
+
+/// The facts that the operator shows in the group's status.
+#[derive(Clone, Default)]
+pub(crate) struct Facts {
+    /// The hash of the policy file that is in force.
+    pub(crate) policy_hash: String,
+    pub(crate) balance_sompi: u64,
+    /// The members that can approve payments.
+    pub(crate) able: Vec<String>,
+}
+
+impl Standing {
+    pub(crate) fn set(&self, view: &GroupView, policy_hash: &str, high_fee_rate: Option<HighFeeRate>) {
+        match (self.high_fee_rate(), high_fee_rate) {
+            (None, Some(high)) => tracing::warn!(
+                network_sompi_per_gram = high.network_sompi_per_gram,
+                max_sompi_per_gram = high.max_sompi_per_gram,
+                "the network's fee rate is above fee.maxSompiPerGram: transactions may wait until you raise that limit"
+            ),
+            (Some(_), None) if view.node_synced => {
+                tracing::info!("the network's fee rate is within fee.maxSompiPerGram again");
+            }
+            (_, _) => {}
+        }
+        let halt = view.halt.as_ref().map(|halt| format!("halted ({}): {}", halt.cause.as_str(), halt.text));
+        let predecessor = view.predecessor.as_ref().filter(|from| from.begun.is_none()).map(awaits);
+        let quarantine = view.quarantine.as_ref().map(told);
+        let successor = view.successor.as_ref().filter(|successor| !successor.confirmed).map(unconfirmed);
+        let is_stranded = view.history.migrated && view.successor.is_none();
+        let successor = successor.or_else(|| is_stranded.then(|| STRANDED.to_owned()));
+        let able = view.able_names().map(str::to_owned).collect();
+        let facts = Facts { policy_hash: policy_hash.to_owned(), balance_sompi: view.balance.0, able };
+        let own = view.members.iter().find(|member| member.index == view.me);
+        let lacks_history = own.is_some_and(|own| own.trouble == Some(Trouble::LacksHistory));
+        let signed_policy = view.signed_policy.clone();
+        let freeze =
+            view.freezes().next().map(|stop| format!("{stop}; it ends when the policy lifts {}", stop.hash));
+        *self.known() = Known {
+            halt,
+            quarantine,
+            successor,
+            predecessor,
+            lacks_history,
+            freeze,
+            signed_policy,
+            high_fee_rate,
+            facts,
+        };
+    }
+
+    pub(crate) fn facts(&self) -> Facts {
+        self.known().facts.clone()
+    }
+
+    /// Why the signer halted, if it did.
+    pub(crate) fn halt(&self) -> Option<String> {
+        self.known().halt.clone()
+    }
+
+    /// Why the signer is quarantined and what it waits for, if it is.
+    pub(crate) fn quarantine(&self) -> Option<String> {
+        self.known().quarantine.clone()
+    }
+
+    /// Why coins would not move: nobody has confirmed the successor here, or the policy has lost it.
+    pub(crate) fn successor(&self) -> Option<String> {
+        self.known().successor.clone()
+    }
+
+    /// The predecessor for whose coins the signer waits, and what is missing, if it waits.
+    pub(crate) fn predecessor(&self) -> Option<String> {
+        self.known().predecessor.clone()
+    }
+
+    /// Whether the signer would pay, but holds every request because it may have been paid.
+    pub(crate) fn lacks_history(&self) -> bool {
+        self.known().lacks_history
+    }
+
+    /// Who has frozen the group and why, if a guardian has.
+    pub(crate) fn freeze(&self) -> Option<String> {
+        self.known().freeze.clone()
+    }
+
+    pub(crate) fn signed_policy(&self) -> Option<SignedPolicyView> {
+        self.known().signed_policy.clone()
+    }
+
+    pub(crate) fn high_fee_rate(&self) -> Option<HighFeeRate> {
+        self.known().high_fee_rate
+    }
+
+    fn known(&self) -> MutexGuard<'_, Known> {
+        self.0.lock().expect("nothing panics while it holds these texts")
+    }
+}
+
+fn told(view: &QuarantineView) -> String {
+    let causes: Vec<&str> = view.causes.iter().map(|cause| cause.as_str()).collect();
+    let missing: Vec<String> = view.missing.iter().map(waits_for).collect();
+    let missing =
+        if missing.is_empty() { "the next answer of its node".to_owned() } else { missing.join(", ") };
+    format!("quarantined ({}): waits for {missing}", causes.join(", "))
+}
+
+fn waits_for(missing: &Missing) -> String {
+    match missing {
+        Missing::Hello => "hello from enough others".to_owned(),
+        Missing::Node => "its node to show the group's coins and the chain".to_owned(),
+        Missing::Tag => "a tag of its own".to_owned(),
+        Missing::Coins { of: 0, .. } => "a coin to sweep: send a few KAS to the group's address".to_owned(),
+        Missing::Coins { unswept, of } => format!("the sweeps of {unswept} of {of} coins to be final"),
+        Missing::History => "what was paid while no node remembers it".to_owned(),
+        Missing::Tombstone { event } => format!("event {event} to be final"),
+    }
+}
+
+fn unconfirmed(view: &SuccessorView) -> String {
+    let address = &view.address;
+    format!(
+        "moves no coin to {address} until its administrator confirms that address with igra-signer successor confirm"
+    )
+}
+
+fn awaits(view: &PredecessorView) -> String {
+    let awaited: Vec<String> = view.awaited.iter().map(told_of).collect();
+    let awaited =
+        if awaited.is_empty() { "the next answer of its node".to_owned() } else { awaited.join(", ") };
+    format!("promises nothing until the coins of {} have moved here: waits for {awaited}", view.address)
+}
+
+fn told_of(awaited: &Awaited) -> String {
+    match awaited {
+        Awaited::Node => "a synced node".to_owned(),
+        Awaited::Migration => "a migration at final depth".to_owned(),
+        Awaited::Elsewhere => "an administrator, because coins moved to another group".to_owned(),
+        Awaited::Coins { unmoved } => format!("{unmoved} coins to be moved at final depth"),
+        Awaited::History => {
+            "what the old group paid and the node does not show: igra-signer successor history prints it at one of the \
+             old group's members, and igra-signer predecessor history reads it here"
+                .to_owned()
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use igra_core::{QuarantineCause, UnixSeconds};
+
+    #[test]
+    fn a_signer_that_waits_for_another_groups_coins_says_whose_and_for_what() {
+        let view = PredecessorView {
+            group: igra_group::GroupId::from_bytes([1; 32]),
+            address: "kaspasim:pq".to_owned(),
+            begun: None,
+            awaited: vec![Awaited::Coins { unmoved: 2 }],
+        };
+        let expected = "promises nothing until the coins of kaspasim:pq have moved here: waits for 2 coins to be \
+                        moved at final depth";
+        assert_eq!(awaits(&view), expected);
+    }
+
+    #[test]
+    fn a_quarantine_is_told_with_its_causes_and_what_it_waits_for() {
+        let view = |missing| QuarantineView {
+            causes: [QuarantineCause::Backup, QuarantineCause::StoreEmpty].into(),
+            since: UnixSeconds(5),
+            tag: None,
+            missing,
+        };
+        let told_of = told(&view(vec![Missing::Tag, Missing::Coins { unswept: 2, of: 3 }]));
+        let expected = "quarantined (store_empty, backup): waits for a tag of its own, the sweeps of 2 of 3 coins to be final";
+        assert_eq!(told_of, expected);
+        assert!(told(&view(vec![])).ends_with("waits for the next answer of its node"));
+    }
+}

@@ -1,0 +1,56 @@
+//! Applies the parts of the baseline that only an edge can: its Kaspa nodes, and its proofs of events.
+
+use std::collections::BTreeSet;
+
+use igra_core::{Coordinator, Input, PolicySignature};
+use igra_group::Digest;
+
+use super::{Rules, owners::Pinned};
+use crate::{chain::Node, events::Verifier};
+
+/// What the loop of a member with owners knows of its two policies.
+pub(crate) struct BothPolicies {
+    pinned: Box<Pinned>,
+    node: Node,
+    /// The hashes of the newest policy, and of the baseline if that is another one.
+    hashes: Option<(Digest, Option<Digest>)>,
+    baseline: Option<Verifier>,
+}
+
+impl BothPolicies {
+    pub(crate) fn new(pinned: Box<Pinned>, node: Node) -> Self {
+        Self { pinned, node, hashes: None, baseline: None }
+    }
+
+    /// From now on, only nodes that both policies name are asked. Returns whether a policy has changed.
+    pub(crate) fn follow(&mut self, newest: &Rules, baseline: Option<(&PolicySignature, &str)>) -> bool {
+        let Some(newest) = &newest.signed else { return false };
+        let baseline = baseline.filter(|(signature, _)| signature.owners == newest.signature.owners);
+        let hashes = Some((newest.signature.hash, baseline.map(|(signature, _)| signature.hash)));
+        if std::mem::replace(&mut self.hashes, hashes) == hashes {
+            return false;
+        }
+        let (verifier, nodes): (_, Option<BTreeSet<String>>) =
+            baseline.map(|(_, file)| self.pinned.of_baseline(file)).unzip();
+        self.baseline = verifier.flatten();
+        self.node.allow_only(|url| {
+            newest.nodes.contains(url) && nodes.as_ref().is_none_or(|nodes| nodes.contains(url))
+        });
+        true
+    }
+
+    /// Marks an event that the baseline proves too, if the core needs to know that.
+    pub(crate) fn prove(&self, input: Input, core: &Coordinator) -> Input {
+        let Some(baseline) = &self.baseline else { return input };
+        let is_proven = |event: &igra_core::VerifiedEvent| {
+            core.needs_baseline_proof(&event.source) && baseline.confirms(event)
+        };
+        match input {
+            Input::Event(event) if is_proven(&event) => Input::ProvenByBoth { from: None, event },
+            Input::Verified { from, event } if is_proven(&event) => {
+                Input::ProvenByBoth { from: Some(from), event }
+            }
+            other => other,
+        }
+    }
+}

@@ -1,0 +1,178 @@
+//! Chooses the policy of a member whose key is pinned to owners, and follows its file.
+//!
+//! The store has the newest policy that the member ever took. The file can only bring a later one.
+
+use std::{
+    collections::BTreeSet,
+    path::{Path, PathBuf},
+};
+
+use igra_config::{Config, ConfigError, PolicyFile, Problem, SIGNED_POLICY_FILE, SignedPolicy};
+use igra_core::{PolicySignature, Records};
+use igra_group::{Digest, Group};
+
+use super::{Reader, Rules, Setting, Signed};
+use crate::{
+    error::{PolicyError, RunError},
+    events::Verifier,
+    keys::SigningKey,
+};
+
+/// The name of the stored policy in errors.
+const STORED: &str = "the policy in the store";
+
+/// A member with a pinned key.
+#[derive(Clone)]
+pub(crate) struct Pinned {
+    pin: Digest,
+    group: Group,
+    setting: Setting,
+    /// The member's public key, by which a policy names its nodes.
+    member: String,
+    pub(crate) file: PathBuf,
+}
+
+impl Pinned {
+    pub(crate) fn new(pin: Digest, config: &Config, group: &Group) -> Self {
+        let me = group.members().iter().find(|member| member.name == config.member);
+        Self {
+            pin,
+            group: group.clone(),
+            setting: Setting::of(config, group),
+            member: me.map(|me| me.key.to_string()).unwrap_or_default(),
+            file: config.policy_file.with_file_name(SIGNED_POLICY_FILE),
+        }
+    }
+
+    /// The rules with which the member starts: those of the file if it counts, and otherwise those of the store.
+    ///
+    /// The settings may have changed since the last start, so the stored policy is checked again. Without a policy that
+    /// fits them, the member does not start: it would believe peers and nodes that the owners never named.
+    pub(crate) fn at_start(&self, records: &Records) -> Result<Rules, PolicyError> {
+        let stored = records.signed_policy().filter(|(signature, _)| signature.owners == self.pin);
+        let content =
+            std::fs::read(&self.file).map_err(|source| ConfigError::Read { file: self.file.clone(), source });
+        let offered = content.and_then(|content| {
+            Ok((self.admit(&self.file, &content, stored.map(|(signature, _)| signature))?, content))
+        });
+        match (offered, stored) {
+            (Ok((signed, content)), _) => self.rules(&self.file, &signed, &content),
+            (Err(_), Some((_, file))) => self.stored(file),
+            (Err(error), None) => Err(error.into()),
+        }
+    }
+
+    /// The rules of a policy from the store.
+    pub(crate) fn stored(&self, file: &str) -> Result<Rules, PolicyError> {
+        let signed = self.admit(STORED.as_ref(), file.as_bytes(), None)?;
+        self.rules(STORED.as_ref(), &signed, file.as_bytes())
+    }
+
+    /// The verifier of the baseline, and the nodes that it names. It only narrows what the newest policy allows, so its
+    /// binding is not checked again. One that cannot be read allows nothing.
+    pub(crate) fn of_baseline(&self, file: &str) -> (Option<Verifier>, BTreeSet<String>) {
+        let Ok(signed) = SignedPolicy::parse(STORED.as_ref(), file.as_bytes()) else {
+            return Default::default();
+        };
+        let verifier =
+            signed.rules(STORED.as_ref()).ok().and_then(|rules| Verifier::new(&self.group, &rules).ok());
+        (verifier, self.signed(&signed, true).nodes)
+    }
+
+    /// The reader of the file's later contents.
+    pub(crate) fn reader(self, mut last: Rules) -> Reader {
+        Box::new(move |content| {
+            let (rules, unread) = self.next(content, &last)?;
+            last = rules.clone();
+            Ok((rules, unread))
+        })
+    }
+
+    /// A later policy that cannot be read may be a tighter one. So it is taken all the same, and the member promises
+    /// nothing under it.
+    fn next(&self, content: &[u8], last: &Rules) -> Result<(Rules, Option<PolicyError>), PolicyError> {
+        let signed = self.admit(&self.file, content, last.signed.as_ref().map(|last| &last.signature))?;
+        Ok(match self.rules(&self.file, &signed, content) {
+            Ok(rules) => (rules, None),
+            Err(error) => (Rules { signed: Some(self.signed(&signed, false)), ..last.clone() }, Some(error)),
+        })
+    }
+
+    /// Checks that the owners signed the content for this member's group, and not before its last policy.
+    fn admit(
+        &self,
+        file: &Path,
+        content: &[u8],
+        last: Option<&PolicySignature>,
+    ) -> Result<SignedPolicy, ConfigError> {
+        if content.is_empty() {
+            return Err(problem(
+                file,
+                "",
+                "there is no signed policy, and this member's key is pinned to owners".to_owned(),
+            ));
+        }
+        let signed = SignedPolicy::parse(file, content)?;
+        signed
+            .check_for(&self.group, self.pin)
+            .map_err(|problem| Problem { file: file.to_owned(), ..problem })?;
+        let serial = signed.binding().serial;
+        match last.filter(|last| last.hash != signed.hash() && last.serial >= serial) {
+            Some(PolicySignature { serial: last, .. }) => {
+                let what =
+                    format!("{serial} is not after {last}: to go back, the owners sign the old rules again");
+                Err(problem(file, "text.serial", what))
+            }
+            None => Ok(signed),
+        }
+    }
+
+    fn rules(&self, file: &Path, signed: &SignedPolicy, content: &[u8]) -> Result<Rules, PolicyError> {
+        let rules = Rules::of(file, &signed.rules(file)?, PolicyFile::hash(content), &self.setting)?;
+        Ok(Rules { signed: Some(self.signed(signed, true)), ..rules })
+    }
+
+    fn signed(&self, signed: &SignedPolicy, is_read: bool) -> Signed {
+        let binding = signed.binding();
+        let (owners, serial) = (binding.owners, binding.serial);
+        Signed {
+            signature: PolicySignature { owners, serial, hash: signed.hash(), signed_by: signed.signed_by() },
+            file: signed.to_yaml(),
+            nodes: binding.nodes.get(&self.member).cloned().unwrap_or_default(),
+            delay: signed.owners().delay,
+            is_read,
+        }
+    }
+}
+
+/// Checks that a member could start with a new store and the signed policy in its folder, if its key had this pin.
+pub fn check_pin(pin: Digest, config: &Config, group: &Group) -> Result<(), PolicyError> {
+    let rules = Pinned::new(pin, config, group).at_start(&Records::default())?;
+    check_nodes(&config.kaspa_node.endpoints, &rules)
+}
+
+/// The rules in the file that this member follows. If its key cannot be read here, it counts as not pinned.
+pub fn policy_file(config: &Config) -> Result<PolicyFile, RunError> {
+    let Some(pin) = SigningKey::load(&config.keys).ok().and_then(|key| key.owners()) else {
+        return Ok(PolicyFile::load(&config.policy_file)?);
+    };
+    check_pin(pin, config, &config.group().map_err(RunError::Group)?)?;
+    let file = config.policy_file.with_file_name(SIGNED_POLICY_FILE);
+    Ok(SignedPolicy::load(&file)?.rules(&file)?)
+}
+
+/// Checks that the member may use one of its Kaspa nodes. A node that lies can have a payment made again and again.
+pub(crate) fn check_nodes(configured: &[String], rules: &Rules) -> Result<(), PolicyError> {
+    let Some(Signed { nodes, .. }) = &rules.signed else { return Ok(()) };
+    if !configured.iter().any(|url| nodes.contains(url)) {
+        return Err(PolicyError::NoNode { allowed: nodes.clone() });
+    }
+    for node in configured.iter().filter(|url| !nodes.contains(*url)) {
+        tracing::warn!(node, "the owners' policy does not name this Kaspa node, so it is not used");
+    }
+    Ok(())
+}
+
+fn problem(file: &Path, key: &str, what: String) -> ConfigError {
+    Problem { file: file.to_owned(), place: None, variable: None, key: key.to_owned(), what }.into()
+}

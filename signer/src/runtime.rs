@@ -1,0 +1,408 @@
+//! The loop: input → core → commit → effects. One task owns the state, and the edges speak to it over bounded queues.
+//!
+//! Each turn takes the waiting inputs, hands them to the core one by one, commits all writes of the core in one batch,
+//! and only then performs its effects, in order. If a commit fails, the process stops and starts again from the disk.
+
+pub(crate) mod arrivals;
+pub(crate) mod bookkeeping;
+pub(crate) mod clock;
+pub(crate) mod effects;
+pub(crate) mod intake;
+pub(crate) mod last_backup;
+pub(crate) mod notes;
+pub(crate) mod spans;
+pub(crate) mod submitting;
+
+use std::{collections::VecDeque, path::PathBuf, pin::pin, sync::Arc, time::Duration};
+
+use igra_core::{
+    BudgetView, Coordinator, Effect, GroupView, Ignored, Input, Millis, Note, Row, Step, Trouble,
+    messages::{MessageKind, claimed},
+};
+use igra_group::{Group, MemberIndex};
+use tokio::time::{Instant, interval};
+
+use self::{
+    arrivals::{Arrival, Arrivals},
+    bookkeeping::Bookkeeping,
+    clock::Clock,
+    effects::Performer,
+    last_backup::LastBackup,
+};
+use crate::{
+    chain::WatchedCoins,
+    disk::Disk,
+    handle::{
+        pace::Pace,
+        readers::on_reader_thread,
+        request::{Request, RuleNames},
+    },
+    health::{Heartbeat, loop_state::Standing},
+    log::in_one_line,
+    metrics::Metrics,
+    policy::{Rules, baseline::BothPolicies},
+    store::{Store, StoreError},
+};
+
+/// The loop turns at least this often, so that a missing heartbeat means that it has ended.
+const LONGEST_WAIT: Duration = Duration::from_secs(5);
+
+/// How often this member tells the others how it is. They hear of a change at once.
+const HEALTH: Duration = Duration::from_secs(15);
+
+/// How often the gauges are updated.
+const GAUGES: Duration = Duration::from_secs(5);
+
+/// The state that the loop owns.
+pub(crate) struct Signer {
+    pub coordinator: Coordinator,
+    pub store: Store,
+    pub performer: Performer,
+    pub clock: Clock,
+    pub heartbeat: Heartbeat,
+    pub metrics: Metrics,
+    /// The reasons why the signer may not promise, for the health checks.
+    pub standing: Standing,
+    /// The troubles of the members when the standing was shown last.
+    pub troubles: Vec<Option<Trouble>>,
+    /// The store still has the warnings for which the signer was quarantined.
+    pub suspected: bool,
+    /// Gives callers the verifier of the newest policy.
+    pub rules: tokio::sync::watch::Sender<Rules>,
+    /// None for a member without owners.
+    pub both: Option<BothPolicies>,
+    /// Tells the watch over the node which coins to look for. `watched` counts their changes.
+    pub watching: tokio::sync::watch::Sender<WatchedCoins>,
+    pub watched: u64,
+    /// Slows clients down while there is more to pay than the group can pay.
+    pub pace: Pace,
+    /// The most memory that open events may need, in bytes.
+    pub room_for_events: usize,
+    pub disk: Disk,
+    /// Tells the writer of the audit log's copies the newest entry.
+    pub audited: tokio::sync::watch::Sender<u64>,
+    pub bookkeeping: Bookkeeping,
+    pub last_backup: LastBackup,
+    /// Answers to effects, for the next turn.
+    pub own: VecDeque<Input>,
+}
+
+/// The results of a turn. Effects and answers wait for the commit.
+#[derive(Default)]
+pub(crate) struct Turn {
+    writes: Vec<Row>,
+    effects: Vec<Effect>,
+    answers: Vec<Box<dyn FnOnce() + Send>>,
+    /// A halt, a quarantine or the wait for a predecessor may have changed.
+    standing_changed: bool,
+}
+
+impl Signer {
+    pub(crate) async fn turn_until(
+        &mut self,
+        stop: impl Future<Output = ()> + Send,
+        arrivals: &mut Arrivals,
+    ) -> Result<(), StoreError> {
+        let mut stop = pin!(stop);
+        let (mut gauges, mut health) = (interval(GAUGES), interval(HEALTH));
+        let (disk, mut is_short) = (self.disk.clone(), false);
+        loop {
+            self.heartbeat.beat();
+            let deadline = self.deadline();
+            let arrived = tokio::select! {
+                biased;
+                () = &mut stop => return Ok(()),
+                _ = gauges.tick() => { self.show(arrivals); continue }
+                () = disk.until_short(!is_short) => {
+                    is_short = !is_short;
+                    vec![Arrival::Input(Input::DiskNearlyFull(is_short))]
+                }
+                _ = health.tick() => vec![Arrival::Input(Input::TellHealth)],
+                arrived = arrivals.next(&mut self.own, deadline) => arrived,
+            };
+            let mut turn = Turn::default();
+            for arrival in arrived {
+                self.handle(arrival, &mut turn);
+            }
+            if self.is_due() {
+                let _ = self.input(Input::Tick, &mut turn);
+            }
+            if self.coordinator.has_health_news() {
+                let _ = self.input(Input::TellHealth, &mut turn);
+            }
+            self.finish(turn).await?;
+        }
+    }
+
+    pub(crate) fn deadline(&self) -> Instant {
+        let longest = Instant::now() + LONGEST_WAIT;
+        self.coordinator
+            .next_deadline()
+            .map_or(longest, |deadline: Millis| self.clock.at(deadline).min(longest))
+    }
+
+    fn is_due(&self) -> bool {
+        self.coordinator.next_deadline().is_some_and(|deadline| deadline <= self.clock.now().monotonic)
+    }
+
+    pub(crate) fn handle(&mut self, arrival: Arrival, turn: &mut Turn) {
+        match arrival {
+            Arrival::Input(input) => drop(self.input(input, turn)),
+            Arrival::Rules(rules) => {
+                self.performer.verifier = rules.verifier.clone();
+                let _ = self.input(rules.input(&self.performer.signing_key), turn);
+                self.rules.send_replace(rules);
+                self.follow_baseline();
+                turn.standing_changed = true;
+                self.metrics.group.forget_budgets();
+            }
+            Arrival::Request(request) => self.request(request, turn),
+        }
+    }
+
+    /// Hands an input to the core. If it had no effect, returns why.
+    pub(crate) fn input(&mut self, input: Input, turn: &mut Turn) -> Option<Ignored> {
+        let start = Instant::now();
+        let message = if let Input::Received(envelope) = &input { claimed(envelope) } else { None };
+        let input = match &self.both {
+            Some(both) => both.prove(input, &self.coordinator),
+            None => input,
+        };
+        let mut step = self.coordinator.handle(self.clock.now(), input);
+        if let Some(reason) = &step.ignored {
+            log_ignored(reason, message, &self.performer.group);
+        }
+        if step.effects.iter().any(is_verdict) {
+            self.metrics.proposal_validation.observe(start.elapsed().as_secs_f64());
+        }
+        let answers = self.performer.verify_for_peers(&mut step.effects);
+        let ignored = turn.add(step, &self.metrics);
+        for answer in answers {
+            let _ = self.input(answer, turn);
+        }
+        ignored
+    }
+
+    fn request(&mut self, request: Request, turn: &mut Turn) {
+        match request {
+            Request::Submit { event, answer } => {
+                let taken = self.take_event((*event).into(), turn);
+                turn.answer(answer, taken);
+            }
+            Request::Simulate { event, answer } => {
+                let forecast = self.coordinator.forecast(&event, self.clock.now());
+                turn.answer(answer, (forecast, self.rule_names()));
+            }
+            Request::Budgets { answer } => turn.answer(answer, self.budgets()),
+            Request::Session { key, answer } => turn.answer(answer, self.coordinator.session(&key)),
+            Request::Explain { key, answer } => {
+                let now = self.clock.now().utc;
+                let explained = self.coordinator.session(&key).map(|session| {
+                    let explanation = self.coordinator.explanation(&session, now);
+                    (session, explanation)
+                });
+                turn.answer(answer, explained);
+            }
+            Request::Sessions { after, limit, open, answer } => {
+                let sessions = match open {
+                    true => self.coordinator.open_sessions(after, limit),
+                    false => self.coordinator.sessions(after, limit),
+                };
+                turn.answer(answer, sessions);
+            }
+            Request::MayHaveMissed { key, answer } => {
+                turn.answer(answer, self.coordinator.may_have_missed(&key))
+            }
+            Request::Group { answer } => turn.answer(answer, self.coordinator.view()),
+            Request::Held { after, limit, answer } => {
+                turn.answer(answer, self.coordinator.held_sessions(after, limit))
+            }
+            Request::Stops { answer } => {
+                turn.answer(answer, (self.coordinator.stops(), self.coordinator.proofs_of_stops()))
+            }
+            Request::Overview { answer } => turn.answer(answer, self.coordinator.overview()),
+            Request::History { after, limit, answer } => {
+                let known = self.coordinator.knows_ended_through();
+                turn.answer(answer, (known, self.coordinator.ended_events(after, limit)));
+            }
+            Request::Past { after, limit, answer } => {
+                let known = self.coordinator.knows_ended_through();
+                turn.answer(answer, (known, self.coordinator.past_events(after, limit)));
+            }
+            Request::Closed { after, limit, answer } => {
+                turn.answer(answer, self.coordinator.closed_events(after, limit));
+            }
+            Request::Audit { search, answer } => {
+                let store = self.store.reader();
+                tokio::spawn(on_reader_thread(move || {
+                    if !answer.is_closed() {
+                        let _ = answer.send(search.page(&store).map_err(|error| in_one_line(&error)));
+                    }
+                }));
+            }
+            Request::BackUp { folder, answer } => {
+                drop(tokio::spawn(back_up(self.store.clone(), folder, answer)))
+            }
+            Request::Compact { answer } => {
+                tokio::spawn(compact(self.store.clone()));
+                turn.answer(answer, ());
+            }
+            Request::SealBackup { hash, by, answer } => {
+                let Performer { group, transport_key, .. } = &self.performer;
+                turn.answer(answer, crate::keys::BackupSeal::new(transport_key, group.id(), hash, by));
+            }
+            Request::LastBackup { is_now, answer } => {
+                if is_now {
+                    self.last_backup.note(self.clock.now().utc, &self.metrics);
+                }
+                turn.answer(answer, self.last_backup.time);
+            }
+            Request::Order { input, answer } => {
+                let ignored = self.input(*input, turn);
+                turn.answer(answer, ignored.map_or(Ok(()), Err));
+            }
+        }
+    }
+
+    /// Durable first, visible second.
+    pub(crate) async fn finish(&mut self, turn: Turn) -> Result<(), StoreError> {
+        let timer = (!turn.writes.is_empty()).then(|| self.metrics.storage_commit.start_timer());
+        let committed = self.store.commit(turn.writes).await;
+        drop(timer);
+        committed?;
+        self.coordinator.committed();
+        if self.follow_baseline() || turn.standing_changed || self.troubles != self.coordinator.troubles() {
+            self.show_standing(&self.coordinator.view());
+        }
+        self.show_watched();
+        self.show_audited();
+        self.bookkeeping.show(&self.coordinator);
+        self.pace.show(self.coordinator.backlog(), self.coordinator.awaiting_change());
+        self.performer.spans.learn(&turn.effects, |proposal| self.coordinator.proposal(proposal));
+        self.performer.perform(turn.effects, &mut self.own);
+        turn.answers.into_iter().for_each(|answer| answer());
+        Ok(())
+    }
+
+    /// Returns whether the owners' policy or the baseline has changed.
+    fn follow_baseline(&mut self) -> bool {
+        self.both.as_mut().is_some_and(|both| both.follow(&self.rules.borrow(), self.coordinator.baseline()))
+    }
+
+    /// Tells the watch over the node which coins of others the approvals depend on.
+    fn show_watched(&mut self) {
+        let changes = self.coordinator.watched_changes();
+        if std::mem::replace(&mut self.watched, changes) != changes {
+            self.watching.send_replace(Arc::new(self.coordinator.watched().collect()));
+        }
+    }
+
+    fn show_audited(&self) {
+        let newest = self.coordinator.audit_on_disk().number;
+        self.audited.send_if_modified(|known| std::mem::replace(known, newest) != newest);
+    }
+
+    pub(crate) fn show_standing(&mut self, view: &GroupView) {
+        self.troubles = view.members.iter().map(|member| member.trouble).collect();
+        self.standing.set(view, &self.rules.borrow().file_hash, self.coordinator.high_fee_rate());
+        self.metrics.group.show_standing(view);
+        if self.suspected && view.quarantine.is_none() {
+            self.suspected = false;
+            // The next start would begin another quarantine, which is safe.
+            if let Err(error) = self.store.forget_signs() {
+                tracing::warn!(error = in_one_line(&error), "could not remove the warnings from the store");
+            }
+        }
+    }
+
+    pub(crate) fn show(&mut self, arrivals: &Arrivals) {
+        let view = self.coordinator.view();
+        self.show_standing(&view);
+        let metrics = &self.metrics;
+        metrics.pending_requests.set(arrivals.waiting_requests() as i64);
+        metrics.storage_size_bytes.set(i64::try_from(self.store.size_bytes()).unwrap_or(i64::MAX));
+        metrics.group.show(&view);
+        let now = self.clock.now().utc;
+        metrics.group.show_events(&self.coordinator.open_events(now));
+        metrics.group.show_awaited(&self.coordinator.awaited_answers());
+        let (budgets, rules) = self.budgets();
+        let named = budgets.iter().filter_map(|budget| Some((rules.get(budget.rule)?.as_str(), budget)));
+        metrics.group.show_budgets(named);
+    }
+
+    /// The policy's volumes, and the names of their rules.
+    fn budgets(&self) -> (Vec<BudgetView>, RuleNames) {
+        (self.coordinator.budgets(self.clock.now().utc), self.rule_names())
+    }
+
+    fn rule_names(&self) -> RuleNames {
+        self.rules.borrow().volumes.clone()
+    }
+}
+
+/// Makes a backup while the loop goes on.
+async fn back_up(store: Store, folder: PathBuf, answer: tokio::sync::oneshot::Sender<Result<(), String>>) {
+    let done = store.back_up(&folder).await.map_err(|error| in_one_line(&error));
+    match &done {
+        Ok(()) => tracing::info!(folder = %folder.display(), "made a backup of the store"),
+        Err(error) => tracing::warn!(error, "could not make a backup of the store"),
+    }
+    // The caller may be gone.
+    let _ = answer.send(done);
+}
+
+async fn compact(store: Store) {
+    let before = store.size_bytes();
+    match store.compact().await {
+        Ok(()) => tracing::info!(before, after = store.size_bytes(), "compacted the store"),
+        Err(error) => tracing::warn!(error = in_one_line(&error), "could not compact the store"),
+    }
+}
+
+fn changes_standing(effect: &Effect) -> bool {
+    let Effect::Note(note) = effect else { return false };
+    matches!(
+        note,
+        Note::Halted { .. }
+            | Note::Intervened(_)
+            | Note::Quarantined { .. }
+            | Note::GapClosed { .. }
+            | Note::QuarantineLeft
+            | Note::Ruled { .. }
+            | Note::PredecessorMoved
+    )
+}
+
+fn is_verdict(effect: &Effect) -> bool {
+    matches!(effect, Effect::Note(Note::Approved { .. } | Note::Refused { .. }))
+}
+
+impl Turn {
+    pub(crate) fn add(&mut self, step: Step, metrics: &Metrics) -> Option<Ignored> {
+        let Step { writes, effects, ignored, alarms } = step;
+        self.writes.extend(writes);
+        self.standing_changed |= effects.iter().any(changes_standing);
+        self.effects.extend(effects);
+        if let Some(reason) = &ignored {
+            metrics.ignored(reason);
+        }
+        for alarm in alarms {
+            metrics.alarm(&alarm);
+            tracing::error!(?alarm, kind = alarm.as_str(), "an invariant is broken");
+        }
+        ignored
+    }
+
+    fn answer<T: Send + 'static>(&mut self, answer: tokio::sync::oneshot::Sender<T>, value: T) {
+        // The caller may be gone.
+        self.answers.push(Box::new(move || drop(answer.send(value))));
+    }
+}
+
+/// Says why an input had no effect. A message is named by the sender and the kind in its envelope.
+pub(crate) fn log_ignored(reason: &Ignored, message: Option<(MemberIndex, MessageKind)>, group: &Group) {
+    let reason = reason.as_str();
+    let Some((sender, kind)) = message else { return tracing::debug!(reason, "an input had no effect") };
+    let from = group.member(sender).map(|member| member.name.as_str());
+    tracing::debug!(reason, from, kind = kind.as_str(), "a message had no effect");
+}

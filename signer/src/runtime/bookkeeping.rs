@@ -1,0 +1,105 @@
+//! Keeps the books up to date beside the loop.
+
+use std::{
+    sync::Arc,
+    time::{Duration, Instant},
+};
+
+use igra_core::Coordinator;
+use tokio::{sync::watch, task::spawn_blocking, time::sleep};
+
+use crate::{
+    books::{Books, Keeper, Moment, Progress, Sighting, Stretch},
+    chain::{Place, Witness, Witnessed},
+    disk::Disk,
+    log::in_one_line,
+    metrics::{ErrorKind, Metrics},
+};
+
+/// The news of this much time are written together.
+const GATHER: Duration = Duration::from_millis(200);
+const TRY_AGAIN: Duration = Duration::from_secs(5);
+/// The loop counts the final coins at most this often, and for at most a thousandth of its time.
+const COUNT_AGAIN: Duration = Duration::from_secs(1);
+const SHARE: u32 = 1_000;
+
+/// The loop's side of the channel: it tells the keeper how far the core is.
+pub(crate) struct Bookkeeping {
+    progress: watch::Sender<Progress>,
+    count_at: Instant,
+}
+
+impl Bookkeeping {
+    /// Returns the loop's side, and the task that writes the books.
+    pub(crate) fn new(books: Arc<Books>, disk: Disk, metrics: Metrics) -> (Self, impl Future<Output = ()>) {
+        let (progress, newest) = watch::channel(Progress::default());
+        (Self { progress, count_at: Instant::now() }, keep(Keeper::new(books), newest, disk, metrics))
+    }
+
+    /// All writes of the core must be in the store.
+    pub(crate) fn show(&mut self, coordinator: &Coordinator) {
+        let began = Instant::now();
+        let counted = (began >= self.count_at).then(|| coordinator.final_coins()).flatten();
+        if counted.is_some() {
+            self.count_at = began + COUNT_AGAIN.max(began.elapsed() * SHARE);
+        }
+        let (entry, through) = (coordinator.audit_head().number, coordinator.final_through());
+        self.progress.send_if_modified(|progress| {
+            let is_news = (progress.entry, progress.through) != (entry, through) || counted.is_some();
+            *progress = Progress { entry, through, coins: counted.map(Arc::new).or(progress.coins.take()) };
+            is_news
+        });
+    }
+}
+
+/// Gives the books what the edge to the node sees.
+pub(crate) fn witness(books: Arc<Books>) -> Witness {
+    let moment = |block: Place| Moment { daa_score: block.daa_score, time: block.made.0 };
+    Box::new(move |witnessed| {
+        let noted = match witnessed {
+            Witnessed::Unread { to } => books.note_unread(moment(to)),
+            Witnessed::Blocks { after, removed, joined, transactions } => {
+                let sightings = transactions.into_iter().map(|seen| Sighting {
+                    transaction: seen.transaction,
+                    block: moment(seen.block),
+                    outputs: seen.outputs,
+                    inputs: seen.inputs,
+                });
+                let joined = joined.into_iter().map(|place| (place.block, moment(place))).collect();
+                books.note_blocks(&Stretch { after, removed, joined }, sightings.collect())
+            }
+        };
+        // The loop's next write fails as well, and ends the signer.
+        if let Err(error) = noted {
+            tracing::warn!(error = in_one_line(&error), "could not note blocks for the books");
+        }
+    })
+}
+
+async fn keep(mut keeper: Keeper, mut newest: watch::Receiver<Progress>, disk: Disk, metrics: Metrics) {
+    // The sender is dropped only when the signer ends.
+    while newest.changed().await.is_ok() {
+        disk.until_short(false).await;
+        let progress = newest.borrow_and_update().clone();
+        let Ok((worked, back)) = spawn_blocking(move || (keeper.work(&progress), keeper)).await else {
+            tracing::error!("the keeper of the books has failed, so the feed stands still until a restart");
+            break;
+        };
+        keeper = back;
+        let (through, gaps) = keeper.reach();
+        metrics.process.books(through, gaps);
+        match worked {
+            Ok(false) => sleep(GATHER).await,
+            Ok(true) => newest.mark_changed(),
+            Err(error) => {
+                metrics.error(ErrorKind::Audit);
+                tracing::error!(
+                    error = in_one_line(&error),
+                    "could not keep the books, so the feed stands still"
+                );
+                sleep(TRY_AGAIN).await;
+            }
+        }
+    }
+    std::future::pending().await
+}
