@@ -25,7 +25,8 @@ jobs:
       options: --privileged --cgroupns=host --volume /mnt/igra:/cache
     steps:
     - uses: actions/checkout@v5
-      with: {persist-credentials: false}
+      # The long checks compare the Rust API with that of the last release.
+      with: {persist-credentials: false, fetch-depth: 0}
     - uses: mamba-org/setup-micromamba@v2
     - run: git config --global --add safe.directory "$PWD"
     - run: .ci/run

@@ -5,20 +5,20 @@ use std::path::PathBuf;
 use anyhow::Result;
 use clap::{Args, Parser, Subcommand};
 
-use crate::checks::Test;
-use crate::cluster::{self, Cluster};
-use crate::coverage::Coverage;
-use crate::demo::Demo;
-use crate::first_day;
-use crate::fuzz::Fuzz;
-use crate::generate;
-use crate::images;
-use crate::package::Package;
-use crate::places::Places;
-use crate::programs::{command, streamed};
-use crate::scenarios::{self, E2e};
-use crate::setup::{self, Scope};
-use crate::workspace;
+use crate::{
+    checks::Test,
+    cluster::{self, Cluster},
+    coverage::Coverage,
+    demo::Demo,
+    fuzz::Fuzz,
+    generate,
+    package::{Package, first_day, images},
+    places::Places,
+    programs::{command, streamed},
+    scenarios::{self, E2e},
+    setup::{self, Scope},
+    workspace,
+};
 
 /// Develop Igra: prepare this machine, run the demo, run the tests.
 ///

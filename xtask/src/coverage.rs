@@ -5,11 +5,13 @@ use std::process::Command;
 use anyhow::Result;
 use clap::Args;
 
-use crate::places::Places;
-use crate::programs::{command, streamed};
-use crate::progress::say;
-use crate::setup::{self, Scope};
-use crate::workspace;
+use crate::{
+    places::Places,
+    programs::{command, streamed},
+    progress::say,
+    setup::{self, Scope},
+    workspace,
+};
 
 /// Crates that only developers run.
 const NOT_SHIPPED: &str = "/(patches|releases|testing|xtask)/";

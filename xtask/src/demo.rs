@@ -1,19 +1,23 @@
 //! `cargo xtask demo`: builds everything, lets a group on a cluster pay an event, and removes the cluster.
 
-use std::net::UdpSocket;
-use std::path::{Path, PathBuf};
+use std::{
+    net::UdpSocket,
+    path::{Path, PathBuf},
+};
 
 use anyhow::{Context, Result, bail};
 use clap::{Args, ValueEnum};
 
-use crate::cluster::{self, Cluster};
-use crate::images::{self, Images};
-use crate::places::{self, Places};
-use crate::programs::{command, logged, on_path, output, streamed};
-use crate::progress::say;
-use crate::scenarios::{self, Stage};
-use crate::setup::{self, Scope, Tools};
-use crate::workspace;
+use crate::{
+    cluster::{self, Cluster},
+    package::images::{self, Images},
+    places::{self, Places},
+    programs::{command, logged, on_path, output, streamed},
+    progress::say,
+    scenarios::{self, Stage},
+    setup::{self, Scope, Tools},
+    workspace,
+};
 
 /// The name of the run, and that of the cluster in kind.
 const RUN: &str = "demo";
@@ -26,9 +30,9 @@ const CLUSTER: [&str; 3] = ["igra", "igra-operator", "igra-e2e"];
 /// Show how a group on a cluster pays an event on a real Kaspa node.
 #[derive(Args, Debug)]
 pub struct Demo {
-    /// Which cluster to use.
-    #[arg(long, value_enum, default_value_t = Where::Own)]
-    cluster: Where,
+    /// Which cluster to use [default: own, or none if this machine cannot run it].
+    #[arg(long, value_enum)]
+    cluster: Option<Where>,
     /// Leave everything running at the end.
     #[arg(long)]
     keep: bool,
@@ -66,12 +70,22 @@ impl Demo {
         if self.down {
             return self.end(places);
         }
-        match self.cluster {
+        if self.cluster.is_none()
+            && let Some(why) = cluster::obstacle()
+        {
+            say(format!("showing the group without a cluster, which cannot run here: {why}"));
+            return self.without_cluster(places);
+        }
+        match self.place() {
             Where::Own => self.on_our_own(places),
             Where::Current => self.on_the_current(places),
             Where::Kind => self.on_kind(places),
             Where::None => self.without_cluster(places),
         }
+    }
+
+    fn place(&self) -> Where {
+        self.cluster.unwrap_or(Where::Own)
     }
 
     fn without_cluster(&self, places: &Places) -> Result<()> {
@@ -131,6 +145,7 @@ impl Demo {
         if !on_path("kind") {
             bail!("kind is not installed (without --cluster kind, the demo creates its own cluster)");
         }
+        images::check_libc()?;
         let tools = Tools::installed()?;
         setup::provide_packages(places, Scope::Images)?;
         workspace::build(places, &[&PAYMENT[..], &CLUSTER].concat(), workspace::first_build(places))?;
@@ -152,7 +167,7 @@ impl Demo {
     }
 
     fn end(&self, places: &Places) -> Result<()> {
-        match self.cluster {
+        match self.place() {
             Where::Own => cluster::down_whoever_uses_it(places, RUN),
             Where::Kind => delete_kind(),
             Where::Current => {
@@ -163,7 +178,7 @@ impl Demo {
     }
 
     fn arguments(&self) -> Vec<&'static str> {
-        match (self.keep, self.cluster) {
+        match (self.keep, self.place()) {
             (true, _) => vec!["demo", "--keep"],
             // The other clusters are removed as a whole, so there is nothing to clean up in them.
             (false, Where::Current) => vec!["demo", "--clean-up"],

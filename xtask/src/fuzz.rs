@@ -1,17 +1,21 @@
 //! `cargo xtask fuzz`: runs the fuzz targets one after the other, each for some minutes, and reports what they found.
 
-use std::fs;
-use std::path::{Path, PathBuf};
-use std::process::Command;
-use std::time::Instant;
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    process::Command,
+    time::Instant,
+};
 
 use anyhow::{Context, Result, bail};
 use clap::Args;
 
-use crate::places::{self, Places};
-use crate::programs::{command, last_lines, logged};
-use crate::progress::{say, shown};
-use crate::setup::{self, Scope};
+use crate::{
+    places::{self, Places},
+    programs::{command, last_lines, logged},
+    progress::{say, shown},
+    setup::{self, Scope},
+};
 
 /// The entry points for libFuzzer. They are a workspace of their own.
 const TARGETS: &str = "testing/fuzz/targets";

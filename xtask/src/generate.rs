@@ -1,17 +1,22 @@
 //! `cargo xtask gen`: writes the generated files in the repository.
 
-use std::fs;
-use std::path::{Path, PathBuf};
+pub mod chart_readme;
+pub mod fields_page;
+
+use std::{
+    fs,
+    path::{Path, PathBuf},
+};
 
 use anyhow::{Context, Result, bail};
 
-use crate::chart_readme;
-use crate::fields_page;
-use crate::places::{self, Places};
-use crate::programs::{command, output};
-use crate::progress::say;
-use crate::setup::Tools;
-use crate::workspace;
+use crate::{
+    places::{self, Places},
+    programs::{command, output},
+    progress::say,
+    setup::Tools,
+    workspace,
+};
 
 /// The namespace and the release name in `manifests/install.yaml`.
 const NAMESPACE: &str = "igra-system";

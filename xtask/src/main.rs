@@ -1,23 +1,18 @@
 //! `cargo xtask`: prepares a machine for development, runs the tests, and runs the demo. It is the first program that
 //! is built on a new machine, so it needs none of the tools that it installs.
 
-mod chart_readme;
 mod checks;
 mod cli;
 mod cluster;
 mod coverage;
 mod demo;
-mod earlier;
-mod far;
-mod fields_page;
-mod first_day;
 mod fuzz;
 mod generate;
-mod images;
 mod package;
 mod places;
 mod programs;
 mod progress;
+mod released;
 mod scenarios;
 mod setup;
 mod signals;

@@ -1,18 +1,25 @@
 //! `cargo xtask package`: makes all files of a release.
 
 mod crates;
+pub mod first_day;
+pub mod images;
 
-use std::fs;
-use std::path::{Path, PathBuf};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+};
 
 use anyhow::{Context, Result, bail};
 use clap::Args;
 
-use crate::places::{self, Places};
-use crate::programs::{command, output};
-use crate::progress::say;
-use crate::setup::{self, Scope, Tools};
-use crate::{generate, images, workspace};
+use crate::{
+    generate,
+    places::{self, Places},
+    programs::{command, output},
+    progress::say,
+    setup::{self, Scope, Tools},
+    workspace,
+};
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 const PROGRAMS: [&str; 3] = ["igra", "igra-operator", "igra-signer"];

@@ -1,17 +1,21 @@
 //! The folders that xtask uses: the workspace, cargo's target folder, and the cache. Also functions for files and lock
 //! files.
 
-use std::env;
-use std::fs::{self, File, TryLockError};
-use std::io::Write;
-use std::path::{Path, PathBuf};
-use std::time::Duration;
+use std::{
+    env,
+    fs::{self, File, TryLockError},
+    io::Write,
+    path::{Path, PathBuf},
+    time::Duration,
+};
 
 use anyhow::{Context, Result, bail};
 
-use crate::programs::pause;
-use crate::progress::say;
-use crate::signals::{self, Signal};
+use crate::{
+    programs::pause,
+    progress::say,
+    signals::{self, Signal},
+};
 
 /// The folders that xtask reads and writes.
 #[derive(Clone, Debug)]

@@ -1,20 +1,27 @@
 //! Runs other programs. Their output goes to the caller, to a file, or to the terminal. Each program has its own
 //! process group, so that Ctrl-C reaches only xtask, which then ends them in order.
 
-use std::ffi::OsStr;
-use std::fs::File;
-use std::io::{Read, Write};
-use std::os::unix::process::CommandExt;
-use std::path::{Path, PathBuf};
-use std::process::{Child, Command, ExitStatus, Stdio};
-use std::time::{Duration, Instant};
+use std::{
+    ffi::OsStr,
+    fs::File,
+    io::{Read, Write},
+    os::unix::process::CommandExt,
+    path::{Path, PathBuf},
+    process::{Child, Command, ExitStatus, Stdio},
+    time::{Duration, Instant},
+};
 
 use anyhow::{Context, Result, bail};
 
-use crate::far::{Counted, Far, without_bars};
-use crate::places;
-use crate::progress::{Standing, shown};
-use crate::signals::{self, Signal};
+use crate::{
+    places,
+    progress::{
+        Standing,
+        counted::{Counted, Far, without_bars},
+        shown,
+    },
+    signals::{self, Signal},
+};
 
 /// How long an interrupted program may take to end before it is killed.
 const GRACE: Duration = Duration::from_secs(30);

@@ -1,9 +1,13 @@
 //! Prints the progress of xtask. Each line starts with the time since the start.
 
-use std::fmt::Display;
-use std::io::{IsTerminal, Write};
-use std::sync::OnceLock;
-use std::time::{Duration, Instant};
+pub mod counted;
+
+use std::{
+    fmt::Display,
+    io::{IsTerminal, Write},
+    sync::OnceLock,
+    time::{Duration, Instant},
+};
 
 const ERASE_LINE: &str = "\r\u{1b}[K";
 

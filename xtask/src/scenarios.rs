@@ -1,21 +1,21 @@
 //! Runs `igra-e2e`, the program with the demo and the end-to-end tests. It can only be built after setup, so xtask runs
 //! it as a separate program and passes all settings in environment variables.
 
-use std::fs;
-use std::path::PathBuf;
-use std::process::Command;
+use std::{fs, path::PathBuf, process::Command};
 
 use anyhow::{Result, bail};
 use clap::Args;
 
-use crate::cluster::Cluster;
-use crate::earlier::{self, Earlier};
-use crate::images::{self, Images};
-use crate::places::{self, Places};
-use crate::programs::{Interrupted, command, streamed, streamed_noting};
-use crate::progress::say;
-use crate::setup::{self, Kubernetes, Tools};
-use crate::workspace;
+use crate::{
+    cluster::Cluster,
+    package::images::{self, Images},
+    places::{self, Places},
+    programs::{Interrupted, command, streamed, streamed_noting},
+    progress::say,
+    released::{self, Earlier},
+    setup::{self, Kubernetes, Tools},
+    workspace,
+};
 
 /// Another name of the signer's image, so that a scenario can change a group's image.
 const NEXT_SIGNER: &str = "igra.dev/signer:next";
@@ -113,7 +113,7 @@ pub fn run_on_new_cluster(places: &Places, tools: &Tools, e2e: &E2e) -> Result<(
         stage.second_kubeconfig = Some(Stage::on(second, &images)?.kubeconfig);
     }
     stage.earlier =
-        e2e.upgrade_from.as_ref().map(|commit| earlier::load(places, commit, &cluster)).transpose()?;
+        e2e.upgrade_from.as_ref().map(|commit| released::load(places, commit, &cluster)).transpose()?;
     say("images loaded");
     let mut arguments = vec![if stage.earlier.is_some() { "upgrade" } else { "test" }];
     arguments.extend(e2e.all.then_some("--all"));
@@ -161,7 +161,7 @@ fn program(places: &Places, tools: &Tools, stage: &Stage, arguments: &[&str]) ->
         .env("IGRA_NEXT_SIGNER_IMAGE", NEXT_SIGNER)
         .env("IGRA_BIN", workspace::built(places, "igra")?)
         .env("IGRA_DEVNET_BIN", workspace::built(places, "igra-devnet")?)
-        .env("IGRA_PROMETHEUS", setup::prometheus_folder(places).join("prometheus"))
+        .env("IGRA_PROMETHEUS", setup::PROMETHEUS.folder(places).join("prometheus"))
         .env("IGRA_HOST_IP", &stage.host_address)
         .env("IGRA_FAILURE_FILE", stage.failure_file())
         .env("IGRA_RUN_DIR", &stage.folder);

@@ -1,24 +1,24 @@
 //! Runs cargo, always with the features of the whole workspace. If one package were built alone, shared dependencies
 //! would get other features, and hundreds of them would be compiled a second time.
 
-use std::ffi::OsString;
-use std::path::{Path, PathBuf};
-use std::process::Command;
-use std::time::Instant;
+use std::{
+    ffi::OsString,
+    path::{Path, PathBuf},
+    process::Command,
+    time::Instant,
+};
 
 use anyhow::{Result, bail};
 
-use crate::far::Counted;
-use crate::places::Places;
-use crate::programs::{Long, command, last_lines, on_path, watched};
-use crate::progress::{say, shown};
-use crate::setup;
+use crate::{
+    places::Places,
+    programs::{Long, command, last_lines, watched},
+    progress::{counted::Counted, say, shown},
+    setup,
+};
 
 /// The arguments of every check of the whole workspace.
 pub const WHOLE: [&str; 3] = ["--workspace", "--all-targets", "--locked"];
-
-/// clang compiles RocksDB a third faster than g++.
-const COMPILERS: [(&str, &str); 2] = [("CC", "clang-14"), ("CXX", "clang++-14")];
 
 /// A cargo command in the workspace. Unless it builds for release, it takes the RocksDB that setup has installed.
 pub fn cargo(places: &Places, arguments: &[&str]) -> Command {
@@ -31,7 +31,13 @@ pub fn cargo(places: &Places, arguments: &[&str]) -> Command {
             cargo.env_remove(name);
         }
     }
-    cargo.envs(COMPILERS.into_iter().filter(|(name, compiler)| is_unset(name) && on_path(compiler)));
+    // clang compiles RocksDB a third faster than g++.
+    cargo.envs(
+        ["CC", "CXX"]
+            .into_iter()
+            .zip(setup::clang().into_iter().flatten())
+            .filter(|(name, _)| is_unset(name)),
+    );
     if arguments.contains(&"--release") {
         cargo.env_remove("ROCKSDB_LIB_DIR").env_remove("ROCKSDB_STATIC");
     } else {

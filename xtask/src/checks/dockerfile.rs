@@ -5,12 +5,16 @@ use std::path::Path;
 
 use anyhow::{Result, ensure};
 
-use super::Bench;
-use super::steps::{Report, shown_if_failed};
-use crate::places;
-use crate::programs::{command, logged, output};
-use crate::setup::{self, ImageStore};
-use crate::workspace;
+use super::{
+    Bench,
+    steps::{Report, shown_if_failed},
+};
+use crate::{
+    places,
+    programs::{command, logged, output},
+    setup::{self, ImageStore},
+    workspace,
+};
 
 /// Each target with its programs. Together they use both stages that compile.
 const TARGETS: [(&str, &[&str]); 2] =

@@ -1,7 +1,6 @@
 //! Runs checks side by side. Most of the slow ones wait for blocks and pods, so they can share two cores.
 
-use std::collections::BTreeMap;
-use std::{panic, thread};
+use std::{collections::BTreeMap, panic, thread};
 
 use anyhow::Result;
 
@@ -41,8 +40,10 @@ pub fn side_by_side<S: Sync, T: Send>(
 
 #[cfg(test)]
 mod tests {
-    use std::sync::{Mutex, mpsc};
-    use std::time::Duration;
+    use std::{
+        sync::{Mutex, mpsc},
+        time::Duration,
+    };
 
     use super::*;
     use crate::programs::{command, output};

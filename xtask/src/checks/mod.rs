@@ -4,6 +4,7 @@ mod dockerfile;
 mod duplicates;
 mod lanes;
 mod scripts;
+mod semver;
 mod steps;
 mod unused;
 
@@ -11,14 +12,16 @@ use std::time::{Duration, Instant};
 
 use anyhow::Result;
 use clap::Args;
-
-use crate::places::Places;
-use crate::programs::Interrupted;
-use crate::progress::{say, shown};
-use crate::setup::{self, Scope, Tools};
-use crate::signals;
 use lanes::Lane;
 use steps::{Needs, Report, STEPS, Step};
+
+use crate::{
+    cluster,
+    places::Places,
+    programs::Interrupted,
+    progress::{say, shown},
+    setup::{self, Missing, Scope, Tools},
+};
 
 /// The table at the end shows this many characters of an error.
 const MAX_REASON_CHARS: usize = 200;
@@ -43,6 +46,7 @@ pub struct Bench<'a> {
     pub tools: &'a Tools,
     /// Whether the long tests run too.
     pub all: bool,
+    pub missing: &'a [Missing],
 }
 
 /// The error when steps have failed. Their output has been printed already.
@@ -62,7 +66,10 @@ enum Outcome {
     Passed(Duration),
     /// With the beginning of the error.
     Failed(Duration, String),
+    /// The user has not asked for it, or the build has failed.
     LeftOut(&'static str),
+    /// This machine cannot run it.
+    Skipped(String),
 }
 
 impl Test {
@@ -71,25 +78,28 @@ impl Test {
     pub fn run(&self, places: &Places) -> Result<()> {
         let scope = if self.wants_cluster() { Scope::Cluster } else { Scope::Build };
         let started = Instant::now();
-        let tools = match setup::setup(places, scope) {
-            Ok(tools) => tools,
+        let (tools, missing) = match setup::setup_what_is_possible(places, scope) {
+            Ok(provided) => provided,
             Err(error) => {
                 say(format!("FAILED  setup: {error:#}"));
-                return finish(&[("setup", failed(started, &error))]);
+                return finish(&[("setup", failed(started, &error))], is_ci());
             }
         };
         let mut outcomes = vec![("setup", Outcome::Passed(started.elapsed()))];
-        let bench = Bench { places, tools: &tools, all: self.all };
+        for Missing { tool, tests, why } in &missing {
+            outcomes.push((tool, Outcome::Skipped(format!("the tests {}, because: {why}", tests.join(" ")))));
+        }
+        let bench = Bench { places, tools: &tools, all: self.all, missing: &missing };
         let steps = Vec::from_iter(self.steps());
         for together in steps.chunk_by(|first, next| first.lane.is_some() && next.lane.is_some()) {
             let run_or_skip = |step: &&Step| match self.reason_against(step, &outcomes) {
-                Some(reason) => Ok((step.name, Outcome::LeftOut(reason))),
+                Some(outcome) => Ok((step.name, outcome)),
                 None => Ok((step.name, run(step, &bench)?)),
             };
             outcomes.extend(lanes::side_by_side(together, |step| self.lane_of(step), run_or_skip)?);
         }
         say(format!("all steps have ended ({})", shown(started.elapsed())));
-        finish(&outcomes)
+        finish(&outcomes, is_ci())
     }
 
     /// The steps to run. If only one step is asked for and it needs binaries, the build comes before it.
@@ -113,23 +123,19 @@ impl Test {
         self.steps().any(|step| step.needs.includes_root() && self.reason_against(step, &[]).is_none())
     }
 
-    fn no_cluster(&self) -> Option<&'static str> {
-        if self.without_cluster {
-            return Some("--without-cluster");
-        }
-        (!signals::is_root()).then_some("needs root")
-    }
-
-    fn reason_against(&self, step: &Step, before: &[(&str, Outcome)]) -> Option<&'static str> {
+    fn reason_against(&self, step: &Step, before: &[(&str, Outcome)]) -> Option<Outcome> {
         if step.is_long && !self.all && self.only.is_none() {
-            return Some("needs --all");
+            return Some(Outcome::LeftOut("needs --all"));
         }
-        if step.needs.includes_root() && self.no_cluster().is_some() {
-            return self.no_cluster();
+        if step.needs.includes_root() && self.without_cluster {
+            return Some(Outcome::LeftOut("--without-cluster"));
+        }
+        if let Some(why) = step.needs.includes_root().then(cluster::obstacle).flatten() {
+            return Some(Outcome::Skipped(why));
         }
         let broken =
             before.iter().any(|(name, outcome)| *name == "build" && matches!(outcome, Outcome::Failed(..)));
-        (step.needs.includes_binaries() && broken).then_some("the build failed")
+        (step.needs.includes_binaries() && broken).then_some(Outcome::LeftOut("the build failed"))
     }
 }
 
@@ -146,6 +152,7 @@ fn run(step: &Step, bench: &Bench) -> Result<Outcome> {
             say(format!("ok      {} ({}): {note}", step.name, took()));
             Ok(Outcome::Passed(started.elapsed()))
         }
+        Ok(Report::Skipped(why)) => Ok(Outcome::Skipped(why.to_owned())),
         Err(error) if error.is::<Interrupted>() => Err(error),
         Err(error) => {
             say(format!("FAILED  {} ({}): {error:#}", step.name, shown(started.elapsed())));
@@ -160,7 +167,12 @@ fn failed(started: Instant, error: &anyhow::Error) -> Outcome {
     Outcome::Failed(started.elapsed(), first_line.chars().take(MAX_REASON_CHARS).collect())
 }
 
-fn finish(outcomes: &[(&str, Outcome)]) -> Result<()> {
+fn is_ci() -> bool {
+    std::env::var("CI").is_ok_and(|value| !["", "0", "false"].contains(&value.as_str()))
+}
+
+/// In CI, a check that the machine cannot run counts as failed.
+fn finish(outcomes: &[(&str, Outcome)], is_ci: bool) -> Result<()> {
     println!();
     for (name, outcome) in outcomes {
         match outcome {
@@ -169,12 +181,16 @@ fn finish(outcomes: &[(&str, Outcome)]) -> Result<()> {
                 println!("  FAILED    {name:<12} {}  {reason}", shown(*length))
             }
             Outcome::LeftOut(reason) => println!("  skipped   {name:<12} {reason}"),
+            Outcome::Skipped(why) if is_ci => println!("  FAILED    {name:<12} CI may not skip it: {why}"),
+            Outcome::Skipped(why) => println!("  skipped   {name:<12} {why}"),
         }
     }
     let passed = outcomes.iter().filter(|(_, outcome)| matches!(outcome, Outcome::Passed(_))).count();
     let failed: Vec<_> = outcomes
         .iter()
-        .filter(|(_, outcome)| matches!(outcome, Outcome::Failed(..)))
+        .filter(|(_, outcome)| {
+            matches!(outcome, Outcome::Failed(..)) || is_ci && matches!(outcome, Outcome::Skipped(_))
+        })
         .map(|(name, _)| *name)
         .collect();
     // CI reads this line, so it must be the last one.
@@ -184,4 +200,17 @@ fn finish(outcomes: &[(&str, Outcome)]) -> Result<()> {
 
 fn step_names() -> Vec<&'static str> {
     STEPS.iter().map(|step| step.name).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_in_ci_is_a_skipped_check_a_failure() {
+        let skipped = [("end-to-end", Outcome::Skipped("it needs root".to_owned()))];
+
+        assert!(finish(&skipped, false).is_ok() && finish(&skipped, true).is_err());
+        assert!(finish(&[("packages", Outcome::LeftOut("needs --all"))], true).is_ok());
+    }
 }

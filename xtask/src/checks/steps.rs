@@ -1,21 +1,19 @@
 //! The checks, in the order in which they run. Quick ones come first, and most of the slow ones run side by side.
 
-use std::path::Path;
-use std::process::Command;
+use std::{path::Path, process::Command};
 
 use anyhow::{Result, bail};
 
-use super::lanes::Lane;
-use super::{Bench, dockerfile, duplicates, scripts, unused};
-use crate::chart_readme;
-use crate::first_day;
-use crate::generate;
-use crate::package::Package;
-use crate::places;
-use crate::programs::{Interrupted, command, logged, output, succeeds, text_of};
-use crate::scenarios::{self, E2e};
-use crate::setup::{self, Environment};
-use crate::workspace::{self, WHOLE};
+use super::{Bench, dockerfile, duplicates, lanes::Lane, scripts, semver, unused};
+use crate::{
+    generate::{self, chart_readme},
+    package::{Package, first_day},
+    places,
+    programs::{Interrupted, command, logged, output, succeeds, text_of},
+    scenarios::{self, E2e},
+    setup::{self, Environment},
+    workspace::{self, WHOLE},
+};
 
 /// One check.
 pub struct Step {
@@ -56,6 +54,8 @@ pub enum Report {
     Passed,
     /// With a note for its line in the output.
     Counted(String),
+    /// This machine cannot run it, for this reason.
+    Skipped(&'static str),
 }
 
 /// All checks. Setup runs before them and is not in this list.
@@ -72,6 +72,7 @@ pub const STEPS: &[Step] = &[
     step("generated", "generated files up to date", Needs::Build, generated),
     step("chart", "helm lint and template", Needs::Nothing, chart),
     step("docs", "rustdoc without warnings", Needs::Build, docs),
+    step("semver", "the Rust API of the last release", Needs::Build, semver::check).long(),
     step("deny", "licences and sources of crates", Needs::Nothing, deny),
     step("end-to-end", "scenarios on a cluster", Needs::Cluster, end_to_end).on(Lane::Kubernetes),
     step("tests", "unit, property, with real Kaspa nodes", Needs::Build, tests).on(Lane::Tests),
@@ -130,7 +131,7 @@ fn workflow(bench: &Bench) -> Result<Report> {
             "workflow",
             &mut command(prefix.join("bin/actionlint"), &[".github/workflows/ci.yaml"]),
         ),
-        None => Ok(Report::Counted("not looked at, because actionlint comes from conda-forge".to_owned())),
+        None => Ok(Report::Skipped("actionlint comes from conda-forge, which needs micromamba")),
     }
 }
 
@@ -144,7 +145,12 @@ fn clippy(bench: &Bench) -> Result<Report> {
 }
 
 fn tests(bench: &Bench) -> Result<Report> {
-    cargo_test(bench, "tests", &["--", "--skip", "api_server::"])
+    let skipped = bench.missing.iter().flat_map(|missing| missing.tests).chain(&["api_server::"]);
+    cargo_test(
+        bench,
+        "tests",
+        &Vec::from_iter(["--"].into_iter().chain(skipped.flat_map(|name| ["--skip", name]))),
+    )
 }
 
 fn api_server(bench: &Bench) -> Result<Report> {
@@ -156,6 +162,7 @@ fn cargo_test(bench: &Bench, name: &str, chosen: &[&str]) -> Result<Report> {
     tests.args(chosen).args(bench.all.then_some("--include-ignored"));
     // Tests against an API server find its programs by this variable. This is the convention of envtest.
     tests.env("KUBEBUILDER_ASSETS", &bench.tools.kubernetes);
+    tests.env("PATH", setup::path_with_node(bench.places));
     // These tests need no root, so they always run.
     tests.env_remove("IGRA_WITHOUT_CLUSTER");
     cargo_output(bench, name, &mut tests)?;

@@ -2,8 +2,10 @@
 //!
 //! cargo-machete does the same, but each machine would have to build it first.
 
-use std::fs;
-use std::path::{Path, PathBuf};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+};
 
 use anyhow::{Context, Result, bail};
 use serde_json::Value;

@@ -1,9 +1,11 @@
 //! Manages the control group with all pods of a cluster. With it, their processes can be found at the end, even if the
 //! programs that started them have ended long ago.
 
-use std::fs;
-use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    time::{Duration, Instant},
+};
 
 use anyhow::{Context, Result};
 
@@ -21,6 +23,11 @@ pub fn create(plan: &Plan) -> Result<()> {
         inherit_cpus(&hierarchy, &group);
     }
     Ok(())
+}
+
+pub fn are_writable() -> bool {
+    let is_writable = |folder: &PathBuf| rustix::fs::access(folder, rustix::fs::Access::WRITE_OK).is_ok();
+    hierarchies().is_ok_and(|all| all.iter().any(is_writable))
 }
 
 /// Kills every process in the group and removes it.

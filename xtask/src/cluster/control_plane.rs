@@ -1,15 +1,17 @@
 //! Starts the control plane: etcd, the API server, the controller manager and the scheduler.
 
-use std::process::Command;
-use std::time::{Duration, Instant};
+use std::{
+    process::Command,
+    time::{Duration, Instant},
+};
 
 use anyhow::{Result, bail};
 
-use super::daemons::Daemons;
-use super::network;
-use super::plan::Plan;
-use crate::programs::{command, pause, succeeds};
-use crate::setup::Tools;
+use super::{daemons::Daemons, network, plan::Plan};
+use crate::{
+    programs::{command, pause, succeeds},
+    setup::Tools,
+};
 
 const PATIENCE: Duration = Duration::from_secs(120);
 

@@ -1,18 +1,22 @@
 //! Starts the cluster's processes in the background, each with its own log file. It records their ids, so that a later
 //! run can end exactly these processes.
 
-use std::fs::{self, File};
-use std::io::Write;
-use std::os::unix::process::CommandExt;
-use std::process::{Child, Command, Stdio};
-use std::time::{Duration, Instant};
+use std::{
+    fs::{self, File},
+    io::Write,
+    os::unix::process::CommandExt,
+    process::{Child, Command, Stdio},
+    time::{Duration, Instant},
+};
 
 use anyhow::{Context, Result, bail};
 
 use super::plan::Plan;
-use crate::places;
-use crate::programs::{last_lines, shown_command};
-use crate::signals::{self, Signal};
+use crate::{
+    places,
+    programs::{last_lines, shown_command},
+    signals::{self, Signal},
+};
 
 const RECORD: &str = "processes";
 /// How long a process may take to stop before it is killed.

@@ -6,8 +6,10 @@ use std::path::Path;
 use anyhow::Result;
 
 use super::plan::Plan;
-use crate::places;
-use crate::programs::{command, output};
+use crate::{
+    places,
+    programs::{command, output},
+};
 
 /// The programs with a kubeconfig: file name, user and group.
 const CLIENTS: [(&str, &str, &str); 4] = [

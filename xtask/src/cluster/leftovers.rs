@@ -1,16 +1,19 @@
 //! Removes a cluster. The same code removes a running cluster and the remains of a crashed run.
 
-use std::fs;
-use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    time::{Duration, Instant},
+};
 
 use anyhow::Result;
 
-use super::plan::Plan;
-use super::{cgroups, daemons, network};
-use crate::places;
-use crate::programs::{command, succeeds};
-use crate::signals::{self, Signal};
+use super::{cgroups, daemons, network, plan::Plan};
+use crate::{
+    places,
+    programs::{command, succeeds},
+    signals::{self, Signal},
+};
 
 /// The name under which the program that uses the cluster is recorded. It is asked to stop first, so that it can clean
 /// up.

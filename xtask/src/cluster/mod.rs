@@ -8,22 +8,29 @@ mod keys;
 mod leftovers;
 mod network;
 mod node;
+mod obstacle;
 mod plan;
 mod volumes;
 
-use std::fs::File;
-use std::path::{Path, PathBuf};
-use std::time::Instant;
+use std::{
+    fs::File,
+    path::{Path, PathBuf},
+    time::Instant,
+};
 
 use anyhow::{Context, Result, bail};
-
-use crate::places::{self, Places};
-use crate::programs::{output, succeeds};
-use crate::progress::{say, shown};
-use crate::setup::{ImageStore, Tools};
-use crate::signals;
 use daemons::Daemons;
 use plan::Plan;
+
+use crate::{
+    places::{self, Places},
+    programs::{output, succeeds},
+    progress::{say, shown},
+    setup::{ImageStore, Tools},
+    signals,
+};
+
+pub use obstacle::obstacle;
 
 /// A running cluster.
 pub struct Cluster {

@@ -1,22 +1,26 @@
 //! Starts the programs of the cluster's one node: containerd, the kubelet, kube-proxy and DNS.
 
-use std::path::Path;
-use std::process::Command;
+use std::{path::Path, process::Command};
 
 use anyhow::Result;
 
-use super::control_plane::{kubectl, wait_for};
-use super::daemons::Daemons;
-use super::network;
-use super::plan::Plan;
-use crate::places;
-use crate::programs::{command, output, succeeds};
-use crate::setup::{ImageStore, PAUSE, Tools};
+use super::{
+    control_plane::{kubectl, wait_for},
+    daemons::Daemons,
+    network,
+    plan::Plan,
+};
+use crate::{
+    places,
+    programs::{command, output, succeeds},
+    setup::{ImageStore, PAUSE, Tools},
+};
 
 /// Starts all four programs and waits until the node is ready for pods.
 pub fn start(plan: &Plan, tools: &Tools, images: &ImageStore, daemons: &mut Daemons) -> Result<()> {
-    write_configuration(plan)?;
+    places::made(plan.at("containerd"))?;
     hold_in_memory(plan);
+    write_configuration(plan)?;
     let containerd = plan.text("containerd.toml");
     let mut runtime = network::inside(plan, "containerd");
     daemons.start(plan, "containerd", runtime.args(["--config", &containerd]))?;
@@ -78,7 +82,7 @@ fn hold_in_memory(plan: &Plan) {
 }
 
 fn write_configuration(plan: &Plan) -> Result<()> {
-    for folder in ["cni", "containerd", "kubelet", "log/pods"] {
+    for folder in ["cni", "kubelet", "log/pods"] {
         places::made(plan.at(folder))?;
     }
     places::write(&plan.at("containerd.toml"), containerd_configuration(plan))?;
@@ -128,17 +132,15 @@ disabled_plugins = [
         root = plan.text("containerd/root"),
         state = plan.text("containerd/state"),
         socket = plan.containerd(),
-        snapshotter = snapshotter(),
+        snapshotter = snapshotter(&plan.at("containerd")),
         networks = plan.text("cni"),
     )
 }
 
-/// Inside a container the root is already an overlay file system, and one overlay cannot be put on another.
-fn snapshotter() -> &'static str {
-    let mounts = std::fs::read_to_string("/proc/self/mounts").unwrap_or_default();
-    let on_overlay =
-        mounts.lines().any(|line| line.split(' ').nth(1) == Some("/") && line.contains(" overlay "));
-    if on_overlay { "native" } else { "overlayfs" }
+/// One overlay cannot be put on another. `native` works everywhere, but copies the image for each container.
+fn snapshotter(folder: &Path) -> &'static str {
+    let file_system = output(command("stat", &["--file-system", "--format", "%T"]).arg(folder));
+    if file_system.is_ok_and(|name| name.trim() == "overlayfs") { "native" } else { "overlayfs" }
 }
 
 fn network_configuration(plan: &Plan) -> String {

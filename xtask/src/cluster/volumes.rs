@@ -2,11 +2,8 @@
 
 use anyhow::Result;
 
-use super::control_plane::kubectl;
-use super::plan::Plan;
-use crate::places;
-use crate::programs::feed;
-use crate::setup::Tools;
+use super::{control_plane::kubectl, plan::Plan};
+use crate::{places, programs::feed, setup::Tools};
 
 /// This is enough for all scenarios in one run. A volume is not used a second time.
 const COUNT: u32 = 96;

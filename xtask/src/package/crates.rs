@@ -8,9 +8,7 @@ use std::collections::BTreeSet;
 use anyhow::{Context, Result};
 use serde_json::{Value, json};
 
-use crate::places::Places;
-use crate::programs::output;
-use crate::workspace;
+use crate::{places::Places, programs::output, workspace};
 
 pub fn list(places: &Places, program: &str, version: &str) -> Result<String> {
     let mut tree = workspace::cargo(places, &["tree", "--locked", "--edges", "normal,no-proc-macro"]);

@@ -1,14 +1,15 @@
 //! Installs programs and libraries from conda-forge, on a machine that has a program for that. Everything that comes
 //! from there can also be compiled, which takes minutes instead of seconds.
 
-use std::path::PathBuf;
-use std::sync::Once;
+use std::{path::PathBuf, sync::Once};
 
 use anyhow::Result;
 
-use crate::places::{self, Places};
-use crate::programs::{Interrupted, command, logged, on_path};
-use crate::progress::say;
+use crate::{
+    places::{self, Places},
+    programs::{Interrupted, command, logged, on_path},
+    progress::say,
+};
 
 const INSTALLERS: [&str; 3] = ["micromamba", "mamba", "conda"];
 

@@ -1,16 +1,20 @@
 //! Makes the images that would otherwise come from a registry: the two that the Dockerfile starts from, and the pause
 //! image, which every pod needs.
 
-use std::fs;
-use std::path::{Path, PathBuf};
-use std::process::Command;
-use std::time::Instant;
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    process::Command,
+    time::Instant,
+};
 
 use anyhow::{Context, Result};
 
-use crate::places::{self, Places};
-use crate::programs::{command, logged, output};
-use crate::progress::{say, shown};
+use crate::{
+    places::{self, Places},
+    programs::{command, logged, output},
+    progress::{say, shown},
+};
 
 /// The name of the base image in the Dockerfile.
 const BASE: &str = "docker.io/library/debian:bookworm-slim";

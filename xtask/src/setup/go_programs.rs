@@ -1,18 +1,23 @@
 //! Builds Kubernetes and helm from their Go modules. They are built once, as one file, and kept in the tool cache by
 //! version.
 
-use std::fs;
-use std::path::{Path, PathBuf};
-use std::time::Instant;
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    time::Instant,
+};
 
 use anyhow::{Context, Result};
 
-use super::finish;
-use super::go_toolchain::{self, Go};
-use crate::far::Counted;
-use crate::places::Places;
-use crate::programs::{Long, logged, text_of, watched};
-use crate::progress::{say, shown};
+use super::{
+    finish,
+    go_toolchain::{self, Go},
+};
+use crate::{
+    places::Places,
+    programs::{Long, logged, text_of, watched},
+    progress::{counted::Counted, say, shown},
+};
 
 const KUBERNETES: &str = "1.35.4";
 const HELM: &str = "4.1.4";

@@ -1,16 +1,20 @@
 //! Finds a Go toolchain that is new enough, or downloads one from the Go module proxy. From version 1.21 on, Go
 //! downloads a newer toolchain by itself. An older Go can at least download the module that contains one.
 
-use std::os::unix::fs::PermissionsExt;
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::{
+    os::unix::fs::PermissionsExt,
+    path::{Path, PathBuf},
+    process::Command,
+};
 
 use anyhow::{Context, Result, bail};
 
 use super::packages;
-use crate::places::Places;
-use crate::programs::{command, output};
-use crate::progress::say;
+use crate::{
+    places::Places,
+    programs::{command, output},
+    progress::say,
+};
 
 /// The oldest Go that compiles our modules.
 const NEEDED: (u32, u32) = (1, 26);

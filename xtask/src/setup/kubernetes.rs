@@ -1,17 +1,23 @@
 //! Chooses where Kubernetes and helm come from: the user's own folder, conda-forge, or their Go modules.
 
-use std::path::{Path, PathBuf};
-use std::{env, fs};
+use std::{
+    env, fs,
+    path::{Path, PathBuf},
+};
 
 use anyhow::{Context, Result};
 use clap::ValueEnum;
 
-use super::conda::{self, Environment};
-use super::go_programs::{self, API_SERVER, NODE};
-use super::{Scope, Tools};
-use crate::places::{self, Places};
-use crate::programs::folder_on_path;
-use crate::progress::say;
+use super::{
+    Scope, Tools,
+    conda::{self, Environment},
+    go_programs::{self, API_SERVER, NODE},
+};
+use crate::{
+    places::{self, Places},
+    programs::folder_on_path,
+    progress::say,
+};
 
 /// The versions of Kubernetes that the scenarios can run on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

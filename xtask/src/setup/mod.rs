@@ -6,34 +6,38 @@ mod go_programs;
 mod go_toolchain;
 mod kubernetes;
 mod packages;
-mod prometheus;
 mod prometheus_operator;
 mod rocksdb;
 mod ruff;
 mod rust_tools;
 mod scripts;
 mod seaweedfs;
+mod servers;
 
-use std::fs::{self, File};
-use std::path::{Path, PathBuf};
-use std::time::Instant;
+use std::{
+    fs::{self, File},
+    path::{Path, PathBuf},
+    time::Instant,
+};
 
 use anyhow::{Context, Result, bail};
 
-use crate::places::{self, Places};
-use crate::programs::folder_on_path;
-use crate::progress::{say, shown};
-use crate::signals;
+use crate::{
+    places::{self, Places},
+    programs::{Interrupted, folder_on_path},
+    progress::{say, shown},
+};
 
 pub use conda::Environment;
 pub use container_images::{ImageStore, PAUSE, provide_builder};
 pub use go_programs::fnv1a;
 pub use kubernetes::{Kubernetes, has_kubernetes};
-pub use prometheus::folder as prometheus_folder;
+pub use packages::clang;
 pub use rocksdb::folder as rocksdb_folder;
 pub use ruff::provide as provide_ruff;
-pub use rust_tools::{NIGHTLY, provide_deny, provide_fuzz, provide_llvm_cov};
-pub use scripts::folder as scripts_folder;
+pub use rust_tools::{NIGHTLY, provide_deny, provide_fuzz, provide_llvm_cov, provide_semver_checks};
+pub use scripts::{folder as scripts_folder, path_with_node};
+pub use servers::PROMETHEUS;
 
 /// The tasks that the machine should be able to do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,6 +49,28 @@ pub enum Scope {
     /// Also run the one-node cluster.
     Cluster,
 }
+
+/// A tool that this machine could not get.
+pub struct Missing {
+    pub tool: &'static str,
+    /// Parts of the names of the tests that need it.
+    pub tests: &'static [&'static str],
+    pub why: String,
+}
+
+/// The tool of the check `scripts`.
+pub const SCRIPTS: &str = "scripts";
+
+type Provide = fn(&Places) -> Result<()>;
+
+/// The tools that only some tests need, with parts of these tests' names.
+const TEST_TOOLS: [(&str, Provide, &[&str]); 5] = [
+    ("chromium", packages::provide_browser, &["page::tests::browser::"]),
+    ("node", scripts::provide_node, &["bridge::"]),
+    (SCRIPTS, scripts::provide, &["bridge::", "programs::"]),
+    ("prometheus", |places| PROMETHEUS.provide(places), &["alerts::", "compose::", "dashboards::"]),
+    ("nginx", |places| servers::PROXIES.provide(places), &["proxies::"]),
+];
 
 /// The Kubernetes programs and helm.
 #[derive(Clone, Debug)]
@@ -80,15 +106,24 @@ impl Tools {
 /// # Errors
 /// Something is missing and cannot be installed. The error names it, and says what to do.
 pub fn setup(places: &Places, scope: Scope) -> Result<Tools> {
+    let (tools, missing) = setup_what_is_possible(places, scope)?;
+    missing.first().map_or(Ok(tools), |Missing { tool, why, .. }| bail!("{tool}: {why}"))
+}
+
+/// The same, but a tool that only some tests need may stay missing.
+///
+/// # Errors
+/// Something that the build or the cluster needs cannot be installed.
+pub fn setup_what_is_possible(places: &Places, scope: Scope) -> Result<(Tools, Vec<Missing>)> {
     let started = Instant::now();
     provide_packages(places, scope)?;
-    provide_checkers(places)?;
+    let missing = provide_checkers(places)?;
     let tools = provide_kubernetes(places, scope)?;
     if scope != Scope::Build {
         provide_base_image(places)?;
     }
     say(format!("setup: complete ({})", shown(started.elapsed())));
-    Ok(tools)
+    Ok((tools, missing))
 }
 
 /// Installs Debian packages and RocksDB. Those of [`Scope::Build`] are enough to compile the workspace.
@@ -96,10 +131,11 @@ pub fn setup(places: &Places, scope: Scope) -> Result<Tools> {
 /// # Errors
 /// This user may not install packages, or may not create a cluster.
 pub fn provide_packages(places: &Places, scope: Scope) -> Result<()> {
-    if scope == Scope::Cluster && !signals::is_root() {
+    if scope == Scope::Cluster
+        && let Some(why) = crate::cluster::obstacle()
+    {
         bail!(
-            "a cluster of our own needs root: it makes a network namespace and control groups \
-             (without root: cargo xtask test --without-cluster, cargo xtask demo --cluster none)"
+            "no cluster can run here, because {why}. `cargo xtask demo` and `cargo xtask test` work without one"
         );
     }
     let _lock = lock(places)?;
@@ -152,13 +188,19 @@ pub fn provide_base_image(places: &Places) -> Result<()> {
     container_images::provide(places)
 }
 
-/// Installs rustfmt, clippy, a browser, Prometheus, and the packages of the scripts. Only the checks need them.
-fn provide_checkers(places: &Places) -> Result<()> {
+/// Installs rustfmt, clippy and the tools of tests. Returns those of the latter that this machine could not get.
+fn provide_checkers(places: &Places) -> Result<Vec<Missing>> {
     let _lock = lock(places)?;
     rust_tools::provide(places)?;
-    packages::provide_browser(places)?;
-    scripts::provide(places)?;
-    prometheus::provide(places)
+    let mut missing = Vec::new();
+    for (tool, provide, tests) in TEST_TOOLS {
+        match provide(places) {
+            Ok(()) => {}
+            Err(error) if error.is::<Interrupted>() => return Err(error),
+            Err(error) => missing.push(Missing { tool, tests, why: format!("{error:#}") }),
+        }
+    }
+    Ok(missing)
 }
 
 fn lock(places: &Places) -> Result<File> {

@@ -1,25 +1,27 @@
 //! Finds the Debian packages that are missing, and installs them. It never removes or replaces one.
 
-use std::collections::BTreeSet;
-use std::process::Command;
+use std::{collections::BTreeSet, process::Command};
 
 use anyhow::{Context, Result, bail};
 
 use super::Scope;
-use crate::places::Places;
-use crate::programs::{command, logged, on_path};
-use crate::progress::say;
-use crate::signals;
+use crate::{
+    places::Places,
+    programs::{command, logged, on_path},
+    progress::say,
+    signals,
+};
 
 /// Packages for compiling the workspace: protobuf for the Kaspa node's interface, clang for RocksDB. Tests run the
-/// examples of the reference with curl.
-const BUILD: [&str; 7] = [
+/// examples of the reference with curl, and make certificates with openssl.
+const BUILD: [&str; 8] = [
     "ca-certificates",
-    "clang-14",
+    "clang",
     "curl",
-    "libclang-14-dev",
+    "libclang-dev",
     "libprotobuf-dev",
     "make",
+    "openssl",
     "protobuf-compiler",
 ];
 
@@ -30,16 +32,8 @@ const IMAGES: [&str; 5] = ["binutils", "buildah", "gcc", "libc6-dev", "mmdebstra
 const BROWSER: [&str; 2] = ["chromium", "chromium-driver"];
 
 /// Packages for running the one-node cluster.
-const CLUSTER: [&str; 8] = [
-    "conntrack",
-    "containerd",
-    "containernetworking-plugins",
-    "iproute2",
-    "iptables",
-    "openssl",
-    "runc",
-    "util-linux",
-];
+const CLUSTER: [&str; 7] =
+    ["conntrack", "containerd", "containernetworking-plugins", "iproute2", "iptables", "runc", "util-linux"];
 
 /// The packages of which we need only programs. Any other source of these programs will do, and may conflict with
 /// Debian's package: Docker's `containerd.io` has containerd and runc, and NodeSource's `nodejs` has npm.
@@ -48,7 +42,7 @@ const PROGRAMS: &[(&str, &[&str])] = &[
     ("buildah", &["buildah"]),
     ("chromium", &["chromium"]),
     ("chromium-driver", &["chromedriver"]),
-    ("clang-14", &["clang-14"]),
+    ("clang", &["clang"]),
     ("conntrack", &["conntrack"]),
     ("containerd", &["containerd", "ctr"]),
     ("curl", &["curl"]),
@@ -56,6 +50,8 @@ const PROGRAMS: &[(&str, &[&str])] = &[
     ("golang-go", &["go"]),
     ("iproute2", &["ip"]),
     ("iptables", &["iptables"]),
+    // Every clang brings the library with it.
+    ("libclang-dev", &["clang"]),
     ("make", &["make"]),
     ("mmdebstrap", &["mmdebstrap"]),
     ("nodejs", &["node"]),
@@ -77,6 +73,15 @@ pub fn provide(places: &Places, scope: Scope) -> Result<()> {
     install(places, &missing(&wanted(scope)))
 }
 
+/// The names of this machine's clang for C and for C++, whatever its version.
+pub fn clang() -> Option<[String; 2]> {
+    // A fixed order keeps the build cache valid when another version is installed.
+    let endings = (14..=30).map(|version| format!("-{version}")).chain([String::new()]);
+    endings
+        .map(|end| [format!("clang{end}"), format!("clang++{end}")])
+        .find(|names| names.iter().all(|name| on_path(name)))
+}
+
 /// Installs a browser and its driver.
 pub fn provide_browser(places: &Places) -> Result<()> {
     install(places, &BROWSER)
@@ -84,9 +89,12 @@ pub fn provide_browser(places: &Places) -> Result<()> {
 
 /// Installs the named packages, except those whose programs the machine has.
 pub fn install(places: &Places, packages: &[&str]) -> Result<()> {
-    let packages = needed(packages, on_path);
+    let packages = needed(packages, has_program);
     if packages.is_empty() {
         return Ok(());
+    }
+    if !on_path("apt-get") {
+        bail!("install the equivalent of these Debian packages: {}", packages.join(" "));
     }
     if !signals::is_root() {
         bail!(advice(&packages));
@@ -120,6 +128,10 @@ fn wanted(scope: Scope) -> Vec<&'static str> {
     }
 }
 
+fn has_program(name: &str) -> bool {
+    if name == "clang" { clang().is_some() } else { on_path(name) }
+}
+
 fn needed<'a>(packages: &[&'a str], has_program: impl Fn(&str) -> bool) -> Vec<&'a str> {
     let has_all = |programs: &[&str]| programs.iter().copied().all(&has_program);
     packages.iter().copied().filter(|package| !programs_of(package).is_some_and(has_all)).collect()
@@ -149,7 +161,7 @@ fn missing(wanted: &[&'static str]) -> Vec<&'static str> {
 
 fn check_programs(scope: Scope) -> Result<()> {
     let programs = wanted(scope).into_iter().filter_map(programs_of).flatten().copied();
-    let missing: Vec<_> = programs.filter(|program| !on_path(program)).collect();
+    let missing: Vec<_> = programs.filter(|program| !has_program(program)).collect();
     if missing.is_empty() {
         return Ok(());
     }

@@ -5,11 +5,12 @@ use std::path::PathBuf;
 
 use anyhow::{Context, Result};
 
-use super::conda::Environment;
-use super::{finish, fnv1a, go_toolchain};
-use crate::places::{self, Places};
-use crate::programs::{command, logged, output};
-use crate::progress::say;
+use super::{conda::Environment, finish, fnv1a, go_toolchain};
+use crate::{
+    places::{self, Places},
+    programs::{command, logged, output},
+    progress::say,
+};
 
 const MODULE: &str = "github.com/prometheus-operator/prometheus-operator";
 const PROMETHEUS: Environment = Environment { name: "prometheus-2.34.0", packages: &["prometheus=2.34.0"] };

@@ -1,14 +1,20 @@
 //! Provides a compiled RocksDB for development builds. Its C++ code takes longer to compile than all other libraries.
 
-use std::fs;
-use std::path::{Path, PathBuf};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+};
 
 use anyhow::{Context, Result};
 
-use super::conda::{self, Environment};
-use super::finish;
-use crate::places::Places;
-use crate::programs::{command, output};
+use super::{
+    conda::{self, Environment},
+    finish,
+};
+use crate::{
+    places::Places,
+    programs::{command, output},
+};
 
 /// conda-forge lacks the version of the lock file. This one has the same interface for C, and reads the same files. It
 /// needs a newer C++ library than Debian 12 has.
@@ -48,7 +54,8 @@ pub fn provide(places: &Places) -> Result<()> {
 
 fn complete_snappy(places: &Places, folder: &Path) -> Result<()> {
     let source = places.root.join("xtask/src/setup/snappy.cc");
-    output(command("clang++-14", &["-c", "-fPIC", "-o", "overloads.o"]).arg(source).current_dir(folder))?;
+    let [_, compiler] = super::clang().context("clang is missing")?;
+    output(command(compiler, &["-c", "-fPIC", "-o", "overloads.o"]).arg(source).current_dir(folder))?;
     output(command("ar", &["rs", "librocksdb.a", "overloads.o"]).current_dir(folder)).map(drop)
 }
 

@@ -6,9 +6,11 @@ use std::path::PathBuf;
 use anyhow::Result;
 
 use super::{finish, packages};
-use crate::places::Places;
-use crate::programs::{command, logged, succeeds};
-use crate::progress::say;
+use crate::{
+    places::Places,
+    programs::{command, logged, succeeds},
+    progress::say,
+};
 
 const VERSION: &str = "0.17.8";
 

@@ -1,20 +1,24 @@
-//! Installs tools for Rust: rustfmt and clippy, which a minimal installation lacks, cargo-deny, cargo-fuzz and
-//! cargo-llvm-cov.
+//! Installs tools for Rust: rustfmt and clippy, which a minimal installation lacks, cargo-deny, cargo-fuzz,
+//! cargo-llvm-cov and cargo-semver-checks.
 
-use std::path::{Path, PathBuf};
-use std::time::Instant;
+use std::{
+    path::{Path, PathBuf},
+    time::Instant,
+};
 
 use anyhow::{Result, bail};
 
-use super::conda::Environment;
-use super::finish;
-use crate::places::{self, Places};
-use crate::programs::{command, logged, on_path, succeeds};
-use crate::progress::{say, shown};
+use super::{conda::Environment, finish};
+use crate::{
+    places::{self, Places},
+    programs::{command, logged, on_path, succeeds},
+    progress::{say, shown},
+};
 
 const CARGO_DENY: &str = "0.19.0";
 const CARGO_FUZZ: &str = "0.13.2";
 const CARGO_LLVM_COV: &str = "0.9.0";
+const CARGO_SEMVER_CHECKS: &str = "0.51.0";
 /// The toolchain for building fuzz targets. Only a nightly one can count branches.
 pub const NIGHTLY: &str = "nightly";
 
@@ -82,6 +86,11 @@ pub fn provide_llvm_cov(places: &Places) -> Result<PathBuf> {
         logged(&mut command("rustup", &arguments), &log, "rustup component add")?;
     }
     provide_tool(places, "cargo-llvm-cov", CARGO_LLVM_COV, 1)
+}
+
+/// Provides cargo-semver-checks.
+pub fn provide_semver_checks(places: &Places) -> Result<PathBuf> {
+    provide_tool(places, "cargo-semver-checks", CARGO_SEMVER_CHECKS, 8)
 }
 
 /// Builds a tool once, and keeps it in the cache by version.

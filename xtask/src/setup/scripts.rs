@@ -1,33 +1,61 @@
 //! Installs what the scripts in Python and TypeScript need: the example clients, a generator of clients, an EVM chain
 //! with Hyperlane's contracts, and the programs that check them. `testing/scripts` names the versions.
 
-use std::fs;
-use std::path::PathBuf;
+use std::{env, ffi::OsString, fs, path::PathBuf};
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 
-use super::{finish, packages};
-use crate::places::{self, Places};
-use crate::programs::{command, logged, succeeds};
-use crate::progress::say;
+use super::{Environment, finish, packages};
+use crate::{
+    places::{self, Places},
+    programs::{command, logged, output, succeeds},
+    progress::say,
+};
 
 const LISTS: [&str; 3] = ["requirements.txt", "package.json", "package-lock.json"];
+
+/// With an older Node.js, such as that of Debian 12, `npm ci` silently leaves out the EVM node.
+const OLDEST_NODE: (u32, u32) = (20, 19);
+const NODE: Environment = Environment { name: "nodejs-22", packages: &["nodejs=22"] };
+/// This file says whether Node.js was recent enough when the packages were installed.
+const NODE_MARK: &str = "recent-node";
 
 /// It has `python` and `node_modules`. Tests look for it at the same place.
 pub fn folder(places: &Places) -> PathBuf {
     places.cache.join("scripts")
 }
 
+/// The value of `PATH` under which `node` is the one that setup has chosen.
+pub fn path_with_node(places: &Places) -> OsString {
+    let path = env::var_os("PATH").unwrap_or_default();
+    let own = NODE.installed(places).map(|prefix| prefix.join("bin"));
+    env::join_paths(own.into_iter().chain(env::split_paths(&path))).unwrap_or(path)
+}
+
+/// Takes Node.js from conda-forge, unless the machine has a recent one.
+pub fn provide_node(places: &Places) -> Result<()> {
+    if !has_recent_node(places) && NODE.provide(places)?.is_none() {
+        packages::install(places, &["nodejs", "npm"])?;
+    }
+    let (major, minor) = OLDEST_NODE;
+    ensure!(has_recent_node(places), "install Node.js {major}.{minor} or newer, or micromamba");
+    Ok(())
+}
+
 /// Fills the folder, unless it was filled from the same lists.
 pub fn provide(places: &Places) -> Result<()> {
     let (lists, folder) = (places.root.join("testing/scripts"), folder(places));
-    if LISTS.iter().all(|list| fs::read(lists.join(list)).ok() == fs::read(folder.join(list)).ok()) {
+    let is_same = |list: &&str| fs::read(lists.join(list)).ok() == fs::read(folder.join(list)).ok();
+    let is_recent = has_recent_node(places);
+    if LISTS.iter().all(is_same) && folder.join(NODE_MARK).exists() == is_recent {
         return Ok(());
     }
     if !succeeds(&mut command("python3", &["-m", "pip", "--version"])) {
         packages::install(places, &["python3-pip"])?;
     }
-    packages::install(places, &["nodejs", "npm"])?;
+    if NODE.installed(places).is_none() {
+        packages::install(places, &["nodejs", "npm"])?;
+    }
     say("setup: installing the packages of testing/scripts");
     let (scratch, log) = (places.scratch("scripts")?, places.logs()?.join("scripts-install.log"));
     for list in LISTS {
@@ -37,7 +65,32 @@ pub fn provide(places: &Places) -> Result<()> {
         command("python3", &["-m", "pip", "install", "--requirement", LISTS[0], "--target", "python"]);
     logged(pip.current_dir(&scratch), &log, "pip install")?;
     let mut npm = command("npm", &["ci", "--ignore-scripts", "--no-audit", "--no-fund"]);
-    logged(npm.current_dir(&scratch), &log, "npm ci")?;
+    logged(npm.current_dir(&scratch).env("PATH", path_with_node(places)), &log, "npm ci")?;
+    if is_recent {
+        places::write(&scratch.join(NODE_MARK), "")?;
+    }
     places::remove(&folder)?;
     finish(&scratch, &folder)
+}
+
+fn has_recent_node(places: &Places) -> bool {
+    output(command("node", &["--version"]).env("PATH", path_with_node(places)))
+        .is_ok_and(|version| is_recent(&version))
+}
+
+fn is_recent(version: &str) -> bool {
+    let mut numbers =
+        version.trim().trim_start_matches('v').split('.').map_while(|number| number.parse().ok());
+    numbers.next().zip(numbers.next()) >= Some(OLDEST_NODE)
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn the_node_of_debian_12_is_too_old() {
+        assert_eq!(
+            ["v18.20.4", "v20.9.0", "", "v20.19.0\n", "v22.1.0"].map(super::is_recent),
+            [false, false, false, true, true]
+        );
+    }
 }

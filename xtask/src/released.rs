@@ -4,11 +4,13 @@ use std::path::PathBuf;
 
 use anyhow::Result;
 
-use crate::cluster::Cluster;
-use crate::images::{self, Images};
-use crate::places::{self, Places};
-use crate::programs::{command, output, streamed};
-use crate::workspace;
+use crate::{
+    cluster::Cluster,
+    package::images::{self, Images},
+    places::{self, Places},
+    programs::{command, output, streamed},
+    workspace,
+};
 
 const PROGRAMS: [&str; 6] = ["build", "--workspace", "--bin", "igra-operator", "--bin", "igra-signer"];
 
@@ -21,7 +23,18 @@ pub struct Earlier {
 
 /// Builds the commit and loads its images into the cluster. It shares the compiled dependencies with the present code.
 pub fn load(places: &Places, commit: &str, cluster: &Cluster) -> Result<Earlier> {
-    let root = places::made(cluster.logs().join("earlier"))?;
+    let earlier = sources(places, commit, places::made(cluster.logs().join("earlier"))?)?;
+    let images = streamed(&mut workspace::cargo(&earlier, &PROGRAMS)).and_then(|()| images::make(&earlier));
+    // This puts the present programs back into the folder of the build.
+    streamed(&mut workspace::cargo(places, &PROGRAMS))?;
+    let images = images?;
+    cluster.import(&images.operator.archive)?;
+    cluster.import(&images.signer.archive)?;
+    Ok(Earlier { chart: earlier.root.join("charts/igra-operator"), images })
+}
+
+/// Unpacks a commit into an empty folder, as a workspace that shares the build folder with the present one.
+pub fn sources(places: &Places, commit: &str, root: PathBuf) -> Result<Places> {
     let archive = root.join("source.tar");
     output(command("git", &["archive", commit, "--output"]).arg(&archive).current_dir(&places.root))?;
     // Cargo knows a crate by its name and version, and a change by the time of its files. So the files get the present
@@ -35,12 +48,5 @@ pub fn load(places: &Places, commit: &str, cluster: &Cluster) -> Result<Earlier>
         &manifest,
         places::read(&manifest)?.replacen("\nversion = \"", "\nversion = \"0.0.0-was-", 1),
     )?;
-    let earlier = Places { root, cache: places.cache.clone(), target: places.target.clone() };
-    let images = streamed(&mut workspace::cargo(&earlier, &PROGRAMS)).and_then(|()| images::make(&earlier));
-    // This puts the present programs back into the folder of the build.
-    streamed(&mut workspace::cargo(places, &PROGRAMS))?;
-    let images = images?;
-    cluster.import(&images.operator.archive)?;
-    cluster.import(&images.signer.archive)?;
-    Ok(Earlier { chart: earlier.root.join("charts/igra-operator"), images })
+    Ok(Places { root, cache: places.cache.clone(), target: places.target.clone() })
 }

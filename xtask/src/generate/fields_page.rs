@@ -1,7 +1,6 @@
 //! Writes the reference of the resources' fields from their definitions.
 
-use std::fmt::Write;
-use std::path::Path;
+use std::{fmt::Write, path::Path};
 
 use anyhow::{Context, Result};
 use serde_json::Value;

@@ -1,15 +1,19 @@
 //! Prepares the scenario in which a stranger installs Igra from its packages, and follows the page for the first day.
 
-use std::fs;
-use std::path::{Path, PathBuf};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+};
 
 use anyhow::{Context, Result, ensure};
 
-use crate::cluster::Cluster;
-use crate::places::{self, Places};
-use crate::scenarios::{self, Stage};
-use crate::setup::{self, Tools};
-use crate::workspace;
+use crate::{
+    cluster::Cluster,
+    places::{self, Places},
+    scenarios::{self, Stage},
+    setup::{self, Tools},
+    workspace,
+};
 
 /// Runs the scenario on a new cluster, with the packages in this folder.
 pub fn run(places: &Places, tools: &Tools, packages: &Path) -> Result<()> {

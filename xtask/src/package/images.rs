@@ -1,17 +1,21 @@
 //! Builds the images of the operator and the signer. The Dockerfile packs binaries that were compiled before. The
 //! images are kept as archives and rebuilt only when a binary or the Dockerfile changes.
 
-use std::fs;
-use std::path::{Path, PathBuf};
-use std::time::Instant;
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    time::Instant,
+};
 
 use anyhow::{Context, Result, bail};
 
-use crate::places::{self, Places};
-use crate::programs::{command, logged, output};
-use crate::progress::{say, shown};
-use crate::setup::{self, ImageStore, fnv1a};
-use crate::workspace;
+use crate::{
+    places::{self, Places},
+    programs::{command, logged, output},
+    progress::{say, shown},
+    setup::{self, ImageStore, fnv1a},
+    workspace,
+};
 
 /// The version of the C library in the base image. Binaries that are linked against a newer one do not start there.
 const BASE_LIBC: (u32, u32) = (2, 36);
@@ -124,15 +128,16 @@ fn forget_older(folder: &Path, target: &str) -> Result<()> {
     Ok(())
 }
 
-fn check_libc() -> Result<()> {
+/// Fails if programs from this machine would not start in the images.
+pub fn check_libc() -> Result<()> {
     let said = output(&mut command("getconf", &["GNU_LIBC_VERSION"]))?;
     let version = said.trim().rsplit(' ').next().and_then(|text| text.split_once('.'));
     let version =
         version.and_then(|(major, minor)| Some((major.parse::<u32>().ok()?, minor.parse::<u32>().ok()?)));
     match version {
         Some(found) if found > BASE_LIBC => bail!(
-            "this machine's C library is {}, and that of the image is {}.{}: binaries from here would not start there. \
-             Build the images with the Dockerfile's builder stage and use --cluster current",
+            "programs from this machine ({}) would not start in the images (glibc {}.{}); with images from the Dockerfile, \
+             use --cluster current",
             said.trim(),
             BASE_LIBC.0,
             BASE_LIBC.1
@@ -146,10 +151,10 @@ fn check_libc() -> Result<()> {
 mod tests {
     #[test]
     fn the_dockerfile_uses_the_rust_version_of_the_workspace() {
-        let manifest = include_str!("../../Cargo.toml");
+        let manifest = include_str!("../../../Cargo.toml");
         let needed =
             manifest.lines().find_map(|line| line.strip_prefix("rust-version = \"")?.strip_suffix('"'));
         let builder = format!("/rust:{}-bookworm AS builder", needed.expect("the workspace names a version"));
-        assert!(include_str!("../../Dockerfile").contains(&builder), "the builder is not {builder}");
+        assert!(include_str!("../../../Dockerfile").contains(&builder), "the builder is not {builder}");
     }
 }
