@@ -20,10 +20,10 @@ use igra_keys::ApproverKey;
 use k8s_openapi::jiff::Timestamp;
 
 use crate::{
-    connect::{signer::Signer, target::Target},
-    keys::{credentials::Credentials, personal::KeyFile},
+    connect::{Signer, Target},
+    keys::{Credentials, KeyFile},
     policy::group_file,
-    terminal::{output::in_words, progress::Progress},
+    terminal::{Progress, in_words},
 };
 
 /// Where the group's public keys are.

@@ -6,3 +6,8 @@ pub mod place;
 pub mod saved;
 #[cfg(test)]
 mod tests;
+
+pub use history::{History, temporary_file};
+pub use hold::Hold;
+pub use place::{Place, bucket_of};
+pub use saved::{About, Damaged, Followed, Saved};

@@ -4,6 +4,9 @@ pub mod apply;
 pub mod ready;
 pub mod suspension;
 
+pub use apply::as_applied;
+pub use suspension::{Mark, Suspension};
+
 use anyhow::{Context, Result, anyhow, bail};
 use clap::Args;
 use igra_crds::{GroupPolicy, SignerGroup};

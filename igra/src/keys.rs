@@ -7,3 +7,11 @@ pub mod member;
 pub mod passphrase;
 pub mod personal;
 pub mod tokens;
+
+pub use card::Card;
+pub use credentials::Credentials;
+pub use entries::{Joined, KeysAre};
+pub use member::{KeyPlaces, member_name, secret_name};
+pub use passphrase::Passphrase;
+pub use personal::KeyFile;
+pub use tokens::Tokens;

@@ -21,7 +21,7 @@ mod web;
 
 use std::process::ExitCode;
 
-use crate::terminal::{output::in_words, progress::lines_as_text};
+use crate::terminal::{in_words, lines_as_text};
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> ExitCode {

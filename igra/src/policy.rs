@@ -4,3 +4,6 @@ pub mod confirmation;
 pub mod describe;
 pub mod file;
 pub mod group_file;
+
+pub use confirmation::{check_for, local_members, would_skip_timelock};
+pub use file::{Document, unknown_field};

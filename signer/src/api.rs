@@ -16,25 +16,25 @@ pub(crate) mod tests;
 
 use std::{future::Future, num::NonZeroU32, sync::Arc, time::Duration};
 
-use self::{
-    routes::challenges,
-    server::{admin_port, frame, rate_limit, serve, tls},
-};
 use axum::{Extension, Router, extract::DefaultBodyLimit, http::StatusCode, middleware};
 use igra_config::Cidr;
 use igra_events::Verifier;
 use tokio::net::{TcpListener, UnixListener};
 use tower_http::timeout::TimeoutLayer;
 
+use self::{
+    routes::challenges,
+    server::{admin_port, frame, rate_limit, serve, tls},
+};
 use crate::{
-    handle::{ApiHandle, queues::Priority},
+    handle::{ApiHandle, Priority},
     health::Health,
     metrics::Metrics,
 };
 
 pub use self::server::auth::{Access, Tokens};
 use self::server::{connection::Limits, serve::Bounds};
-pub use igra_api::{document, events::EventAnswer};
+pub use igra_api::{EventAnswer, document};
 
 /// Largest body, in bytes: as much as peers take for the evidence of an event.
 pub const MAX_BODY_BYTES: usize = igra_core::MAX_EVIDENCE_BYTES;
@@ -57,7 +57,7 @@ const ADMIN_CONNECTIONS: usize = 256;
 const WAITING_FROM_ONE: usize = 32;
 
 /// The identity of this signer.
-pub type Identity = igra_api::group::Identity<&'static str>;
+pub type Identity = igra_api::Identity<&'static str>;
 
 /// Returns the verifier of the newest policy.
 pub type NewestVerifier = Arc<dyn Fn() -> Arc<Verifier> + Send + Sync>;

@@ -5,6 +5,11 @@ pub(crate) mod queues;
 pub(crate) mod readers;
 pub(crate) mod request;
 
+pub(crate) use pace::Pace;
+pub(crate) use queues::{Priority, Queues};
+pub(crate) use readers::on_reader_thread;
+pub(crate) use request::{NoAnswer, Request, RuleNames, Submitted};
+
 use std::{
     collections::BTreeSet,
     path::PathBuf,
@@ -25,11 +30,7 @@ use tokio::{
     time::timeout,
 };
 
-use self::{
-    pace::Pace,
-    queues::{Priority, Senders},
-    request::{NoAnswer, Request, RuleNames, Submitted},
-};
+use self::queues::Senders;
 use crate::{
     audit::{Found, Search},
     books::Books,

@@ -12,7 +12,7 @@ use std::{
 };
 
 use futures::future::BoxFuture;
-pub use igra_api::health::CheckStatus;
+pub use igra_api::CheckStatus;
 use serde::Serialize;
 use serde_json::{Map, Value};
 

@@ -17,7 +17,7 @@ use self::for_core::volume_names;
 use crate::{
     error::PolicyError,
     events::Verifier,
-    handle::request::RuleNames,
+    handle::RuleNames,
     health::{CheckStatus, Concern},
     keys::SigningKey,
     log::in_one_line,

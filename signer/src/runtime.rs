@@ -32,11 +32,7 @@ use self::{
 use crate::{
     chain::WatchedCoins,
     disk::Disk,
-    handle::{
-        pace::Pace,
-        readers::on_reader_thread,
-        request::{Request, RuleNames},
-    },
+    handle::{Pace, Request, RuleNames, on_reader_thread},
     health::{Heartbeat, loop_state::Standing},
     log::in_one_line,
     metrics::Metrics,

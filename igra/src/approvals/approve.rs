@@ -1,7 +1,7 @@
 //! `igra approve --event`: says yes to a payment that the group holds.
 
 use anyhow::{Context, Result, ensure};
-use igra_api::{events::EventAnswer, routes};
+use igra_api::{EventAnswer, routes};
 use igra_config::text::visible;
 use igra_core::Says;
 use igra_events::Request;
@@ -10,9 +10,9 @@ use igra_tx::{EventKey, PayloadHash, Script};
 
 use super::{Contact, KeyFile};
 use crate::{
-    connect::signer::first_answer,
-    payments::follow::summary,
-    terminal::{confirm, output::time, progress::Progress},
+    connect::first_answer,
+    payments::summary,
+    terminal::{Progress, confirm, time},
 };
 
 impl Contact {

@@ -7,10 +7,7 @@ use std::{
 
 use anyhow::{Context, Result};
 use futures::future::join_all;
-use igra_api::{
-    routes,
-    rulings::{Stops, Taken},
-};
+use igra_api::{RulingReceipt, Stops, routes};
 use igra_core::{
     Ruling, StopView, UnixSeconds,
     messages::{Message, RulingsMessage, open},
@@ -20,7 +17,7 @@ use serde::Serialize;
 use tokio::time::timeout;
 
 use super::Contact;
-use crate::connect::signer::Signer;
+use crate::connect::Signer;
 
 /// One member that hangs must not keep a guardian waiting.
 const PATIENCE: Duration = Duration::from_secs(3);
@@ -60,7 +57,7 @@ impl Contact {
 
 async fn shown_by(signer: &mut Signer, own: Option<&Ruling>) -> Result<Stops> {
     if let Some(own) = own
-        && let Ok(Taken { shown: Some(shown), .. }) = signer.call(routes::RULE, own).await
+        && let Ok(RulingReceipt { shown: Some(shown), .. }) = signer.call(routes::RULE, own).await
     {
         return Ok(shown);
     }

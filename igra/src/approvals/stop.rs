@@ -13,8 +13,8 @@ use serde_json::json;
 
 use super::{Contact, GroupFile, KeyFile, confirmed_stops::Stop, now};
 use crate::{
-    connect::target::Target,
-    terminal::{output::Output, progress::Progress},
+    connect::Target,
+    terminal::{Output, Progress},
 };
 
 const EVERY: Duration = Duration::from_millis(250);

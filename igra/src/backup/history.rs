@@ -11,7 +11,7 @@ use std::{
 
 use anyhow::{Context, Result};
 use flate2::{Compression, read::GzDecoder, write::GzEncoder};
-use igra_api::member::MemberState;
+use igra_api::MemberState;
 use igra_events::history::Line;
 use igra_group::{Group, GroupId};
 use igra_tx::EventKey;
@@ -21,7 +21,7 @@ use tempfile::NamedTempFile;
 use crate::connect::group_view;
 
 pub use self::gather::gather;
-use crate::{connect::exec::PodExec, terminal::progress::Progress};
+use crate::{connect::PodExec, terminal::Progress};
 
 /// The file that `igra-signer predecessor history` reads, compressed and in the order of the events' keys.
 pub struct History {

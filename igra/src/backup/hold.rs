@@ -1,10 +1,10 @@
 //! The halts that keep members from paying until they know what was cancelled before a move or a recovery.
 
 use anyhow::Result;
-use igra_api::{group::GroupAnswer, member::MemberState};
+use igra_api::{GroupAnswer, MemberState};
 use igra_core::InterventionKind;
 
-use crate::connect::exec::PodExec;
+use crate::connect::PodExec;
 
 /// A signer puts this before the reason of an order from its own pod.
 const AT_THE_SOCKET: &str = "console: ";

@@ -10,7 +10,7 @@ use igra_config::health::ChainRead;
 use igra_crds::{SignerGroup, SignerGroupStatus};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 
-use crate::{cluster::Cluster, terminal::progress::Progress};
+use crate::{cluster::Cluster, terminal::Progress};
 
 const EVERY: Duration = Duration::from_secs(1);
 /// A group that is refused for longer than this will not get ready by itself.

@@ -6,14 +6,14 @@ use anyhow::Result;
 use clap::Args;
 
 use crate::{
-    connect::cluster_group::GroupFlags,
+    connect::GroupFlags,
     keys::{
-        card::{Card, checked, person},
-        credentials::Credentials,
+        Card, Credentials,
+        card::{checked, person},
     },
-    payments::request::Wallet,
+    payments::Wallet,
     policy::group_file,
-    terminal::progress::Progress,
+    terminal::Progress,
 };
 
 pub const EXAMPLES: &str = "Examples:

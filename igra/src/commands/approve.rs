@@ -19,12 +19,12 @@ use crate::{
     approvals::{Contact, GroupFile},
     keys::personal,
     payments::{
-        follow::{self, send, transaction_of},
-        known_ids, manifest,
-        payer::{Payer, PayerFlags},
+        Payer, PayerFlags,
+        follow::{self, send},
+        known_ids, manifest, transaction_of,
     },
     policy::group_file,
-    terminal::{confirm, output::in_words, progress::Progress},
+    terminal::{Progress, confirm, in_words},
 };
 
 pub const EXAMPLES: &str = "Examples:

@@ -7,20 +7,13 @@ use std::{
 
 use anyhow::{Result, bail};
 use clap::Args;
-use igra_api::{
-    ErrorCode,
-    audit::{AuditItem, AuditQuery, Head},
-    routes,
-};
+use igra_api::{AuditHeader, AuditItem, AuditQuery, ErrorCode, routes};
 use igra_config::text::visible;
 
 use crate::{
-    connect::{
-        signer::{first_answer, is_refusal},
-        target::Target,
-    },
+    connect::{Target, first_answer, is_refusal},
     payments::lookup::Which,
-    terminal::{output::Output, progress::Progress},
+    terminal::{Output, Progress},
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -83,7 +76,7 @@ impl Audit {
         loop {
             let mut shown = Vec::new();
             for entry in &page.entries {
-                let Head { fact, proposal, time, .. } = entry.head()?;
+                let AuditHeader { fact, proposal, time, .. } = entry.head()?;
                 let approved = proposal.filter(|_| follows_payment && fact == "approved");
                 query.proposals.extend(approved.map(|proposal| format!("{proposal},")));
                 let time = time.and_then(|time| humantime::parse_rfc3339(&time).ok());

@@ -8,11 +8,7 @@ use std::{collections::BTreeMap, fs, num::NonZeroUsize, path::PathBuf};
 use anyhow::{Context, Result, ensure};
 use clap::Args;
 use futures::future::join_all;
-use igra_api::{
-    admin::{Sealed, Unsealed},
-    group::GroupAnswer,
-    routes,
-};
+use igra_api::{GroupAnswer, Seal, SealRequest, routes};
 use igra_core::{Incomplete, StopView};
 use igra_crds::{GroupPolicy, SignerGroup, convert::group_of};
 use igra_group::{Digest, Group};
@@ -22,19 +18,11 @@ use serde_json::{Value, json};
 use zeroize::Zeroizing;
 
 use crate::{
-    backup::{
-        history::{self, History},
-        hold::{self, Hold},
-        place::{self, Place},
-        saved::{self, About, Damaged, Followed, Saved},
-    },
+    backup::{About, Damaged, Followed, History, Hold, Place, Saved, history, hold, place, saved},
     cluster::{Cluster, ClusterFlags, GroupName, ready::condition},
-    connect::{group_view, signer::Signer},
-    keys::credentials::Credentials,
-    terminal::{
-        output::{Output, in_words},
-        progress::Progress,
-    },
+    connect::{Signer, group_view},
+    keys::Credentials,
+    terminal::{Output, Progress, in_words},
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -247,7 +235,7 @@ fn stops(
 
 async fn seals(signers: &mut [Signer], hash: Digest) -> Result<BTreeMap<String, igra_keys::BackupSeal>> {
     let seal = async |signer: &mut Signer| {
-        let Sealed { by, signature, .. } = signer.call(routes::SEAL_BACKUP, &Unsealed::new(hash)).await?;
+        let Seal { by, signature, .. } = signer.call(routes::SEAL_BACKUP, &SealRequest::new(hash)).await?;
         anyhow::Ok((
             signer.member.clone(),
             igra_keys::BackupSeal { by, signature: hex::FromHex::from_hex(signature)? },

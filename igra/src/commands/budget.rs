@@ -2,12 +2,12 @@
 
 use anyhow::Result;
 use clap::Args;
-use igra_api::{budgets, routes};
+use igra_api::routes;
 use igra_config::text::visible;
 
 use crate::{
-    connect::{signer::first_answer, target::Target},
-    terminal::output::{Output, time},
+    connect::{Target, first_answer},
+    terminal::{Output, time},
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -42,8 +42,8 @@ impl Budget {
     }
 }
 
-fn describe(budget: &budgets::Budget) -> String {
-    let budgets::Budget { rule, free_sompi: free, limit_sompi: limit, .. } = budget;
+fn describe(budget: &igra_api::Budget) -> String {
+    let igra_api::Budget { rule, free_sompi: free, limit_sompi: limit, .. } = budget;
     let of = budget.source.as_ref().or(budget.destination.as_ref()).map(|of| format!(" ({of})"));
     let more = budget.frees_at.map(|at| format!(", and more from {}", time(at.0)));
     format!("{rule}{}: {free} of {limit} left{}", of.unwrap_or_default(), more.unwrap_or_default())

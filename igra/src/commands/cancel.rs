@@ -7,17 +7,10 @@ use igra_core::SessionState;
 use igra_events::{command::Command, event_key};
 
 use crate::{
-    connect::{
-        admin_commands::{self, Failures},
-        signer::is_refusal,
-        target::Target,
-    },
-    keys::{credentials::Credentials, personal::KeyFile},
-    payments::{
-        follow::{is_done, transaction_of},
-        lookup::{Payment, Which, known_sources},
-    },
-    terminal::{confirm, output::Output, progress::Progress},
+    connect::{Failures, Target, admin_commands, is_refusal},
+    keys::{Credentials, KeyFile},
+    payments::{Payment, is_done, known_sources, lookup::Which, transaction_of},
+    terminal::{Output, Progress, confirm},
 };
 
 pub const EXAMPLES: &str = "Examples:

@@ -3,17 +3,13 @@
 use anyhow::{Result, bail, ensure};
 use clap::Args;
 use futures::future::join_all;
-use igra_api::{admin::Order, routes};
+use igra_api::{AdminRequest, routes};
 use kube::ResourceExt;
 
 use crate::{
-    connect::{
-        cluster_group::ClusterGroup,
-        signer::{Signer, first_answer},
-        target::{Target, warn_of_missing_urls, without_url},
-    },
-    keys::credentials::Credentials,
-    terminal::{output::in_words, progress::Progress},
+    connect::{ClusterGroup, Signer, Target, first_answer, warn_of_missing_urls, without_url},
+    keys::Credentials,
+    terminal::{Progress, in_words},
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -109,7 +105,7 @@ impl Halt {
 
     /// Returns the members that are halted, and those that are not.
     async fn halt_each(&self, mut signers: Vec<Signer>, of_group: &str) -> (Vec<String>, Vec<String>) {
-        let (order, progress) = (Order::new(self.reason.clone()), Progress::new());
+        let (order, progress) = (AdminRequest::new(self.reason.clone()), Progress::new());
         let answers = join_all(signers.iter_mut().map(|signer| signer.call(routes::HALT, &order))).await;
         let (mut halted, mut running) = (Vec::new(), Vec::new());
         for (Signer { member, .. }, answer) in signers.into_iter().zip(answers) {

@@ -2,19 +2,16 @@
 
 use anyhow::Result;
 use clap::Args;
-use igra_api::{
-    events::{EventAnswer, PageQuery},
-    routes,
-};
+use igra_api::{EventAnswer, EventQuery, routes};
 use igra_config::text::visible;
 use igra_core::{DenialCode, UnixSeconds};
 use serde_json::json;
 
 use crate::{
     approvals::{Contact, GroupFile, confirmed_stops::Stop, now},
-    connect::{signer::first_answer, target::Target},
-    payments::follow::{event_json, summary},
-    terminal::output::{Output, time},
+    connect::{Target, first_answer},
+    payments::{event_json, summary},
+    terminal::{Output, time},
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -41,10 +38,10 @@ impl Held {
     pub async fn run(self) -> Result<()> {
         let mut contact = Contact::open(&self.target, &self.group_file).await?;
         let stops = contact.stops(UnixSeconds(now().0.saturating_sub(FRESH_SECONDS)), None).await?;
-        let (mut held, mut after) = (Vec::new(), Some(PageQuery::held(None)));
+        let (mut held, mut after) = (Vec::new(), Some(EventQuery::held(None)));
         while let Some(query) = after.as_ref().filter(|_| held.len() < MAX_SHOWN) {
             let page = first_answer(&mut contact.signers, routes::EVENTS, query).await?;
-            after = page.next.filter(|_| !page.events.is_empty()).map(|next| PageQuery::held(Some(next)));
+            after = page.next.filter(|_| !page.events.is_empty()).map(|next| EventQuery::held(Some(next)));
             held.extend(page.events);
         }
         if self.output == Output::Json {

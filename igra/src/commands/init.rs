@@ -24,19 +24,9 @@ use serde_json::json;
 
 use self::predecessor::Predecessor;
 use crate::{
-    cluster::{
-        Cluster, ClusterFlags, GroupName,
-        apply::{self, as_applied},
-    },
-    keys::{
-        card::person,
-        credentials::Credentials,
-        entries::{self, Joined, KeysAre},
-        member::{self, KeyPlaces},
-        passphrase::Passphrase,
-        tokens::Tokens,
-    },
-    terminal::{output::Output, progress::Progress},
+    cluster::{Cluster, ClusterFlags, GroupName, apply, as_applied},
+    keys::{Credentials, Joined, KeyPlaces, KeysAre, Passphrase, Tokens, card::person, entries, member},
+    terminal::{Output, Progress},
 };
 
 /// The limits of a new policy.

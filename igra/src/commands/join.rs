@@ -10,12 +10,8 @@ use igra_keys::{Entry, kaspawallet::FromKaspawallet};
 
 use crate::{
     cluster::{ClusterFlags, GroupName},
-    keys::{
-        entries,
-        member::{KeyPlaces, member_name},
-        passphrase::Passphrase,
-    },
-    terminal::progress::Progress,
+    keys::{KeyPlaces, Passphrase, entries, member_name},
+    terminal::Progress,
 };
 
 pub const EXAMPLES: &str = "Examples:

@@ -8,8 +8,8 @@ use igra_group::{Approver, ApproverScheme, Network};
 use igra_keys::{ApproverKey, Secret};
 
 use crate::{
-    keys::{card::checked, passphrase::Passphrase, personal},
-    terminal::{output::Output, progress::Progress},
+    keys::{Passphrase, card::checked, personal},
+    terminal::{Output, Progress},
 };
 
 pub const EXAMPLES: &str = "Examples:

@@ -17,22 +17,17 @@ use std::{
 use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
 use futures::future::try_join_all;
-use igra_api::{ErrorCode, group::GroupAnswer};
+use igra_api::{ErrorCode, GroupAnswer};
 use igra_core::{Awaited, Incomplete};
 use igra_crds::convert::group_of;
 use igra_group::Group;
 use serde_json::json;
 
 use crate::{
-    backup::{history, hold::Hold},
+    backup::{Hold, history},
     cluster::{ClusterFlags, GroupName, ready},
-    connect::{
-        cluster_group::ClusterGroup,
-        exec::PodExec,
-        group_view,
-        signer::{Signer, is_refusal},
-    },
-    terminal::{confirm, output::Output, progress::Progress},
+    connect::{ClusterGroup, PodExec, Signer, group_view, is_refusal},
+    terminal::{Output, Progress, confirm},
 };
 
 pub const EXAMPLES: &str = "Examples:

@@ -20,21 +20,15 @@ use serde_json::json;
 use zeroize::Zeroizing;
 
 use crate::{
-    cluster::{
-        Cluster, ClusterFlags,
-        ready::condition,
-        suspension::{Mark, Suspension},
-    },
-    connect::exec::PodExec,
-    keys::{
-        member::{self, secret_name},
-        passphrase::Passphrase,
-    },
+    cluster::{Cluster, ClusterFlags, Mark, Suspension, ready::condition},
+    connect::PodExec,
+    keys::{Passphrase, member, secret_name},
     policy::{
-        confirmation::{Order, check_for, local_members, show},
-        file,
+        check_for,
+        confirmation::{Order, show},
+        file, local_members,
     },
-    terminal::{confirm, output::Output, progress::Progress},
+    terminal::{Output, Progress, confirm},
 };
 
 pub const EXAMPLES: &str = "Examples:

@@ -6,22 +6,21 @@ use std::{path::PathBuf, time::Duration};
 
 use anyhow::{Context, Result, bail, ensure};
 use clap::{Args, builder::ArgPredicate};
-use igra_api::{ErrorCode, events::EventAnswer};
+use igra_api::{ErrorCode, EventAnswer};
 use igra_core::SessionState;
 use igra_events::{Request, RequestJson, list};
 use igra_group::Sompi;
 use serde_json::json;
 
 use crate::{
-    connect::signer::is_refusal,
+    connect::is_refusal,
     payments::{
-        fees,
-        follow::{self, Likeness, SAME_ID, is_done, send},
-        known_ids, lists, manifest,
-        payer::{Payer, PayerFlags},
+        Likeness, Payer, PayerFlags, SAME_ID, fees,
+        follow::{self, send},
+        is_done, known_ids, lists, manifest,
         request::Source,
     },
-    terminal::{output::Output, progress::Progress},
+    terminal::{Output, Progress},
 };
 
 pub const EXAMPLES: &str = "Examples:

@@ -20,12 +20,12 @@ use serde_json::{Value, json};
 
 use self::{keys::KeyBackups, plan::Plan, steps::Recovery, timelock::Candidate};
 use crate::{
-    backup::place::Place,
-    cluster::{Cluster, ClusterFlags, GroupName, suspension::Mark},
-    connect::exec::PodExec,
-    keys::passphrase::Passphrase,
+    backup::Place,
+    cluster::{Cluster, ClusterFlags, GroupName, Mark},
+    connect::PodExec,
+    keys::Passphrase,
     policy::confirmation::QUESTION,
-    terminal::{confirm, output::Output, progress::Progress},
+    terminal::{Output, Progress, confirm},
 };
 
 pub const EXAMPLES: &str = "Examples:

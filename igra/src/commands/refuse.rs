@@ -5,7 +5,7 @@ use std::time::Duration;
 use anyhow::{Result, ensure};
 use clap::Args;
 use futures::future::join_all;
-use igra_api::{ErrorCode, events::EventAnswer, routes};
+use igra_api::{ErrorCode, EventAnswer, routes};
 use igra_config::text::visible;
 use igra_core::SessionState;
 use igra_tx::EventKey;
@@ -13,8 +13,8 @@ use tokio::time::timeout;
 
 use crate::{
     approvals::{Contact, stop::StopFlags},
-    connect::signer::is_refusal,
-    payments::follow::summary,
+    connect::is_refusal,
+    payments::summary,
 };
 
 pub const EXAMPLES: &str = "Examples:

@@ -38,11 +38,8 @@ use self::{
     state::{Route, State, StateFile},
 };
 use crate::{
-    connect::{signer::Signer, urls::UrlFlags},
-    terminal::{
-        output::{Output, in_words},
-        progress::Progress,
-    },
+    connect::{Signer, UrlFlags},
+    terminal::{Output, Progress, in_words},
 };
 
 pub const EXAMPLES: &str = "Examples:

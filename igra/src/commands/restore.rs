@@ -10,11 +10,8 @@ use igra_keys::{Backup, read_new_password};
 
 use crate::{
     cluster::{Cluster, ClusterFlags},
-    keys::{
-        member::{self, secret_name},
-        passphrase::Passphrase,
-    },
-    terminal::progress::Progress,
+    keys::{Passphrase, member, secret_name},
+    terminal::Progress,
 };
 
 pub const EXAMPLES: &str = "Examples:

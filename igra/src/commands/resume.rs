@@ -7,12 +7,9 @@ use igra_api::routes;
 use igra_events::command::Command;
 
 use crate::{
-    connect::{
-        admin_commands::{self, Failures},
-        target::Target,
-    },
-    keys::{credentials::Credentials, personal::KeyFile},
-    terminal::{confirm, progress::Progress},
+    connect::{Failures, Target, admin_commands},
+    keys::{Credentials, KeyFile},
+    terminal::{Progress, confirm},
 };
 
 pub const EXAMPLES: &str = "Examples:

@@ -10,12 +10,7 @@ use std::{
 
 use anyhow::{Context, Result, bail, ensure};
 use clap::{Args, ValueEnum};
-use igra_api::{
-    ErrorCode,
-    feed::{FeedGap, FeedPage, FeedQuery, Item, ItemKind, LARGEST_PAGE},
-    group::Identity,
-    routes,
-};
+use igra_api::{ErrorCode, FeedGap, FeedItem, FeedItemKind, FeedPage, FeedQuery, Identity, routes};
 use serde::Serialize;
 
 use self::{
@@ -23,14 +18,8 @@ use self::{
     writer::{Head, Totals, Writer},
 };
 use crate::{
-    connect::{
-        signer::{Signer, is_refusal},
-        target::Target,
-    },
-    terminal::{
-        output::{in_words, time},
-        progress::Progress,
-    },
+    connect::{Signer, Target, is_refusal},
+    terminal::{Progress, in_words, time},
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -162,7 +151,7 @@ impl Statement {
         let mut totals = Totals::of(&head);
         let mut unnamed = 0;
         let closing = loop {
-            let query = query(Some(start), None, Some(until), LARGEST_PAGE);
+            let query = query(Some(start), None, Some(until), FeedQuery::LARGEST_PAGE);
             let mut page = signer.call(routes::FEED, &query).await?;
             reach.check(&page)?;
             complete(&mut page, &query, &mut others, progress).await;
@@ -270,8 +259,8 @@ fn query(after: Option<String>, since: Option<u64>, until: Option<u64>, limit: u
 }
 
 /// Whether the member knows a payment only from the chain.
-fn lacks_request(item: &Item) -> bool {
-    item.kind == ItemKind::Paid && item.source.is_none()
+fn lacks_request(item: &FeedItem) -> bool {
+    item.kind == FeedItemKind::Paid && item.source.is_none()
 }
 
 fn is_closed_pipe(error: &anyhow::Error) -> bool {

@@ -4,12 +4,7 @@ mod direct;
 
 use anyhow::Result;
 use clap::Args;
-use igra_api::{
-    ErrorCode,
-    events::EventAnswer,
-    group::{GroupAnswer, MemberAnswer},
-    routes,
-};
+use igra_api::{ErrorCode, EventAnswer, GroupAnswer, MemberAnswer, routes};
 use igra_config::text::visible;
 use igra_core::{Says, SessionState};
 use igra_crds::{MemberStatus, SettingsState, SignerGroup, SignerGroupStatus};
@@ -17,13 +12,9 @@ use serde_json::{Value, json};
 
 use crate::{
     cluster::{Cluster, ready::condition},
-    connect::{
-        cluster_group::ClusterGroup,
-        signer::{Signer, first_answer, is_refusal},
-        target::Target,
-    },
-    payments::follow::{event_json, open_events, summary},
-    terminal::output::{Output, time},
+    connect::{ClusterGroup, Signer, Target, first_answer, is_refusal},
+    payments::{event_json, open_events, summary},
+    terminal::{Output, time},
 };
 
 pub const EXAMPLES: &str = "Examples:

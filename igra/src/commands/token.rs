@@ -12,13 +12,10 @@ use igra_keys::new_token;
 use serde_json::json;
 
 use crate::{
-    connect::cluster_group::{GroupFlags, has_owners},
-    keys::{
-        card::{Card, checked},
-        tokens::Tokens,
-    },
-    payments::request::Wallet,
-    terminal::{output::Output, progress::Progress},
+    connect::{GroupFlags, has_owners},
+    keys::{Card, Tokens, card::checked},
+    payments::Wallet,
+    terminal::{Output, Progress},
 };
 
 pub const EXAMPLES: &str = "Examples:

@@ -3,7 +3,7 @@
 use anyhow::Result;
 use clap::Args;
 
-use crate::{connect::target::Target, payments::lookup::Which, terminal::output::Output};
+use crate::{connect::Target, payments::lookup::Which, terminal::Output};
 
 pub const EXAMPLES: &str = "Examples:
   igra why invoice-17

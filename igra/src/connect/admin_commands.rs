@@ -4,18 +4,14 @@ use std::borrow::Borrow;
 
 use anyhow::{Result, anyhow, ensure};
 use futures::future::join_all;
-use igra_api::{
-    ErrorCode, Refusal,
-    admin::{Clearing, Order},
-    routes,
-};
+use igra_api::{AdminRequest, ClearHalt, ErrorCode, Refusal, routes};
 use igra_events::command::{Command, SignedCommand};
 use igra_group::GroupId;
 use igra_keys::ApproverKey;
 
 use crate::{
     connect::signer::{Signer, is_refusal},
-    terminal::{output::in_words, progress::Progress},
+    terminal::{Progress, in_words},
 };
 
 /// Returns each member's response, in the same order. A command that changes nothing counts as obeyed, unless the halt
@@ -82,10 +78,10 @@ impl Failures {
 async fn with_token(signer: &mut Signer, command: &Command) -> Result<()> {
     match command.clone() {
         Command::Cancel { event, reason, .. } => {
-            signer.call(routes::FORBID.of(event), &Order::new(reason)).await.map(drop)
+            signer.call(routes::FORBID.of(event), &AdminRequest::new(reason)).await.map(drop)
         }
         Command::Resume { halt, reason } => {
-            signer.call(routes::CLEAR_HALT, &Clearing::new(reason, Some(halt))).await.map(drop)
+            signer.call(routes::CLEAR_HALT, &ClearHalt::new(reason, Some(halt))).await.map(drop)
         }
         other => Err(anyhow!("no route takes {other:?}")),
     }

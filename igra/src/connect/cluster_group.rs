@@ -8,9 +8,9 @@ use kube::{ResourceExt, api::ListParams};
 use crate::{
     cluster::{Cluster, ClusterFlags},
     connect::signer::Signer,
-    keys::credentials::Credentials,
-    payments::request::Wallet,
-    terminal::progress::Progress,
+    keys::Credentials,
+    payments::Wallet,
+    terminal::Progress,
 };
 
 /// Which group a command is about.

@@ -3,7 +3,7 @@
 use std::{io::Read, pin::pin, time::Duration};
 
 use anyhow::{Context, Result, ensure};
-use igra_api::{Refusal, member::MemberState};
+use igra_api::{MemberState, Refusal};
 use igra_crds::SignerGroup;
 use k8s_openapi::api::core::v1::Pod;
 use kube::{

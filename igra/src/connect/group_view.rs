@@ -2,12 +2,12 @@
 
 use anyhow::{Context, Result, ensure};
 use futures::future::join_all;
-use igra_api::{group::GroupAnswer, member::MemberState, routes};
+use igra_api::{GroupAnswer, MemberState, routes};
 use igra_core::{HistoryView, SignedPolicyView};
 
 use crate::{
     connect::signer::Signer,
-    terminal::{output::in_words, progress::Progress},
+    terminal::{Progress, in_words},
 };
 
 /// The name is the one under which it was asked, because admin commands go to the pod of that name.

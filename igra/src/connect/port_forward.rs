@@ -6,7 +6,7 @@ use igra_crds::SignerGroup;
 use k8s_openapi::api::core::v1::Pod;
 use kube::{Api, ResourceExt, api::Portforwarder};
 
-use crate::{cluster::Cluster, terminal::output::in_words};
+use crate::{cluster::Cluster, terminal::in_words};
 
 pub struct PortForward {
     pods: Api<Pod>,

@@ -14,7 +14,7 @@ use igra_crds::SignerGroup;
 use serde::{Serialize, de::DeserializeOwned};
 use tokio::time::sleep;
 
-use crate::{cluster::Cluster, connect::port_forward::PortForward, terminal::progress::Progress};
+use crate::{cluster::Cluster, connect::port_forward::PortForward, terminal::Progress};
 
 /// How often one call waits a second for the signer's rate limit.
 const MAX_PAUSES: usize = 3;

@@ -2,7 +2,7 @@
 
 use anyhow::{Result, ensure};
 use clap::Args;
-use igra_api::{group::GroupAnswer, routes};
+use igra_api::{GroupAnswer, routes};
 
 use crate::{
     cluster::ClusterFlags,
@@ -11,9 +11,9 @@ use crate::{
         signer::{Signer, first_answer},
         urls::UrlFlags,
     },
-    keys::credentials::Credentials,
-    payments::request::Wallet,
-    terminal::progress::Progress,
+    keys::Credentials,
+    payments::Wallet,
+    terminal::Progress,
 };
 
 /// Where the members of a group are: in a cluster, or at URLs.

@@ -11,10 +11,7 @@ use igra_api::{
     routes,
 };
 
-use crate::{
-    connect::signer::Signer, keys::credentials::Credentials, payments::request::Wallet,
-    terminal::progress::Progress,
-};
+use crate::{connect::signer::Signer, keys::Credentials, payments::Wallet, terminal::Progress};
 
 #[derive(Args, Clone, Debug)]
 pub struct UrlFlags {

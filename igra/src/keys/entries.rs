@@ -8,7 +8,7 @@ use igra_keys::{Backup, Entry, PublicWallet};
 use crate::{
     cluster::is_forbidden,
     keys::member::{self, KeyPlaces, Provided, State, secret_name},
-    terminal::progress::Progress,
+    terminal::Progress,
 };
 
 /// A member of the new group.

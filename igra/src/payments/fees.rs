@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use igra_api::{
-    events::EventAnswer,
+    EventAnswer,
     rpc::{self, ByEvent},
 };
 use igra_events::limits::MAX_SUBMISSIONS;
 use igra_tx::EventKey;
 
-use crate::connect::signer::Signer;
+use crate::connect::Signer;
 
 /// Asks one member after the other. `wanted` has the key of one event of each transaction. Returns a view of that event
 /// for each transaction whose fee a member knows.

@@ -3,11 +3,7 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail};
-use igra_api::{
-    ErrorCode, Refusal,
-    events::{EventAnswer, PageQuery},
-    routes,
-};
+use igra_api::{ErrorCode, EventAnswer, EventQuery, Refusal, routes};
 use igra_config::text::visible;
 use igra_core::SessionState;
 use igra_events::{Request, RequestJson, Submission};
@@ -16,8 +12,8 @@ use igra_tx::EventKey;
 use serde_json::{Value, json};
 
 use crate::{
-    connect::signer::{Signer, first_answer, is_refusal},
-    terminal::progress::Progress,
+    connect::{Signer, first_answer, is_refusal},
+    terminal::Progress,
 };
 
 pub const SAME_ID: &str = "A payment that is not void may still be paid. Repeat it only with the same id.";
@@ -156,7 +152,7 @@ pub async fn open_events(
 ) -> Result<bool> {
     let mut after = None;
     for _ in 0..max_pages {
-        let page = first_answer(signers, routes::EVENTS, &PageQuery::open(after)).await?;
+        let page = first_answer(signers, routes::EVENTS, &EventQuery::open(after)).await?;
         page.events.into_iter().for_each(&mut each);
         let Some(next) = page.next else { return Ok(true) };
         after = Some(next);

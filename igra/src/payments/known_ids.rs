@@ -2,11 +2,11 @@
 
 use anyhow::{Context, Result, bail};
 use futures::future::join_all;
-use igra_api::{ErrorCode, events::EventAnswer, routes};
+use igra_api::{ErrorCode, EventAnswer, routes};
 use igra_events::{Request, event_key};
 
 use crate::{
-    connect::signer::is_refusal,
+    connect::is_refusal,
     payments::{
         follow::{Likeness, is_done, transaction_of},
         payer::Payer,

@@ -23,11 +23,7 @@ use std::{
 
 use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
-use igra_api::{
-    Refusal,
-    events::{EventAnswer, Receipt},
-    routes, rpc,
-};
+use igra_api::{EventAnswer, Receipt, Refusal, routes, rpc};
 use igra_core::SessionState;
 use igra_events::list::DecimalMark;
 use serde_json::json;
@@ -35,13 +31,9 @@ use tokio::time::sleep;
 
 use self::{lines::Payment, lock::Lock, report::Report, results::Results};
 use crate::{
-    connect::signer::first_answer,
+    connect::first_answer,
     payments::{follow::SAME_ID, payer::Payer},
-    terminal::{
-        confirm,
-        output::Output,
-        progress::{Bar, Progress},
-    },
+    terminal::{Bar, Output, Progress, confirm},
 };
 
 #[derive(Args, Debug)]

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use anyhow::{Result, anyhow, bail, ensure};
 use clap::Args;
 use futures::future::join_all;
-use igra_api::{ErrorCode, events::EventAnswer, routes};
+use igra_api::{ErrorCode, EventAnswer, routes};
 use igra_config::text::visible;
 use igra_events::event_key;
 use igra_group::Network;
@@ -13,9 +13,9 @@ use igra_tx::EventKey;
 use serde_json::{Value, json};
 
 use crate::{
-    connect::signer::{Signer, is_refusal},
+    connect::{Signer, is_refusal},
     payments::follow::{event_json, summary},
-    terminal::output::Output,
+    terminal::Output,
 };
 
 /// Which payment is meant.

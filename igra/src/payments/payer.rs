@@ -4,14 +4,14 @@ use std::{collections::BTreeSet, path::PathBuf};
 
 use anyhow::{Context, Result, ensure};
 use clap::Args;
-use igra_api::group::GroupAnswer;
+use igra_api::GroupAnswer;
 use igra_config::PolicyFile;
 use igra_crds::convert::group_of;
 use igra_group::{GroupId, Quorum, Threshold};
 
 use crate::{
-    connect::{cluster_group::ClusterGroup, group_view, signer::Signer, target::Target},
-    keys::{credentials::Credentials, personal::KeyFile},
+    connect::{ClusterGroup, Signer, Target, group_view},
+    keys::{Credentials, KeyFile},
     payments::{
         request::{Source, Wallet},
         rules::Rules,

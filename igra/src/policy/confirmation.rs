@@ -12,15 +12,9 @@ use kube::ResourceExt;
 use super::describe;
 use crate::{
     cluster::Cluster,
-    connect::{
-        exec::{self, PodExec},
-        group_view,
-    },
-    keys::member::{self, secret_name},
-    terminal::{
-        output::{in_words, time},
-        progress::Progress,
-    },
+    connect::{PodExec, exec, group_view},
+    keys::{member, secret_name},
+    terminal::{Progress, in_words, time},
 };
 
 pub const QUESTION: &str = "Have the owners told you that this is their newest policy?";

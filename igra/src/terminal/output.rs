@@ -5,11 +5,11 @@ use igra_config::text::visible;
 use k8s_openapi::jiff::Timestamp;
 
 /// The end of an error about a missing right in Kubernetes.
-pub(crate) const RIGHTS: &str = "docs/guides/people.md lists the rights of each role";
+pub const RIGHTS: &str = "docs/guides/people.md lists the rights of each role";
 
 /// How results are printed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
-pub(crate) enum Output {
+pub enum Output {
     /// For people.
     #[default]
     Text,
@@ -18,7 +18,7 @@ pub(crate) enum Output {
 }
 
 /// The error and its causes. Only the message is taken from an answer of the API server.
-pub(crate) fn in_words(error: &anyhow::Error) -> String {
+pub fn in_words(error: &anyhow::Error) -> String {
     let mut words = Vec::new();
     for cause in error.chain() {
         if let Some(kube::Error::Api(status)) = cause.downcast_ref() {
@@ -37,7 +37,7 @@ pub(crate) fn in_words(error: &anyhow::Error) -> String {
 
 /// An apostrophe keeps a spreadsheet from running a cell as a formula. In some countries a semicolon begins a cell. A
 /// second pass changes nothing.
-pub(crate) fn as_text(cell: &str) -> String {
+pub fn as_text(cell: &str) -> String {
     let is_formula = |part: &str| part.trim_start_matches([' ', '"']).starts_with(['=', '+', '-', '@']);
     let shown = visible(cell);
     let parts = shown.split_inclusive(';').flat_map(|part| [if is_formula(part) { "'" } else { "" }, part]);

@@ -4,11 +4,7 @@ pub(crate) mod poll;
 
 use std::{net::SocketAddr, time::Duration};
 
-use igra_api::{
-    Client,
-    health::{Check, CheckStatus},
-    routes,
-};
+use igra_api::{CheckStatus, Client, HealthCheck, routes};
 use igra_config::health::{
     ABLE, BALANCE, ChainRead, GOSSIP, KASPA_NODE, LAG, OWNERS, POLICY, POLICY_HASH, REACHED, TOKENS_REFUSED,
 };
@@ -36,7 +32,7 @@ pub struct Health {
     pub balance: Option<Sompi>,
     pub node_lag_minutes: Option<u32>,
     /// The checks that fail or warn.
-    troubles: Vec<Check>,
+    troubles: Vec<HealthCheck>,
 }
 
 impl Health {
@@ -49,8 +45,8 @@ impl Health {
             |check, name: &str| find(check).and_then(|check| check.details.get(name)).unwrap_or(&Value::Null);
         let short = |text: &String| text.len() <= MAX_FACT_BYTES;
         // Details and latency change with each response.
-        let bare = |check: &Check| {
-            Check::new(check.name.clone(), check.status, check.message.clone(), Map::new(), 0)
+        let bare = |check: &HealthCheck| {
+            HealthCheck::new(check.name.clone(), check.status, check.message.clone(), Map::new(), 0)
         };
         let troubles =
             Vec::from_iter(checks.iter().filter(|check| check.status != CheckStatus::Pass).map(bare));
@@ -105,7 +101,7 @@ impl Health {
 
     #[cfg(test)]
     pub fn warning(name: &str, message: &str) -> Self {
-        let check = Check::new(name.to_owned(), CheckStatus::Warn, message.to_owned(), Map::new(), 0);
+        let check = HealthCheck::new(name.to_owned(), CheckStatus::Warn, message.to_owned(), Map::new(), 0);
         Self { troubles: vec![check], ..Self::default() }
     }
 }
@@ -117,15 +113,15 @@ pub(crate) fn client(address: SocketAddr) -> anyhow::Result<Client> {
 
 /// How long the old messages stay in the status before the new ones replace them. Each change is a write to the API
 /// server, and some messages change all the time, because they contain sizes or counters.
-fn stands_for(old: &[Check], new: &[Check]) -> Duration {
-    let verdicts = |checks: &[Check]| -> Vec<(String, CheckStatus)> {
+fn stands_for(old: &[HealthCheck], new: &[HealthCheck]) -> Duration {
+    let verdicts = |checks: &[HealthCheck]| -> Vec<(String, CheckStatus)> {
         checks.iter().map(|check| (check.name.clone(), check.status)).collect()
     };
-    let words = |checks: &[Check]| -> Vec<String> {
+    let words = |checks: &[HealthCheck]| -> Vec<String> {
         let words = checks.iter().flat_map(|check| check.message.split_whitespace());
         words.filter(|word| !is_number(word)).map(str::to_owned).collect()
     };
-    let read = |checks: &[Check]| checks.iter().find_map(|check| ChainRead::in_message(&check.message));
+    let read = |checks: &[HealthCheck]| checks.iter().find_map(|check| ChainRead::in_message(&check.message));
     if old == new {
         Duration::MAX
     } else if verdicts(old) != verdicts(new) {
@@ -145,10 +141,10 @@ fn is_number(word: &str) -> bool {
 }
 
 /// Failures come before warnings, because a long text is cut at its end.
-fn in_words(checks: &[Check]) -> String {
-    let (fail, warn): (Vec<&Check>, Vec<&Check>) =
+fn in_words(checks: &[HealthCheck]) -> String {
+    let (fail, warn): (Vec<&HealthCheck>, Vec<&HealthCheck>) =
         checks.iter().partition(|check| check.status == CheckStatus::Fail);
-    let each = fail.into_iter().chain(warn).map(|Check { name, message, .. }| {
+    let each = fail.into_iter().chain(warn).map(|HealthCheck { name, message, .. }| {
         // For example, the message "quarantined (backup): …" needs no "quarantine: " before it.
         if message.starts_with(name.as_str()) { message.clone() } else { format!("{name}: {message}") }
     });
@@ -160,8 +156,8 @@ fn in_words(checks: &[Check]) -> String {
 mod tests {
     use super::*;
 
-    fn check(name: &str, status: &str, message: &str) -> Check {
-        Check::new(
+    fn check(name: &str, status: &str, message: &str) -> HealthCheck {
+        HealthCheck::new(
             name.to_owned(),
             serde_json::from_value(status.into()).unwrap(),
             message.to_owned(),

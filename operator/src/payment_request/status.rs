@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
+pub use igra_api::EventAnswer as Event;
 use igra_api::SessionState;
-pub use igra_api::events::EventAnswer as Event;
 use igra_crds::{ConditionStatus, ConditionType, PaymentRequest, PaymentRequestStatus, Reason, Refusal};
 use k8s_openapi::jiff::Timestamp;
 use kube::core::error_boundary::InvalidObject;

@@ -1,10 +1,6 @@
 //! Tests that the types of `igra-api` read the responses of each release, and those of a later version.
 
-use igra_api::{
-    Open,
-    events::EventAnswer,
-    group::{GroupAnswer, Identity},
-};
+use igra_api::{EventAnswer, GroupAnswer, Identity, Open};
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::{Value, json};
 

@@ -14,7 +14,7 @@ use crate::member::Halt;
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
-pub struct Order {
+pub struct AdminRequest {
     /// 1 to 500 bytes without control characters, kept forever.
     pub reason: String,
 }
@@ -23,7 +23,7 @@ pub struct Order {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
-pub struct Clearing {
+pub struct ClearHalt {
     pub reason: String,
     /// The halt's present text, as the administrator read it.
     pub halt: Option<String>,
@@ -42,7 +42,7 @@ pub struct HaltAnswer {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
-pub struct Unpaid {
+pub struct UnpaidIds {
     /// 1 to 500 bytes without control characters, kept forever.
     pub reason: String,
     /// The source of the ids. Without it they count for every source.
@@ -53,8 +53,9 @@ pub struct Unpaid {
 
 /// The response to a signed command. It shows nothing of the group, because the caller has no token.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
+#[schemars(rename = "Obeyed")]
 #[non_exhaustive]
-pub struct Obeyed {
+pub struct CommandReceipt {
     /// The name of this member.
     pub member: String,
     /// The name under which the command is recorded.
@@ -78,7 +79,7 @@ pub struct PolicyConfirmation {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
-pub struct Confirmation {
+pub struct SuccessorConfirmation {
     pub address: String,
     pub reason: String,
 }
@@ -87,15 +88,16 @@ pub struct Confirmation {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
-pub struct Unsealed {
+pub struct SealRequest {
     /// The hash of the backup's description.
     pub hash: Digest,
 }
 
 /// A member's word that a caller with a token has made this backup.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
+#[schemars(rename = "Sealed")]
 #[non_exhaustive]
-pub struct Sealed {
+pub struct Seal {
     /// The name of the caller's token. Empty if the API asks for none.
     pub by: String,
     /// The signature of the member's transport key, in hex.
@@ -104,24 +106,27 @@ pub struct Sealed {
 
 /// The last backup that this member has heard of.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
+#[schemars(rename = "Last")]
 #[non_exhaustive]
-pub struct Last {
+pub struct LastBackup {
     pub saved: Option<UnixSeconds>,
 }
 
 /// The body of `POST /v1/store/backup`, and its answer once the copy is there.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[serde(deny_unknown_fields)]
+#[schemars(rename = "BackUp")]
 #[non_exhaustive]
-pub struct BackUp {
+pub struct StoreCopy {
     /// A new folder in the signer's file system.
     pub folder: PathBuf,
 }
 
 /// The answer to `POST /v1/store/compact`.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
+#[schemars(rename = "Compacts")]
 #[non_exhaustive]
-pub struct Compacts {
+pub struct Compaction {
     /// It has begun. The answer does not wait for its end.
     pub compacts: bool,
 }

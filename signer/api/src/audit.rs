@@ -50,7 +50,7 @@ pub struct AuditItem {
 /// The fields of an entry that say what it is about. `docs/reference/audit.md` has all of them.
 #[derive(Clone, Debug, Deserialize)]
 #[non_exhaustive]
-pub struct Head {
+pub struct AuditHeader {
     /// Its number in the log.
     pub entry: u64,
     pub hash: String,
@@ -61,7 +61,7 @@ pub struct Head {
 }
 
 impl AuditItem {
-    pub fn head(&self) -> serde_json::Result<Head> {
+    pub fn head(&self) -> serde_json::Result<AuditHeader> {
         serde_json::from_str(self.line.get())
     }
 }

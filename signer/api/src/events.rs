@@ -13,14 +13,11 @@ use crate::{
     values::{Amount, Open, is_default},
 };
 
-/// The most events in a page.
-pub const LARGEST_PAGE: usize = 500;
-
 /// The query of `GET /v1/events`.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
-pub struct PageQuery {
+pub struct EventQuery {
     /// The `next` of the page before
     pub after: Option<String>,
     /// 1 to 500, and 50 without it
@@ -66,8 +63,9 @@ pub struct Receipt {
 
 /// A page of events.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
+#[schemars(rename = "Page")]
 #[non_exhaustive]
-pub struct Page {
+pub struct EventPage {
     pub events: Vec<EventAnswer>,
     /// The value of `after` for the next page. Absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -169,10 +167,13 @@ pub struct Explanation {
     pub text: String,
 }
 
-impl PageQuery {
+impl EventQuery {
+    /// The most events in a page.
+    pub const LARGEST_PAGE: usize = 500;
+
     /// The largest page of the events whose keys follow this one.
     pub fn all(after: Option<EventKey>) -> Self {
-        Self { after: after.map(|key| key.to_string()), limit: Some(LARGEST_PAGE), ..Self::default() }
+        Self { after: after.map(|key| key.to_string()), limit: Some(Self::LARGEST_PAGE), ..Self::default() }
     }
 
     /// The same for the events that have not ended.

@@ -8,9 +8,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::values::{Amount, Open, is_default};
 
-/// The largest `limit`.
-pub const LARGEST_PAGE: usize = 2_000;
-
 /// The query of `GET /v1/feed`.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -37,7 +34,7 @@ pub struct FeedQuery {
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct FeedPage {
-    pub items: Vec<Item>,
+    pub items: Vec<FeedItem>,
     /// The `after` of the next page, at any member. Keep it together with what you made of the items.
     pub next: String,
     /// Whether the next page is there already.
@@ -61,12 +58,11 @@ pub struct FeedGap {
 /// One final fact about the group's money. It never changes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, new)]
 #[serde(rename_all = "camelCase")]
-#[schemars(rename = "FeedItem")]
 #[non_exhaustive]
-pub struct Item {
+pub struct FeedItem {
     /// No other item has this key, and every member gives it the same one.
     pub key: String,
-    pub kind: ItemKind,
+    pub kind: FeedItemKind,
     /// The latest time of a block of the chain, up to the one that accepted the transaction. It never goes back.
     pub time: UnixSeconds,
     pub daa_score: u64,
@@ -88,14 +84,13 @@ pub struct Item {
     pub memo: Option<String>,
     /// Where a deposit came from, if it is not new money. Do not credit such a deposit to a customer.
     #[new(default)]
-    pub origin: Option<Open<Origin>>,
+    pub origin: Option<Open<FeedOrigin>>,
 }
 
 #[derive(Clone, Debug, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
-#[schemars(rename = "FeedOrigin")]
 #[non_exhaustive]
-pub enum Origin {
+pub enum FeedOrigin {
     /// The group's predecessor has moved its balance here.
     Predecessor,
 }
@@ -103,9 +98,8 @@ pub enum Origin {
 #[derive(Clone, Debug, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema, strum::IntoStaticStr)]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
-#[schemars(rename = "FeedItemKind")]
 #[non_exhaustive]
-pub enum ItemKind {
+pub enum FeedItemKind {
     /// An event is paid.
     Paid,
     /// An event can never be paid.
@@ -116,4 +110,9 @@ pub enum ItemKind {
     Fee,
     /// Coins left without an event: to the successor, or because the keys were used elsewhere.
     Transfer,
+}
+
+impl FeedQuery {
+    /// The largest `limit`.
+    pub const LARGEST_PAGE: usize = 2_000;
 }

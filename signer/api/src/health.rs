@@ -12,7 +12,7 @@ pub struct Health {
     #[serde(default)]
     pub status: String,
     pub version: Option<String>,
-    pub checks: Vec<Check>,
+    pub checks: Vec<HealthCheck>,
     pub timestamp: Option<String>,
 }
 
@@ -20,7 +20,7 @@ pub struct Health {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, new)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
-pub struct Check {
+pub struct HealthCheck {
     pub name: String,
     pub status: CheckStatus,
     pub message: String,

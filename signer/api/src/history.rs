@@ -10,9 +10,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::values::is_default;
 
-/// The most events in a page.
-pub const LARGEST_PAGE: usize = 2_000;
-
 /// The query of `GET /v1/history`.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema, new)]
 #[serde(deny_unknown_fields)]
@@ -29,8 +26,9 @@ pub struct HistoryQuery {
 
 /// A page of what ended in this group.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
+#[schemars(rename = "History")]
 #[non_exhaustive]
-pub struct History {
+pub struct HistoryPage {
     pub group: GroupId,
     /// The DAA score up to which this signer knows everything that ended. None if it does not know everything.
     pub through: Option<u64>,
@@ -53,7 +51,7 @@ pub struct History {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
-pub struct Told {
+pub struct HistoryUpload {
     #[new(default)]
     pub events: Vec<PastEvent>,
     #[serde(default, skip_serializing_if = "is_default")]
@@ -73,7 +71,7 @@ pub struct Told {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
-pub struct Known {
+pub struct HistoryComplete {
     /// The group whose history it is. Without it, the predecessor.
     pub group: Option<GroupId>,
     pub through: u64,
@@ -84,15 +82,21 @@ pub struct Known {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
-pub struct Import {
+pub struct RequestImport {
     /// Each request as an audit entry stores it, in hex.
     pub requests: Vec<String>,
 }
 
 /// The response to an import.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
+#[schemars(rename = "Imported")]
 #[non_exhaustive]
-pub struct Imported {
+pub struct ImportReceipt {
     /// The number of requests that were stored. One whose source and id do not give its key is left out.
     pub imported: usize,
+}
+
+impl HistoryQuery {
+    /// The most events in a page.
+    pub const LARGEST_PAGE: usize = 2_000;
 }

@@ -14,27 +14,42 @@
 //! # }
 //! ```
 
-pub mod admin;
-pub mod audit;
-pub mod budgets;
+mod admin;
+mod audit;
+mod budgets;
 pub mod client;
-pub mod events;
-pub mod feed;
-pub mod group;
-pub mod health;
-pub mod history;
-pub mod member;
+mod events;
+mod feed;
+mod group;
+mod health;
+mod history;
+mod member;
 mod openapi;
 pub mod refusal;
 pub mod routes;
 pub mod rpc;
-pub mod rulings;
+mod rulings;
 mod values;
 
+pub use admin::{
+    AdminRequest, ClearHalt, CommandReceipt, Compaction, HaltAnswer, LastBackup, PolicyConfirmation, Seal,
+    SealRequest, StoreCopy, SuccessorConfirmation, UnpaidIds,
+};
+pub use audit::{AuditHeader, AuditItem, AuditPage, AuditQuery};
+pub use budgets::{Budget, Budgets, Fate, Holding, Simulated, Window};
 pub use client::Client;
+pub use events::{
+    Denial, EventAnswer, EventPage, EventQuery, Explanation, Receipt, RefusalAnswer, RequestQuery,
+};
+pub use feed::{FeedGap, FeedItem, FeedItemKind, FeedOrigin, FeedPage, FeedQuery};
+pub use group::{GroupAnswer, Identity, MemberAnswer};
+pub use health::{CheckStatus, Health, HealthCheck};
+pub use history::{HistoryComplete, HistoryPage, HistoryQuery, HistoryUpload, ImportReceipt, RequestImport};
 pub use igra_core::{DenialCode, Reason, SessionState};
 pub use igra_events::{RequestJson, Submission, VerifyCode};
 pub use igra_tx::EventKey;
+pub use member::{Halt, Intervention, MemberState, Predecessor};
 pub use openapi::document;
 pub use refusal::{ErrorCode, Refusal};
+pub use rulings::{RulingReceipt, Stops};
 pub use values::{Amount, Open, Verbatim};

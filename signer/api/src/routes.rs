@@ -15,19 +15,11 @@ use serde_json::Value;
 
 use self::Callers::{AtTheSocket, Everybody, With};
 use crate::{
-    admin::{
-        BackUp, Clearing, Compacts, Confirmation, HaltAnswer, Last, Obeyed, Order, PolicyConfirmation,
-        Sealed, Unpaid, Unsealed,
-    },
-    audit::{AuditPage, AuditQuery},
-    budgets::{Budgets, Simulated},
-    events::{EventAnswer, Page, PageQuery, Receipt, RequestQuery},
-    feed::{FeedPage, FeedQuery},
-    group::{GroupAnswer, Identity},
-    health::Health,
-    history::{History, HistoryQuery, Import, Imported, Known, Told},
-    rulings::{Stops, Taken},
-    values::Verbatim,
+    AdminRequest, AuditPage, AuditQuery, Budgets, ClearHalt, CommandReceipt, Compaction, EventAnswer,
+    EventPage, EventQuery, FeedPage, FeedQuery, GroupAnswer, HaltAnswer, Health, HistoryComplete,
+    HistoryPage, HistoryQuery, HistoryUpload, Identity, ImportReceipt, LastBackup, PolicyConfirmation,
+    Receipt, RequestImport, RequestQuery, RulingReceipt, Seal, SealRequest, Simulated, Stops, StoreCopy,
+    SuccessorConfirmation, UnpaidIds, Verbatim,
 };
 
 /// Defines a constant for each route, and [`all`]. The request is the query of a GET, and the body of a POST.
@@ -54,7 +46,7 @@ routes! {
     /// JSON-RPC 2.0: one call, or a batch
     RPC: POST "/rpc", With(Submit), Value => Value;
     /// Events in the order of their keys
-    EVENTS: GET "/v1/events", With(Read), PageQuery => Page;
+    EVENTS: GET "/v1/events", With(Read), EventQuery => EventPage;
     /// One event
     EVENT: GET "/v1/events/{key}", With(Read), () => EventAnswer;
     /// The event of a request, by its source and id
@@ -62,53 +54,53 @@ routes! {
     /// Final payments, fees and deposits, in the order of the chain
     FEED: GET "/v1/feed", With(Read), FeedQuery => FeedPage;
     /// Asks the group never to pay an event
-    CANCEL: POST "/v1/events/{key}/cancel", With(Admin), Order => EventAnswer;
+    CANCEL: POST "/v1/events/{key}/cancel", With(Admin), AdminRequest => EventAnswer;
     /// Cancels an event, also before it comes
-    FORBID: POST "/v1/events/{key}/forbid", With(Admin), Order => EventAnswer;
+    FORBID: POST "/v1/events/{key}/forbid", With(Admin), AdminRequest => EventAnswer;
     /// Gives up coins that an event needs
-    LOST: POST "/v1/events/{key}/lost", With(Admin), Order => EventAnswer;
+    LOST: POST "/v1/events/{key}/lost", With(Admin), AdminRequest => EventAnswer;
     /// Says that an event was paid unseen
-    PAID: POST "/v1/events/{key}/paid", With(Admin), Order => EventAnswer;
+    PAID: POST "/v1/events/{key}/paid", With(Admin), AdminRequest => EventAnswer;
     /// Takes a signed yes to a held payment, or a stop
-    RULE: POST "/v1/rulings", Everybody, Ruling => Taken;
+    RULE: POST "/v1/rulings", Everybody, Ruling => RulingReceipt;
     /// The stops, and which members have them
     STOPS: GET "/v1/rulings", With(Read), () => Stops;
     /// A nonce for one signed command
     CHALLENGE: POST "/v1/commands/challenge", Everybody, () => Challenge;
     /// Cancels a request or clears a halt, by a signature
-    COMMAND: POST "/v1/commands", Everybody, SignedCommand => Obeyed;
+    COMMAND: POST "/v1/commands", Everybody, SignedCommand => CommandReceipt;
     /// Halts this member: it approves and signs nothing
-    HALT: POST "/v1/halt", With(Halt), Order => HaltAnswer;
+    HALT: POST "/v1/halt", With(Halt), AdminRequest => HaltAnswer;
     /// Lets this member go on after a halt
-    CLEAR_HALT: POST "/v1/halt/clear", With(Admin), Clearing => GroupAnswer;
+    CLEAR_HALT: POST "/v1/halt/clear", With(Admin), ClearHalt => GroupAnswer;
     /// Ends a quarantine by hand
-    RELEASE_QUARANTINE: POST "/v1/quarantine/release", With(Admin), Order => GroupAnswer;
+    RELEASE_QUARANTINE: POST "/v1/quarantine/release", With(Admin), AdminRequest => GroupAnswer;
     /// Names ids that the lost history did not pay
-    UNPAID: POST "/v1/unpaid", With(Admin), Unpaid => GroupAnswer;
+    UNPAID: POST "/v1/unpaid", With(Admin), UnpaidIds => GroupAnswer;
     /// What ended in this group
-    HISTORY: GET "/v1/history", With(Read), HistoryQuery => History;
+    HISTORY: GET "/v1/history", With(Read), HistoryQuery => HistoryPage;
     /// Confirms the successor's address
-    CONFIRM_SUCCESSOR: POST "/v1/successor/confirm", With(Admin), Confirmation => GroupAnswer;
+    CONFIRM_SUCCESSOR: POST "/v1/successor/confirm", With(Admin), SuccessorConfirmation => GroupAnswer;
     /// Takes a page of a history
-    GIVE_HISTORY: POST "/v1/predecessor/history", With(Admin), Told => GroupAnswer;
+    GIVE_HISTORY: POST "/v1/predecessor/history", With(Admin), HistoryUpload => GroupAnswer;
     /// Says that the history was complete
-    HISTORY_KNOWN: POST "/v1/predecessor/known", With(Admin), Known => GroupAnswer;
+    HISTORY_KNOWN: POST "/v1/predecessor/known", With(Admin), HistoryComplete => GroupAnswer;
     /// Ends the wait for coins
-    RELEASE_PREDECESSOR: POST "/v1/predecessor/release", With(Admin), Order => GroupAnswer;
+    RELEASE_PREDECESSOR: POST "/v1/predecessor/release", With(Admin), AdminRequest => GroupAnswer;
     /// Confirms the policy of the owners
     CONFIRM_POLICY: POST "/v1/policy/confirm", AtTheSocket, PolicyConfirmation => GroupAnswer;
     /// Signs the hash of a backup of the group
-    SEAL_BACKUP: POST "/v1/backups/seal", With(Read), Unsealed => Sealed;
+    SEAL_BACKUP: POST "/v1/backups/seal", With(Read), SealRequest => Seal;
     /// Says that a backup of the group is saved
-    NOTE_BACKUP: POST "/v1/backups", With(Read), () => Last;
+    NOTE_BACKUP: POST "/v1/backups", With(Read), () => LastBackup;
     /// When the last backup of the group was saved
-    LAST_BACKUP: GET "/v1/backups", With(Read), () => Last;
+    LAST_BACKUP: GET "/v1/backups", With(Read), () => LastBackup;
     /// Gives the feed the ids of earlier requests
-    IMPORT_REQUESTS: POST "/v1/requests/import", AtTheSocket, Import => Imported;
+    IMPORT_REQUESTS: POST "/v1/requests/import", AtTheSocket, RequestImport => ImportReceipt;
     /// Copies the store into a new folder
-    COPY_STORE: POST "/v1/store/backup", AtTheSocket, BackUp => BackUp;
+    COPY_STORE: POST "/v1/store/backup", AtTheSocket, StoreCopy => StoreCopy;
     /// Compacts the store
-    COMPACT_STORE: POST "/v1/store/compact", AtTheSocket, () => Compacts;
+    COMPACT_STORE: POST "/v1/store/compact", AtTheSocket, () => Compaction;
     /// The group as this member sees it
     GROUP: GET "/v1/group", With(Read), () => GroupAnswer;
     /// Which member this is

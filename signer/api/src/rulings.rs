@@ -8,8 +8,9 @@ use serde::{Deserialize, Serialize};
 
 /// The answer to a ruling.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
+#[schemars(rename = "Taken")]
 #[non_exhaustive]
-pub struct Taken {
+pub struct RulingReceipt {
     /// The hash of what it says. A policy lifts a stop by it.
     pub hash: Digest,
     /// False if this member had it already.

@@ -10,7 +10,7 @@ use tokio::time::timeout;
 use super::{Api, error::ApiError};
 use crate::{
     books::{Books, BooksError},
-    handle::{readers::on_reader_thread, request::NoAnswer},
+    handle::{NoAnswer, on_reader_thread},
     log::in_one_line,
 };
 

@@ -4,7 +4,7 @@ use axum::{
     http::{HeaderValue, StatusCode, header::RETRY_AFTER},
     response::{IntoResponse, Response},
 };
-use igra_api::{ErrorCode, Refusal, events, refusal::Code};
+use igra_api::{ErrorCode, Refusal, refusal::Code};
 use igra_config::Role;
 use igra_core::{Denial, DenialCode, GroupView, Halt, UnixSeconds};
 use igra_events::{VerifyCode, VerifyError};
@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use super::{MAX_BODY_BYTES, REQUEST_TIMEOUT};
 use crate::{
     date,
-    handle::{LOOP_TIMEOUT, QUEUE, request::NoAnswer},
+    handle::{LOOP_TIMEOUT, NoAnswer, QUEUE},
 };
 
 /// A refusal. The frame around all routes writes its body, because only the frame knows the request's id.
@@ -130,7 +130,7 @@ impl ApiError {
     /// The policy denies a payment to this recipient.
     pub fn denied(denial: Denial, recipient: Option<&str>) -> Self {
         let code = denial.code;
-        let events::Denial { rule, actual, allowed, .. } = events::Denial::new(denial, recipient);
+        let igra_api::Denial { rule, actual, allowed, .. } = igra_api::Denial::new(denial, recipient);
         // For a deadline, the policy gives both values in Unix seconds. For a cancel, `allowed` is its time.
         let as_date = |seconds: &str| seconds.parse().map(UnixSeconds).map(date::time);
         let message = match (code, as_date(&allowed), as_date(&actual)) {

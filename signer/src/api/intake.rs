@@ -1,7 +1,7 @@
 //! Takes an event from a client. HTTP, JSON-RPC and the folder all use this, so they give the same answers.
 
 use axum::http::StatusCode;
-use igra_api::{ErrorCode, events::Receipt};
+use igra_api::{ErrorCode, Receipt};
 use igra_core::{Intake, SessionState, SessionView};
 use igra_events::{ProvenEvent, Submission, VerifyError};
 use igra_tx::{EventKey, PayloadHash, TransactionId};
@@ -9,10 +9,7 @@ use igra_tx::{EventKey, PayloadHash, TransactionId};
 use super::{Api, error::ApiError};
 use crate::{
     date::utc_now,
-    handle::{
-        queues::Priority,
-        request::{NoAnswer, Submitted},
-    },
+    handle::{NoAnswer, Priority, Submitted},
     metrics::EventOutcome,
 };
 

@@ -42,7 +42,7 @@ use crate::{
     },
     books::{Books, Deposit},
     date::utc_now,
-    handle::request::NoAnswer,
+    handle::NoAnswer,
 };
 
 const STYLES: &str = include_str!("../page/page.css");

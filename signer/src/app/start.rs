@@ -24,7 +24,7 @@ use crate::{
     disk::Disk,
     error::{PolicyError, RunError},
     gossip::{Gossip, GossipHandle, GossipMetrics, Settings},
-    handle::{ApiHandle, pace::Pace, queues::Queues},
+    handle::{ApiHandle, Pace, Queues},
     health::{Concern, Health, Heartbeat, checks::Checks, loop_state::Standing},
     keys::{SigningKey, TransportKey},
     memory,

@@ -1,6 +1,6 @@
 //! Reads a part of the books, in their order.
 
-use igra_api::feed::Item;
+use igra_api::FeedItem;
 use igra_group::Sompi;
 
 use super::{
@@ -31,7 +31,7 @@ pub(crate) struct Start {
 
 #[derive(Debug)]
 pub(crate) struct Excerpt {
-    pub items: Vec<Item>,
+    pub items: Vec<FeedItem>,
     /// The place after the items.
     pub next: Place,
     /// The balance there.
@@ -82,7 +82,7 @@ impl Books {
         after: Place,
         end: Place,
         limit: usize,
-    ) -> Result<(Vec<Item>, Place), BooksError> {
+    ) -> Result<(Vec<FeedItem>, Place), BooksError> {
         let (mut items, mut last) = (Vec::new(), after);
         for row in self.store.book_rows(&after.key(BOOKED)) {
             let (key, value) = row?;

@@ -1,9 +1,6 @@
 //! Takes a booked transaction apart into items: what it paid, what it cost, and what it brought.
 
-use igra_api::{
-    Amount, Open,
-    feed::{Item, ItemKind, Origin},
-};
+use igra_api::{Amount, FeedItem, FeedItemKind, FeedOrigin, Open};
 use igra_core::{StoredEnd, StoredTransaction, UnixSeconds};
 use igra_group::Sompi;
 use igra_tx::{EventKey, Payment, ProposalKind, TransactionId};
@@ -35,42 +32,42 @@ impl Books {
     }
 
     /// The amounts of the items add up to the change of the balance, if that is known.
-    pub(super) fn items(&self, place: Place, booked: &Booked) -> Result<Vec<Item>, BooksError> {
+    pub(super) fn items(&self, place: Place, booked: &Booked) -> Result<Vec<FeedItem>, BooksError> {
         let stored = self.transaction(&place.transaction)?.ok_or(BooksError::Unreadable)?;
         let (mut items, mut payments) = (Vec::new(), Vec::new());
         for event in &stored.events {
             let end = self.end(event)?.filter(|end| end.transaction == place.transaction);
             let payment = end.as_ref().and_then(|end| end.payment.clone());
             let named = match stored.kind {
-                Some(ProposalKind::Void) => item(ItemKind::Void, Some(Sompi::ZERO), place, booked),
+                Some(ProposalKind::Void) => item(FeedItemKind::Void, Some(Sompi::ZERO), place, booked),
                 _ => {
                     payments.push(payment.clone());
-                    item(ItemKind::Paid, payment.as_ref().map(|it| it.amount), place, booked)
+                    item(FeedItemKind::Paid, payment.as_ref().map(|it| it.amount), place, booked)
                 }
             };
             items.push(self.of_event(named, event, end.as_ref())?);
         }
         let fee = self.fee(&stored, booked, &payments);
         if !stored.spends.is_empty() && fee != Some(Sompi::ZERO) {
-            items.push(item(ItemKind::Fee, fee, place, booked));
+            items.push(item(FeedItemKind::Fee, fee, place, booked));
         }
         let Some(spent) = booked.spent else { return Ok(items) };
         let named = sum(payments.iter().flatten()).saturating_add(fee.unwrap_or_default());
         let explained = stored.received().saturating_add(named);
         let rest = Some(Sompi(explained.0.abs_diff(spent.0)));
-        let kind = if explained > spent { ItemKind::Deposit } else { ItemKind::Transfer };
+        let kind = if explained > spent { FeedItemKind::Deposit } else { FeedItemKind::Transfer };
         let mut unnamed = item(kind, rest, place, booked);
-        unnamed.origin = stored.is_inherited.then_some(Open::Known(Origin::Predecessor));
+        unnamed.origin = stored.is_inherited.then_some(Open::Known(FeedOrigin::Predecessor));
         items.extend((explained != spent).then_some(unnamed));
         Ok(items)
     }
 
     fn of_event(
         &self,
-        mut item: Item,
+        mut item: FeedItem,
         event: &EventKey,
         end: Option<&StoredEnd>,
-    ) -> Result<Item, BooksError> {
+    ) -> Result<FeedItem, BooksError> {
         let (asked, payment) = (self.asked(event)?, end.and_then(|end| end.payment.as_ref()));
         item.key = format!("{}:{event}", <&str>::from(item.kind));
         item.event = Some(*event);
@@ -99,9 +96,9 @@ impl Books {
     }
 }
 
-fn item(kind: ItemKind, amount: Option<Sompi>, place: Place, booked: &Booked) -> Item {
+fn item(kind: FeedItemKind, amount: Option<Sompi>, place: Place, booked: &Booked) -> FeedItem {
     let key = format!("{}:{}", <&str>::from(kind), place.transaction);
-    Item::new(key, kind, UnixSeconds(booked.time), place.daa_score, place.transaction, amount.map(Amount))
+    FeedItem::new(key, kind, UnixSeconds(booked.time), place.daa_score, place.transaction, amount.map(Amount))
 }
 
 fn sum<'a>(payments: impl Iterator<Item = &'a Payment>) -> Sompi {

@@ -3,13 +3,13 @@
 mod member;
 
 use futures::FutureExt;
+use igra_api::FeedItemKind::{self, *};
 use igra_config::HexBytes;
 use igra_events::hyperlane::Route;
 use igra_group::Sompi;
 
 use self::member::{Chain, Member, TIME};
 use super::*;
-use igra_api::feed::ItemKind::{self, *};
 
 const ALL: Wanted = Wanted { start: since(0), until: None, limit: 1_000, passes_gaps: false };
 const THROUGH_GAPS: Wanted = Wanted { passes_gaps: true, ..ALL };
@@ -23,7 +23,7 @@ fn busy_chain() -> Chain {
     chain
 }
 
-fn amounts(excerpt: &Excerpt) -> Vec<(ItemKind, u64)> {
+fn amounts(excerpt: &Excerpt) -> Vec<(FeedItemKind, u64)> {
     excerpt.items.iter().map(|item| (item.kind, item.amount_sompi.unwrap().0.0)).collect()
 }
 

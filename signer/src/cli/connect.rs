@@ -9,9 +9,8 @@ use std::{
 use anyhow::{Context, bail};
 use clap::Args;
 use igra_api::{
-    Client, ErrorCode, Refusal, Verbatim,
+    Client, ErrorCode, GroupAnswer, Refusal, Verbatim,
     client::{Error, Url},
-    group::GroupAnswer,
     routes::{self, Route},
 };
 use igra_config::{Config, HostPort, defaults::CONFIG_FILE};

@@ -5,10 +5,7 @@ use std::path::PathBuf;
 use anyhow::{Context, bail, ensure};
 use clap::{Args, Subcommand};
 use futures::future::join_all;
-use igra_api::{
-    admin::{self, Clearing},
-    routes,
-};
+use igra_api::{AdminRequest, ClearHalt, routes};
 use igra_config::{Config, MemberConfig, defaults::CONFIG_FILE};
 use serde::Serialize;
 
@@ -97,7 +94,7 @@ impl Halt {
 
     async fn now(&self) -> anyhow::Result<()> {
         let config = Config::load(&self.config)?;
-        let order = &admin::Order::new(self.reason.clone().context("--reason is missing")?);
+        let order = &AdminRequest::new(self.reason.clone().context("--reason is missing")?);
         if !self.all {
             return show(
                 &Signer::local(&config).call(routes::HALT.verbatim(), order).await?.json,
@@ -134,7 +131,7 @@ impl Halt {
         config: &Config,
         member: &MemberConfig,
         token: &Option<Token>,
-        order: &admin::Order,
+        order: &AdminRequest,
     ) -> anyhow::Result<()> {
         if member.name == config.member {
             return Signer::local(config).call(routes::HALT, order).await.map(drop);
@@ -182,7 +179,7 @@ async fn clear(Order { target, why }: &Order) -> anyhow::Result<()> {
     if let Some(text) = &text {
         eprintln!("the halt to clear: {}", visible(text));
     }
-    let group = signer.call(routes::CLEAR_HALT.verbatim(), &Clearing::new(why.reason.clone(), text)).await?;
+    let group = signer.call(routes::CLEAR_HALT.verbatim(), &ClearHalt::new(why.reason.clone(), text)).await?;
     show(&part(&group.json, &FIELDS), why.output)
 }
 

@@ -8,12 +8,7 @@ use std::{
 
 use anyhow::{Context, bail, ensure};
 use clap::{Args, Subcommand};
-use igra_api::{
-    admin::Confirmation,
-    group::GroupAnswer,
-    history::{HistoryQuery, Known, Told},
-    routes,
-};
+use igra_api::{GroupAnswer, HistoryComplete, HistoryQuery, HistoryUpload, SuccessorConfirmation, routes};
 use igra_core::{ClosedEvent, Ignored, Incomplete, PastEvent};
 use igra_events::history::Line;
 use igra_group::GroupId;
@@ -169,7 +164,7 @@ impl Successor {
         match self {
             Self::Status(status) => status.show(&fields).await,
             Self::Confirm(Confirm { target, why, address }) => {
-                let confirmation = Confirmation::new(address, why.reason);
+                let confirmation = SuccessorConfirmation::new(address, why.reason);
                 let group =
                     target.connect().await?.call(routes::CONFIRM_SUCCESSOR.verbatim(), &confirmation).await?;
                 show(&part(&group.json, &fields), why.output)
@@ -233,7 +228,7 @@ async fn vouch(
     )?;
     let is_synced = signer.group().await?.typed.node_synced;
     let misses_none = |Refused(refusal): &Refused| refusal.is_because(&Ignored::NothingToClear);
-    match signer.call(routes::HISTORY_KNOWN, &Known::new(Some(group), through, reason)).await {
+    match signer.call(routes::HISTORY_KNOWN, &HistoryComplete::new(Some(group), through, reason)).await {
         Err(error) if is_synced && error.downcast_ref().is_some_and(misses_none) => Ok(()),
         answer => answer.map(drop),
     }
@@ -380,8 +375,12 @@ fn is_own(group: &GroupAnswer, history_of: GroupId) -> anyhow::Result<bool> {
     Ok(false)
 }
 
-async fn tell(signer: &mut Signer, reason: &str, fill: impl FnOnce(&mut Told)) -> anyhow::Result<()> {
-    let mut told = Told::new(reason.to_owned());
+async fn tell(
+    signer: &mut Signer,
+    reason: &str,
+    fill: impl FnOnce(&mut HistoryUpload),
+) -> anyhow::Result<()> {
+    let mut told = HistoryUpload::new(reason.to_owned());
     fill(&mut told);
     signer.call(routes::GIVE_HISTORY, &told).await.map(drop)
 }

@@ -2,9 +2,7 @@
 
 use clap::{Args, Subcommand};
 use igra_api::{
-    Open, admin,
-    events::EventAnswer,
-    group::GroupAnswer,
+    AdminRequest, EventAnswer, GroupAnswer, Open,
     routes::{self, Route},
 };
 use igra_core::Missing;
@@ -120,8 +118,8 @@ pub struct Why {
 
 impl ForEvent {
     /// Gives an order, and says how the event stands now.
-    pub async fn give(self, route: Route<admin::Order, EventAnswer>) -> anyhow::Result<()> {
-        let (route, order) = (route.of(self.event).verbatim(), admin::Order::new(self.why.reason));
+    pub async fn give(self, route: Route<AdminRequest, EventAnswer>) -> anyhow::Result<()> {
+        let (route, order) = (route.of(self.event).verbatim(), AdminRequest::new(self.why.reason));
         let event = self.target.connect().await?.call(route, &order).await?;
         match (self.why.output, event.typed.explanation) {
             (Output::Text, Some(explanation)) => println!("{}", visible(&explanation.text)),
@@ -157,9 +155,9 @@ impl Status {
 }
 
 impl Order {
-    pub async fn give(self, route: Route<admin::Order, GroupAnswer>, fields: &[&str]) -> anyhow::Result<()> {
+    pub async fn give(self, route: Route<AdminRequest, GroupAnswer>, fields: &[&str]) -> anyhow::Result<()> {
         let group =
-            self.target.connect().await?.call(route.verbatim(), &admin::Order::new(self.why.reason)).await?;
+            self.target.connect().await?.call(route.verbatim(), &AdminRequest::new(self.why.reason)).await?;
         show(&part(&group.json, fields), self.why.output)?;
         advise_on_lost_history(&group.typed);
         Ok(())

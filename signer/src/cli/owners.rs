@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use anyhow::Context;
 use clap::{Args, Subcommand};
-use igra_api::{admin::PolicyConfirmation, routes};
+use igra_api::{PolicyConfirmation, routes};
 use igra_config::{Config, defaults::CONFIG_FILE};
 use igra_group::Digest;
 use serde_json::json;

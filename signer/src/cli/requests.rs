@@ -3,7 +3,7 @@
 use std::io::BufRead;
 
 use anyhow::Context;
-use igra_api::{history::Import, routes};
+use igra_api::{RequestImport, routes};
 use igra_core::{AuditEntry, AuditFact};
 
 use crate::{api::MAX_BODY_BYTES, audit::Line, cli::connect::Signer};
@@ -15,7 +15,7 @@ const BATCH_BYTES: usize = MAX_BODY_BYTES - 1_024;
 /// requests that the member has stored.
 pub(super) async fn import(signer: &mut Signer, lines: impl BufRead) -> anyhow::Result<usize> {
     let mut send = async |requests| {
-        anyhow::Ok(signer.call(routes::IMPORT_REQUESTS, &Import::new(requests)).await?.imported)
+        anyhow::Ok(signer.call(routes::IMPORT_REQUESTS, &RequestImport::new(requests)).await?.imported)
     };
     let (mut batch, mut count) = (Vec::<String>::new(), 0);
     for (number, line) in (1_u64..).zip(lines.lines()) {

@@ -1,7 +1,7 @@
 //! `igra-signer unpaid`: an administrator says that ids were not paid in the history that the signer lacks.
 
 use clap::Args;
-use igra_api::{admin, routes};
+use igra_api::{UnpaidIds, routes};
 use serde_json::Value;
 
 use crate::cli::{
@@ -39,7 +39,7 @@ impl Unpaid {
     pub async fn run(self) -> anyhow::Result<()> {
         let (mut signer, mut group) = (self.target.connect().await?, Value::Null);
         for ids in self.ids.chunks(IDS_A_CALL) {
-            let order = admin::Unpaid::new(self.why.reason.clone(), self.source.clone(), ids.to_vec());
+            let order = UnpaidIds::new(self.why.reason.clone(), self.source.clone(), ids.to_vec());
             group = signer.call(routes::UNPAID.verbatim(), &order).await?.json;
         }
         show(&part(&group, &["lacksHistory", "interventions"]), self.why.output)

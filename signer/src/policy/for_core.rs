@@ -17,7 +17,7 @@ use igra_tx::{
 };
 use serde_json::json;
 
-use crate::handle::request::RuleNames;
+use crate::handle::RuleNames;
 
 /// The rules of the file, with the core's defaults for all that it leaves out.
 pub(crate) fn policy(file: &PolicyFile, group: &Group) -> Result<Policy, igra_tx::AddressError> {

@@ -9,7 +9,7 @@ use tokio::{
 };
 
 use crate::{
-    handle::{queues::Queues, request::Request},
+    handle::{Queues, Request},
     policy::Rules,
 };
 

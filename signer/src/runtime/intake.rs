@@ -3,7 +3,7 @@
 use igra_core::{Input, Intake, VerifiedEvent};
 
 use super::{Signer, Turn};
-use crate::handle::request::{NoAnswer, Submitted};
+use crate::handle::{NoAnswer, Submitted};
 
 impl Signer {
     /// Hands the event to the core. An event that is known already needs no room.

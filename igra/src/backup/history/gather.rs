@@ -5,10 +5,7 @@ use std::collections::{BTreeSet, VecDeque};
 
 use anyhow::{Result, bail, ensure};
 use futures::future::join_all;
-use igra_api::{
-    history::{HistoryQuery, LARGEST_PAGE as PAGE},
-    routes,
-};
+use igra_api::{HistoryQuery, routes};
 use igra_core::Incomplete;
 use igra_events::history::Line;
 use igra_group::GroupId;
@@ -16,8 +13,8 @@ use igra_tx::EventKey;
 
 use super::{History, Writer};
 use crate::{
-    connect::signer::Signer,
-    terminal::{output::in_words, progress::Progress},
+    connect::Signer,
+    terminal::{Progress, in_words},
 };
 
 /// What the first page of a history says about all of it.
@@ -125,7 +122,11 @@ impl<'a> Reading<'a> {
     async fn read_page(&mut self) -> Result<()> {
         match &mut self.teller {
             Teller::Member(signer) => {
-                let query = HistoryQuery::new(self.after.map(|key| key.to_string()), Some(PAGE), true);
+                let query = HistoryQuery::new(
+                    self.after.map(|key| key.to_string()),
+                    Some(HistoryQuery::LARGEST_PAGE),
+                    true,
+                );
                 let mut page = signer.call_gently(routes::HISTORY, &query).await?;
                 let mut lines = Vec::from_iter(page.events.drain(..).map(Line::Event));
                 lines.extend(page.closed.drain(..).map(Line::Closed));
@@ -147,7 +148,7 @@ impl<'a> Reading<'a> {
             }
             Teller::Earlier(lines) => {
                 let first = self.first.get_or_insert_default();
-                while self.has_more && self.lines.len() < PAGE {
+                while self.has_more && self.lines.len() < HistoryQuery::LARGEST_PAGE {
                     match lines.next().transpose()? {
                         Some(Line::First { sources, moved, .. }) => {
                             (first.sources, first.moved) = (sources, moved)
@@ -205,7 +206,8 @@ mod tests {
     #[tokio::test]
     async fn an_earlier_history_stays_whole_if_no_member_answers() {
         let mut earlier = Writer::begin(GROUP, vec!["desk".to_owned()], true).unwrap();
-        (0..2 * PAGE as u16).for_each(|number| earlier.write(&ended(number, 40)).unwrap());
+        (0..2 * HistoryQuery::LARGEST_PAGE as u16)
+            .for_each(|number| earlier.write(&ended(number, 40)).unwrap());
         let earlier = earlier.end(Some(700)).unwrap();
         let away = format!("http://{}", igra_ports::free_port().unwrap()).parse().unwrap();
 

@@ -7,15 +7,12 @@ use std::io::{BufWriter, Write};
 
 use anyhow::Result;
 use flate2::{Compression, write::GzEncoder};
-use igra_api::{
-    audit::{AuditItem, AuditPage, AuditQuery, Head},
-    routes,
-};
+use igra_api::{AuditHeader, AuditItem, AuditPage, AuditQuery, routes};
 
 use crate::{
-    backup::{history::temporary_file, place::Place},
-    connect::signer::Signer,
-    terminal::progress::Progress,
+    backup::{Place, temporary_file},
+    connect::Signer,
+    terminal::Progress,
 };
 
 /// An interrupted run loses at most one file of work.
@@ -64,7 +61,7 @@ async fn continued(place: &Place, signer: &mut Signer) -> Result<Option<(String,
     Ok(head.is_some_and(|head| file_name(&head) == file).then_some((folder, entry)))
 }
 
-fn file_name(head: &Head) -> String {
+fn file_name(head: &AuditHeader) -> String {
     let hash = String::from_iter(head.hash.chars().filter(char::is_ascii_hexdigit).take(16));
     format!("audit.{:012}.{hash}.jsonl.gz", head.entry)
 }

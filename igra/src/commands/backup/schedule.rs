@@ -20,10 +20,10 @@ use serde_json::{Value, json};
 use zeroize::Zeroizing;
 
 use crate::{
-    backup::place::bucket_of,
+    backup::bucket_of,
     cluster::Cluster,
-    keys::tokens::Tokens,
-    terminal::{output::Output, progress::Progress},
+    keys::Tokens,
+    terminal::{Output, Progress},
 };
 
 const TOKEN: &str = "token";

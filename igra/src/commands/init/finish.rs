@@ -10,7 +10,7 @@ use serde_json::json;
 use super::Init;
 use crate::{
     cluster::{Cluster, ready},
-    terminal::{output::Output, progress::Progress},
+    terminal::{Output, Progress},
 };
 
 impl Init {

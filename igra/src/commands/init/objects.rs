@@ -10,11 +10,7 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 use super::{FIRST_DAY_KAS, FIRST_MAX_KAS, Init};
-use crate::keys::{
-    credentials::Credentials,
-    entries::{self, Joined, KeysAre},
-    member::secret_name,
-};
+use crate::keys::{Credentials, Joined, KeysAre, entries, secret_name};
 
 impl Init {
     pub(super) fn tokens_name(&self) -> String {

@@ -16,13 +16,13 @@ use serde_json::json;
 use super::Init;
 use crate::{
     cluster::Cluster,
-    keys::{credentials::Credentials, member},
+    keys::{Credentials, member},
     policy::{
-        confirmation::{Order, QUESTION, check_for, local_members, show, would_skip_timelock},
-        file::{self, Document},
-        group_file,
+        Document, check_for,
+        confirmation::{Order, QUESTION, show},
+        file, group_file, local_members, would_skip_timelock,
     },
-    terminal::{confirm, output::Output, progress::Progress},
+    terminal::{Output, Progress, confirm},
 };
 
 impl Init {

@@ -9,11 +9,8 @@ use kube::ResourceExt;
 use super::Init;
 use crate::{
     cluster::Cluster,
-    connect::{
-        exec::{self, PodExec},
-        group_view,
-    },
-    terminal::{confirm, output::in_words, progress::Progress},
+    connect::{PodExec, exec, group_view},
+    terminal::{Progress, confirm, in_words},
 };
 
 const QUESTION: &str = "Is it true that no Igra signer has ever paid from this wallet? If one has, its requests can be paid again.";

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use anyhow::{Context, Result, bail, ensure};
-use igra_api::{Open, group::GroupAnswer, member::MemberState};
+use igra_api::{GroupAnswer, MemberState, Open};
 use igra_core::Trouble;
 use igra_crds::convert::{rules_as_signed, signed_policy};
 use igra_group::{Group, Sompi};
@@ -12,9 +12,9 @@ use kube::ResourceExt;
 
 use super::propose::policy_of;
 use crate::{
-    connect::{cluster_group::ClusterGroup, group_view},
-    keys::member::secret_name,
-    terminal::output::time,
+    connect::{ClusterGroup, group_view},
+    keys::secret_name,
+    terminal::time,
 };
 
 /// An editor could have changed the successor's SignerGroup, so the backups of the keys must agree with its wallet.

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use anyhow::{Context, Result, anyhow, ensure};
-use igra_api::group::GroupAnswer;
+use igra_api::GroupAnswer;
 use igra_config::{Binding, SignedPolicy};
 use igra_crds::{
     GroupPolicy,
@@ -17,8 +17,8 @@ use kube::{
 use serde_json::json;
 
 use crate::{
-    connect::cluster_group::ClusterGroup,
-    policy::file::{self, Document},
+    connect::ClusterGroup,
+    policy::{Document, file},
 };
 
 pub async fn policy_of(group: &ClusterGroup) -> Result<GroupPolicy> {

@@ -3,23 +3,14 @@
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail, ensure};
-use igra_api::{ErrorCode, events::EventAnswer};
+use igra_api::{ErrorCode, EventAnswer};
 use igra_core::{DenialCode, SessionState};
 use igra_events::{command::Command, event_key, limits::ID_BYTES};
 
 use crate::{
-    connect::{
-        admin_commands::{self, Failures},
-        signer::{Signer, is_refusal},
-        target::Target,
-    },
-    payments::{
-        follow::{is_done, transaction_of},
-        known_ids,
-        lookup::known_sources,
-        payer::Payer,
-    },
-    terminal::{output::in_words, progress::Progress},
+    connect::{Failures, Signer, Target, admin_commands, is_refusal},
+    payments::{Payer, is_done, known_ids, known_sources, transaction_of},
+    terminal::{Progress, in_words},
 };
 
 /// The id of a replacement. It depends on the old id alone, so a request is replaced only once.

@@ -8,10 +8,11 @@ use clap::Args;
 use crate::{
     cluster::ClusterFlags,
     policy::{
-        confirmation::{Order, QUESTION, check_for, local_members, show, would_skip_timelock},
-        file,
+        check_for,
+        confirmation::{Order, QUESTION, show},
+        file, local_members, would_skip_timelock,
     },
-    terminal::{confirm, output::in_words, progress::Progress},
+    terminal::{Progress, confirm, in_words},
 };
 
 pub const EXAMPLES: &str = "Examples:

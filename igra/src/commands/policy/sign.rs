@@ -12,12 +12,8 @@ use serde_json::json;
 
 use crate::{
     keys::personal,
-    policy::{
-        describe,
-        file::{self, Document},
-        group_file,
-    },
-    terminal::{confirm, output::Output},
+    policy::{Document, describe, file, group_file},
+    terminal::{Output, confirm},
 };
 
 pub const EXAMPLES: &str = "Examples:

@@ -10,7 +10,7 @@ use k8s_openapi::api::core::v1::Secret;
 
 use crate::{
     cluster::Cluster,
-    keys::{member, passphrase::Passphrase},
+    keys::{Passphrase, member},
     policy::group_file,
 };
 

@@ -13,17 +13,10 @@ use serde_json::{Value, json};
 
 use super::keys::KeyBackups;
 use crate::{
-    backup::{
-        place::Place,
-        saved::{self, Damaged, Saved},
-    },
-    cluster::{Cluster, apply::as_applied, suspension::Mark},
-    policy::{
-        confirmation::{check_for, show},
-        describe,
-        file::{Document, unknown_field},
-    },
-    terminal::{output::time, progress::lines_as_text},
+    backup::{Damaged, Place, Saved, saved},
+    cluster::{Cluster, Mark, as_applied},
+    policy::{Document, check_for, confirmation::show, describe, unknown_field},
+    terminal::{lines_as_text, time},
 };
 
 pub struct Plan {

@@ -15,9 +15,9 @@ use serde::Deserialize;
 use tempfile::NamedTempFile;
 
 use crate::{
-    backup::{history::temporary_file, place::Place},
-    connect::exec::PodExec,
-    terminal::{output::in_words, progress::Progress},
+    backup::{Place, temporary_file},
+    connect::PodExec,
+    terminal::{Progress, in_words},
 };
 
 /// A recovered feed reaches back about 30 hours, but a payment in it may have been held for days.

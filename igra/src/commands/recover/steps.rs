@@ -14,23 +14,12 @@ use zeroize::Zeroizing;
 
 use super::{check_quorum, keys::Restored, plan::Plan};
 use crate::{
-    backup::{hold::Hold, saved::Saved},
-    cluster::{
-        Cluster, apply, ready,
-        suspension::{Mark, Suspension},
-    },
-    connect::{
-        exec::{self, PodExec},
-        group_view,
-        signer::Signer,
-    },
-    keys::{card::person, credentials::Credentials, tokens::Tokens},
+    backup::{Hold, Saved},
+    cluster::{Cluster, Mark, Suspension, apply, ready},
+    connect::{PodExec, Signer, exec, group_view},
+    keys::{Credentials, Tokens, card::person},
     policy::confirmation::Order,
-    terminal::{
-        confirm,
-        output::{in_words, time},
-        progress::Progress,
-    },
+    terminal::{Progress, confirm, in_words, time},
 };
 
 /// For a member's volume and image to come.

@@ -6,7 +6,7 @@ use anyhow::{Result, bail};
 use igra_config::SignedPolicy;
 use igra_group::Digest;
 
-use crate::{backup::saved::Followed, terminal::output::time};
+use crate::{backup::Followed, terminal::time};
 
 /// The signed policy with which the group would be recovered.
 pub struct Candidate {

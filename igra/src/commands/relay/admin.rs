@@ -11,7 +11,7 @@ use super::{
     scan::Scanner,
     state::{Pending, State, Waits},
 };
-use crate::terminal::progress::Progress;
+use crate::terminal::Progress;
 
 /// With any but `Validator` and `Member`, nothing is delivered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -26,8 +26,8 @@ use super::{
     state::{Pending, State, Waits},
 };
 use crate::{
-    connect::signer::Signer,
-    terminal::{output::in_words, progress::Progress},
+    connect::Signer,
+    terminal::{Progress, in_words},
 };
 
 /// The most messages between two looks at the origin and at the validators' flags.

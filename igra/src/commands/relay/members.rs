@@ -10,7 +10,7 @@ use igra_api::rpc::{self, ByRoute, TakenMessages};
 use igra_events::hyperlane::Route;
 use tokio::time::timeout;
 
-use crate::connect::signer::Signer;
+use crate::connect::Signer;
 
 /// A member that hangs delays each round by this.
 const PATIENCE: Duration = Duration::from_secs(5);

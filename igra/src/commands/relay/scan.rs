@@ -14,7 +14,7 @@ use super::{
     state::{Pending, Route, State},
     tally::Tally,
 };
-use crate::terminal::progress::Progress;
+use crate::terminal::Progress;
 
 /// The hash of `Dispatch(address,uint32,bytes32,bytes)`.
 const DISPATCH: &str = "0x769f711d20c679153d382254f59892613b58a97cc876b249134ac25c80f9c814";

@@ -15,7 +15,7 @@ use igra_events::{Bytes, hyperlane::Numbered};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use crate::terminal::output::{Output, time};
+use crate::terminal::{Output, time};
 
 const FORMAT: u32 = 1;
 

@@ -7,7 +7,7 @@ use super::{
     origin::{Block, Declined, Origin},
     state::State,
 };
-use crate::terminal::{output::in_words, progress::Progress};
+use crate::terminal::{Progress, in_words};
 
 const TRIES: u8 = 4;
 

@@ -3,15 +3,12 @@
 use std::io::Write;
 
 use anyhow::{Context, Result, bail};
-use igra_api::{
-    Open,
-    feed::{Item, ItemKind as Kind, Origin},
-};
+use igra_api::{FeedItem, FeedItemKind as Kind, FeedOrigin, Open};
 use igra_group::{GroupId, Sompi};
 use serde_json::{Value, json};
 
 use super::{Format, Span};
-use crate::terminal::output::{as_text, time};
+use crate::terminal::{as_text, time};
 
 const COLUMNS: [&str; 11] =
     ["time", "kind", "in", "out", "balance", "source", "id", "recipient", "memo", "transaction", "event"];
@@ -51,7 +48,7 @@ impl Totals {
         Self { balance: head.opening.filter(|_| head.unaccounted.is_empty()), ..Self::default() }
     }
 
-    pub fn add(&mut self, item: &Item) -> Result<()> {
+    pub fn add(&mut self, item: &FeedItem) -> Result<()> {
         let amount = item.amount_sompi.unwrap_or_default().0;
         *match item.kind {
             Kind::Deposit => &mut self.deposits,
@@ -107,12 +104,12 @@ impl<W: Write> Writer<W> {
         Ok(writer)
     }
 
-    pub fn item(&mut self, item: &Item, balance: Option<Sompi>) -> Result<()> {
+    pub fn item(&mut self, item: &FeedItem, balance: Option<Sompi>) -> Result<()> {
         if self.format == Format::Json {
             let comma = if std::mem::take(&mut self.is_first) { "" } else { "," };
             return Ok(write!(self.out, "{comma}\n{}", serde_json::to_string(item)?)?);
         }
-        let Item { source, id, recipient, memo, event, transaction, .. } = item;
+        let FeedItem { source, id, recipient, memo, event, transaction, .. } = item;
         let (event, transaction) = (&event.map(|key| key.to_string()), &transaction.to_string());
         let [source, id, recipient, memo, event] =
             [source, id, recipient, memo, event].map(|it| it.as_deref().unwrap_or(""));
@@ -155,8 +152,8 @@ impl<W: Write> Writer<W> {
     }
 }
 
-fn is_inherited(item: &Item) -> bool {
-    item.origin == Some(Open::Known(Origin::Predecessor))
+fn is_inherited(item: &FeedItem) -> bool {
+    item.origin == Some(Open::Known(FeedOrigin::Predecessor))
 }
 
 fn kas(amount: Option<Sompi>) -> String {

@@ -1,15 +1,12 @@
 //! `igra status --url`: shows a group that runs without Kubernetes, as one of its members sees it.
 
 use anyhow::Result;
-use igra_api::{
-    group::{GroupAnswer, MemberAnswer},
-    member::MemberState,
-};
+use igra_api::{GroupAnswer, MemberAnswer, MemberState};
 use igra_config::text::visible;
 use serde_json::json;
 
 use super::{look_inside, print_holds, print_money, print_payments};
-use crate::{connect::urls::UrlFlags, terminal::output::Output};
+use crate::{connect::UrlFlags, terminal::Output};
 
 pub(super) async fn show(urls: &UrlFlags, output: Output) -> Result<()> {
     let (mut signers, _, wallet) = urls.identify().await?;

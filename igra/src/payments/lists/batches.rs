@@ -9,9 +9,7 @@ use std::{
 use anyhow::{Result, bail};
 use futures::future::{join_all, try_join_all};
 use igra_api::{
-    ErrorCode, Refusal,
-    events::{EventAnswer, Page, PageQuery},
-    routes,
+    ErrorCode, EventAnswer, EventPage, EventQuery, Refusal, routes,
     rpc::{self, ByEvent},
 };
 use igra_events::limits::MAX_SUBMISSIONS;
@@ -19,7 +17,7 @@ use igra_tx::EventKey;
 use serde::{Serialize, de::DeserializeOwned};
 use tokio::time::sleep;
 
-use crate::{connect::signer::Signer, terminal::progress::Progress};
+use crate::{connect::Signer, terminal::Progress};
 
 /// The work ends if no member has answered for a payment for this long.
 const PATIENCE: Duration = Duration::from_secs(30);
@@ -128,7 +126,8 @@ async fn read_pages<'a>(
     known: impl Fn(usize, EventAnswer),
 ) -> &'a [(EventKey, usize)] {
     while !keys.is_empty() {
-        let Ok(Page { events, next, .. }) = signer.call(routes::EVENTS, &PageQuery::all(after)).await else {
+        let Ok(EventPage { events, next, .. }) = signer.call(routes::EVENTS, &EventQuery::all(after)).await
+        else {
             break;
         };
         let (answered, rest) =

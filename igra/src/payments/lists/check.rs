@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use anyhow::Result;
-use igra_api::{budgets::Budget, routes};
+use igra_api::{Budget, routes};
 use igra_config::{Scope, VolumeRule};
 use igra_core::SessionState;
 use igra_group::Sompi;
 
 use super::lines::Payment;
-use crate::{connect::signer::first_answer, payments::payer::Payer};
+use crate::{connect::first_answer, payments::payer::Payer};
 
 /// Roughly the fee of one payment in a full transaction, and that of the rest of a transaction, on a quiet network.
 const FEE_OF_PAYMENT: u64 = 100_000;

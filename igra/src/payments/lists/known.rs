@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use anyhow::Result;
-use igra_api::events::EventAnswer;
+use igra_api::EventAnswer;
 use igra_events::event_key;
 use igra_tx::EventKey;
 
@@ -12,9 +12,9 @@ use super::{
     lines::{self, Payment, Recorded},
 };
 use crate::{
-    connect::signer::Signer,
+    connect::Signer,
     payments::{fees, follow::Likeness, known_ids, payer::Payer},
-    terminal::progress::Progress,
+    terminal::Progress,
 };
 
 /// Learns which lines the group has already. Fails if it has one of their ids with another payment.

@@ -3,7 +3,7 @@
 use std::{fs::File, io::Read, path::Path};
 
 use anyhow::{Context, Result, bail, ensure};
-use igra_api::events::EventAnswer;
+use igra_api::EventAnswer;
 use igra_config::text::visible;
 use igra_core::SessionState;
 use igra_events::{
@@ -19,7 +19,7 @@ use crate::{
         follow::{Likeness, is_done},
         payer::Payer,
     },
-    terminal::progress::Progress,
+    terminal::Progress,
 };
 
 /// Problems that are printed one by one.

@@ -4,10 +4,7 @@
 use std::collections::{BTreeSet, HashMap, HashSet};
 
 use anyhow::{Result, ensure};
-use igra_api::{
-    events::{EventAnswer, PageQuery},
-    routes,
-};
+use igra_api::{EventAnswer, EventQuery, routes};
 use igra_core::SessionState;
 use igra_events::{Request, event_key};
 
@@ -18,9 +15,9 @@ use super::{
     results::Fate,
 };
 use crate::{
-    connect::signer::Signer,
+    connect::Signer,
     payments::{follow::moves_same_money, payer::Payer},
-    terminal::progress::Progress,
+    terminal::Progress,
 };
 
 /// The group is asked about this many lines, spread over the whole list. One match is enough to stop the list.
@@ -159,7 +156,7 @@ async fn each_event(signers: &mut [Signer], mut seen: impl FnMut(&EventAnswer)) 
     'members: for signer in signers {
         let mut after = None;
         loop {
-            let query = if has_final_ones { PageQuery::open(after) } else { PageQuery::all(after) };
+            let query = if has_final_ones { EventQuery::open(after) } else { EventQuery::all(after) };
             let page = match signer.call(routes::EVENTS, &query).await {
                 Ok(page) => page,
                 Err(error) => {

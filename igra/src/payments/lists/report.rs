@@ -7,7 +7,7 @@ use igra_group::Sompi;
 use serde_json::json;
 
 use super::lines::Payment;
-use crate::terminal::output::Output;
+use crate::terminal::Output;
 
 /// The numbers of lines by their ends.
 #[derive(Debug, Default, PartialEq, Eq)]

@@ -26,7 +26,7 @@ use crate::{
         follow::{Likeness, is_done},
         request::Wallet,
     },
-    terminal::output::as_text,
+    terminal::as_text,
 };
 
 const COLUMNS: [&str; 10] =

@@ -6,7 +6,7 @@ use igra_core::{BudgetOf, BudgetView, UnixSeconds, VolumeWindow};
 use maud::{Markup, html};
 
 use super::words;
-use crate::handle::request::RuleNames;
+use crate::handle::RuleNames;
 
 /// The most bars. Only the fullest budgets are shown.
 const MOST: usize = 8;

@@ -7,12 +7,7 @@ use axum::{
     extract::{Path, State},
     http::StatusCode,
 };
-use igra_api::{
-    ErrorCode,
-    admin::{Clearing, HaltAnswer, Order},
-    events::EventAnswer,
-    group::GroupAnswer,
-};
+use igra_api::{AdminRequest, ClearHalt, ErrorCode, EventAnswer, GroupAnswer, HaltAnswer};
 use igra_core::{Ignored, Input};
 use igra_tx::EventKey;
 
@@ -23,7 +18,7 @@ use crate::{
         routes::events::{self, event_key},
         server::auth::{MayAdmin, MayHalt},
     },
-    handle::queues::Priority,
+    handle::Priority,
 };
 
 /// Longest reason, in bytes.
@@ -100,7 +95,7 @@ pub async fn clear_halt(
     State(api): State<Api>,
     body: Bytes,
 ) -> Result<Json<GroupAnswer>, ApiError> {
-    let Clearing { reason, halt: read, .. } = serde_json::from_slice(&body).map_err(|_| {
+    let ClearHalt { reason, halt: read, .. } = serde_json::from_slice(&body).map_err(|_| {
         reason_missing("the body is {\"reason\": \"…\", \"halt\": \"the halt's text\"} and nothing else")
     })?;
     let reason = with_caller(caller.caller.as_deref(), &reason)?;
@@ -166,7 +161,7 @@ pub(crate) async fn refuse_if_moved(api: &Api) -> Result<(), ApiError> {
 }
 
 fn reason(body: &[u8]) -> Result<String, ApiError> {
-    let order: Order = serde_json::from_slice(body)
+    let order: AdminRequest = serde_json::from_slice(body)
         .map_err(|_| reason_missing("the body is {\"reason\": \"…\"} and nothing else"))?;
     Ok(order.reason)
 }

@@ -5,10 +5,7 @@ use axum::{
     extract::{Query, State, rejection::QueryRejection},
     http::StatusCode,
 };
-use igra_api::{
-    ErrorCode,
-    audit::{AuditItem, AuditPage, AuditQuery},
-};
+use igra_api::{AuditItem, AuditPage, AuditQuery, ErrorCode};
 use igra_core::UnixSeconds;
 use igra_events::VerifyCode;
 use serde_json::{json, value::to_raw_value};

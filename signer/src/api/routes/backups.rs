@@ -1,7 +1,7 @@
 //! The routes for `igra backup`: a member seals a backup of its group, and hears that it is saved.
 
 use axum::{Json, body::Bytes, extract::State};
-use igra_api::admin::{Last, Sealed, Unsealed};
+use igra_api::{LastBackup, Seal, SealRequest};
 
 use super::history::read;
 use crate::api::{
@@ -14,16 +14,16 @@ pub(crate) async fn seal(
     MayReadAs(by): MayReadAs,
     State(api): State<Api>,
     body: Bytes,
-) -> Result<Json<Sealed>, ApiError> {
-    let Unsealed { hash, .. } = read(&body, "{\"hash\": \"64 digits of hex\"}")?;
+) -> Result<Json<Seal>, ApiError> {
+    let SealRequest { hash, .. } = read(&body, "{\"hash\": \"64 digits of hex\"}")?;
     let seal = api.handle.seal_backup(hash, by.unwrap_or_default()).await?;
-    Ok(Json(Sealed::new(seal.by, hex::encode(seal.signature))))
+    Ok(Json(Seal::new(seal.by, hex::encode(seal.signature))))
 }
 
-pub(crate) async fn note(_: MayRead, State(api): State<Api>) -> Result<Json<Last>, ApiError> {
-    Ok(Json(Last::new(api.handle.last_backup(true).await?)))
+pub(crate) async fn note(_: MayRead, State(api): State<Api>) -> Result<Json<LastBackup>, ApiError> {
+    Ok(Json(LastBackup::new(api.handle.last_backup(true).await?)))
 }
 
-pub(crate) async fn last(_: MayRead, State(api): State<Api>) -> Result<Json<Last>, ApiError> {
-    Ok(Json(Last::new(api.handle.last_backup(false).await?)))
+pub(crate) async fn last(_: MayRead, State(api): State<Api>) -> Result<Json<LastBackup>, ApiError> {
+    Ok(Json(LastBackup::new(api.handle.last_backup(false).await?)))
 }

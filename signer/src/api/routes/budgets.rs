@@ -1,7 +1,7 @@
 //! The routes that show what the policy's volumes have left, and what would happen to a payment now.
 
 use axum::{Json, body::Bytes, extract::State};
-use igra_api::budgets::{Budget, Budgets, Fate, Simulated};
+use igra_api::{Budget, Budgets, Fate, Simulated};
 use igra_events::Submission;
 
 use crate::api::{

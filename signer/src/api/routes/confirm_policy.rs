@@ -1,7 +1,7 @@
 //! The route with which an administrator confirms the policy that the owners signed.
 
 use axum::{Json, body::Bytes, extract::State, http::StatusCode};
-use igra_api::{ErrorCode, admin::PolicyConfirmation, group::GroupAnswer};
+use igra_api::{ErrorCode, GroupAnswer, PolicyConfirmation};
 use igra_core::{Ignored, Input};
 
 use crate::{
@@ -11,7 +11,7 @@ use crate::{
         routes::{admin_commands::with_caller, history::read},
         server::auth::{AT_THE_SOCKET, IsBeside},
     },
-    handle::queues::Priority,
+    handle::Priority,
 };
 
 /// The administrator vouches that the owners have signed no later policy than this one.

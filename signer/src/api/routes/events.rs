@@ -7,10 +7,7 @@ use axum::{
     http::StatusCode,
     response::{IntoResponse, Response},
 };
-use igra_api::{
-    ErrorCode,
-    events::{EventAnswer, LARGEST_PAGE, Page, PageQuery, RequestQuery},
-};
+use igra_api::{ErrorCode, EventAnswer, EventPage, EventQuery, RequestQuery};
 use igra_core::{SessionView, SourceName, VerifiedEvent};
 use igra_events::{Submission, VerifyCode};
 use igra_tx::EventKey;
@@ -94,18 +91,19 @@ pub(crate) async fn answers(api: &Api, mut sessions: Vec<SessionView>) -> Vec<Ev
 pub async fn list(
     _: MayRead,
     State(api): State<Api>,
-    query: Result<Query<PageQuery>, QueryRejection>,
-) -> Result<Json<Page>, ApiError> {
+    query: Result<Query<EventQuery>, QueryRejection>,
+) -> Result<Json<EventPage>, ApiError> {
     let Query(query) = query.map_err(|_| {
-        let message = format!(
-            "the query may have after=KEY, limit=N with N up to {LARGEST_PAGE}, open=true and held=true"
-        );
+        let largest = EventQuery::LARGEST_PAGE;
+        let message =
+            format!("the query may have after=KEY, limit=N with N up to {largest}, open=true and held=true");
         ApiError::new(StatusCode::BAD_REQUEST, VerifyCode::MalformedRequest, message)
     })?;
     let after = query.after.map(|key| event_key(&key, "after")).transpose()?;
     let limit = query.limit.unwrap_or(DEFAULT_PAGE);
-    if !(1..=LARGEST_PAGE).contains(&limit) {
-        let message = format!("a page has from 1 to {LARGEST_PAGE} events");
+    if !(1..=EventQuery::LARGEST_PAGE).contains(&limit) {
+        let largest = EventQuery::LARGEST_PAGE;
+        let message = format!("a page has from 1 to {largest} events");
         return Err(ApiError::bad_request(VerifyCode::MalformedRequest, "limit", message));
     }
     // One event more than wanted shows whether there is a next page.
@@ -116,7 +114,7 @@ pub async fn list(
     let more = sessions.len() > limit;
     sessions.truncate(limit);
     let next = sessions.last().filter(|_| more).map(|session| session.event);
-    Ok(Json(Page::new(answers(&api, sessions).await, next)))
+    Ok(Json(EventPage::new(answers(&api, sessions).await, next)))
 }
 
 pub(crate) fn event_key(text: &str, field: &str) -> Result<EventKey, ApiError> {

@@ -7,10 +7,7 @@ use axum::{
     extract::{Query, State, rejection::QueryRejection},
     http::StatusCode,
 };
-use igra_api::{
-    Amount,
-    feed::{FeedGap, FeedPage, FeedQuery, LARGEST_PAGE},
-};
+use igra_api::{Amount, FeedGap, FeedPage, FeedQuery};
 use igra_core::{DenialCode, UnixSeconds};
 use igra_events::VerifyCode;
 use tokio::time::{Instant, timeout_at};
@@ -20,7 +17,7 @@ use crate::{
     api::{Api, books::in_books, error::ApiError, server::auth::MayRead},
     books::{Books, Excerpt, Start, Wanted},
     date,
-    handle::request::NoAnswer,
+    handle::NoAnswer,
 };
 
 const DEFAULT_PAGE: usize = 100;
@@ -49,10 +46,11 @@ pub async fn list(
 }
 
 fn check(api: &Api, query: Option<FeedQuery>) -> Result<(Wanted, Duration), ApiError> {
-    let fits = |query: &FeedQuery| query.limit <= Some(LARGEST_PAGE) && query.wait <= LONGEST_WAIT;
+    let fits = |query: &FeedQuery| query.limit <= Some(FeedQuery::LARGEST_PAGE) && query.wait <= LONGEST_WAIT;
     let FeedQuery { after, since, until, limit, wait, gaps, .. } = query.filter(fits).ok_or_else(|| {
+        let largest = FeedQuery::LARGEST_PAGE;
         let message = format!(
-            "the query may have after=CURSOR, since=SECONDS, until=SECONDS, limit=N with N up to {LARGEST_PAGE}, \
+            "the query may have after=CURSOR, since=SECONDS, until=SECONDS, limit=N with N up to {largest}, \
              wait=SECONDS up to {LONGEST_WAIT}, and gaps=true"
         );
         ApiError::new(StatusCode::BAD_REQUEST, VerifyCode::MalformedRequest, message)

@@ -1,7 +1,7 @@
 //! The routes for the group and for the signer's identity.
 
 use axum::{Json, extract::State};
-use igra_api::group::GroupAnswer;
+use igra_api::GroupAnswer;
 
 use crate::api::{Api, Identity, error::ApiError, server::auth::MayRead};
 

@@ -10,9 +10,7 @@ use axum::{
     http::StatusCode,
 };
 use igra_api::{
-    admin::Confirmation,
-    group::GroupAnswer,
-    history::{History, HistoryQuery, Known, LARGEST_PAGE, Told},
+    GroupAnswer, HistoryComplete, HistoryPage, HistoryQuery, HistoryUpload, SuccessorConfirmation,
 };
 use igra_core::{Input, SourceName};
 use igra_events::VerifyCode;
@@ -37,7 +35,8 @@ pub async fn confirm_successor(
     State(api): State<Api>,
     body: Bytes,
 ) -> Result<Json<GroupAnswer>, ApiError> {
-    let Confirmation { address, reason, .. } = read(&body, "{\"address\": \"kaspa:…\", \"reason\": \"…\"}")?;
+    let SuccessorConfirmation { address, reason, .. } =
+        read(&body, "{\"address\": \"kaspa:…\", \"reason\": \"…\"}")?;
     let reason = with_caller(caller.caller.as_deref(), &reason)?;
     let successor = Script::of_address(api.identity.network, &address)
         .map_err(|error| ApiError::bad_request(VerifyCode::MalformedRequest, "address", error.to_string()))?;
@@ -50,12 +49,13 @@ pub async fn history(
     _: MayRead,
     State(api): State<Api>,
     query: Result<Query<HistoryQuery>, QueryRejection>,
-) -> Result<Json<History>, ApiError> {
-    let query =
-        query.ok().filter(|query| query.limit.is_none_or(|limit| (1..=LARGEST_PAGE).contains(&limit)));
+) -> Result<Json<HistoryPage>, ApiError> {
+    let query = query
+        .ok()
+        .filter(|query| query.limit.is_none_or(|limit| (1..=HistoryQuery::LARGEST_PAGE).contains(&limit)));
     let Query(HistoryQuery { after, limit, amounts, .. }) = query.ok_or_else(|| {
-        let message =
-            format!("the query may have after=KEY, amounts=true, and a limit from 1 to {LARGEST_PAGE}");
+        let largest = HistoryQuery::LARGEST_PAGE;
+        let message = format!("the query may have after=KEY, amounts=true, and a limit from 1 to {largest}");
         ApiError::new(StatusCode::BAD_REQUEST, VerifyCode::MalformedRequest, message)
     })?;
     let (after, limit) =
@@ -72,7 +72,7 @@ pub async fn history(
     let (through, incomplete) = (through.ok(), through.err());
     let view = api.handle.group().await?;
     let (group, sources, moved) = (view.group, view.known_sources, view.history.migrated);
-    Ok(Json(History::new(group, through, incomplete, events, closed, sources, moved, next)))
+    Ok(Json(HistoryPage::new(group, through, incomplete, events, closed, sources, moved, next)))
 }
 
 /// Takes a page of the history of the group's predecessor, or of this group.
@@ -83,7 +83,7 @@ pub async fn take_history(
 ) -> Result<Json<GroupAnswer>, ApiError> {
     let shape =
         "{\"events\": […], \"closed\": […], \"reason\": \"…\"}, with the lists of a page of /v1/history";
-    let Told { events: ended, closed, sources, moved, reason, .. } = read(&body, shape)?;
+    let HistoryUpload { events: ended, closed, sources, moved, reason, .. } = read(&body, shape)?;
     let reason = with_caller(caller.caller.as_deref(), &reason)?;
     tracing::warn!(
         ended = ended.len(),
@@ -115,7 +115,8 @@ pub async fn know_history(
     State(api): State<Api>,
     body: Bytes,
 ) -> Result<Json<GroupAnswer>, ApiError> {
-    let Known { group, through, reason, .. } = read(&body, "{\"through\": DAA score, \"reason\": \"…\"}")?;
+    let HistoryComplete { group, through, reason, .. } =
+        read(&body, "{\"through\": DAA score, \"reason\": \"…\"}")?;
     let reason = with_caller(caller.caller.as_deref(), &reason)?;
     if group == Some(api.identity.group) {
         tracing::warn!(through, reason, "an administrator vouches for the group's history");

@@ -1,14 +1,14 @@
 //! The route that gives a new database the requests from an earlier audit log, so that its feed can name them.
 
 use axum::{Json, body::Bytes, extract::State};
-use igra_api::history::{Import, Imported};
+use igra_api::{ImportReceipt, RequestImport};
 use igra_core::VerifiedEvent;
 use igra_events::{VerifyCode, event_key};
 
 use super::history::read;
 use crate::{
     api::{Api, books::in_books, error::ApiError, server::auth::IsBeside},
-    handle::request::NoAnswer,
+    handle::NoAnswer,
 };
 
 /// Nothing is paid or refused because of an imported request, so its signatures are not checked.
@@ -16,8 +16,8 @@ pub(crate) async fn import(
     _: IsBeside,
     State(api): State<Api>,
     body: Bytes,
-) -> Result<Json<Imported>, ApiError> {
-    let Import { requests, .. } = read(&body, "{\"requests\": [\"…\"]}")?;
+) -> Result<Json<ImportReceipt>, ApiError> {
+    let RequestImport { requests, .. } = read(&body, "{\"requests\": [\"…\"]}")?;
     let decode = |text: &String| borsh::from_slice(&hex::decode(text).ok()?).ok();
     let events: Option<Vec<VerifiedEvent>> = requests.iter().map(decode).collect();
     let mut events = events.ok_or_else(|| {
@@ -31,5 +31,5 @@ pub(crate) async fn import(
     let imported = events.len();
     let books = api.handle.books().ok_or(NoAnswer::Stopping)?;
     in_books(&books, move |books| books.import(&events)).await?;
-    Ok(Json(Imported::new(imported)))
+    Ok(Json(ImportReceipt::new(imported)))
 }

@@ -1,10 +1,7 @@
 //! The routes for yeses and stops. Their signatures are all the authority that they need.
 
 use axum::{Json, body::Bytes, extract::State, http::StatusCode};
-use igra_api::{
-    ErrorCode,
-    rulings::{Stops, Taken},
-};
+use igra_api::{ErrorCode, RulingReceipt, Stops};
 use igra_core::{Ignored, Input, MAX_REASON_BYTES, MAX_STOPS, Ruling, Says};
 use igra_events::VerifyCode;
 
@@ -18,7 +15,7 @@ use crate::{
 const FRESH_SECONDS: u64 = 15 * 60;
 
 /// Takes a yes or a stop. Sending it twice is not an error.
-pub(crate) async fn take(State(api): State<Api>, body: Bytes) -> Result<Json<Taken>, ApiError> {
+pub(crate) async fn take(State(api): State<Api>, body: Bytes) -> Result<Json<RulingReceipt>, ApiError> {
     let ruling: Ruling = read(&body, "{\"publicKey\": \"…\", \"says\": {…}, \"signature\": \"…\"}")?;
     if !ruling.says.is_well_formed() {
         let message = format!("a reason has from 1 to {MAX_REASON_BYTES} bytes, and no control characters");
@@ -36,7 +33,7 @@ pub(crate) async fn take(State(api): State<Api>, body: Bytes) -> Result<Json<Tak
     match taken {
         Ok(()) | Err(Ignored::Duplicate) => {
             let shown = if is_fresh { Some(stops(&api).await?) } else { None };
-            Ok(Json(Taken::new(hash, taken.is_ok(), shown)))
+            Ok(Json(RulingReceipt::new(hash, taken.is_ok(), shown)))
         }
         Err(why) => Err(refusal(&why, is_stop)),
     }

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use axum::{Extension, Json, body::Bytes, extract::State, http::StatusCode};
-use igra_api::{ErrorCode, admin::Obeyed};
+use igra_api::{CommandReceipt, ErrorCode};
 use igra_core::Input;
 use igra_events::{
     SignedRequest, VerifyCode,
@@ -25,7 +25,7 @@ use crate::{
         books::{caught_up, in_books},
         error::ApiError,
     },
-    handle::queues::Priority,
+    handle::Priority,
 };
 
 /// A key that fewer than a quorum of members have cancelled never gets its void, so requesters may add only this many.
@@ -42,7 +42,7 @@ pub(crate) async fn execute(
     State(api): State<Api>,
     Extension(challenges): Extension<Arc<Challenges>>,
     body: Bytes,
-) -> Result<Json<Obeyed>, ApiError> {
+) -> Result<Json<CommandReceipt>, ApiError> {
     let shape = "{\"publicKey\": \"…\", \"challenge\": {…}, \"command\": {…}, \"signature\": \"…\"}";
     let signed: SignedCommand = read(&body, shape)?;
     // Anybody may call, so a false signature does not get as far as the loop.
@@ -74,7 +74,7 @@ pub(crate) async fn execute(
         _ => return Err(ApiError::bad_request(VerifyCode::MalformedRequest, "command", "unknown command")),
     }
     .map_err(|why| nothing_to_do(&why))?;
-    Ok(Json(Obeyed::new(api.identity.member.clone(), person.name)))
+    Ok(Json(CommandReceipt::new(api.identity.member.clone(), person.name)))
 }
 
 /// The approver who has signed the command.

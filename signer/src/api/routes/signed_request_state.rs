@@ -2,7 +2,7 @@
 //! PaymentRequest that it must not send again, or whose source has left the policy.
 
 use axum::{Json, body::Bytes, extract::State, http::StatusCode};
-use igra_api::{ErrorCode, events::EventAnswer};
+use igra_api::{ErrorCode, EventAnswer};
 use igra_core::{DenialCode, SessionState, SessionView};
 use igra_events::{Request, RequestJson};
 use igra_tx::{PayloadHash, ProposalKind};

@@ -2,13 +2,13 @@
 //! PaymentRequests this way, and repeats them to learn their state.
 
 use axum::{Json, body::Bytes, extract::State, http::StatusCode};
-use igra_api::{ErrorCode, events::EventAnswer};
+use igra_api::{ErrorCode, EventAnswer};
 use igra_events::{RequestJson, Submission};
 
 use super::events::explained;
 use crate::{
     api::{Api, error::ApiError},
-    handle::queues::Priority,
+    handle::Priority,
 };
 
 pub async fn submit(State(api): State<Api>, body: Bytes) -> Result<Json<EventAnswer>, ApiError> {

@@ -1,28 +1,25 @@
 //! The routes that copy and compact the store, for the commands beside the signer.
 
 use axum::{Json, body::Bytes, extract::State, http::StatusCode};
-use igra_api::{
-    ErrorCode,
-    admin::{BackUp, Compacts},
-};
+use igra_api::{Compaction, ErrorCode, StoreCopy};
 use igra_events::VerifyCode;
 
 use crate::api::{Api, error::ApiError, server::auth::IsBeside};
 
-pub async fn back_up(_: IsBeside, State(api): State<Api>, body: Bytes) -> Result<Json<BackUp>, ApiError> {
-    let BackUp { folder, .. } = serde_json::from_slice(&body)
+pub async fn back_up(_: IsBeside, State(api): State<Api>, body: Bytes) -> Result<Json<StoreCopy>, ApiError> {
+    let StoreCopy { folder, .. } = serde_json::from_slice(&body)
         .ok()
-        .filter(|order: &BackUp| order.folder.is_absolute())
+        .filter(|order: &StoreCopy| order.folder.is_absolute())
         .ok_or_else(|| {
             ApiError::bad_request(VerifyCode::MalformedRequest, "folder", "the body is {\"folder\": \"/…\"}")
         })?;
     match api.handle.back_up(folder.clone()).await? {
-        Ok(()) => Ok(Json(BackUp::new(folder))),
+        Ok(()) => Ok(Json(StoreCopy::new(folder))),
         Err(why) => Err(ApiError::new(StatusCode::CONFLICT, ErrorCode::BackupFailed, why)),
     }
 }
 
-pub async fn compact(_: IsBeside, State(api): State<Api>) -> Result<Json<Compacts>, ApiError> {
+pub async fn compact(_: IsBeside, State(api): State<Api>) -> Result<Json<Compaction>, ApiError> {
     api.handle.compact().await?;
-    Ok(Json(Compacts::new(true)))
+    Ok(Json(Compaction::new(true)))
 }

@@ -1,14 +1,14 @@
 //! The route with which an administrator says that ids were not paid in the history that this signer lacks.
 
 use axum::{Json, body::Bytes, extract::State};
-use igra_api::{admin::Unpaid, group::GroupAnswer};
+use igra_api::{GroupAnswer, UnpaidIds};
 use igra_core::{Ignored, Input, SourceName};
 use igra_events::{VerifyCode, limits::ID_BYTES};
 
 use super::admin_commands::{nothing_to_do, with_caller};
 use crate::{
     api::{Api, error::ApiError, server::auth::MayAdmin},
-    handle::queues::Priority,
+    handle::Priority,
 };
 
 /// Takes the order. Giving it twice is not an error.
@@ -17,7 +17,7 @@ pub async fn take(
     State(api): State<Api>,
     body: Bytes,
 ) -> Result<Json<GroupAnswer>, ApiError> {
-    let Unpaid { reason, source, ids, .. } = serde_json::from_slice(&body)
+    let UnpaidIds { reason, source, ids, .. } = serde_json::from_slice(&body)
         .map_err(|error| ApiError::bad_request(VerifyCode::MalformedRequest, "body", error.to_string()))?;
     let reason = with_caller(caller.caller.as_deref(), &reason)?;
     if ids.is_empty() || !ids.iter().all(|id| is_id(id)) {

@@ -7,7 +7,7 @@ use axum::{
     response::{IntoResponse, Response},
     routing::get,
 };
-use igra_api::health;
+use igra_api::HealthCheck;
 use serde_json::json;
 
 use crate::{
@@ -57,12 +57,12 @@ async fn all(State(health): State<Health>) -> Response {
         (false, false) => (StatusCode::OK, "healthy"),
     };
     let (version, checks) = (env!("CARGO_PKG_VERSION").to_owned(), checks.into_iter().map(shown).collect());
-    (code, Json(health::Health::new(status.to_owned(), Some(version), checks, Some(date::now()))))
+    (code, Json(igra_api::Health::new(status.to_owned(), Some(version), checks, Some(date::now()))))
         .into_response()
 }
 
-fn shown(Check { name, status, message, details, latency_ms }: Check) -> health::Check {
-    health::Check::new(name.to_owned(), status, message, details, latency_ms)
+fn shown(Check { name, status, message, details, latency_ms }: Check) -> HealthCheck {
+    HealthCheck::new(name.to_owned(), status, message, details, latency_ms)
 }
 
 async fn text(State(metrics): State<Metrics>) -> Response {

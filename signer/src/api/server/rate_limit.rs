@@ -25,7 +25,7 @@ use tower_governor::{
 
 use crate::{
     api::{RateLimit, error::ApiError},
-    handle::queues::Priority,
+    handle::Priority,
     metrics::{LimitedAt, Metrics},
 };
 

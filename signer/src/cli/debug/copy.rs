@@ -5,8 +5,7 @@ use std::path::{PathBuf, absolute};
 use anyhow::Context;
 use clap::Args;
 use igra_api::{
-    ErrorCode,
-    admin::BackUp,
+    ErrorCode, StoreCopy,
     routes::{self, Route},
 };
 use serde::{Serialize, de::DeserializeOwned};
@@ -36,7 +35,7 @@ impl Backup {
     pub fn run(self) -> anyhow::Result<()> {
         let member = self.place.member()?;
         let folder = absolute(&self.folder)?;
-        if !by_signer(&member, routes::COPY_STORE, &BackUp::new(folder.clone()))? {
+        if !by_signer(&member, routes::COPY_STORE, &StoreCopy::new(folder.clone()))? {
             let store = open(&member)?;
             wait_for(async { Ok(store.back_up(&folder).await?) })?;
         }

@@ -2,12 +2,7 @@
 
 use anyhow::Context;
 use clap::Args;
-use igra_api::{
-    Client, Open,
-    events::EventAnswer,
-    health::{Check, CheckStatus},
-    routes,
-};
+use igra_api::{CheckStatus, Client, EventAnswer, HealthCheck, Open, routes};
 use igra_core::inspect::{EventRecords, Outcome, PromiseView};
 use igra_tx::EventKey;
 use serde_json::json;
@@ -154,7 +149,7 @@ fn outcome(outcome: &Outcome) -> String {
 
 /// The health checks of the running signer that do not pass. There are none if it does not answer, and then the
 /// explanation says so.
-fn failing_checks(member: &Member) -> Vec<Check> {
+fn failing_checks(member: &Member) -> Vec<HealthCheck> {
     let listen = member.config.admin.listen;
     let port = format!("127.0.0.1:{}", listen.port());
     let place = if listen.ip().is_unspecified() { port } else { listen.to_string() };
@@ -163,7 +158,7 @@ fn failing_checks(member: &Member) -> Vec<Check> {
     checks.into_iter().flatten().filter(|check| check.status != CheckStatus::Pass).collect()
 }
 
-fn health(checks: &[Check]) -> Table {
+fn health(checks: &[HealthCheck]) -> Table {
     let mut table = Table::new(["CHECK", "STATUS", "MESSAGE"]);
     for check in checks {
         table.row([check.name.clone(), Open::Known(check.status).to_string(), check.message.clone()]);

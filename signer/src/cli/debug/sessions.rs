@@ -1,7 +1,7 @@
 //! `igra-signer debug list-sessions`: lists the events that this member knows, one line each.
 
 use clap::{Args, builder::PossibleValuesParser};
-use igra_api::events::EventAnswer;
+use igra_api::EventAnswer;
 
 use super::{place::Place, views::Views};
 use crate::{

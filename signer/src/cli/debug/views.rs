@@ -4,7 +4,7 @@
 use std::path::PathBuf;
 
 use anyhow::{Context, bail, ensure};
-use igra_api::{ErrorCode, events::PageQuery, routes};
+use igra_api::{ErrorCode, EventQuery, routes};
 use igra_core::{Coordinator, Explanation};
 use igra_tx::EventKey;
 
@@ -15,7 +15,7 @@ use crate::{
 };
 
 /// Events per request.
-const PAGE: usize = igra_api::events::LARGEST_PAGE;
+const PAGE: usize = igra_api::EventQuery::LARGEST_PAGE;
 /// The fewest digits by which a key can be found.
 const LEAST_DIGITS: usize = 4;
 
@@ -67,7 +67,7 @@ impl Views {
     pub fn events(&self, after: Option<EventKey>, open: bool) -> anyhow::Result<Vec<EventAnswer>> {
         match self {
             Self::Signer(socket) => {
-                let query = if open { PageQuery::open(after) } else { PageQuery::all(after) };
+                let query = if open { EventQuery::open(after) } else { EventQuery::all(after) };
                 Ok(call_now(socket, routes::EVENTS, &query)?.events)
             }
             Self::Store { coordinator, identity } => {

@@ -2,10 +2,7 @@
 
 use std::time::Duration;
 
-use igra_api::{
-    group::{GroupAnswer, MemberAnswer},
-    routes,
-};
+use igra_api::{GroupAnswer, MemberAnswer, routes};
 use igra_core::{PolicyDigest, messages::Hello};
 use igra_group::MemberIndex;
 
