@@ -1,6 +1,6 @@
 {{- /*
 Anybody who may write a StatefulSet can mount any key of its namespace in any program. These policies hold the operator's
-account to the pods that operator/src/build/set.rs builds. The operator's tests run under them.
+account to the pods that operator/src/group/build/set.rs builds. The operator's tests run under them.
 */}}
 {{- if .Values.admission.operatorBounds }}
 {{- $account := printf "system:serviceaccount:%s:%s" .Release.Namespace (include "igra-operator.name" .) }}

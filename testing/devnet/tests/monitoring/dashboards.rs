@@ -151,7 +151,7 @@ fn start(machine: &Machine, signers: &[(&str, SocketAddr)]) -> Prometheus {
 }
 
 /// The targets that Kubernetes gives Prometheus for a signer's pod, one for each port. The operator sets these labels
-/// (`operator/src/build/names.rs`).
+/// (`operator/src/group/build/names.rs`).
 fn ports_of_pod((member, admin): &(&str, SocketAddr)) -> [Value; 2] {
     ["api", "admin"].map(|port| {
         json!({
