@@ -43,7 +43,7 @@ pub struct Test {
 /// The folders and tools that the steps use, and the extent of the run.
 pub struct Bench<'a> {
     pub places: &'a Places,
-    pub tools: &'a Tools,
+    pub tools: Option<&'a Tools>,
     /// Whether the long tests run too.
     pub all: bool,
     pub missing: &'a [Missing],
@@ -89,7 +89,7 @@ impl Test {
         for Missing { tool, tests, why } in &missing {
             outcomes.push((tool, Outcome::Skipped(format!("the tests {}, because: {why}", tests.join(" ")))));
         }
-        let bench = Bench { places, tools: &tools, all: self.all, missing: &missing };
+        let bench = Bench { places, tools: tools.as_ref(), all: self.all, missing: &missing };
         let steps = Vec::from_iter(self.steps());
         for together in steps.chunk_by(|first, next| first.lane.is_some() && next.lane.is_some()) {
             let run_or_skip = |step: &&Step| match self.reason_against(step, &outcomes) {

@@ -39,6 +39,9 @@ const CRATES: [&str; 11] = [
 /// What `docs/reference/releases.md` of that release announces: structs gain fields, and enums gain variants.
 const ANNOUNCED: [&str; 2] = ["constructible_struct_adds_field", "enum_variant_added"];
 
+/// Each finding in the tool's output starts with this.
+const FINDING: &str = "--- failure ";
+
 /// JSON is an unstable output of rustdoc. If cargo itself had this variable, it would build every dependency again.
 const RUSTDOC: &str = "#!/bin/sh
 RUSTC_BOOTSTRAP=1 exec rustdoc \"$@\" -Z unstable-options --output-format json --document-private-items --document-hidden-items
@@ -51,7 +54,7 @@ pub fn check(bench: &Bench) -> Result<Report> {
         .with_context(|| format!("the clone lacks the release {RELEASE}: run git fetch --unshallow"))?;
     let old = describe(bench, &released, &scratch.join("old"))?;
     let new = describe(bench, places, &scratch.join("new"))?;
-    let mut breaks = Vec::new();
+    let (mut breaks, mut allowed) = (Vec::new(), 0);
     for name in CRATES {
         let [old, new] = [&old, &new].map(|folder| folder.join(name).with_extension("json"));
         let mut compare =
@@ -60,11 +63,15 @@ pub fn check(bench: &Bench) -> Result<Report> {
         let told = String::from_utf8_lossy(&done.stderr);
         ensure!(told.contains(" checks: "), "cargo-semver-checks did not compare {name}: {told}");
         let moved = defined_elsewhere(&serde_json::from_str(&places::read(&new)?)?);
-        breaks.extend(unannounced(&String::from_utf8_lossy(&done.stdout), &moved));
+        let findings = String::from_utf8_lossy(&done.stdout);
+        let kinds = findings.matches(FINDING).count();
+        ensure!(done.status.success() || kinds > 0, "cargo-semver-checks has failed for {name}: {told}");
+        allowed += kinds;
+        breaks.extend(unannounced(&findings, &moved));
     }
     ensure!(breaks.is_empty(), "programs for {RELEASE} would no longer compile:\n{}", breaks.join("\n"));
     places::remove(&scratch)?;
-    Ok(Report::Counted(format!("{} crates against {RELEASE}", CRATES.len())))
+    Ok(Report::Counted(format!("{} crates against {RELEASE}, {allowed} allowed findings", CRATES.len())))
 }
 
 /// Writes rustdoc's JSON of a workspace into a new folder.
@@ -103,7 +110,7 @@ fn defined_elsewhere(json: &Value) -> Vec<String> {
 /// The findings in the tool's output that break a promise.
 fn unannounced(output: &str, moved: &[String]) -> Vec<String> {
     let mut found = Vec::new();
-    for section in output.split("--- failure ").skip(1) {
+    for section in output.split(FINDING).skip(1) {
         let lint = section.split(':').next().unwrap_or_default();
         let places = section.split_once("Failed in:\n").map_or(section, |(_, places)| places);
         let is_moved = |place: &str| {

@@ -10,8 +10,9 @@ use crate::{
     package::{Package, first_day},
     places,
     programs::{Interrupted, command, logged, output, succeeds, text_of},
+    progress::say,
     scenarios::{self, E2e},
-    setup::{self, Environment},
+    setup::{self, Environment, Tools},
     workspace::{self, WHOLE},
 };
 
@@ -57,6 +58,8 @@ pub enum Report {
     /// This machine cannot run it, for this reason.
     Skipped(&'static str),
 }
+
+const WITHOUT_KUBERNETES: Report = Report::Skipped("helm and the Kubernetes programs are missing");
 
 /// All checks. Setup runs before them and is not in this list.
 ///
@@ -118,7 +121,13 @@ fn crates(bench: &Bench) -> Result<Report> {
 }
 
 fn ruff(bench: &Bench) -> Result<Report> {
-    let program = setup::provide_ruff(bench.places)?;
+    let program = match setup::provide_ruff(bench.places) {
+        Err(error) if !error.is::<Interrupted>() => {
+            say(format!("ruff: {error:#}"));
+            return Ok(Report::Skipped("ruff could not be installed with pip"));
+        }
+        provided => provided?,
+    };
     whole_output(bench, "ruff", &mut command(program, &["check", "--no-cache"]))
 }
 
@@ -154,6 +163,9 @@ fn tests(bench: &Bench) -> Result<Report> {
 }
 
 fn api_server(bench: &Bench) -> Result<Report> {
+    if bench.tools.is_none() {
+        return Ok(WITHOUT_KUBERNETES);
+    }
     cargo_test(bench, "api-server", &["--test", "api_server", "--"])
 }
 
@@ -161,7 +173,7 @@ fn cargo_test(bench: &Bench, name: &str, chosen: &[&str]) -> Result<Report> {
     let mut tests = workspace::cargo(bench.places, &["test", "--workspace", "--locked", "--no-fail-fast"]);
     tests.args(chosen).args(bench.all.then_some("--include-ignored"));
     // Tests against an API server find its programs by this variable. This is the convention of envtest.
-    tests.env("KUBEBUILDER_ASSETS", &bench.tools.kubernetes);
+    tests.envs(bench.tools.map(|tools| ("KUBEBUILDER_ASSETS", &tools.kubernetes)));
     tests.env("PATH", setup::path_with_node(bench.places));
     // These tests need no root, so they always run.
     tests.env_remove("IGRA_WITHOUT_CLUSTER");
@@ -191,34 +203,36 @@ fn macos(bench: &Bench) -> Result<Report> {
 }
 
 fn generated(bench: &Bench) -> Result<Report> {
-    generate::run(bench.places, bench.tools, true)?;
+    let Some(tools) = bench.tools else { return Ok(WITHOUT_KUBERNETES) };
+    generate::run(bench.places, tools, true)?;
     Ok(Report::Passed)
 }
 
 fn chart(bench: &Bench) -> Result<Report> {
+    let Some(tools) = bench.tools else { return Ok(WITHOUT_KUBERNETES) };
     let chart = bench.places.root.join("charts/igra-operator");
-    whole_output(bench, "chart-lint", command(&bench.tools.helm, &["lint", "--strict"]).arg(&chart))?;
-    whole_output(bench, "chart-template", command(&bench.tools.helm, &["template", "igra"]).arg(&chart))?;
+    whole_output(bench, "chart-lint", command(&tools.helm, &["lint", "--strict"]).arg(&chart))?;
+    whole_output(bench, "chart-template", command(&tools.helm, &["template", "igra"]).arg(&chart))?;
     for profile in chart_readme::profiles(&chart)? {
         whole_output(
             bench,
             "chart-lint",
-            command(&bench.tools.helm, &["lint", "--strict", "--values"]).arg(profile).arg(&chart),
+            command(&tools.helm, &["lint", "--strict", "--values"]).arg(profile).arg(&chart),
         )?;
     }
     // The schema must refuse a misspelt value.
-    let mut misspelt = command(&bench.tools.helm, &["template", "igra", "--set", "noSuchValue=1"]);
+    let mut misspelt = command(&tools.helm, &["template", "igra", "--set", "noSuchValue=1"]);
     if succeeds(misspelt.arg(&chart)) {
         bail!("the chart accepts an unknown value: its values.schema.json is not strict");
     }
-    monitoring_is_whole(bench, &chart)?;
+    monitoring_is_whole(bench, tools, &chart)?;
     Ok(Report::Passed)
 }
 
 /// Checks that the chart contains the whole monitoring files. Helm reports no error if a template includes a missing
 /// file.
-fn monitoring_is_whole(bench: &Bench, chart: &Path) -> Result<()> {
-    let mut template = command(&bench.tools.helm, &["template", "igra"]);
+fn monitoring_is_whole(bench: &Bench, tools: &Tools, chart: &Path) -> Result<()> {
+    let mut template = command(&tools.helm, &["template", "igra"]);
     for part in ["serviceMonitor", "podMonitor", "prometheusRule", "dashboards"] {
         template.args(["--set", &format!("{part}.enabled=true")]);
     }
@@ -265,14 +279,16 @@ fn advisories(bench: &Bench, program: &Path) -> Result<String> {
 }
 
 fn end_to_end(bench: &Bench) -> Result<Report> {
-    scenarios::run_on_new_cluster(bench.places, bench.tools, &E2e { all: bench.all, ..E2e::default() })?;
+    let Some(tools) = bench.tools else { return Ok(WITHOUT_KUBERNETES) };
+    scenarios::run_on_new_cluster(bench.places, tools, &E2e { all: bench.all, ..E2e::default() })?;
     Ok(Report::Passed)
 }
 
 fn packages(bench: &Bench) -> Result<Report> {
+    let Some(tools) = bench.tools else { return Ok(WITHOUT_KUBERNETES) };
     let package = Package::trial(bench.places);
     package.run(bench.places)?;
-    first_day::run(bench.places, bench.tools, &package.out)?;
+    first_day::run(bench.places, tools, &package.out)?;
     Ok(Report::Passed)
 }
 

@@ -107,18 +107,28 @@ impl Tools {
 /// Something is missing and cannot be installed. The error names it, and says what to do.
 pub fn setup(places: &Places, scope: Scope) -> Result<Tools> {
     let (tools, missing) = setup_what_is_possible(places, scope)?;
-    missing.first().map_or(Ok(tools), |Missing { tool, why, .. }| bail!("{tool}: {why}"))
+    if let Some(Missing { tool, why, .. }) = missing.first() {
+        bail!("{tool}: {why}");
+    }
+    tools.context("the Kubernetes programs are missing")
 }
 
 /// The same, but a tool that only some tests need may stay missing.
 ///
 /// # Errors
 /// Something that the build or the cluster needs cannot be installed.
-pub fn setup_what_is_possible(places: &Places, scope: Scope) -> Result<(Tools, Vec<Missing>)> {
+pub fn setup_what_is_possible(places: &Places, scope: Scope) -> Result<(Option<Tools>, Vec<Missing>)> {
     let started = Instant::now();
     provide_packages(places, scope)?;
-    let missing = provide_checkers(places)?;
-    let tools = provide_kubernetes(places, scope)?;
+    let mut missing = provide_checkers(places)?;
+    let tools = match provide_kubernetes(places, scope) {
+        Err(error) if scope == Scope::Build && !error.is::<Interrupted>() => {
+            let tests = &["api_server::", "the_chart_renders"];
+            missing.push(Missing { tool: "kubernetes", tests, why: format!("{error:#}") });
+            None
+        }
+        provided => Some(provided?),
+    };
     if scope != Scope::Build {
         provide_base_image(places)?;
     }

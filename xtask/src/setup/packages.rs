@@ -2,12 +2,12 @@
 
 use std::{collections::BTreeSet, process::Command};
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result, bail, ensure};
 
 use super::Scope;
 use crate::{
     places::Places,
-    programs::{command, logged, on_path},
+    programs::{command, logged, on_path, succeeds},
     progress::say,
     signals,
 };
@@ -84,7 +84,13 @@ pub fn clang() -> Option<[String; 2]> {
 
 /// Installs a browser and its driver.
 pub fn provide_browser(places: &Places) -> Result<()> {
-    install(places, &BROWSER)
+    install(places, &BROWSER)?;
+    // The packages of Ubuntu only point to a snap.
+    ensure!(
+        succeeds(&mut command("chromedriver", &["--version"])),
+        "chromedriver is installed, but does not start"
+    );
+    Ok(())
 }
 
 /// Installs the named packages, except those whose programs the machine has.
