@@ -34,15 +34,21 @@ fn a_halt_stays_readable_among_codes_and_fields_of_a_later_version() {
 }
 
 #[test]
-fn the_first_release_names_unswept_utxos_by_another_field() {
-    let mut group = frozen::value(&frozen::today("releases/8ba3da8/answers.json"))["group"].take();
-    let missing = json!([{"missing": "coins", "unwashed": 2, "of": 3}]);
-    group["quarantine"] = json!({"causes": ["store_empty"], "since": 5, "tag": null, "missing": missing});
+fn a_renamed_field_is_read_under_either_name() {
+    for (utxos, approvals) in [("unwashed", "sealed"), ("unswept", "envelope")] {
+        let mut group = frozen::value(&frozen::today("releases/8ba3da8/answers.json"))["group"].take();
+        let missing = json!([{"missing": "coins", utxos: 2, "of": 3}]);
+        group["quarantine"] = json!({"causes": ["store_empty"], "since": 5, "tag": null, "missing": missing});
+        let id = "11".repeat(32);
+        group["members"][0]["equivocations"] =
+            json!([{"promise": 1, "first": id, "second": id, "utc": 5, approvals: [null, "ab"]}]);
 
-    let read: GroupAnswer = serde_json::from_value(group).unwrap();
+        let read: GroupAnswer = serde_json::from_value(group).unwrap();
 
-    let missing = &read.quarantine.as_ref().and_then(Open::known).unwrap().missing;
-    assert_eq!(*missing, [igra_core::Missing::Coins { unswept: 2, of: 3 }]);
+        let missing = &read.quarantine.as_ref().and_then(Open::known).unwrap().missing;
+        assert_eq!(*missing, [igra_core::Missing::Coins { unswept: 2, of: 3 }]);
+        assert_eq!(read.members[0].equivocations[0].envelope, [None, Some("ab".to_owned())]);
+    }
 }
 
 fn assert_survives<T: Serialize + DeserializeOwned>(response: &Value) {

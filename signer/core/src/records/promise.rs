@@ -44,15 +44,14 @@ pub struct Equivocation {
     /// When the second one came.
     pub utc: UnixSeconds,
     /// Both signed approvals in hex. The first one may be missing.
-    #[serde(flatten, serialize_with = "envelope_fields", deserialize_with = "sealed_field")]
+    #[serde(flatten, serialize_with = "envelope_fields", deserialize_with = "either_field")]
     #[schemars(with = "EnvelopeFields")]
     pub envelope: [Option<String>; 2],
 }
 
-#[derive(Serialize, Deserialize, JsonSchema)]
+#[derive(Serialize, JsonSchema)]
 pub(crate) struct EnvelopeFields {
     /// Both signed approvals in hex. The first one may be missing.
-    #[serde(default)]
     envelope: [Option<String>; 2],
     /// The same as `envelope`.
     #[schemars(extend("deprecated" = true))]
@@ -69,7 +68,12 @@ pub(crate) fn envelope_fields<S: Serializer>(both: &[Option<String>; 2], to: S) 
     EnvelopeFields { envelope: both.clone(), sealed: both.clone() }.serialize(to)
 }
 
-/// Reads it under the name that every release sends.
-fn sealed_field<'de, D: Deserializer<'de>>(from: D) -> Result<[Option<String>; 2], D::Error> {
-    <EnvelopeFields as Deserialize>::deserialize(from).map(|fields| fields.sealed)
+/// Reads it under either name, because some releases send only one.
+fn either_field<'de, D: Deserializer<'de>>(from: D) -> Result<[Option<String>; 2], D::Error> {
+    #[derive(Deserialize)]
+    struct Either {
+        envelope: Option<[Option<String>; 2]>,
+        sealed: Option<[Option<String>; 2]>,
+    }
+    Either::deserialize(from).map(|fields| fields.envelope.or(fields.sealed).unwrap_or_default())
 }

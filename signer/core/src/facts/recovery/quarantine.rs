@@ -9,10 +9,9 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use super::sweep_rule::{FinalCoin, Move, Moves, Scan, Stays, may_leave, unswept};
 use crate::{facts::Facts, prelude::*};
 
-#[derive(Serialize, Deserialize, JsonSchema)]
+#[derive(Serialize, JsonSchema)]
 pub(crate) struct UnsweptFields {
     /// How many have not moved yet.
-    #[serde(default)]
     unswept: usize,
     /// The same as `unswept`.
     #[schemars(extend("deprecated" = true))]
@@ -32,7 +31,7 @@ pub enum Missing {
     /// Coins that earlier promises could still spend.
     Coins {
         /// How many have not moved yet.
-        #[serde(flatten, serialize_with = "unswept_fields", deserialize_with = "unwashed_field")]
+        #[serde(flatten, serialize_with = "unswept_fields", deserialize_with = "either_field")]
         #[schemars(with = "UnsweptFields")]
         unswept: usize,
         /// How many coins the group has.
@@ -169,9 +168,15 @@ pub(crate) fn unswept_fields<S: Serializer>(count: &usize, to: S) -> Result<S::O
     UnsweptFields { unswept: *count, unwashed: *count }.serialize(to)
 }
 
-/// Reads it under the name that every release sends.
-fn unwashed_field<'de, D: Deserializer<'de>>(from: D) -> Result<usize, D::Error> {
-    UnsweptFields::deserialize(from).map(|fields| fields.unwashed)
+/// Reads it under either name, because some releases send only one.
+fn either_field<'de, D: Deserializer<'de>>(from: D) -> Result<usize, D::Error> {
+    #[derive(Deserialize)]
+    struct Either {
+        unswept: Option<usize>,
+        unwashed: Option<usize>,
+    }
+    let Either { unswept, unwashed } = Either::deserialize(from)?;
+    unswept.or(unwashed).ok_or_else(|| serde::de::Error::missing_field("unswept"))
 }
 
 fn as_move(record: &ChainRecord) -> Move<'_, Tag> {
