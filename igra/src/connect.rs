@@ -13,5 +13,5 @@ pub use admin_commands::Failures;
 pub use cluster_group::{ClusterGroup, GroupFlags, has_owners};
 pub use exec::PodExec;
 pub use signer::{Signer, first_answer, is_refusal};
-pub use target::{Target, warn_of_missing_urls, without_url};
+pub use target::Target;
 pub use urls::UrlFlags;

@@ -1,13 +1,15 @@
 //! `igra halt`: stops all payments, at every member that this cluster runs or that has a URL.
 
-use anyhow::{Result, bail, ensure};
+use std::collections::BTreeSet;
+
+use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
 use futures::future::join_all;
-use igra_api::{AdminRequest, routes};
+use igra_api::{AdminRequest, HaltAnswer, routes};
 use kube::ResourceExt;
 
 use crate::{
-    connect::{ClusterGroup, Signer, Target, first_answer, warn_of_missing_urls, without_url},
+    connect::{ClusterGroup, Signer, Target, first_answer},
     keys::Credentials,
     terminal::{Progress, in_words},
 };
@@ -22,7 +24,7 @@ the members go on. With --namespace and no name, the command halts every group i
 #[derive(Args, Debug)]
 pub struct Halt {
     /// The group, instead of --group
-    #[arg(value_name = "GROUP", conflicts_with = "group")]
+    #[arg(value_name = "GROUP", conflicts_with_all = ["group", "url"])]
     name: Option<String>,
     /// Why; it is kept forever, after the name of your token
     #[arg(long, value_name = "TEXT")]
@@ -79,32 +81,33 @@ impl Halt {
 
     async fn halt_at_urls(&self) -> Result<()> {
         let urls = &self.target.urls;
+        ensure!(self.target.group.is_none(), "--group names a group in a cluster: leave it out with --url");
         let token = match urls.access().filter(Credentials::has_halt_token) {
             Some(access) => Some(access.halt_token()?),
             None => urls.token()?,
         };
-        let (halted, running) = self.halt_each(urls.signers(&token).await, "").await;
-        // A token that only halts does not show which members the group has.
-        match first_answer(&mut urls.signers(&urls.token().unwrap_or_default()).await, routes::GROUP, &())
-            .await
-        {
-            Ok(group) => warn_of_missing_urls(
-                &without_url(&group, halted.iter().chain(&running)),
-                &Progress::new(),
-                "is not halted",
-            ),
-            Err(_) => Progress::new().warn("any member that is not named above is not halted"),
+        let (halted, failed) = self.halt_each(urls.signers(&token).await, "").await;
+        let mut members = BTreeSet::from_iter(halted.iter().flat_map(|answer| answer.members.clone()));
+        // Signers of version 0.1 name the members only to a token that reads.
+        if members.is_empty() && !halted.is_empty() {
+            let mut readers = urls.signers(&urls.token().unwrap_or_default()).await;
+            let group = first_answer(&mut readers, routes::GROUP, &()).await;
+            let group = group
+                .context("could not read which members there are: those not named above may still sign")?;
+            members.extend(group.members.into_iter().map(|member| member.name));
         }
+        members.retain(|member| halted.iter().all(|answer| answer.member != *member));
+        members.extend(failed);
         ensure!(
-            running.is_empty(),
-            "{} may still sign: run `igra-signer halt` on its machine, or stop it",
-            running.join(", ")
+            members.is_empty(),
+            "{} may still sign. Give each one a --url of its own, run `igra-signer halt` on its machine, or stop it",
+            Vec::from_iter(members).join(", ")
         );
         Ok(())
     }
 
-    /// Returns the members that are halted, and those that are not.
-    async fn halt_each(&self, mut signers: Vec<Signer>, of_group: &str) -> (Vec<String>, Vec<String>) {
+    /// Returns the responses of the members that are halted, and the names of those that are not.
+    async fn halt_each(&self, mut signers: Vec<Signer>, of_group: &str) -> (Vec<HaltAnswer>, Vec<String>) {
         let (order, progress) = (AdminRequest::new(self.reason.clone()), Progress::new());
         let answers = join_all(signers.iter_mut().map(|signer| signer.call(routes::HALT, &order))).await;
         let (mut halted, mut running) = (Vec::new(), Vec::new());
@@ -112,7 +115,7 @@ impl Halt {
             match answer {
                 Ok(answer) => {
                     progress.done(format!("{}{of_group} is halted", answer.member));
-                    halted.push(answer.member);
+                    halted.push(answer);
                 }
                 Err(error) => {
                     progress.warn(format!("{member}{of_group}: {}", in_words(&error)));

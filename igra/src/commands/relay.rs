@@ -24,7 +24,7 @@ use igra_config::HexBytes;
 use igra_events::hyperlane;
 use tokio::{
     signal::unix::{SignalKind, signal},
-    time::sleep,
+    time::{Instant, sleep},
 };
 
 use self::{
@@ -41,6 +41,9 @@ use crate::{
     connect::{Signer, UrlFlags},
     terminal::{Output, Progress, in_words},
 };
+
+/// A member that was down at the start may have joined the load balancer after this time.
+const SEARCH_AGAIN: Duration = Duration::from_secs(300);
 
 pub const EXAMPLES: &str = "Examples:
   ORIGIN_RPC=https://… igra relay --state relay.json --from-block 1200000 \\
@@ -118,6 +121,8 @@ struct Running {
     /// The members that did not answer in this round.
     away: Vec<Signer>,
     urls: UrlFlags,
+    /// When it last looked for the members behind the URLs.
+    searched: Instant,
     token: Option<Token>,
     admin: Admin,
     /// Why the last try of a message has failed.
@@ -159,6 +164,7 @@ impl Relay {
             admin: Admin::start(self.metrics).await?,
             away: Vec::new(),
             urls: self.urls.clone(),
+            searched: Instant::now(),
             token,
             undelivered: None,
             doubt: None,
@@ -223,7 +229,8 @@ impl Running {
         let question = Question { route, from, wants_all: has_read_all };
         let asked = members::ask(&mut self.courier.signers, &mut self.away, question).await;
         // A load balancer may have other members by now.
-        if asked.is_err() {
+        if asked.is_err() || self.searched.elapsed() > SEARCH_AGAIN && self.away.is_empty() {
+            self.searched = Instant::now();
             (self.courier.signers, self.away) = (self.urls.signers(&self.token).await, Vec::new());
         }
         let (taken, silent) = asked.map_err(|error| (Trouble::Members, error))?;

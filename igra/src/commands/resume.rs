@@ -1,6 +1,6 @@
 //! `igra resume`: shows why the members of this cluster are halted, and lets them go on.
 
-use anyhow::Result;
+use anyhow::{Result, ensure};
 use clap::Args;
 use futures::future::join_all;
 use igra_api::routes;
@@ -46,7 +46,11 @@ impl Resume {
         let views = join_all(signers.iter_mut().map(|signer| signer.call(routes::GROUP, &()))).await;
         let (mut halted, mut failures) = (Vec::new(), Failures::default());
         for (signer, view) in signers.iter_mut().zip(views) {
-            match view.map(|view| view.state.halt.map(|halt| halt.text)) {
+            let halt = view.and_then(|view| {
+                ensure!(view.member == signer.member, "{} has responded in its place", view.member);
+                Ok(view.state.halt)
+            });
+            match halt.map(|halt| halt.map(|halt| halt.text)) {
                 Ok(Some(text)) => {
                     progress.warn(format!("{} is halted: {text}", signer.member));
                     halted.push((signer, Command::Resume { halt: text, reason: self.reason.clone() }));
@@ -70,6 +74,11 @@ impl Resume {
             }
         }
         group.warn_of_others(&progress, "may still be halted");
-        failures.check("may still be halted")
+        failures.check("may still be halted")?;
+        ensure!(
+            group.others.is_empty() || !self.member.is_empty(),
+            "not all members were reached: give each one a --url, or name those that you mean with --member"
+        );
+        Ok(())
     }
 }

@@ -70,6 +70,10 @@ impl Signer {
         }
     }
 
+    pub fn behind_load_balancer(self) -> Self {
+        Self { client: self.client.behind_load_balancer(), ..self }
+    }
+
     /// Makes calls wait until the signer knows a token that was made at this time.
     pub fn with_token_of(self, made: Option<SystemTime>) -> Self {
         Self { token_is_new_until: made.map(|made| made + TOKENS_ARRIVE), ..self }
@@ -111,8 +115,8 @@ impl Signer {
         loop {
             let mut refusal = match call(&mut self.client).await {
                 Err(Error::Refused(refusal)) => refusal,
-                // A proxy may have a rate limit of its own.
-                Err(Error::Foreign(status)) if status == 429 => {
+                // A proxy may have a rate limit of its own, for which nginx responds with 503.
+                Err(Error::Foreign(status)) if (status == 429 || status == 503) && pauses < MAX_PAUSES => {
                     Refusal::new(429, ErrorCode::RateLimited, "too many requests")
                 }
                 other => {

@@ -1,8 +1,8 @@
 //! The flags with which every command says where the members are, and the connection that they lead to.
 
-use anyhow::{Result, ensure};
+use anyhow::{Result, bail, ensure};
 use clap::Args;
-use igra_api::{GroupAnswer, routes};
+use igra_api::routes;
 
 use crate::{
     cluster::ClusterFlags,
@@ -39,7 +39,7 @@ pub struct Members {
     /// The URLs among `signers` that did not answer at first.
     pub silent: Vec<String>,
     /// The members that have no URL. Only [`Target::administered`] finds them.
-    others: Vec<String>,
+    pub others: Vec<String>,
 }
 
 impl Target {
@@ -65,9 +65,18 @@ impl Target {
         }
         let mut members = self.at_urls().await?;
         let group = first_answer(&mut members.signers, routes::GROUP, &()).await?;
-        members.others = without_url(&group, members.signers.iter().map(|signer| &signer.member));
+        let names = Vec::from_iter(members.signers.iter().map(|signer| &signer.member));
+        // Or a faulty member could get the signed command that is meant for another one.
+        let twice = names.iter().enumerate().find(|(place, name)| names[..*place].contains(name));
+        if let Some((_, name)) = twice {
+            bail!("two URLs lead to a member that calls itself {name}: give each as --url NAME=URL");
+        }
+        let others = group.members.iter().map(|member| &member.name).filter(|name| !names.contains(name));
+        members.others = others.cloned().collect();
         let mut members = members.only(named)?;
-        for signer in members.signers.iter_mut().filter(|_| group.signed_policy.is_none()) {
+        let may_get_token =
+            |it: &&mut Signer| group.signed_policy.is_none() && !members.silent.contains(&it.member);
+        for signer in members.signers.iter_mut().filter(may_get_token) {
             if let Some(with_token) = self.urls.with_admin_token(&signer.member).await? {
                 *signer = with_token;
             }
@@ -77,6 +86,9 @@ impl Target {
 
     /// Those that do not answer come last.
     async fn at_urls(&self) -> Result<Members> {
+        if self.group.is_some() {
+            Progress::new().warn("the URLs decide which group this is, and not --group");
+        }
         let (mut signers, silent, wallet) = self.urls.identify().await?;
         let names = silent.iter().map(|signer| signer.member.clone()).collect();
         signers.extend(silent);
@@ -95,7 +107,9 @@ impl Members {
     /// Says of each member that is out of reach that a command has not reached it.
     pub fn warn_of_others(&self, progress: &Progress, consequence: &str) {
         self.in_cluster.iter().for_each(|group| group.warn_of_remote_members(progress, consequence));
-        warn_of_missing_urls(&self.others, progress, consequence);
+        for member in &self.others {
+            progress.warn(format!("{member} answers at no --url and {consequence}"));
+        }
     }
 
     fn in_cluster(signers: Vec<Signer>, group: ClusterGroup) -> Self {
@@ -112,20 +126,5 @@ impl Members {
         }
         self.signers.retain(|signer| named.is_empty() || named.contains(&signer.member));
         Ok(self)
-    }
-}
-
-/// The members of a group that are not among these.
-pub fn without_url<'a>(
-    group: &GroupAnswer,
-    reached: impl Iterator<Item = &'a String> + Clone,
-) -> Vec<String> {
-    let names = group.members.iter().map(|member| member.name.clone());
-    names.filter(|name| reached.clone().all(|it| it != name)).collect()
-}
-
-pub fn warn_of_missing_urls(members: &[String], progress: &Progress, consequence: &str) {
-    for member in members {
-        progress.warn(format!("{member} answers at no --url and {consequence}"));
     }
 }

@@ -13,10 +13,13 @@ use igra_api::{
 
 use crate::{connect::signer::Signer, keys::Credentials, payments::Wallet, terminal::Progress};
 
+/// So many new connections must lead to the same member before its URL gets an admin token.
+const PROBES: usize = 8;
+
 #[derive(Args, Clone, Debug)]
 pub struct UrlFlags {
     /// Without Kubernetes: the API of a member, as https://HOST or NAME=https://HOST:PORT/PREFIX. Repeat it for each member,
-    /// or give one load balancer before all of them
+    /// or give one load balancer in front of all of them
     #[arg(long, value_name = "[NAME=]URL")]
     pub url: Vec<MemberUrl>,
     /// Without Kubernetes: the folder with your api.token, halt.token and approver.key, as far as you need them
@@ -50,7 +53,9 @@ impl UrlFlags {
         if let [MemberUrl { name: None, url }] = &self.url[..] {
             let members = Client::members_at(url).await;
             if members.len() > 1 {
-                return members.iter().map(|name| Signer::at(url, Some(name), token.clone())).collect();
+                let signer =
+                    |name: &String| Signer::at(url, Some(name), token.clone()).behind_load_balancer();
+                return members.iter().map(signer).collect();
             }
         }
         self.url.iter().map(|it| Signer::at(&it.url, it.name.as_deref(), token.clone())).collect()
@@ -84,6 +89,13 @@ impl UrlFlags {
                         "{first} and {} are members of different groups",
                         signer.member
                     );
+                    let is_named = self.url.iter().any(|it| it.name.as_ref() == Some(&signer.member));
+                    ensure!(
+                        !is_named || identity.member == signer.member,
+                        "the URL of {} leads to a member that calls itself {}",
+                        signer.member,
+                        identity.member
+                    );
                     signer.member = identity.member;
                     present.push(signer);
                 }
@@ -102,12 +114,26 @@ impl UrlFlags {
         let access = self.access().filter(|access| access.admin_token_made(member).is_some());
         let named = self.url.iter().find(|it| it.name.as_deref() == Some(member));
         let Some((access, MemberUrl { url, .. })) = access.zip(named) else { return Ok(None) };
-        let found = Client::members_at(url).await;
-        ensure!(
-            found.iter().all(|name| name == member),
-            "{url} leads to other members than {member}, so it gets no admin token"
-        );
+        let (token, mut probes) = (self.token()?, Vec::new());
+        probes.resize_with(PROBES, || Signer::at(url, None, token.clone()));
+        for identity in join_all(probes.iter_mut().map(|probe| probe.call(routes::IDENTITY, &()))).await {
+            let identity = identity
+                .with_context(|| format!("{url} responds only at times, so it gets no admin token"))?;
+            ensure!(
+                identity.member == member,
+                "{url} leads to other members than {member}, so it gets no admin token"
+            );
+        }
         Ok(Some(Signer::at(url, Some(member), Some(access.admin_token(member)?))))
+    }
+
+    /// Fails if one member could respond at two URLs, or in the name of others behind a load balancer.
+    pub async fn check_separate(&self) -> Result<()> {
+        for (place, MemberUrl { url, .. }) in self.url.iter().enumerate() {
+            ensure!(self.url[..place].iter().all(|it| it.url != *url), "{url} is given twice");
+            ensure!(Client::members_at(url).await.len() <= 1, "{url} leads to several members");
+        }
+        Ok(())
     }
 }
 

@@ -39,7 +39,7 @@ pub struct Payer {
     pub rules: Rules,
     pub source: Source,
     pub signers: Vec<Signer>,
-    /// The number of local members or of URLs, also those that do not answer.
+    /// The number of members in the cluster or at the URLs, also those that do not answer.
     pub members: usize,
     /// How many members may lie, according to the SignerGroup. 0 without Kubernetes.
     liars: u8,
@@ -99,9 +99,9 @@ impl PayerFlags {
     async fn at_urls(&self, rules: Rules) -> Result<Payer> {
         let key = Credentials::key(self.target.urls.access().as_ref(), &self.key_file)?;
         let source = Source::choose(&rules, self.source.as_deref(), key)?;
-        let (signers, _, wallet) = self.target.urls.identify().await?;
+        let (signers, silent, wallet) = self.target.urls.identify().await?;
         let name = self.target.group.clone().unwrap_or_else(|| wallet.group.to_string()[..8].to_owned());
-        let members = self.target.urls.url.len();
+        let members = signers.len() + silent.len();
         Ok(Payer { wallet, rules, source, signers, members, liars: 0, group: name, namespace: None })
     }
 }

@@ -36,6 +36,9 @@ pub struct HaltAnswer {
     pub member: String,
     /// Why and since when the signer is halted. An earlier cause stays.
     pub halt: Option<Halt>,
+    /// The names of all members, so that a caller who may only halt sees which ones are left. Version 0.1 sends none.
+    #[serde(default)]
+    pub members: Vec<String>,
 }
 
 /// The body of the order.

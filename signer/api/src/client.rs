@@ -1,11 +1,12 @@
 //! The client of one signer: at a URL, at a Unix socket, or over any other connection.
 
+mod balancer;
 mod tls;
 mod url;
 
-use std::{collections::BTreeSet, error::Error as StdError, path::PathBuf, time::Duration};
+use std::{error::Error as StdError, path::PathBuf, time::Duration};
 
-use futures::future::{BoxFuture, join_all};
+use futures::future::BoxFuture;
 use http_body_util::{BodyExt, Limited};
 use hyper::{
     Method, Request, StatusCode,
@@ -20,28 +21,21 @@ use tokio::{
     io::{AsyncRead, AsyncWrite},
     net::UnixStream,
     task::JoinSet,
-    time::{Instant, sleep, timeout},
+    time::timeout,
 };
 use zeroize::Zeroizing;
 
 pub use self::url::{Url, UrlError};
 use crate::{
-    refusal::{ErrorCode, Refusal},
+    refusal::Refusal,
     routes::{self, MEMBER_HEADER, Route},
     rpc,
 };
 
-/// For one call, until its whole response is there.
+/// For one request, until its whole response is there.
 const TIMEOUT: Duration = Duration::from_secs(15);
 const MAX_BODY_BYTES: usize = 8 * 1024 * 1024;
 const MAX_HEAD_BYTES: usize = 64 * 1024;
-/// How often a request is sent until a load balancer passes it to the right member.
-const MAX_MISDIRECTED: usize = 100;
-/// The search for the members behind a URL sends this many requests at once.
-const PROBES: usize = 8;
-const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
-/// No member can have this name.
-const NOBODY: &str = "?";
 
 /// A bearer token, which is wiped when it is dropped.
 pub type Token = Zeroizing<String>;
@@ -50,10 +44,10 @@ pub type Cause = Box<dyn StdError + Send + Sync>;
 /// Calls the API of one signer, and keeps its connection open between calls.
 pub struct Client {
     connector: Box<dyn Connect>,
-    host: String,
-    prefix: String,
+    url: Option<Url>,
     token: Option<Token>,
     member: Option<String>,
+    is_balanced: bool,
     max_body_bytes: usize,
     /// The task in the set drives the connection, and ends when it is dropped.
     connection: Option<(SendRequest<String>, JoinSet<hyper::Result<()>>)>,
@@ -67,7 +61,8 @@ pub trait Connect: Send + Sync {
 pub trait Stream: AsyncRead + AsyncWrite + Send + Unpin {}
 impl<T: AsyncRead + AsyncWrite + Send + Unpin> Stream for T {}
 
-/// Why a call has no result. Except after a refusal, the signer may have carried out the request.
+/// Why a call has no result. The signer may have carried out the request, even after a refusal: a refusal can be the
+/// response to a second attempt, and `late` means that the signer is still at work.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum Error {
@@ -81,6 +76,21 @@ pub enum Error {
     Foreign(StatusCode),
     #[error("could not read the response: is it from a signer, and of a known version?")]
     Unreadable(#[from] serde_json::Error),
+}
+
+/// A request, ready to be sent any number of times.
+struct Outgoing {
+    method: Method,
+    /// The path and the query.
+    target: String,
+    body: String,
+}
+
+struct Response {
+    status: StatusCode,
+    /// The member that the request names has confirmed that the response is its own.
+    is_from_member: bool,
+    body: Bytes,
 }
 
 /// The response to one call of a JSON-RPC batch.
@@ -98,7 +108,7 @@ struct Fault {
 
 impl Client {
     pub fn at(url: Url) -> Self {
-        Self { host: url.authority(), prefix: url.prefix.clone(), ..Self::over(url) }
+        Self { url: Some(url.clone()), ..Self::over(url) }
     }
 
     /// The client for the socket in a signer's data folder.
@@ -109,10 +119,10 @@ impl Client {
     pub fn over(connector: impl Connect + 'static) -> Self {
         Self {
             connector: Box::new(connector),
-            host: "signer".to_owned(),
-            prefix: String::new(),
+            url: None,
             token: None,
             member: None,
+            is_balanced: false,
             max_body_bytes: MAX_BODY_BYTES,
             connection: None,
         }
@@ -128,6 +138,12 @@ impl Client {
         Self { member: Some(name.to_owned()), ..self }
     }
 
+    /// Says that the URL is known to lead to several members. A request for one of them is then repeated after a failure
+    /// too, for up to 30 seconds, because the failure may be that of another member.
+    pub fn behind_load_balancer(self) -> Self {
+        Self { is_balanced: true, ..self }
+    }
+
     /// Refuses larger responses. The default is 8 MiB.
     pub fn with_max_body_bytes(self, max_body_bytes: usize) -> Self {
         Self { max_body_bytes, ..self }
@@ -139,35 +155,11 @@ impl Client {
         route: Route<In, Out>,
         request: &In,
     ) -> Result<Out, Error> {
-        let (target, body) = if route.method == Method::GET {
-            let query =
-                serde_urlencoded::to_string(request).map_err(|error| Error::Connection(error.into()))?;
-            (format!("{}{}{query}", route.path, if query.is_empty() { "" } else { "?" }), String::new())
-        } else {
-            (route.path.to_string(), serde_json::to_string(request)?)
-        };
-        let (began, mut misdirected) = (Instant::now(), 0);
-        loop {
-            let had_connection = self.connection.is_some();
-            let (status, text) = match self.exchange(&route.method, &target, &body).await {
-                Err(_) if had_connection => self.exchange(&route.method, &target, &body).await,
-                response => response,
-            }?;
-            if status.is_success() || route.path.starts_with(&*routes::HEALTH.path) {
-                return Ok(serde_json::from_slice(&text)?);
-            }
-            let refusal: Refusal = serde_json::from_slice(&text).map_err(|_| Error::Foreign(status))?;
-            misdirected += 1;
-            let gives_up = misdirected == MAX_MISDIRECTED
-                || began.elapsed() > TIMEOUT
-                || self.member.as_deref() == Some(NOBODY);
-            if gives_up || !refusal.is(ErrorCode::Misdirected) {
-                return Err(Error::Refused(Refusal { status: status.as_u16(), ..refusal }));
-            }
-            // Some load balancers choose a member for each connection. The pause keeps clients from taking turns in step.
-            self.connection = None;
-            sleep(Duration::from_millis(rand::random::<u64>() % 10)).await;
+        let response = self.send(&Outgoing::of(&route, request)?).await?;
+        if response.status.is_success() || route.accepts_any_status {
+            return Ok(serde_json::from_slice(&response.body)?);
         }
+        Err(response.refusal().map_or(Error::Foreign(response.status), Error::Refused))
     }
 
     /// Calls a JSON-RPC method once for each of the parameters, in one request. The results have the same order.
@@ -186,36 +178,26 @@ impl Client {
         results.ok_or_else(|| Error::Unreadable(serde::de::Error::custom("a call has no result of its own")))
     }
 
-    /// The names that the members behind a URL give themselves, which are several for a load balancer. It sends no
-    /// token. Members that are down, or older than 0.2.0, are not found.
-    pub async fn members_at(url: &Url) -> BTreeSet<String> {
-        let probe = async |_| {
-            let mut client = Self::at(url.clone()).for_member(NOBODY);
-            match timeout(PROBE_TIMEOUT, client.call(routes::IDENTITY, &())).await {
-                Ok(Err(Error::Refused(refusal))) => refusal.detail("member").map(str::to_owned),
-                _ => None,
-            }
-        };
-        let (mut members, mut rounds) = (BTreeSet::new(), 0);
-        // A load balancer may choose at random, so the more members it has shown, the longer the search goes on.
-        while rounds == 0
-            || (2..=usize::from(igra_group::MAX_MEMBERS)).contains(&members.len())
-                && rounds < members.len() * 2
-        {
-            members.extend(join_all((0..PROBES).map(probe)).await.into_iter().flatten());
-            rounds += 1;
+    async fn send(&mut self, request: &Outgoing) -> Result<Response, Error> {
+        let url = self.url.clone().filter(|_| self.member.is_some());
+        if let Some(url) = url.as_ref().filter(|_| self.is_balanced) {
+            return self.search(url, request).await;
         }
-        members
+        let had_connection = self.connection.is_some();
+        let response = match self.exchange(request).await {
+            Err(_) if had_connection => self.exchange(request).await,
+            response => response,
+        }?;
+        let Some(url) = url.filter(|_| response.other_member().is_some()) else { return Ok(response) };
+        self.is_balanced = true;
+        self.search(&url, request).await
     }
 
-    async fn exchange(
-        &mut self,
-        method: &Method,
-        target: &str,
-        body: &str,
-    ) -> Result<(StatusCode, Bytes), Error> {
-        let mut request = Request::builder().method(method).uri(format!("{}{target}", self.prefix));
-        request = request.header(HOST, &self.host).header(CONTENT_TYPE, "application/json");
+    async fn exchange(&mut self, Outgoing { method, target, body }: &Outgoing) -> Result<Response, Error> {
+        let (host, prefix) =
+            self.url.as_ref().map_or(("signer".to_owned(), ""), |url| (url.authority(), &url.prefix));
+        let mut request = Request::builder().method(method).uri(format!("{prefix}{target}"));
+        request = request.header(HOST, host).header(CONTENT_TYPE, "application/json");
         if let Some(token) = &self.token {
             request = request.header(AUTHORIZATION, format!("Bearer {}", **token));
         }
@@ -238,9 +220,36 @@ impl Client {
             let (head, text) = sender.send_request(request.body(body.to_owned())?).await?.into_parts();
             let text = Limited::new(text, self.max_body_bytes).collect().await?.to_bytes();
             self.connection = Some((sender, driver));
-            Ok((head.status, text))
+            Ok(Response {
+                status: head.status,
+                is_from_member: head.headers.contains_key(MEMBER_HEADER),
+                body: text,
+            })
         };
         timeout(TIMEOUT, exchange).await.map_err(|_| Error::Timeout)?.map_err(Error::Connection)
+    }
+}
+
+impl Outgoing {
+    fn of<In: Serialize, Out>(route: &Route<In, Out>, request: &In) -> Result<Self, Error> {
+        let method = route.method.clone();
+        if method != Method::GET {
+            return Ok(Self {
+                method,
+                target: route.path.to_string(),
+                body: serde_json::to_string(request)?,
+            });
+        }
+        let query = serde_urlencoded::to_string(request).map_err(|error| Error::Connection(error.into()))?;
+        let target = format!("{}{}{query}", route.path, if query.is_empty() { "" } else { "?" });
+        Ok(Self { method, target, body: String::new() })
+    }
+}
+
+impl Response {
+    fn refusal(&self) -> Option<Refusal> {
+        let refusal = (!self.status.is_success()).then(|| serde_json::from_slice(&self.body).ok())??;
+        Some(Refusal { status: self.status.as_u16(), ..refusal })
     }
 }
 

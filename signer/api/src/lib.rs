@@ -1,7 +1,8 @@
 //! The HTTP API of a signer: its [`routes`], their requests and responses, its error codes, and a [`Client`].
 //!
 //! The signer, `igra`, the operator and `openapi.json` all use these types. They also read the responses of every
-//! released signer: a field that one lacks is `None` or empty, and a code of a later version is [`Open::Unknown`].
+//! released signer: a field that one lacks is `None` or empty, and in a field of the type [`Open`] a code of
+//! a later version is [`Open::Unknown`].
 //!
 //! ```no_run
 //! use igra_api::{Client, routes};

@@ -116,7 +116,7 @@ routes! {
 }
 
 /// The health of a signer. It is on the admin port, and has the status 503 if a check fails.
-pub const HEALTH: Route<(), Health> = Route::new(Method::GET, "/health", Everybody);
+pub const HEALTH: Route<(), Health> = Route::new(Method::GET, "/health", Everybody).with_any_status();
 
 /// A request with this header is only for the named member. Any other one refuses it with `misdirected`.
 pub const MEMBER_HEADER: &str = "igra-member";
@@ -127,6 +127,7 @@ pub struct Route<In, Out> {
     pub method: Method,
     pub path: Cow<'static, str>,
     pub callers: Callers,
+    pub(crate) accepts_any_status: bool,
     types: PhantomData<fn(In) -> Out>,
 }
 
@@ -162,7 +163,13 @@ type SchemaOf = fn(&mut SchemaGenerator) -> Schema;
 impl<In, Out> Route<In, Out> {
     /// A route that is not in the table.
     pub fn untyped(method: Method, path: &str) -> Self {
-        Self { method, path: path.to_owned().into(), callers: Everybody, types: PhantomData }
+        Self { path: path.to_owned().into(), ..Self::new(method, "", Everybody) }
+    }
+
+    /// The same route, whose response is read even if its status is an error.
+    pub const fn with_any_status(mut self) -> Self {
+        self.accepts_any_status = true;
+        self
     }
 
     /// Puts the key of an event into the path.
@@ -172,11 +179,17 @@ impl<In, Out> Route<In, Out> {
 
     /// The same route, for a caller who also needs the JSON of the response.
     pub fn verbatim(self) -> Route<In, Verbatim<Out>> {
-        Route { method: self.method, path: self.path, callers: self.callers, types: PhantomData }
+        Route {
+            method: self.method,
+            path: self.path,
+            callers: self.callers,
+            accepts_any_status: self.accepts_any_status,
+            types: PhantomData,
+        }
     }
 
     const fn new(method: Method, path: &'static str, callers: Callers) -> Self {
-        Self { method, path: Cow::Borrowed(path), callers, types: PhantomData }
+        Self { method, path: Cow::Borrowed(path), callers, accepts_any_status: false, types: PhantomData }
     }
 }
 

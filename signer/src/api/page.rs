@@ -45,8 +45,8 @@ use crate::{
     handle::NoAnswer,
 };
 
-const STYLES: &str = include_str!("../page/page.css");
-const SCRIPT: &str = include_str!("../page/refresh.js");
+const STYLES: &str = include_str!("page/page.css");
+const SCRIPT: &str = include_str!("page/refresh.js");
 
 /// The content security policy. It allows these styles and this script, by their hashes, and nothing else.
 static ALLOWED: LazyLock<String> = LazyLock::new(|| {

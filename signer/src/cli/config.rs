@@ -76,6 +76,11 @@ fn check_tls(files: &TlsConfig) -> anyhow::Result<()> {
         fs::read(file).map(Zeroizing::new).with_context(|| format!("could not read {}", file.display()))
     };
     let certificate = Certificate::from_pem(&read(&files.certificate_file)?, &read(&files.key_file)?)?;
+    if let Some(doubt) = certificate.doubt {
+        eprintln!(
+            "warning: clients may refuse the certificate in api.tls.certificateFile, because it {doubt}"
+        );
+    }
     match certificate.ends.filter(|end| *end <= utc_now().0) {
         Some(end) => {
             bail!("the certificate in api.tls.certificateFile expired at {}", date::time(UnixSeconds(end)))

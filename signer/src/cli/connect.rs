@@ -4,6 +4,7 @@ use std::{
     io::{Read, stdin},
     path::{Path, PathBuf},
     str::FromStr,
+    time::Duration,
 };
 
 use anyhow::{Context, bail};
@@ -15,9 +16,12 @@ use igra_api::{
 };
 use igra_config::{Config, HostPort, defaults::CONFIG_FILE};
 use serde::{Serialize, de::DeserializeOwned};
+use tokio::time::sleep;
 use zeroize::Zeroizing;
 
 use crate::api::socket;
+
+const TLS_PROBES: usize = 5;
 
 /// A bearer token, which is wiped when it is dropped.
 pub type Token = Zeroizing<String>;
@@ -72,17 +76,12 @@ impl Address {
         let url: Url = match self {
             Self::Url(url) => url.clone(),
             Self::HostPort(address) => {
-                // This request has no token, so a signer with TLS never gets one in plain text.
-                let has_tls = match Client::at(format!("http://{address}").parse()?)
-                    .call(routes::IDENTITY, &())
-                    .await
-                {
-                    Ok(_) => false,
-                    Err(Error::Refused(refusal)) => refusal.is(ErrorCode::TlsRequired),
-                    Err(error) => {
-                        return Err(error).with_context(|| format!("no signer answers at {address}"));
-                    }
-                };
+                let has_tls = requires_tls(address).await?.or(own_certificate.as_ref().map(|_| true));
+                let has_tls = has_tls.with_context(|| {
+                    format!(
+                        "{address} is too busy to say whether it needs TLS: give its http:// or https:// URL"
+                    )
+                })?;
                 format!("{}://{address}", if has_tls { "https" } else { "http" }).parse()?
             }
         };
@@ -91,6 +90,22 @@ impl Address {
             client: Client::at(url.sharing(own_certificate)).with_token(token),
         })
     }
+}
+
+/// Asks without a token, so a signer with TLS never gets one in plain text. `None` if its responses do not say.
+async fn requires_tls(address: &HostPort) -> anyhow::Result<Option<bool>> {
+    let mut client = Client::at(format!("http://{address}").parse()?);
+    for _ in 0..TLS_PROBES {
+        match client.call(routes::IDENTITY, &()).await {
+            Ok(_) => return Ok(Some(false)),
+            Err(Error::Refused(refusal)) if refusal.is(ErrorCode::TlsRequired) => return Ok(Some(true)),
+            Err(Error::Refused(refusal)) if refusal.is(ErrorCode::Unauthorized) => return Ok(Some(false)),
+            // The rate limit comes before the check for TLS.
+            Err(Error::Refused(_)) => sleep(Duration::from_millis(300)).await,
+            Err(error) => return Err(error).with_context(|| format!("no signer answers at {address}")),
+        }
+    }
+    Ok(None)
 }
 
 impl FromStr for Address {
@@ -162,4 +177,36 @@ pub fn read_token(file: &Path) -> anyhow::Result<Token> {
         bail!("there is no token in {}", file.display());
     }
     Ok(Zeroizing::new(token.to_owned()))
+}
+
+#[cfg(test)]
+mod tests {
+    use axum::{Json, Router, http::StatusCode};
+    use serde_json::json;
+    use tokio::net::TcpListener;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn only_a_clear_response_says_that_a_signer_has_no_tls() {
+        for (status, code, expected) in [
+            (401, "unauthorized", Some(false)),
+            (403, "tls_required", Some(true)),
+            (429, "rate_limited", None),
+            (503, "busy", None),
+        ] {
+            let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+            let address: HostPort = listener.local_addr().unwrap().to_string().parse().unwrap();
+            let refusal = json!(Refusal::new(status, ErrorCode::RateLimited, "no"));
+            let body = Json(
+                serde_json::from_str::<serde_json::Value>(&refusal.to_string().replace("rate_limited", code))
+                    .unwrap(),
+            );
+            let refuse = async move || (StatusCode::from_u16(status).unwrap(), body);
+            let server = tokio::spawn(axum::serve(listener, Router::new().fallback(refuse)).into_future());
+
+            assert_eq!(requires_tls(&address).await.unwrap(), expected, "{code}");
+            server.abort();
+        }
+    }
 }

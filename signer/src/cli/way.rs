@@ -7,7 +7,7 @@ use igra_api::routes::Route;
 use igra_config::{Config, HostPort};
 use serde_json::{Value, json};
 
-use super::connect::{Address, Refused, Signer, Token};
+use super::connect::{Address, Signer, Token};
 use crate::api::socket;
 
 /// How a command reaches a signer's API.
@@ -46,7 +46,7 @@ impl Way {
 
     /// Asks a question, and returns the answer even if its status is an error. `/health` needs that.
     pub async fn look(&self, path: &str) -> anyhow::Result<Value> {
-        self.get(path).await.or_else(|error| error.downcast().map(|Refused(refusal)| json!(refusal)))
+        self.connect().await?.call(Route::untyped(Method::GET, path).with_any_status(), &()).await
     }
 
     async fn connect(&self) -> anyhow::Result<Signer> {

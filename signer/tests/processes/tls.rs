@@ -34,6 +34,14 @@ fn config_validate_names_what_is_wrong_with_the_tls_files() {
     openssl(folder, "pkcs8 -topk8 -in good.key -passout pass:example -out pkcs8.key");
     openssl(folder, "rsa -in good.key -traditional -aes128 -passout pass:example -out pkcs1.key");
     openssl(folder, "x509 -in good.crt -key good.key -days 0 -out expired.crt");
+    // Without extensions, the certificate is of version 1 in OpenSSL before 3.2.
+    openssl(folder, "req -new -key good.key -subj /CN=old -out old.csr");
+    openssl(folder, "x509 -req -in old.csr -key good.key -out old.crt");
+    let is_version_1 = {
+        let text =
+            Command::new("openssl").args(["x509", "-text", "-in", "old.crt"]).current_dir(folder).output();
+        String::from_utf8(text.unwrap().stdout).unwrap().contains("Version: 1")
+    };
     let with_key = |key: &str| TlsConfig { key_file: folder.join(key), ..good.clone() };
     let with_certificate = |file: &str| TlsConfig { certificate_file: folder.join(file), ..good.clone() };
     fs::write(folder.join("policy.yaml"), "{}").unwrap();
@@ -50,6 +58,7 @@ fn config_validate_names_what_is_wrong_with_the_tls_files() {
         (TlsConfig { key_file: other.key_file, ..good.clone() }, "do not belong together"),
         (with_certificate("good.key"), "no certificate"),
         (with_certificate("expired.crt"), "expired at"),
+        (with_certificate("old.crt"), if is_version_1 { "version 3" } else { "valid: member alpha" }),
     ] {
         config.api.tls = Some(tls);
         fs::write(folder.join("config.yaml"), config.to_yaml()).unwrap();
@@ -61,6 +70,8 @@ fn config_validate_names_what_is_wrong_with_the_tls_files() {
             told.contains(words) && done.status.success() == words.starts_with("valid"),
             "{words}: {told}"
         );
+        // That is the default of `openssl req -x509`.
+        assert!(config.api.tls != Some(good.clone()) || told.contains("marked as a CA"), "{told}");
     }
 }
 

@@ -37,7 +37,15 @@ pub async fn void(payer: &mut Payer, target: &Target, old: &str, timeout: Durati
         "no member knows a request {old} of the source {source}. If the id is right, first run: igra cancel {old} --source \
          {source} --reason REASON"
     );
-    let needed = payer.witnesses().await.max(payer.members / 2 + 1);
+    let witnesses = payer.witnesses().await;
+    if witnesses > 1 {
+        target
+            .urls
+            .check_separate()
+            .await
+            .context("one member alone could lie, so each needs a --url of its own")?;
+    }
+    let needed = witnesses.max(payer.members / 2 + 1);
     ensure!(
         needed <= payer.members,
         "{needed} members must show that {old} is void, because one alone could lie: name that many with --url"

@@ -1,6 +1,11 @@
-//! Makes the TLS handshake of a client. It trusts the usual public CAs, and those of this machine or of `SSL_CERT_FILE`.
+//! Makes the TLS handshake of a client. It trusts the CAs that the user names, or else the usual ones.
 
-use std::{io, path::Path, sync::Arc};
+use std::{
+    env, io,
+    path::Path,
+    sync::{Arc, Mutex, PoisonError},
+    time::{Duration, Instant},
+};
 
 use rustls::{
     CertificateError, ClientConfig, DigitallySignedStruct, Error, RootCertStore, SignatureScheme,
@@ -17,6 +22,9 @@ use webpki_root_certs::TLS_SERVER_ROOT_CERTS;
 
 use super::Cause;
 
+/// Reading the certificates of a machine takes longer than a handshake.
+const ROOTS_ARE_KEPT: Duration = Duration::from_secs(10);
+
 /// Accepts one known certificate under any name, and verifies every other one as usual. In both cases the server must
 /// prove that it has the certificate's key.
 #[derive(Debug)]
@@ -30,18 +38,22 @@ pub(super) async fn connect(
     host: &str,
     own_certificate: Option<&Path>,
 ) -> Result<TlsStream<TcpStream>, Cause> {
-    // The files are read for each connection, so a renewed CA needs no restart.
-    let mut roots = RootCertStore::empty();
-    roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
-    roots.add_parsable_certificates(TLS_SERVER_ROOT_CERTS.iter().cloned());
+    let known = own_certificate.and_then(|file| CertificateDer::from_pem_file(file).ok());
+    let mut roots = trusted();
     let own_ca =
         own_certificate.and_then(|file| CertificateDer::pem_file_iter(file.with_file_name("ca.crt")).ok());
     roots.add_parsable_certificates(own_ca.into_iter().flatten().flatten());
+    // The verifier needs at least one root.
+    if roots.is_empty() && roots.add_parsable_certificates(known.clone()).0 == 0 {
+        return Err(
+            "TLS failed: SSL_CERT_FILE or SSL_CERT_DIR is set, but names no certificate in PEM".into()
+        );
+    }
     #[expect(deprecated, reason = "kube and iroh use this provider, and the tree has no other")]
     let provider = Arc::new(ring::default_provider());
     let verifier = Verifier {
         usual: WebPkiServerVerifier::builder_with_provider(roots.into(), provider.clone()).build()?,
-        known: own_certificate.and_then(|file| CertificateDer::from_pem_file(file).ok()),
+        known,
     };
     let config = ClientConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()?
@@ -51,6 +63,25 @@ pub(super) async fn connect(
     let secured =
         TlsConnector::from(Arc::new(config)).connect(ServerName::try_from(host.to_owned())?, stream);
     secured.await.map_err(|error| format!("TLS failed ({error}). {}", advice(&error)).into())
+}
+
+/// The files are read again from time to time, so a renewed CA needs no restart.
+fn trusted() -> RootCertStore {
+    static LAST: Mutex<Option<(Instant, RootCertStore)>> = Mutex::new(None);
+    let mut last = LAST.lock().unwrap_or_else(PoisonError::into_inner);
+    last.take_if(|(read, _)| read.elapsed() > ROOTS_ARE_KEPT);
+    last.get_or_insert_with(|| (Instant::now(), read_trusted())).1.clone()
+}
+
+fn read_trusted() -> RootCertStore {
+    let mut roots = RootCertStore::empty();
+    roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
+    let is_set = |name| env::var_os(name).is_some_and(|value| !value.is_empty());
+    // The built-in ones are for a machine that has none, such as a small container image.
+    if roots.is_empty() && !is_set("SSL_CERT_FILE") && !is_set("SSL_CERT_DIR") {
+        roots.add_parsable_certificates(TLS_SERVER_ROOT_CERTS.iter().cloned());
+    }
+    roots
 }
 
 fn advice(error: &io::Error) -> &'static str {

@@ -1,12 +1,12 @@
 //! The URL of a signer's API, and the connection to it: direct, or through the proxy in `HTTPS_PROXY`.
 
-use std::{fmt, path::PathBuf, str::FromStr};
+use std::{env, fmt, path::PathBuf, str::FromStr};
 
 use futures::future::BoxFuture;
 use hyper::Uri;
 use hyper_util::client::{
     legacy::connect::{HttpConnector, proxy::Tunnel},
-    proxy::matcher::Matcher,
+    proxy::matcher::{Intercept, Matcher},
 };
 use tokio::net::TcpStream;
 use tower::ServiceExt;
@@ -45,7 +45,7 @@ impl Url {
         let address = format!("{}:{}", self.host, self.port);
         let uri: Uri = format!("https://{address}").parse()?;
         // A proxy for plain HTTP would see the token, so `HTTP_PROXY` is not used.
-        let stream = match self.has_tls.then(|| Matcher::from_env().intercept(&uri)).flatten() {
+        let stream = match self.has_tls.then(|| proxy_for(&uri)).transpose()?.flatten() {
             None => TcpStream::connect(address).await?,
             Some(proxy) => {
                 let tunnel = Tunnel::new(proxy.uri().clone(), HttpConnector::new());
@@ -66,6 +66,20 @@ impl Url {
         let host = self.host.trim_matches(['[', ']']);
         Ok(Box::new(tls::connect(stream, host, self.own_certificate.as_deref()).await?))
     }
+}
+
+/// `ALL_PROXY` is not used, because it usually names a SOCKS proxy.
+fn proxy_for(uri: &Uri) -> Result<Option<Intercept>, Cause> {
+    let variable = |name: &str| env::var(name).or_else(|_| env::var(name.to_lowercase())).unwrap_or_default();
+    let through =
+        |proxy: &str| Matcher::builder().https(proxy).no(variable("NO_PROXY")).build().intercept(uri);
+    let proxy = variable("HTTPS_PROXY");
+    // The matcher has no result both for an exception and for a proxy that it cannot read.
+    if proxy.is_empty() || through("http://proxy").is_none() {
+        return Ok(None);
+    }
+    let usable = through(&proxy).filter(|proxy| proxy.uri().scheme_str() == Some("http"));
+    usable.map(Some).ok_or_else(|| "HTTPS_PROXY must be an http:// URL".into())
 }
 
 impl Connect for Url {

@@ -36,8 +36,9 @@ pub async fn halt(
         Ok(()) | Err(Ignored::Stopped) => {}
         Err(why) => return Err(nothing_to_do(&why)),
     }
-    let halt = api.handle.with_priority(Priority::Halt).group().await?.halt;
-    Ok(Json(HaltAnswer::new(api.identity.member.clone(), halt.map(Into::into))))
+    let group = api.handle.with_priority(Priority::Halt).group().await?;
+    let members = group.members.into_iter().map(|member| member.name).collect();
+    Ok(Json(HaltAnswer::new(api.identity.member.clone(), group.halt.map(Into::into), members)))
 }
 
 /// Asks the group never to pay an event. The event ends as expired, cancelled or void, or as paid if it is too late.

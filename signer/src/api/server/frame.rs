@@ -54,8 +54,10 @@ pub async fn count_failure(State(metrics): State<Metrics>, request: Request, nex
 /// Refuses a request that is meant for another member. This comes before the rate limit, because a client behind a load
 /// balancer repeats its request until it reaches the right member.
 pub async fn refuse_misdirected(State(me): State<Arc<Identity>>, request: Request, next: Next) -> Response {
-    if request.headers().get(MEMBER_HEADER).is_none_or(|wanted| *wanted == me.member) {
-        return next.run(request).await;
+    let Some(wanted) = request.headers().get(MEMBER_HEADER).cloned() else { return next.run(request).await };
+    if wanted == me.member {
+        // Without the header, a response may be from a signer of version 0.1, which serves every request.
+        return ([(MEMBER_HEADER, wanted)], next.run(request).await).into_response();
     }
     let message = format!("the request has reached {}, and not the member that it is meant for", me.member);
     let error = ApiError::new(StatusCode::MISDIRECTED_REQUEST, ErrorCode::Misdirected, message);

@@ -16,8 +16,8 @@ use axum::{
 };
 use igra_api::ErrorCode;
 use rustls::{
-    CertificateError::ExpiredContext,
-    Error::InvalidCertificate,
+    CertificateError::{ExpiredContext, NotValidYetContext},
+    Error::{InconsistentKeys, InvalidCertificate},
     RootCertStore, ServerConfig,
     client::verify_server_cert_signed_by_trust_anchor,
     crypto::ring,
@@ -50,6 +50,8 @@ pub(crate) struct Certificate {
     acceptor: TlsAcceptor,
     /// In seconds since 1970.
     pub ends: Option<u64>,
+    /// Why clients may refuse it before that.
+    pub doubt: Option<&'static str>,
 }
 
 /// The texts never quote a file, which may hold any secret.
@@ -69,6 +71,10 @@ pub(crate) enum CertificateError {
         "the certificate and the key of api.tls do not belong together, or the first certificate is not the server's own"
     )]
     Pair,
+    #[error(
+        "api.tls.certificateFile has no certificate of X.509 version 3: create one with a subjectAltName"
+    )]
+    Version,
 }
 
 /// Marks a request that crossed a network in plain text although the port has TLS.
@@ -82,7 +88,7 @@ impl Certificate {
     pub(crate) fn from_pem(chain: &[u8], key: &[u8]) -> Result<Self, CertificateError> {
         let chain: Option<Vec<_>> = CertificateDer::pem_slice_iter(chain).map(Result::ok).collect();
         let chain = chain.filter(|chain| !chain.is_empty()).ok_or(CertificateError::Certificate)?;
-        let ends = end_of(&chain[0]);
+        let (ends, doubt) = (end_of(&chain[0]), doubt_about(&chain[0]));
         if key.windows(ENCRYPTED.len()).any(|text| text == ENCRYPTED) {
             return Err(CertificateError::Password);
         }
@@ -93,8 +99,11 @@ impl Certificate {
         let config = ServerConfig::builder_with_provider(provider)
             .with_safe_default_protocol_versions()
             .and_then(|builder| builder.with_no_client_auth().with_single_cert(chain, key))
-            .map_err(|_| CertificateError::Pair)?;
-        Ok(Self { acceptor: TlsAcceptor::from(Arc::new(config)), ends })
+            .map_err(|error| match error {
+                InconsistentKeys(_) => CertificateError::Pair,
+                _ => CertificateError::Version,
+            })?;
+        Ok(Self { acceptor: TlsAcceptor::from(Arc::new(config)), ends, doubt })
     }
 }
 
@@ -104,6 +113,24 @@ fn end_of(certificate: &CertificateDer<'_>) -> Option<u64> {
         (ParsedCertificate::try_from(certificate).ok()?, UnixTime::since_unix_epoch(Duration::MAX));
     match verify_server_cert_signed_by_trust_anchor(&parsed, &RootCertStore::empty(), &[], never, &[]) {
         Err(InvalidCertificate(ExpiredContext { not_after, .. })) => Some(not_after.as_secs()),
+        Ok(()) | Err(_) => None,
+    }
+}
+
+fn doubt_about(certificate: &CertificateDer<'_>) -> Option<&'static str> {
+    let parsed = ParsedCertificate::try_from(certificate).ok()?;
+    match verify_server_cert_signed_by_trust_anchor(
+        &parsed,
+        &RootCertStore::empty(),
+        &[],
+        UnixTime::now(),
+        &[],
+    ) {
+        Err(InvalidCertificate(NotValidYetContext { .. })) => Some("is not valid yet"),
+        // rustls has no variant for this.
+        Err(error) if error.to_string().contains("CaUsedAsEndEntity") => {
+            Some("is marked as a CA: add to `openssl req`: -addext basicConstraints=critical,CA:FALSE")
+        }
         Ok(()) | Err(_) => None,
     }
 }

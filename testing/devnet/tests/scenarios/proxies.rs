@@ -6,7 +6,10 @@ use igra_api::{Client, routes};
 use igra_config::{ApiSource, Approver, ApproverScheme, Auth, SourceKind, TokenHash};
 use igra_ports::free_port;
 use serde_json::{Value, json};
-use tokio::{net::TcpStream, process::Child};
+use tokio::{
+    net::{TcpListener, TcpStream},
+    process::Child,
+};
 
 use crate::world::{FUNDS, Plan, World};
 
@@ -17,11 +20,13 @@ struct Behind {
     world: World,
     address: SocketAddr,
     _nginx: Child,
+    /// Accepts connections and never responds.
+    _hanging: TcpListener,
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_command_works_through_one_load_balancer() {
-    let mut behind = Behind::start().await;
+    let mut behind = Behind::start(Plan::default()).await;
     let all = format!("--url {}/ --access anna", behind.url("all"));
     let pay = format!(
         "igra pay {} 25 --id rent --key shop.pem --policy alpha/policy.yaml {all}",
@@ -53,16 +58,63 @@ async fn every_command_works_through_one_load_balancer() {
     }
 
     behind.world.fleet.signers[2].stop().await.unwrap();
-    let told = behind.run(&format!("igra halt --reason drill {all} 2>&1")).await;
+    let told = behind.refused(&format!("igra halt --reason drill {all}")).await;
 
-    assert!(told.contains("gamma answers at no --url and is not halted"), "{told}");
+    assert!(told.contains("gamma may still sign"), "{told}");
     assert_eq!(behind.halted().await, [true, true]);
     behind.world.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn halt_reaches_every_member_beside_a_faulty_backend_and_under_a_rate_limit() {
+    let behind = Behind::start(Plan::default()).await;
+    let each = String::from_iter(MEMBERS.map(|member| format!(" --url {member}={}", behind.url(member))));
+    behind.run("mkdir pager; cp anna/halt.token pager").await;
+
+    for prefix in ["hanging", "refusing", "limited", "mixed"] {
+        behind.run(&format!("igra halt --reason drill --access pager --url {}", behind.url(prefix))).await;
+
+        assert_eq!(behind.halted().await, [true; 3], "{prefix}");
+        behind.run(&format!("igra resume --reason over --yes --access anna {each}")).await;
+    }
+
+    // This is what a load balancer with session affinity looks like.
+    let told = behind
+        .refused(&format!("igra halt --reason drill --access pager --url {}", behind.url("alpha")))
+        .await;
+    assert!(told.contains("beta, gamma may still sign"), "{told}");
+    behind.world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_replacement_needs_a_url_for_each_member_if_one_may_lie() {
+    let behind = Behind::start(Plan { quorum: Some(3), ..Plan::default() }).await;
+    let (all, alpha) = (behind.url("all"), behind.url("alpha"));
+    let signed = "--source devnet --access anna";
+    behind
+        .run(&format!("igra cancel old {signed} --reason mistake --yes --sign-with shop.pem --url {all}"))
+        .await;
+    let pay = format!(
+        "igra pay {} 25 --replaces old {signed} --key shop.pem --policy alpha/policy.yaml",
+        behind.world.recipient()
+    );
+
+    for (urls, words) in [
+        (format!("--url {all}"), "several members"),
+        (format!("--url alpha={all} --url beta={all} --url gamma={all}"), "several members"),
+        (format!("--url {alpha} --url {alpha}/"), "given twice"),
+    ] {
+        let told = behind.refused(&format!("{pay} {urls}")).await;
+        assert!(told.contains(words), "{urls}: {told}");
+    }
+
+    assert!(behind.world.coins_of_recipient().await.is_empty());
+    behind.world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_admin_token_goes_only_to_a_url_that_is_named_and_leads_to_that_member() {
-    let behind = Behind::start().await;
+    let behind = Behind::start(Plan::default()).await;
     let each = String::from_iter(MEMBERS.map(|member| format!(" --url {member}={}", behind.url(member))));
     behind.run(&format!("igra halt --reason drill --access anna {each}")).await;
     let resume = |urls: &str| format!("igra resume --reason over --yes --access anna {urls}");
@@ -72,13 +124,23 @@ async fn an_admin_token_goes_only_to_a_url_that_is_named_and_leads_to_that_membe
         (format!("--url {}", behind.url("beta")), "NAME=URL"),
         (format!("--url beta={}", behind.url("all")), "gets no admin token"),
         (format!("--url beta={}", behind.url("alpha")), "has reached alpha"),
+        (format!("--url beta={}", behind.url("old-alpha")), "calls itself alpha"),
+        (format!("--url {0} --url {0}", behind.url("alpha")), "two URLs"),
     ] {
         let told = behind.refused(&resume(&urls)).await;
         assert!(told.contains(words), "{urls}: {told}");
     }
 
+    // Which member responds first decides the words.
+    for _ in MEMBERS {
+        behind.refused(&resume(&format!("--url beta={}", behind.url("old")))).await;
+    }
+
     assert_eq!(behind.halted().await, [true; 3]);
     assert!(!fs::read_to_string(behind.world.fleet.folder().join("tokens.log")).unwrap().contains("admin-"));
+    let only_beta = resume(&format!("--url beta={}", behind.url("beta")));
+    assert!(behind.refused(&only_beta).await.contains("not all members were reached"));
+    behind.run(&format!("{only_beta} --member beta")).await;
     behind.run(&resume(&each)).await;
     assert_eq!(behind.halted().await, [false; 3]);
     behind
@@ -89,7 +151,7 @@ async fn an_admin_token_goes_only_to_a_url_that_is_named_and_leads_to_that_membe
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn https_goes_through_the_proxy_and_a_failure_names_its_cause() {
-    let behind = Behind::start().await;
+    let behind = Behind::start(Plan::default()).await;
     let (proxy, folder) = (free_port().unwrap(), behind.world.fleet.folder());
     let settings =
         format!("Port {}\nListen 127.0.0.1\nBasicAuth anna secret\nLogFile \"proxy.log\"\n", proxy.port());
@@ -103,9 +165,12 @@ async fn https_goes_through_the_proxy_and_a_failure_names_its_cause() {
     let log = fs::read_to_string(folder.join("proxy.log")).unwrap();
     assert!(log.contains(&format!("CONNECT localhost:{}", behind.address.port())), "{log}");
     behind.run(&format!("no_proxy=localhost HTTPS_PROXY=http://{} {status}", free_port().unwrap())).await;
+    behind.run(&format!("no_proxy= HTTPS_PROXY= ALL_PROXY=socks5://{proxy} {status}")).await;
     for (command, words) in [
+        (format!("no_proxy= HTTPS_PROXY=socks5://{proxy} {status}"), "must be an http:// URL"),
         (through("anna:wrong"), "HTTPS_PROXY"),
         (format!("SSL_CERT_FILE= {status}"), "SSL_CERT_FILE"),
+        (format!("SSL_CERT_DIR= SSL_CERT_FILE=ca.key {status}"), "names no certificate"),
         (status.replace("localhost", "127.0.0.1"), "host name"),
         (status.replace("/alpha", "/nobody"), "404"),
     ] {
@@ -116,8 +181,8 @@ async fn https_goes_through_the_proxy_and_a_failure_names_its_cause() {
 }
 
 impl Behind {
-    async fn start() -> Self {
-        let mut world = World::prepare(World::node().await, Plan::default()).await;
+    async fn start(plan: Plan) -> Self {
+        let mut world = World::prepare(World::node().await, plan).await;
         let public_key = world
             .shell(
                 "mkdir anna; key='-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes'
@@ -144,9 +209,11 @@ impl Behind {
         world.ready().await;
         world.fund(&[FUNDS]).await;
         let address = free_port().unwrap();
-        fs::write(world.fleet.folder().join("nginx.conf"), nginx_settings(&world, address)).unwrap();
+        let hanging = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let settings = nginx_settings(&world, address, hanging.local_addr().unwrap());
+        fs::write(world.fleet.folder().join("nginx.conf"), settings).unwrap();
         let _nginx = serve(&world, "nginx -p . -e stderr -c nginx.conf", address).await;
-        Self { world, address, _nginx }
+        Self { world, address, _nginx, _hanging: hanging }
     }
 
     fn url(&self, prefix: &str) -> String {
@@ -193,7 +260,9 @@ fn require_tokens(world: &World) {
     }
 }
 
-fn nginx_settings(world: &World, address: SocketAddr) -> String {
+/// A signer that does not get the header `Igra-Member` responds like one of version 0.1.
+fn nginx_settings(world: &World, address: SocketAddr, hanging: SocketAddr) -> String {
+    let (alpha, closed, old) = (world.fleet.signers[0].api.api(), free_port().unwrap(), free_port().unwrap());
     let signers = || world.fleet.signers.iter().map(|signer| (&signer.name, signer.api.api()));
     let servers = String::from_iter(signers().map(|(_, api)| format!("server {api}; ")));
     let each = String::from_iter(
@@ -203,14 +272,26 @@ fn nginx_settings(world: &World, address: SocketAddr) -> String {
         ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map(|it| format!("{it}_temp_path .; ")),
     );
     format!(
-        "daemon off; master_process off; pid nginx.pid; events {{}}
+        "daemon off; error_log errors.log; master_process off; pid nginx.pid; events {{}}
          http {{
            {folders}
            log_format tokens $http_authorization; access_log tokens.log tokens;
            upstream all {{ {servers} }}
+           upstream hanging {{ {servers} server {hanging}; }}
+           upstream refusing {{ {servers} server {closed} max_fails=0; }}
+           upstream mixed {{ {servers} server {old}; }}
+           proxy_next_upstream off;
+           limit_req_zone $server_port zone=all:1m rate=10r/s;
+           server {{ listen {old}; location / {{ proxy_set_header Igra-Member ''; proxy_pass http://{alpha}; }} }}
            server {{
              listen {address} ssl; ssl_certificate tls.crt; ssl_certificate_key tls.key;
              location /all/ {{ proxy_pass http://all/; }} {each}
+             location /hanging/ {{ proxy_pass http://hanging/; }}
+             location /refusing/ {{ proxy_pass http://refusing/; }}
+             location /mixed/ {{ proxy_pass http://mixed/; }}
+             location /limited/ {{ limit_req zone=all burst=20 nodelay; proxy_pass http://all/; }}
+             location /old/ {{ proxy_set_header Igra-Member ''; proxy_pass http://all/; }}
+             location /old-alpha/ {{ proxy_pass http://{old}/; }}
            }}
          }}"
     )
