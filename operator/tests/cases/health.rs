@@ -204,7 +204,7 @@ async fn answer(State(speech): State<Arc<Speech>>) -> (StatusCode, Json<Value>) 
     let well =
         json!({"name": "storage", "status": "pass", "message": format!("{look} bytes"), "latencyMs": look});
     let code = if check["status"] == "fail" { StatusCode::SERVICE_UNAVAILABLE } else { StatusCode::OK };
-    (code, Json(json!({"status": "…", "checks": [well, check], "timestamp": look})))
+    (code, Json(json!({"status": "…", "checks": [well, check], "timestamp": look.to_string()})))
 }
 
 /// Finds an address of loopback that is not in use. The port is always the same.
