@@ -31,7 +31,13 @@ async fn the_log_lines_of_a_proposal_share_a_span_with_its_event() {
     assert_eq!((&span["name"], &span["events"]), (&"proposal".into(), &World::key("one").into()), "{log}");
     let of_it =
         |line: &&serde_json::Value| line["proposal"] == span["id"] || line["transaction"] == transaction;
-    let lines = Vec::from_iter(lines.iter().filter(of_it));
+    // A peer's approval can arrive before the proposal, whose events are not known until then.
+    let is_early = |line: &&serde_json::Value| {
+        line["message"] == "a peer approved a proposal"
+            && line["span"]["id"] == span["id"]
+            && line["span"]["events"] == ""
+    };
+    let lines = Vec::from_iter(lines.iter().filter(of_it).skip_while(is_early));
     assert!(lines.len() >= 3 && lines.iter().all(|line| line["span"] == *span), "{lines:#?}");
     world.stop().await;
 }
