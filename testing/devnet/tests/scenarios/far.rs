@@ -37,20 +37,26 @@ async fn only_a_deep_reorganisation_is_a_warning() {
     };
     world.node.mine(2).await.unwrap();
     world.post("one", 0).await;
-    world.until("one", 0, |view| view["state"] == "submitted").await;
-    while world.until("one", 0, |_| true).await["state"] == "submitted" {
+    let submitted = world.until("one", 0, |view| view["state"] == "submitted").await;
+    while world.accepting_block(submitted["transaction"].as_str().unwrap()).await.is_none() {
         world.node.mine(1).await.unwrap();
-        let tip = world.node.state().await.unwrap().virtual_daa_score;
-        world.fleet.await_daa_score(tip, Duration::from_secs(120)).await.unwrap();
     }
+    world.until("one", 0, |view| view["state"] != "submitted").await;
 
     world.node.reorg(2, &[]).await.unwrap();
     logs("a reorganisation took a transaction back").await;
     assert_eq!(warnings(signer, "reorganisation"), Vec::<String>::new());
 
-    world.node.mine(30).await.unwrap();
-    world.paid_at("one", 0).await;
-    world.node.reorg(30, &[]).await.unwrap();
+    // A signer reads the node's DAA score before its blocks, so it may need a later block to see the full depth.
+    let mut mined = 0;
+    let mine_until_paid = async || {
+        world.node.mine(1).await.unwrap();
+        mined += 1;
+        let view = world.until("one", 0, |_| true).await;
+        if view["state"] == "paid" { Ok(()) } else { Err(view.to_string()) }
+    };
+    world.eventually(mine_until_paid).await;
+    world.node.reorg(mined, &[]).await.unwrap();
     logs("a deep reorganisation").await;
     assert_eq!(warnings(signer, "reorganisation").len(), 1);
     world.stop().await;
