@@ -124,6 +124,8 @@ struct Running {
     /// When it last looked for the members behind the URLs.
     searched: Instant,
     token: Option<Token>,
+    /// Whether several members were reached at one URL, although one of them may be dishonest.
+    lacks_urls: bool,
     admin: Admin,
     /// Why the last try of a message has failed.
     undelivered: Option<String>,
@@ -166,6 +168,7 @@ impl Relay {
             urls: self.urls.clone(),
             searched: Instant::now(),
             token,
+            lacks_urls: false,
             undelivered: None,
             doubt: None,
         })
@@ -173,11 +176,16 @@ impl Relay {
 }
 
 impl Running {
-    /// Ends only if the state cannot be written.
+    /// Ends only if the state cannot be written, or the URLs do not suit the group.
     async fn go_on(&mut self, poll: Duration) -> Result<()> {
         Progress::new().done(format!("reading the origin from block {}", self.state.next_block));
         loop {
             let has_more = self.round().await;
+            ensure!(
+                !self.lacks_urls,
+                "this group tolerates a dishonest member, which could pose as others behind a load balancer: give each \
+                 member a --url of its own"
+            );
             self.file.save(&self.state)?;
             self.admin.show(&self.state, &self.scanner);
             if !has_more {
@@ -190,6 +198,9 @@ impl Running {
     /// has the blocks that were read, and the messages that the group has.
     async fn round(&mut self) -> bool {
         let read = self.read().await;
+        if self.lacks_urls {
+            return false;
+        }
         let cause =
             |trouble| read.as_ref().err().filter(|(it, _)| *it == trouble).map(|(_, error)| in_words(error));
         self.admin.note(Trouble::Reorganisation, cause(Trouble::Reorganisation).or(self.doubt.clone()));
@@ -228,6 +239,9 @@ impl Running {
         let has_read_all = self.scanner.behind(&self.state) == 0;
         let question = Question { route, from, wants_all: has_read_all };
         let asked = members::ask(&mut self.courier.signers, &mut self.away, question).await;
+        let members = self.courier.signers.len() + self.away.len();
+        let may_lie = asked.iter().flat_map(|(taken, _)| taken).any(|taken| taken.liars_tolerated > 0);
+        self.lacks_urls = may_lie && self.urls.distinct() < members;
         // A load balancer may have other members by now.
         if asked.is_err() || self.searched.elapsed() > SEARCH_AGAIN && self.away.is_empty() {
             self.searched = Instant::now();

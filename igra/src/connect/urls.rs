@@ -1,6 +1,6 @@
 //! Reaches members without Kubernetes: each at a URL of its own, or all behind one load balancer.
 
-use std::{path::PathBuf, str::FromStr};
+use std::{collections::BTreeSet, path::PathBuf, str::FromStr};
 
 use anyhow::{Context, Result, ensure};
 use clap::Args;
@@ -36,6 +36,11 @@ pub struct MemberUrl {
 impl UrlFlags {
     pub fn are_given(&self) -> bool {
         !self.url.is_empty()
+    }
+
+    /// The number of different URLs.
+    pub fn distinct(&self) -> usize {
+        BTreeSet::from_iter(self.url.iter().map(|it| it.url.to_string())).len()
     }
 
     pub fn access(&self) -> Option<Credentials> {

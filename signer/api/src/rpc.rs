@@ -89,6 +89,9 @@ pub struct TakenMessages {
     pub member: String,
     /// Among this many members, one is from each possible quorum.
     pub members_needed: usize,
+    /// How many dishonest members the group tolerates.
+    #[serde(default)]
+    pub liars_tolerated: u8,
 }
 
 impl<Params, Out> Method<Params, Out> {

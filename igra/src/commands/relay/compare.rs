@@ -101,7 +101,7 @@ mod tests {
     }
 
     fn page(more: bool, messages: &[Numbered], before: Option<Numbered>) -> TakenMessages {
-        TakenMessages::new(more, messages.to_vec(), before, String::new(), 0)
+        TakenMessages::new(more, messages.to_vec(), before, String::new(), 0, 0)
     }
 
     fn compared(

@@ -19,6 +19,7 @@ use igra_events::{
     parse_object,
     rpc::{Call, Calls, Fault},
 };
+use igra_group::{Quorum, Threshold};
 use serde::Serialize;
 use serde_json::{Value, json, value::RawValue};
 
@@ -162,9 +163,12 @@ async fn taken(api: &Api, ByRoute { route, from_nonce, .. }: ByRoute) -> Result<
         Ok((books.messages(route, from_nonce, MAX_MESSAGES)?, books.message_before(route, from_nonce)?))
     })
     .await?;
-    let (more, needed) =
-        (messages.len() == MAX_MESSAGES, group.members.len() - usize::from(group.quorum) + 1);
-    Ok(json!(TakenMessages::new(more, messages, before, api.identity.member.clone(), needed)))
+    let (more, members) = (messages.len() == MAX_MESSAGES, group.members.len());
+    let needed = members - usize::from(group.quorum) + 1;
+    let liars = Threshold::new(api.identity.network, group.threshold, members)
+        .and_then(|threshold| Ok(Quorum::new(threshold, Some(group.quorum))?.tolerates_lying(threshold)))
+        .expect("the group was checked at the start");
+    Ok(json!(TakenMessages::new(more, messages, before, api.identity.member.clone(), needed, liars)))
 }
 
 fn refusal(error: ApiError) -> Outcome {

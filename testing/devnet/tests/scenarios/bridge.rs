@@ -1,6 +1,7 @@
 //! Tests a bridge from its origin to the coins, with relays that run by the words of `docs/guides/bridge.md`.
 
 mod origin;
+mod proxies;
 mod undone;
 
 use std::{
@@ -182,11 +183,11 @@ async fn a_first_nonce_that_is_too_high_at_one_member_loses_no_message_while_the
 
 /// A funded group that pays the exits of an origin, on a lane.
 async fn start() -> (World, Origin) {
-    start_at(0).await
+    start_with(Plan::default(), 0).await
 }
 
-async fn start_at(first_nonce: u32) -> (World, Origin) {
-    let mut world = World::prepare(World::node().await, Plan::default()).await;
+async fn start_with(plan: Plan, first_nonce: u32) -> (World, Origin) {
+    let mut world = World::prepare(World::node().await, plan).await;
     let origin = Origin::start(&world).await;
     let Value::Object(addresses) = &origin.addresses else { panic!("{}", origin.addresses) };
     let source = json!({"name": "igra", "hyperlane": {
@@ -240,6 +241,8 @@ impl Relay {
             "igra relay",
             &format!("exec igra relay --poll 300ms --calls-per-second 50 {depth} {flags}"),
         );
+        let each = r#"--url "$ALPHA" --url "$BETA" --url "$GAMMA""#;
+        let words = if flags.contains("--url") { words.replace(each, "") } else { words };
         let mut command = world.command(&words.replace("relay.json", &format!("{name}.json")));
         for (variable, address) in [("MAILBOX", "mailbox"), ("TREE_HOOK", "hook"), ("SENDER", "sender")] {
             command.env(variable, origin.addresses[address].as_str().unwrap());

@@ -14,6 +14,9 @@ use tokio::{
 use crate::world::{FUNDS, Plan, World};
 
 const MEMBERS: [&str; 3] = ["alpha", "beta", "gamma"];
+/// By default nginx writes to folders of the system.
+pub const TEMPORARY_FOLDERS: &str =
+    "client_body_temp_path .; proxy_temp_path .; fastcgi_temp_path .; uwsgi_temp_path .; scgi_temp_path .;";
 
 /// A group behind nginx: all members under `/all`, and each one under its name.
 struct Behind {
@@ -268,13 +271,10 @@ fn nginx_settings(world: &World, address: SocketAddr, hanging: SocketAddr) -> St
     let each = String::from_iter(
         signers().map(|(name, api)| format!("location /{name}/ {{ proxy_pass http://{api}/; }} ")),
     );
-    let folders = String::from_iter(
-        ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map(|it| format!("{it}_temp_path .; ")),
-    );
     format!(
         "daemon off; error_log errors.log; master_process off; pid nginx.pid; events {{}}
          http {{
-           {folders}
+           {TEMPORARY_FOLDERS}
            log_format tokens $http_authorization; access_log tokens.log tokens;
            upstream all {{ {servers} }}
            upstream hanging {{ {servers} server {hanging}; }}
@@ -298,7 +298,7 @@ fn nginx_settings(world: &World, address: SocketAddr, hanging: SocketAddr) -> St
 }
 
 /// Starts a server that `cargo xtask setup` has unpacked, and waits until it listens.
-async fn serve(world: &World, command: &str, address: SocketAddr) -> Child {
+pub async fn serve(world: &World, command: &str, address: SocketAddr) -> Child {
     let programs = crate::world::scripts().with_file_name("proxies");
     let mut command = world.command(&format!("PATH={}:$PATH:/usr/sbin; exec {command}", programs.display()));
     let server = command.stdin(Stdio::null()).spawn().unwrap();

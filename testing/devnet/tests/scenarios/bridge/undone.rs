@@ -4,7 +4,8 @@ use std::fs;
 
 use serde_json::{Value, json};
 
-use super::{DEPTH, LEAST, Relay, await_coins, origin::Origin, start, start_at};
+use super::{DEPTH, LEAST, Relay, await_coins, origin::Origin, start, start_with};
+use crate::world::Plan;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_new_relay_does_not_deliver_the_copy_of_a_paid_message_that_was_undone() {
@@ -95,7 +96,7 @@ async fn neither_a_member_that_was_down_nor_a_later_first_block_hides_an_undone_
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_message_that_is_not_deep_enough_holds_nothing_back_and_all_undone_ones_are_listed() {
-    let (world, mut origin) = start_at(1).await;
+    let (world, mut origin) = start_with(Plan::default(), 1).await;
     let shop = world.recipient().to_owned();
     origin.exit(&shop, LEAST + 9, false).await;
     origin.exit(&shop, LEAST, false).await;
@@ -134,7 +135,7 @@ async fn a_message_that_is_not_deep_enough_holds_nothing_back_and_all_undone_one
 async fn without_a_depth_a_message_is_delivered_when_its_block_is_finalized() {
     /// Anvil finalizes a block after two epochs of 32.
     const FINALIZED_AFTER: u64 = 64;
-    let (world, mut origin) = start_at(0).await;
+    let (world, mut origin) = start_with(Plan::default(), 0).await;
     let shop = world.recipient().to_owned();
     origin.exit(&shop, LEAST, false).await;
     origin.mine(FINALIZED_AFTER).await;

@@ -1,0 +1,65 @@
+//! Tests a relayer whose members are behind one nginx.
+
+use std::fs;
+
+use igra_ports::free_port;
+use tokio::process::Child;
+
+use super::{DEPTH, LEAST, Relay, await_coins, start_with};
+use crate::{
+    proxies::{TEMPORARY_FOLDERS, serve},
+    world::{Plan, World},
+};
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_relayer_delivers_through_one_load_balancer() {
+    let (world, mut origin) = start_with(Plan::default(), 0).await;
+    let (url, _nginx) = load_balancer(&world).await;
+    origin.exit(world.recipient(), LEAST, false).await;
+    origin.mine(DEPTH).await;
+
+    let _relay = Relay::start(&world, &origin, "only", 0, &format!("--url {url}"));
+
+    await_coins(&world, |coins| coins == [LEAST]).await;
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_relayer_needs_a_url_for_each_member_if_one_may_lie() {
+    let (world, mut origin) = start_with(Plan { quorum: Some(3), ..Plan::default() }, 0).await;
+    let (url, _nginx) = load_balancer(&world).await;
+    origin.exit(world.recipient(), LEAST, false).await;
+    origin.mine(DEPTH).await;
+
+    for (name, urls) in [
+        ("one", format!("--url {url}")),
+        ("named", format!("--url alpha={url} --url beta={url} --url gamma={url}")),
+        ("repeated", format!("--url {url} --url {url}/")),
+    ] {
+        let mut relay = Relay::start(&world, &origin, name, 0, &urls);
+
+        relay.await_log(&world, "give each member a --url of its own").await;
+        assert!(!relay.process.wait().await.unwrap().success(), "{urls}");
+    }
+
+    assert!(world.coins_of_recipient().await.is_empty());
+    let _relay = Relay::start(&world, &origin, "only", 0, "");
+    await_coins(&world, |coins| coins == [LEAST]).await;
+    world.stop().await;
+}
+
+async fn load_balancer(world: &World) -> (String, Child) {
+    let address = free_port().unwrap();
+    let servers =
+        String::from_iter(world.fleet.signers.iter().map(|it| format!("server {}; ", it.api.api())));
+    let settings = format!(
+        "daemon off; master_process off; pid nginx.pid; events {{}}
+         http {{
+           {TEMPORARY_FOLDERS} access_log off;
+           upstream all {{ {servers} }}
+           server {{ listen {address}; location / {{ proxy_pass http://all; }} }}
+         }}"
+    );
+    fs::write(world.fleet.folder().join("nginx.conf"), settings).unwrap();
+    (format!("http://{address}"), serve(world, "nginx -p . -e stderr -c nginx.conf", address).await)
+}
