@@ -8,6 +8,6 @@ pub mod saved;
 mod tests;
 
 pub use history::{History, temporary_file};
-pub use hold::Hold;
+pub use hold::{AwaitedPolicy, Hold};
 pub use place::{Place, bucket_of};
 pub use saved::{About, Damaged, Followed, Saved};

@@ -1,13 +1,17 @@
 //! The halts that keep members from paying until they know what was cancelled before a move or a recovery.
 
-use anyhow::Result;
+use anyhow::{Result, bail};
 use igra_api::{GroupAnswer, MemberState};
-use igra_core::InterventionKind;
+use igra_core::{InterventionKind, SignedPolicyView};
+use igra_group::Digest;
 
 use crate::connect::PodExec;
 
 /// A signer puts this before the reason of an order from its own pod.
 const AT_THE_SOCKET: &str = "console: ";
+// The reason of the halt for a policy is one of these, followed by a hash.
+const APPLY_POLICY: &str = "apply the owners' policy ";
+const APPLY_LATER_POLICY: &str = "apply a later policy of the owners than ";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Hold {
@@ -19,6 +23,13 @@ pub enum Hold {
     AwaitsRepeatedCancels,
 }
 
+/// The policy that members need after a recovery from an earlier one, because it may forbid more.
+#[derive(Clone, Copy, Debug)]
+pub enum AwaitedPolicy {
+    Exactly(Digest),
+    After(Digest),
+}
+
 impl Hold {
     /// The hold that a move lifts, if it is a member's only halt.
     pub fn of(view: &MemberState) -> Option<Self> {
@@ -26,7 +37,8 @@ impl Hold {
     }
 
     pub fn is_only_halt_of(self, view: &MemberState) -> bool {
-        view.halt.as_ref().and_then(|halt| halt.text.strip_prefix(AT_THE_SOCKET)) == Some(self.reasons().0)
+        let others = reasons(view).filter(|reason| AwaitedPolicy::parse(reason).is_none());
+        others.map(|reason| reason.strip_prefix(AT_THE_SOCKET)).eq([Some(self.reasons().0)])
     }
 
     pub async fn set(self, member: &PodExec) -> Result<()> {
@@ -34,6 +46,9 @@ impl Hold {
     }
 
     pub async fn lift(self, member: &PodExec) -> Result<()> {
+        let mut view = member.status("halt").await?;
+        view.signed_policy = member.status("policy").await?.signed_policy;
+        AwaitedPolicy::check(&member.member, &view)?;
         member.run(&["halt", "clear", "--reason", self.reasons().1]).await
     }
 
@@ -59,6 +74,46 @@ impl Hold {
             ),
         }
     }
+}
+
+impl AwaitedPolicy {
+    pub fn is_met_by(self, policy: Option<&SignedPolicyView>) -> bool {
+        policy.is_some_and(|policy| match self {
+            Self::Exactly(hash) => policy.signature.hash == hash,
+            Self::After(hash) => policy.signature.hash != hash,
+        })
+    }
+
+    /// Records it in the member's halt, so that it outlasts an interrupted command.
+    pub async fn set(self, member: &PodExec) -> Result<()> {
+        member.run(&["halt", "--reason", &self.reason()]).await
+    }
+
+    /// Fails if the member's halt names a policy that has not arrived.
+    pub fn check(member: &str, view: &MemberState) -> Result<()> {
+        match reasons(view).filter_map(Self::parse).find(|it| !it.is_met_by(view.signed_policy.as_ref())) {
+            Some(awaited) => {
+                bail!("{member} waits for the owners' policy after a recovery: {}", awaited.reason())
+            }
+            None => Ok(()),
+        }
+    }
+
+    fn reason(self) -> String {
+        match self {
+            Self::Exactly(hash) => format!("{APPLY_POLICY}{hash}"),
+            Self::After(hash) => format!("{APPLY_LATER_POLICY}{hash}"),
+        }
+    }
+
+    fn parse(reason: &str) -> Option<Self> {
+        let hash = |words| reason.strip_prefix(AT_THE_SOCKET)?.strip_prefix(words)?.parse().ok();
+        hash(APPLY_POLICY).map(Self::Exactly).or(hash(APPLY_LATER_POLICY).map(Self::After))
+    }
+}
+
+fn reasons(view: &MemberState) -> impl Iterator<Item = &str> {
+    view.halt.iter().flat_map(|halt| halt.text.split("; "))
 }
 
 /// Whether the group has a predecessor, and none of these members has got that one's history.

@@ -124,12 +124,19 @@ impl Recover {
 
         let (about, progress) = (&plan.saved.about, &Progress::new());
         let reason = format!("igra recover, from the backup {}", about.name);
-        let recovery = Recovery { cluster: &cluster, plan: &plan, reason, timeout: *self.timeout, progress };
+        let recovery = Recovery {
+            cluster: &cluster,
+            plan: &plan,
+            reason,
+            newest_policy: self.await_policy,
+            timeout: *self.timeout,
+            progress,
+        };
         let has_new_tokens = recovery.make_objects(&restored).await?;
         let members = recovery.start(&restored.members).await?;
         let ids = requests::give(&place, about.time, &members, progress);
         let has_moved = tokio::join!(recovery.give_history(&members), ids).0?;
-        recovery.lift_halts(&members, self.await_policy, self.yes).await?;
+        recovery.lift_halts(&members, self.yes).await?;
         let has_moved = has_moved?;
         if !has_moved && !about.before_move {
             recovery.wait(&members).await?;

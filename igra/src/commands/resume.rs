@@ -7,6 +7,7 @@ use igra_api::routes;
 use igra_events::command::Command;
 
 use crate::{
+    backup::AwaitedPolicy,
     connect::{Failures, Target, admin_commands},
     keys::{Credentials, KeyFile},
     terminal::{Progress, confirm},
@@ -48,6 +49,7 @@ impl Resume {
         for (signer, view) in signers.iter_mut().zip(views) {
             let halt = view.and_then(|view| {
                 ensure!(view.member == signer.member, "{} has responded in its place", view.member);
+                AwaitedPolicy::check(&signer.member, &view)?;
                 Ok(view.state.halt)
             });
             match halt.map(|halt| halt.map(|halt| halt.text)) {

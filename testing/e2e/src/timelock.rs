@@ -47,6 +47,11 @@ async fn play(stage: &Stage) -> Result<String> {
     shell.kill_at(&recover, "the owners have signed a newer policy").await?;
     let told = fs::read_to_string(shell.folder.join("killed.log"))?;
     ensure!(told.contains("suspended at the time of the backup: gamma"), "{told}");
+    shell
+        .refused("igra resume --group vault --reason impatient --yes", "waits for the owners' policy")
+        .await?;
+    let forgetful = RECOVER.replace("copy", "before");
+    shell.refused(&forgetful, "waits for the owners' policy").await?;
 
     // Members that stay halted for another reason need the newer policy too.
     let at_both = |command| {

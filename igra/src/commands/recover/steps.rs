@@ -14,7 +14,7 @@ use zeroize::Zeroizing;
 
 use super::{check_quorum, keys::Restored, plan::Plan};
 use crate::{
-    backup::{Hold, Saved},
+    backup::{AwaitedPolicy, Hold, Saved},
     cluster::{Cluster, Mark, Suspension, apply, ready},
     connect::{PodExec, Signer, exec, group_view},
     keys::{Credentials, Tokens, card::person},
@@ -31,6 +31,8 @@ pub struct Recovery<'a> {
     pub cluster: &'a Cluster,
     pub plan: &'a Plan,
     pub reason: String,
+    /// The hash that `--await-policy` names.
+    pub newest_policy: Option<Digest>,
     pub timeout: Duration,
     pub progress: &'a Progress,
 }
@@ -129,14 +131,14 @@ impl Recovery<'_> {
             }
         };
         self.progress.wait(self.timeout.min(STARTS_WITHIN), starts).await?;
-        if about.before_move {
-            Hold::AfterRecovery.set(member).await?;
-        } else {
-            // A restored PVC may remember the end of the same halt from an earlier recovery.
-            let view = member.status("quarantine").await?;
-            if view.quarantine.is_some() || !Hold::AwaitsRepeatedCancels.was_lifted_at(&view) {
-                Hold::AwaitsRepeatedCancels.set(member).await?;
+        let hold = if about.before_move { Hold::AfterRecovery } else { Hold::AwaitsRepeatedCancels };
+        // A restored PVC may remember the end of the same halt from an earlier recovery.
+        let view = member.status("quarantine").await?;
+        if about.before_move || view.quarantine.is_some() || !hold.was_lifted_at(&view) {
+            if let Some(policy) = self.awaited_policy() {
+                policy.set(member).await?;
             }
+            hold.set(member).await?;
         }
         history.give_cancelled(member, &self.reason).await?;
         let mut signer = Signer::of(self.cluster, &self.plan.group, name, &Zeroizing::default());
@@ -193,12 +195,7 @@ impl Recovery<'_> {
     }
 
     /// Lets the members sign once a person has repeated what the backup cannot know.
-    pub async fn lift_halts(
-        &self,
-        members: &[PodExec],
-        newest_policy: Option<Digest>,
-        yes: bool,
-    ) -> Result<()> {
+    pub async fn lift_halts(&self, members: &[PodExec], yes: bool) -> Result<()> {
         let (name, mut held) = (self.plan.group.name_any(), Vec::new());
         for member in members {
             let view = member.status("halt").await?;
@@ -208,7 +205,7 @@ impl Recovery<'_> {
                 None => {}
             }
         }
-        self.await_newest_policy(members, newest_policy).await?;
+        self.await_newest_policy(members).await?;
         let rights = match self.plan.signed {
             Some(_) => "a token (igra token add), and the key of the requester or of a policy administrator. Or run igra-signer \
                         forbid in each member's pod".to_owned(),
@@ -230,25 +227,27 @@ impl Recovery<'_> {
 
     /// A recovery with the earlier policy must not pay without what the newest one has tightened. That includes
     /// members that stay halted for another reason, because nothing asks for the policy when that halt ends.
-    async fn await_newest_policy(&self, members: &[PodExec], newest: Option<Digest>) -> Result<()> {
-        let is_outdated = |hash| match newest {
-            Some(newest) => hash != newest,
-            None => self.plan.saved.about.policies.iter().any(|it| it.baseline == Some(hash)),
-        };
-        if !self.plan.signed.as_ref().is_some_and(|signed| is_outdated(signed.hash())) {
-            return Ok(());
-        }
+    async fn await_newest_policy(&self, members: &[PodExec]) -> Result<()> {
+        let Some(newest) = self.awaited_policy() else { return Ok(()) };
         self.progress.warn("the owners have signed a newer policy: apply it now with kubectl apply");
         for member in members {
             let awaited = async || {
                 let policy = member.status("policy").await?.signed_policy;
-                Ok(policy
-                    .is_none_or(|it| is_outdated(it.signature.hash))
+                Ok((!newest.is_met_by(policy.as_ref()))
                     .then(|| format!("{} to get the newer policy", member.member)))
             };
             self.progress.wait(self.timeout, awaited).await?;
         }
         Ok(())
+    }
+
+    fn awaited_policy(&self) -> Option<AwaitedPolicy> {
+        let hash = self.plan.signed.as_ref()?.hash();
+        let is_replaced = || self.plan.saved.about.policies.iter().any(|it| it.baseline == Some(hash));
+        match self.newest_policy {
+            Some(newest) => (newest != hash).then_some(AwaitedPolicy::Exactly(newest)),
+            None => is_replaced().then_some(AwaitedPolicy::After(hash)),
+        }
     }
 
     /// A frozen group never becomes ready, and a guardian may repeat a freeze at any time.
