@@ -1,6 +1,6 @@
 //! Asks the user before money moves.
 
-use std::io::{BufRead, IsTerminal, Write};
+use std::io::IsTerminal;
 
 use anyhow::{Result, ensure};
 
@@ -11,9 +11,8 @@ pub fn ask(question: &str, yes: bool) -> Result<()> {
     }
     ensure!(std::io::stdin().is_terminal(), "nobody can be asked here, so add --yes if you agree");
     eprint!("{question} [y/N] ");
-    std::io::stderr().flush()?;
     let mut answer = String::new();
-    std::io::stdin().lock().read_line(&mut answer)?;
+    std::io::stdin().read_line(&mut answer)?;
     ensure!(matches!(answer.trim(), "y" | "Y" | "yes"), "nothing was done");
     Ok(())
 }

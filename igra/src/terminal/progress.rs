@@ -10,7 +10,7 @@ use anyhow::{Result, ensure};
 use igra_config::text::visible;
 use indicatif::{ProgressBar, ProgressStyle};
 
-/// The steps of a command.
+/// The steps of a command. indicatif clears the line when this is dropped.
 pub struct Progress {
     line: ProgressBar,
     /// The last text that was printed without a terminal.
@@ -19,11 +19,8 @@ pub struct Progress {
 
 impl Progress {
     pub fn new() -> Self {
-        let line = ProgressBar::new_spinner();
-        line.set_style(
-            ProgressStyle::with_template("{spinner} {msg} ({elapsed})").expect("a valid template"),
-        );
-        Self { line, last: RefCell::default() }
+        let style = ProgressStyle::with_template("{spinner} {msg} ({elapsed})").expect("a valid template");
+        Self { line: ProgressBar::new_spinner().with_style(style), last: RefCell::default() }
     }
 
     /// Says what is done now. Without a terminal, a text in which only numbers have changed is not printed again.
@@ -70,12 +67,6 @@ impl Progress {
     }
 }
 
-impl Drop for Progress {
-    fn drop(&mut self) {
-        self.line.finish_and_clear();
-    }
-}
-
 /// A bar for many equal steps. Without a terminal, it prints a line every ten seconds.
 pub struct Bar {
     bar: ProgressBar,
@@ -98,12 +89,6 @@ impl Bar {
             eprintln!("  {} {} of {total}", self.bar.message(), self.bar.position());
             *printed = Instant::now();
         }
-    }
-}
-
-impl Drop for Bar {
-    fn drop(&mut self) {
-        self.bar.finish_and_clear();
     }
 }
 
