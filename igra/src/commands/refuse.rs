@@ -5,7 +5,7 @@ use std::time::Duration;
 use anyhow::{Result, ensure};
 use clap::Args;
 use futures::future::join_all;
-use igra_api::{ErrorCode, EventAnswer, routes};
+use igra_api::EventAnswer;
 use igra_config::text::visible;
 use igra_core::SessionState;
 use igra_tx::EventKey;
@@ -13,8 +13,7 @@ use tokio::time::timeout;
 
 use crate::{
     approvals::{Contact, stop::StopFlags},
-    connect::is_refusal,
-    payments::summary,
+    payments::{follow::view_of, summary},
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -64,13 +63,9 @@ impl Refuse {
 
 /// What the members that know an event say of it. `None` if none of them says whether it does.
 async fn views_of(contact: &mut Contact, event: EventKey) -> Option<Vec<EventAnswer>> {
-    let asked =
-        contact.signers.iter_mut().map(|signer| timeout(LOOK, signer.call(routes::EVENT.of(event), &())));
+    let asked = contact.signers.iter_mut().map(|signer| timeout(LOOK, view_of(signer, event)));
     let answers = Vec::from_iter(join_all(asked).await.into_iter().flatten());
-    let is_answer = |answer: &Result<EventAnswer>| {
-        answer.as_ref().err().is_none_or(|it| is_refusal(it, ErrorCode::UnknownEvent))
-    };
-    answers.iter().any(is_answer).then(|| answers.into_iter().flatten().collect())
+    answers.iter().any(Result::is_ok).then(|| answers.into_iter().filter_map(|answer| answer.ok()?).collect())
 }
 
 /// Whether the payment has its partials, or could get them from the members that lack the stop.

@@ -99,6 +99,14 @@ pub fn is_done(state: SessionState) -> bool {
     matches!(state, SessionState::Settled | SessionState::Paid)
 }
 
+/// One member's view of an event. `None` if it does not know the event.
+pub async fn view_of(signer: &mut Signer, key: EventKey) -> Result<Option<EventAnswer>> {
+    match signer.call(routes::EVENT.of(key), &()).await {
+        Err(error) if is_refusal(&error, ErrorCode::UnknownEvent) => Ok(None),
+        answer => answer.map(Some),
+    }
+}
+
 /// Sends a request to the first member that takes it.
 pub async fn send(signers: &mut [Signer], request: &RequestJson) -> Result<EventAnswer> {
     let (submission, mut last) = (Submission::Request(request.clone()), None);

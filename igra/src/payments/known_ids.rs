@@ -2,15 +2,12 @@
 
 use anyhow::{Context, Result, bail};
 use futures::future::join_all;
-use igra_api::{ErrorCode, EventAnswer, routes};
+use igra_api::EventAnswer;
 use igra_events::{Request, event_key};
 
-use crate::{
-    connect::is_refusal,
-    payments::{
-        follow::{Likeness, is_done, transaction_of},
-        payer::Payer,
-    },
+use crate::payments::{
+    follow::{Likeness, is_done, transaction_of, view_of},
+    payer::Payer,
 };
 
 /// What each member has under the request's id.
@@ -64,13 +61,10 @@ pub async fn confirm(payer: &mut Payer, request: &Request, event: EventAnswer) -
 
 /// Fails only if no member answers.
 pub async fn ask_all(payer: &mut Payer, source: &str, id: &str) -> Result<Vec<EventAnswer>> {
-    let route = routes::EVENT.of(event_key(payer.wallet.network, source, id));
-    let mut answers = join_all(payer.signers.iter_mut().map(|signer| signer.call(route.clone(), &()))).await;
-    let is_silence = |answer: &Result<EventAnswer>| {
-        answer.as_ref().is_err_and(|error| !is_refusal(error, ErrorCode::UnknownEvent))
-    };
-    if answers.iter().all(is_silence) {
+    let key = event_key(payer.wallet.network, source, id);
+    let mut answers = join_all(payer.signers.iter_mut().map(|signer| view_of(signer, key))).await;
+    if answers.iter().all(Result::is_err) {
         answers.pop().transpose()?;
     }
-    Ok(answers.into_iter().flatten().collect())
+    Ok(answers.into_iter().filter_map(|answer| answer.ok()?).collect())
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use anyhow::{Result, anyhow, bail, ensure};
 use clap::Args;
 use futures::future::join_all;
-use igra_api::{ErrorCode, EventAnswer, routes};
+use igra_api::{EventAnswer, routes};
 use igra_config::text::visible;
 use igra_events::event_key;
 use igra_group::Network;
@@ -13,8 +13,8 @@ use igra_tx::EventKey;
 use serde_json::{Value, json};
 
 use crate::{
-    connect::{Signer, is_refusal},
-    payments::follow::{event_json, summary},
+    connect::Signer,
+    payments::follow::{event_json, summary, view_of},
     terminal::Output,
 };
 
@@ -128,13 +128,8 @@ impl Which {
 
 impl Payment {
     pub async fn ask(key: EventKey, source: Option<String>, signers: &mut [Signer]) -> Self {
-        let answers = signers.iter_mut().map(async |signer| {
-            let answer = match signer.call(routes::EVENT.of(key), &()).await {
-                Err(error) if is_refusal(&error, ErrorCode::UnknownEvent) => Ok(None),
-                answer => answer.map(Some),
-            };
-            (signer.member.clone(), answer)
-        });
+        let answers =
+            signers.iter_mut().map(async |signer| (signer.member.clone(), view_of(signer, key).await));
         Self { key, source, answers: join_all(answers).await }
     }
 
