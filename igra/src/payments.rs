@@ -10,7 +10,7 @@ pub mod payer;
 pub mod request;
 pub mod rules;
 
-pub use follow::{Likeness, SAME_ID, event_json, is_done, open_events, summary, transaction_of};
+pub use follow::{Likeness, SAME_ID, event_json, is_done, read_events, summary, transaction_of};
 pub use lookup::{Payment, known_sources};
 pub use payer::{Payer, PayerFlags};
 pub use request::Wallet;

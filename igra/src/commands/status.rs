@@ -4,7 +4,7 @@ mod direct;
 
 use anyhow::Result;
 use clap::Args;
-use igra_api::{ErrorCode, EventAnswer, GroupAnswer, MemberAnswer, routes};
+use igra_api::{ErrorCode, EventAnswer, EventQuery, GroupAnswer, MemberAnswer, routes};
 use igra_config::text::visible;
 use igra_core::{Says, SessionState};
 use igra_crds::{MemberStatus, SettingsState, SignerGroup, SignerGroupStatus};
@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use crate::{
     cluster::{Cluster, ready::condition},
     connect::{ClusterGroup, Signer, Target, first_answer, is_refusal},
-    payments::{event_json, open_events, summary},
+    payments::{event_json, read_events, summary},
     terminal::{Output, time},
 };
 
@@ -126,7 +126,7 @@ async fn has_unseen_change(cluster: &Cluster, group: &SignerGroup) -> bool {
 async fn look_inside(signers: &mut [Signer]) -> Result<Inside> {
     let seen = first_answer(signers, routes::GROUP, &()).await?;
     let mut keys = Vec::new();
-    let saw_all = open_events(signers, MAX_PAGES, |event| {
+    let saw_all = read_events(signers, EventQuery::open, MAX_PAGES, |event| {
         keys.extend((event.state < SessionState::Submitted).then_some(event.event))
     })
     .await?;

@@ -152,15 +152,16 @@ pub async fn until_settled(
     }
 }
 
-/// Calls `each` with the open events, page by page. Returns whether these were all.
-pub async fn open_events(
+/// Calls `each` with the events of a query, page by page. Returns whether these were all.
+pub async fn read_events(
     signers: &mut [Signer],
+    query: fn(Option<EventKey>) -> EventQuery,
     max_pages: usize,
     mut each: impl FnMut(EventAnswer),
 ) -> Result<bool> {
     let mut after = None;
     for _ in 0..max_pages {
-        let page = first_answer(signers, routes::EVENTS, &EventQuery::open(after)).await?;
+        let page = first_answer(signers, routes::EVENTS, &query(after)).await?;
         page.events.into_iter().for_each(&mut each);
         let Some(next) = page.next else { return Ok(true) };
         after = Some(next);

@@ -229,9 +229,7 @@ async fn follow(payer: &mut Payer, payments: &mut [Payment]) {
                 bar.step();
             }
         };
-        if let Err(error) = batches::look_up(&mut payer.signers, asked, known).await {
-            Progress::new().warn(format!("{error:#}"));
-        }
+        known::ask_if_there(&mut payer.signers, asked, known).await;
     }
 }
 

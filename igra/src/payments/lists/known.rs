@@ -111,11 +111,11 @@ async fn find_under(source: &str, payments: &mut [Payment], payer: &mut Payer) -
 
 /// The silence of one member only leaves lines in doubt.
 pub async fn ask_if_there(
-    member: &mut [Signer],
+    signers: &mut [Signer],
     asked: Vec<(EventKey, usize)>,
     known: impl FnMut(usize, EventAnswer),
 ) {
-    if let Err(error) = batches::look_up(member, asked, known).await {
+    if let Err(error) = batches::look_up(signers, asked, known).await {
         Progress::new().warn(format!("{error:#}"));
     }
 }

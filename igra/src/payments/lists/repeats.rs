@@ -4,7 +4,7 @@
 use std::collections::{BTreeSet, HashMap, HashSet};
 
 use anyhow::{Result, ensure};
-use igra_api::{EventAnswer, EventQuery, routes};
+use igra_api::{EventAnswer, EventQuery};
 use igra_core::SessionState;
 use igra_events::{Request, event_key};
 
@@ -16,7 +16,10 @@ use super::{
 };
 use crate::{
     connect::Signer,
-    payments::{follow::moves_same_money, payer::Payer},
+    payments::{
+        follow::{moves_same_money, read_events},
+        payer::Payer,
+    },
     terminal::Progress,
 };
 
@@ -153,22 +156,17 @@ pub async fn in_history(payments: &[Payment], signers: &mut [Signer]) -> Result<
 /// may have missed open ones.
 async fn each_event(signers: &mut [Signer], mut seen: impl FnMut(&EventAnswer)) -> Result<()> {
     let mut has_final_ones = false;
-    'members: for signer in signers {
-        let mut after = None;
-        loop {
-            let query = if has_final_ones { EventQuery::open(after) } else { EventQuery::all(after) };
-            let page = match signer.call(routes::EVENTS, &query).await {
-                Ok(page) => page,
-                Err(error) => {
-                    Progress::new().warn(format!("{error:#}"));
-                    continue 'members;
-                }
-            };
-            page.events.iter().filter(|event| event.state != SessionState::Void).for_each(&mut seen);
-            let Some(next) = page.next else { break };
-            after = Some(next);
+    for member in signers.chunks_mut(1) {
+        let query = if has_final_ones { EventQuery::open } else { EventQuery::all };
+        let unless_void = |event: EventAnswer| {
+            if event.state != SessionState::Void {
+                seen(&event);
+            }
+        };
+        match read_events(member, query, usize::MAX, unless_void).await {
+            Ok(_) => has_final_ones = true,
+            Err(error) => Progress::new().warn(format!("{error:#}")),
         }
-        has_final_ones = true;
     }
     ensure!(
         has_final_ones,
