@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use anyhow::{Context, Result, bail, ensure};
 use hex::FromHex;
 use igra_api::Open;
-use igra_config::{ApiSource, PublicKey};
+use igra_config::PublicKey;
 use igra_crds::SignerGroup;
 use igra_events::{ApprovalJson, Request, RequestJson};
 use igra_group::{GroupId, Network};
@@ -49,40 +49,32 @@ impl Wallet {
 impl Source {
     /// Finds the source by its name, or takes the only one. This person must be allowed to sign for it.
     pub fn choose(rules: &Rules, wanted: Option<&str>, key: Option<ApproverKey>) -> Result<Self> {
-        let public_key = key.as_ref().map(ApproverKey::public_key);
-        let me = rules
-            .policy
-            .approvers
-            .iter()
-            .find(|approver| Some(&approver.public_key) == public_key.as_ref())
-            .map(|approver| approver.name.clone());
-        let fits =
-            |api: &ApiSource| api.trust_ingress || me.as_ref().is_some_and(|me| api.approvers.contains(me));
-        let sources =
-            Vec::from_iter(rules.sources().filter(|(name, _)| wanted.is_none_or(|wanted| *name == wanted)));
+        let name = &rules.name;
+        let mut sources = rules.sources().filter(|(name, _)| wanted.is_none_or(|wanted| *name == wanted));
+        let (source, api) = sources.next().with_context(|| match wanted {
+            Some(wanted) => format!("the policy {name} has no source {wanted} for requests"),
+            None => format!("the policy {name} has no source for requests"),
+        })?;
         // The same id under another source is another payment, so the source must not depend on who asks.
         ensure!(
-            sources.len() <= 1,
+            sources.next().is_none(),
             "the policy has several sources, and an id is paid once under each: choose one with --source"
         );
-        let Some((source, api)) = sources.iter().find(|(_, api)| fits(api)) else {
-            let (name, scheme) = (&rules.name, Open::Known(key.as_ref().map(ApproverKey::scheme)));
-            match (wanted, public_key) {
-                (Some(wanted), _) if sources.is_empty() => {
-                    bail!("the policy {name} has no source {wanted} for requests")
-                }
-                (None, _) if sources.is_empty() => bail!("the policy {name} has no source for requests"),
-                (_, Some(key)) => bail!(
-                    "the policy {name} lets nobody with your key ask for payments. To allow it, add this to its approvers, \
-                     and the name to the approvers of a source: {{name: YOU, scheme: {scheme}, publicKey: {key}}}"
-                ),
-                (_, None) => {
-                    bail!("you have no approver key on this machine, and the policy {name} asks for one")
-                }
-            }
-        };
+        let public_key = key.as_ref().map(ApproverKey::public_key);
+        let me = rules.policy.approvers.iter().find(|it| Some(&it.public_key) == public_key.as_ref());
+        let me = me.map(|me| me.name.clone()).filter(|me| api.approvers.contains(me));
+        if me.is_none() && !api.trust_ingress {
+            let Some(key) = key else {
+                bail!("you have no approver key on this machine, and the policy {name} asks for one");
+            };
+            let (scheme, key) = (Open::Known(key.scheme()), key.public_key());
+            bail!(
+                "the policy {name} lets nobody with your key ask for payments. To allow it, add this to its approvers, \
+                 and the name to the approvers of a source: {{name: YOU, scheme: {scheme}, publicKey: {key}}}"
+            );
+        }
         Ok(Self {
-            name: (*source).clone(),
+            name: source.clone(),
             without_token: api.without_token,
             needed: usize::from(api.approvals),
             signer: if api.trust_ingress { None } else { me.zip(key) },
