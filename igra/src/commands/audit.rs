@@ -84,7 +84,7 @@ impl Audit {
                 shown.extend(is_recent.then_some(entry));
             }
             let text = |entry: &AuditItem| match self.output {
-                Output::Text => visible(&entry.text).to_string() + "\n",
+                Output::Text => visible(&entry.text) + "\n",
                 Output::Json => format!("{}\n", entry.line),
             };
             match stdout().write_all(String::from_iter(shown.into_iter().map(text)).as_bytes()) {

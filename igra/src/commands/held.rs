@@ -55,10 +55,7 @@ impl Held {
             stops.iter().flat_map(about_stop).chain(held.iter().flat_map(about_payment)).collect();
         lines.extend(held.is_empty().then(|| "No payment is held.".to_owned()));
         lines.extend(after.map(|_| format!("More than these {MAX_SHOWN} payments are held.")));
-        println!(
-            "{}",
-            Vec::from_iter(lines.iter().map(|line| visible(line).to_string())).join("\n").trim_end()
-        );
+        println!("{}", Vec::from_iter(lines.iter().map(|line| visible(line))).join("\n").trim_end());
         Ok(())
     }
 }

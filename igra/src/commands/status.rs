@@ -7,7 +7,7 @@ use clap::Args;
 use igra_api::{ErrorCode, EventAnswer, EventQuery, GroupAnswer, MemberAnswer, routes};
 use igra_config::text::visible;
 use igra_core::{Says, SessionState};
-use igra_crds::{MemberStatus, SettingsState, SignerGroup, SignerGroupStatus};
+use igra_crds::{MemberStatus, SettingsState, SignerGroup, SignerGroupStatus, convert::wallet};
 use serde_json::{Value, json};
 
 use crate::{
@@ -145,12 +145,8 @@ async fn look_inside(signers: &mut [Signer]) -> Result<Inside> {
 fn print_group(cluster: &Cluster, group: &SignerGroup, status: &SignerGroupStatus, is_halted: bool) {
     let name = group.metadata.name.as_deref().unwrap_or_default();
     let threshold = status.threshold.as_deref().unwrap_or("?");
-    let network = serde_json::to_value(group.spec.network).unwrap_or_default();
-    println!(
-        "{name}: {threshold} on {}, in namespace {}\n",
-        network.as_str().unwrap_or("?"),
-        cluster.namespace
-    );
+    let network = wallet::network(group.spec.network);
+    println!("{name}: {threshold} on {network}, in namespace {}\n", cluster.namespace);
     match condition(status, "Ready") {
         // The status learns of a halt some seconds later.
         Some(ready) if ready.status == "True" && is_halted => println!("state    a member is halted"),

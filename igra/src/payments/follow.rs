@@ -37,7 +37,7 @@ pub fn summary(event: &EventAnswer) -> String {
     let memo = memo.map(|memo| format!(" ({memo})")).unwrap_or_default();
     let id = event.id.as_deref().map(|id| format!("{id}: ")).unwrap_or_default();
     let to = named(event.recipient.as_deref().unwrap_or("?"), event.recipient_name.as_deref());
-    visible(&format!("{id}{} to {to}{memo}", event.amount_sompi.unwrap_or_default())).to_string()
+    visible(&format!("{id}{} to {to}{memo}", event.amount_sompi.unwrap_or_default()))
 }
 
 /// The output of `igra` has `explanation` also where it is null.

@@ -13,6 +13,7 @@ use crate::{
     connect::{ClusterGroup, Signer, Target, group_view},
     keys::{Credentials, KeyFile},
     payments::{
+        lookup::known_sources,
         request::{Source, Wallet},
         rules::Rules,
     },
@@ -160,7 +161,7 @@ impl Payer {
 
     /// The sources that the members remember and the policy has no more. Lines of a list may have been paid under them.
     pub async fn former_sources(&mut self) -> BTreeSet<String> {
-        let names = self.views().await.into_iter().filter_map(|view| view.known_sources).flatten();
-        names.map(|name| name.0).filter(|name| !self.rules.has_source(name)).collect()
+        let known = known_sources(&mut self.signers).await.unwrap_or_default();
+        known.into_iter().filter(|name| !self.rules.has_source(name)).collect()
     }
 }

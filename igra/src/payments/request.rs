@@ -7,7 +7,7 @@ use hex::FromHex;
 use igra_api::Open;
 use igra_config::PublicKey;
 use igra_crds::SignerGroup;
-use igra_events::{ApprovalJson, Request, RequestJson};
+use igra_events::{ApprovalJson, Request, RequestJson, SignedRequest};
 use igra_group::{GroupId, Network};
 use igra_keys::ApproverKey;
 use kube::ResourceExt;
@@ -92,17 +92,9 @@ impl Source {
         let mut json = RequestJson {
             network: Some(wallet.network.to_string()),
             group: Some(wallet.group.to_string()),
-            source: request.source,
-            id: request.id,
-            recipient: request.recipient,
-            amount_sompi: request.amount.0.to_string().into(),
-            deadline: request.deadline,
-            memo: request.memo,
-            approvals: Vec::new(),
+            ..RequestJson::from(SignedRequest { request, approvals: Vec::new() })
         };
-        if self.signer.is_some() {
-            self.add_signature(wallet, &mut json)?;
-        }
+        self.add_signature(wallet, &mut json)?;
         Ok(json)
     }
 

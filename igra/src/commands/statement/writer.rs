@@ -61,11 +61,11 @@ impl Totals {
         self.items += 1;
         if let Some(balance) = &mut self.balance {
             let after = if item.kind == Kind::Deposit {
-                balance.0.checked_add(amount.0)
+                balance.checked_add(amount)
             } else {
-                balance.0.checked_sub(amount.0)
+                balance.checked_sub(amount)
             };
-            *balance = Sompi(after.with_context(|| format!("{} does not fit the balance", item.key))?);
+            *balance = after.with_context(|| format!("{} does not fit the balance", item.key))?;
         }
         Ok(())
     }

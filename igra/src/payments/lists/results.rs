@@ -15,10 +15,6 @@ use igra_events::{
     list::{Amount, table},
 };
 use igra_group::{GroupId, Sompi};
-use serde::{
-    Deserialize,
-    de::{IntoDeserializer, value},
-};
 
 use super::lines::{Payment, Recorded};
 use crate::{
@@ -182,8 +178,7 @@ impl Results {
 
 impl Fate {
     pub fn state(&self) -> Option<SessionState> {
-        let name: value::StringDeserializer<value::Error> = self.state.to_lowercase().into_deserializer();
-        SessionState::deserialize(name).ok()
+        serde_json::from_value(self.state.to_lowercase().into()).ok()
     }
 
     pub fn sompi(&self) -> Option<Sompi> {
