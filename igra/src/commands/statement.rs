@@ -11,7 +11,7 @@ use std::{
 use anyhow::{Context, Result, bail, ensure};
 use clap::{Args, ValueEnum};
 use igra_api::{ErrorCode, FeedGap, FeedItem, FeedItemKind, FeedPage, FeedQuery, Identity, routes};
-use serde::Serialize;
+use igra_core::UnixSeconds;
 
 use self::{
     period::Bound,
@@ -55,13 +55,6 @@ enum Format {
     Json,
 }
 
-/// A time for which a member cannot account, in seconds since 1970.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-struct Span {
-    from: u64,
-    to: u64,
-}
-
 /// What one member knows of the period.
 struct Offer {
     signer: Signer,
@@ -97,9 +90,8 @@ impl Statement {
                 "the statement is not complete: the books of {member} are final only up to {end}. Try it later, or with --to {end}"
             );
         }
-        let spans = Vec::from_iter(
-            unaccounted.iter().map(|span| format!("from {} to {}", time(span.from), time(span.to))),
-        );
+        let span = |gap: &FeedGap| format!("from {} to {}", time(gap.from.0), time(gap.to.0));
+        let spans = Vec::from_iter(unaccounted.iter().map(span));
         ensure!(
             spans.is_empty(),
             "the statement is not complete: {member} cannot account for the time {}. That time is not final yet, or this \
@@ -129,7 +121,7 @@ impl Statement {
         // Without --to, a member that has stood still for a week knows the whole of a period that is a week shorter.
         let latest = offers.iter().map(|offer| offer.head.to).max().unwrap_or(0);
         let unknown = |Offer { head, .. }: &Offer| {
-            let seconds: u64 = head.unaccounted.iter().map(|span| span.to - span.from + 1).sum();
+            let seconds: u64 = head.unaccounted.iter().map(|gap| gap.to.0 - gap.from.0 + 1).sum();
             seconds + (latest - head.to)
         };
         offers.sort_by_key(unknown);
@@ -201,9 +193,10 @@ impl Offer {
         let to = to.unwrap_or(checked.max(from + 1));
         let until = to.min(checked).max(from);
         let first = signer.call(routes::FEED, &query(None, Some(from), Some(until), 0)).await?;
-        let within = |gap: &FeedGap| Span { from: gap.from.0.clamp(from, to), to: gap.to.0.clamp(from, to) };
-        let mut unaccounted = Vec::from_iter(first.gaps.iter().map(within));
-        unaccounted.extend((until < to).then_some(Span { from: until, to }));
+        let within = |at: u64| UnixSeconds(at.clamp(from, to));
+        let mut unaccounted =
+            Vec::from_iter(first.gaps.iter().map(|gap| FeedGap::new(within(gap.from.0), within(gap.to.0))));
+        unaccounted.extend((until < to).then_some(FeedGap::new(UnixSeconds(until), UnixSeconds(to))));
         let opening = first.balance_sompi.map(|balance| balance.0).filter(|_| from <= checked);
         let head = Head { group, member: member.clone(), from, to, opening, unaccounted };
         let reach = Reach { through: until.min(checked), gaps: first.gaps.clone() };
@@ -270,8 +263,6 @@ fn is_closed_pipe(error: &anyhow::Error) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use igra_core::UnixSeconds;
-
     use super::*;
 
     #[test]

@@ -3,11 +3,11 @@
 use std::io::Write;
 
 use anyhow::{Context, Result, bail};
-use igra_api::{FeedItem, FeedItemKind as Kind, FeedOrigin, Open};
+use igra_api::{FeedGap, FeedItem, FeedItemKind as Kind, FeedOrigin, Open};
 use igra_group::{GroupId, Sompi};
 use serde_json::{Value, json};
 
-use super::{Format, Span};
+use super::Format;
 use crate::terminal::{as_text, time};
 
 const COLUMNS: [&str; 11] =
@@ -20,7 +20,8 @@ pub struct Head {
     pub from: u64,
     pub to: u64,
     pub opening: Option<Sompi>,
-    pub unaccounted: Vec<Span>,
+    /// The times for which the member cannot account.
+    pub unaccounted: Vec<FeedGap>,
 }
 
 /// The sums of the items so far, in sompi. They may be more than all coins that exist.
@@ -83,13 +84,9 @@ impl<W: Write> Writer<W> {
                     head.opening,
                     &format!("group {}, by {}", head.group, head.member),
                 )?;
-                for Span { from, to } in &head.unaccounted {
-                    writer.balance(
-                        *from,
-                        "unaccounted",
-                        None,
-                        &format!("items may be missing until {}", time(*to)),
-                    )?;
+                for gap in &head.unaccounted {
+                    let memo = format!("items may be missing until {}", time(gap.to.0));
+                    writer.balance(gap.from.0, "unaccounted", None, &memo)?;
                 }
             }
             Format::Json => {
