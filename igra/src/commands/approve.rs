@@ -11,7 +11,7 @@ use clap::Args;
 use hex::FromHex;
 use igra_crds::PaymentRequest;
 use igra_events::{ApprovalJson, Request, RequestJson};
-use igra_group::{Approver, Network, PublicKey};
+use igra_group::{Approver, PublicKey};
 use igra_tx::EventKey;
 use k8s_openapi::jiff::Timestamp;
 
@@ -119,7 +119,8 @@ impl Approve {
             "this is a request to another group than --config"
         );
         let request = asked.json.request()?;
-        self.ask(&request, network, &format!("the group {group} on {network}"), None)?;
+        request.check(network)?;
+        self.ask(&request, &format!("the group {group} on {network}"), None)?;
         let key = personal::read(key, self.from.key_file.scheme.into())?;
         let approver = self.name.clone().unwrap_or_else(|| key.public_key());
         let (hash, scheme) = (request.hash(network, group), key.scheme());
@@ -165,12 +166,7 @@ impl Approve {
         if let Some(refusal) = payer.rules.refusal(&request.recipient, request.amount) {
             anyhow::bail!(refusal);
         }
-        self.ask(
-            &request,
-            payer.wallet.network,
-            &group,
-            payer.rules.policy.destinations.name_of(&request.recipient),
-        )?;
+        self.ask(&request, &group, payer.rules.policy.destinations.name_of(&request.recipient))?;
         for name in payer.source.name_signatures(&payer.rules, payer.wallet, &mut asked.json)? {
             Progress::new()
                 .warn(format!("the signature of {name:?} is removed: no approver of this source made it"));
@@ -180,8 +176,7 @@ impl Approve {
     }
 
     /// Shows the payment, and fails unless the person agrees.
-    fn ask(&self, request: &Request, network: Network, from: &str, name: Option<&str>) -> Result<()> {
-        request.check(network)?;
+    fn ask(&self, request: &Request, from: &str, name: Option<&str>) -> Result<()> {
         eprintln!("{} from {from} to {}", request.amount, follow::named(&request.recipient, name));
         eprintln!("source {}, id {:?}, memo {:?}", request.source, request.id, request.memo);
         if let Some(deadline) = request.deadline {

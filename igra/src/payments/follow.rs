@@ -70,22 +70,16 @@ impl Likeness {
     }
 
     /// Why a paid id does not show that the request is paid.
-    pub fn doubt(self, id: &str, transaction: Option<&str>) -> Option<String> {
-        let paid = || {
-            format!("the id {id} was paid by the transaction {}", transaction.unwrap_or("of another member"))
+    pub fn doubt(self, id: &str, transaction: &str) -> Option<String> {
+        let doubt = match self {
+            Self::Same | Self::SameMoney => return None,
+            Self::Other => "a member has another payment under it. A new payment needs a new id",
+            Self::Unknown => {
+                "its amount and address are not known to any member here. Look at the chain: only if that was \
+                 another payment, give this one a new id"
+            }
         };
-        match self {
-            Self::Same | Self::SameMoney => None,
-            Self::Other => Some(format!(
-                "{}, but a member has another payment under it. A new payment needs a new id",
-                paid()
-            )),
-            Self::Unknown => Some(format!(
-                "{}, but its amount and address are not known to any member here. Look at the chain: only if that was \
-                 another payment, give this one a new id",
-                paid()
-            )),
-        }
+        Some(format!("the id {id} was paid by the transaction {transaction}, but {doubt}"))
     }
 }
 

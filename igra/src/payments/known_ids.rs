@@ -44,7 +44,7 @@ pub fn confirmed(
     let likeness = |event: &EventAnswer| Likeness::of(event, request, payer.wallet.network);
     let paid = events.into_iter().filter(|event| is_done(event.state));
     let event = paid.max_by_key(likeness).context("no member here says that it is paid")?;
-    match likeness(&event).doubt(&request.id, Some(&transaction_of(&event))) {
+    match likeness(&event).doubt(&request.id, &transaction_of(&event)) {
         Some(doubt) => bail!(doubt),
         None => Ok(event),
     }

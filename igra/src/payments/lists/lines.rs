@@ -102,7 +102,7 @@ impl Payment {
 
     /// Why its paid id does not show that it is paid.
     pub fn doubt(&self) -> Option<String> {
-        self.has_paid_id().then(|| self.likeness.doubt(&self.request.id, self.transaction.as_deref()))?
+        self.likeness.doubt(&self.request.id, self.transaction.as_deref().filter(|_| self.has_paid_id())?)
     }
 
     /// A payment that one member denies is under way too, because the others may pay it. So is a settled one whose

@@ -105,7 +105,6 @@ pub async fn in_group(payments: &[Payment], payer: &mut Payer) -> Result<Vec<Pro
         }
     })
     .await?;
-    problems.sort();
     Ok(problems)
 }
 
