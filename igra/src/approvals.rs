@@ -16,7 +16,6 @@ use igra_api::routes;
 use igra_core::{Ruling, Says, UnixSeconds};
 use igra_crds::convert::group_of;
 use igra_group::Group;
-use igra_keys::ApproverKey;
 use k8s_openapi::jiff::Timestamp;
 
 use crate::{
@@ -61,13 +60,10 @@ impl Contact {
         Ok(Self { group, signers, access: Some(reached.access) })
     }
 
-    fn key(&self, file: &KeyFile) -> Result<ApproverKey> {
-        Credentials::key(self.access.as_ref(), file)?
-            .context("you have no approver key for this group here: name its file with --key")
-    }
-
-    fn sign(&self, says: Says, key: &ApproverKey) -> Ruling {
-        Ruling { public_key: key.public_key(), signature: key.sign(&says.hash(self.group.id()).0), says }
+    fn sign(&self, says: Says, file: &KeyFile) -> Result<Ruling> {
+        let key = Credentials::key(self.access.as_ref(), file)?
+            .context("you have no approver key for this group here: name its file with --key")?;
+        Ok(Ruling { public_key: key.public_key(), signature: key.sign(&says.hash(self.group.id()).0), says })
     }
 
     /// Gives a ruling to each member, and returns those that have it. They pass it on to the others.

@@ -32,7 +32,7 @@ impl Contact {
         }
         eprintln!("You sign the address and the amount. A name or a memo is only somebody's word.");
         confirm::ask("Say yes to this payment?", is_agreed)?;
-        let ruling = self.sign(Says::Yes { event: key, payload }, &self.key(file)?);
+        let ruling = self.sign(Says::Yes { event: key, payload }, file)?;
         progress.done(format!("{} took your yes", self.send(&ruling, &progress).await?.join(", ")));
         if let Ok(event) = first_answer(&mut self.signers, route, &()).await {
             println!("{}", visible(event.why()));

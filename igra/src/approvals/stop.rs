@@ -50,7 +50,7 @@ impl StopFlags {
     ) -> Result<Stop> {
         let says = Says::Stop { time: now(), reason: self.reason.clone(), event };
         ensure!(says.is_well_formed(), "a reason has from 1 to {MAX_REASON_BYTES} bytes, in one line");
-        let ruling = contact.sign(says, &contact.key(&self.key_file)?);
+        let ruling = contact.sign(says, &self.key_file)?;
         let hash = ruling.says.hash(contact.group.id());
         progress.done(format!("{} took the stop {hash}", contact.send(&ruling, progress).await?.join(", ")));
         let began = Instant::now();

@@ -155,7 +155,7 @@ impl Approve {
         } else {
             let is_same = asked.json.signed_for()? == (payer.wallet.network, payer.wallet.group);
             ensure!(is_same, "this is a request to another group than {group}");
-            known_ids::find(payer, &request).await?;
+            known_ids::ask_all(payer, &request.source, &request.id).await?;
         }
         ensure!(
             request.source == payer.source.name,

@@ -74,9 +74,8 @@ impl Cancel {
         ensure_unpaid(&payment)?;
         // A member that does not know the event must not take it later.
         let mut requests = sources.into_iter().map(|source| (source, id.clone()));
-        let request =
-            requests.find(|(source, id)| event_key(group.wallet.network, source, id) == payment.key);
-        let command = Command::Cancel { event: payment.key, reason: self.reason.clone(), request };
+        let request = requests.find(|(source, id)| event_key(group.wallet.network, source, id) == key);
+        let command = Command::Cancel { event: key, reason: self.reason.clone(), request };
         let commands = signers.iter_mut().map(|signer| (signer, command.clone())).collect();
         let answers = admin_commands::send(commands, group.wallet.group, || {
             Credentials::key(group.access.as_ref(), &self.key_file)
@@ -103,7 +102,7 @@ impl Cancel {
                 Err(error) => failures.add(&signer.member, error, &progress),
             }
         }
-        let payment = payment.ask_again(signers).await;
+        let payment = Payment::ask(key, self.which.source.clone(), signers).await;
         payment.print(self.output);
         ensure_unpaid(&payment)?;
         if !payment.events().any(|event| event.state == SessionState::Void) {

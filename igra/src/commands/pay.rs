@@ -103,7 +103,7 @@ impl Pay {
         }
         let signed = payer.source.sign(payer.wallet, request.clone())?;
         let (id, progress) = (&request.id, Progress::new());
-        let known = match known_ids::find(&mut payer, &request).await {
+        let known = match known_ids::ask_all(&mut payer, &request.source, id).await {
             Err(error) if is_refusal(&error, ErrorCode::Forbidden) && timeout.is_zero() => {
                 progress.warn("your token may not read, so earlier payments are not looked for");
                 Vec::new()

@@ -10,11 +10,6 @@ use crate::payments::{
     payer::Payer,
 };
 
-/// What each member has under the request's id.
-pub async fn find(payer: &mut Payer, request: &Request) -> Result<Vec<EventAnswer>> {
-    ask_all(payer, &request.source, &request.id).await
-}
-
 /// Says why an id of a former source is not sent.
 pub fn under_former_source(id: &str, source: &str, event: &EventAnswer) -> String {
     let gone = format!("the source {source}, which the policy has no more");
@@ -59,7 +54,7 @@ pub async fn confirm(payer: &mut Payer, request: &Request, event: EventAnswer) -
     confirmed(payer, request, [event].into_iter().chain(others))
 }
 
-/// Fails only if no member answers.
+/// What each member has under an id. Fails only if no member answers.
 pub async fn ask_all(payer: &mut Payer, source: &str, id: &str) -> Result<Vec<EventAnswer>> {
     let key = event_key(payer.wallet.network, source, id);
     let mut answers = join_all(payer.signers.iter_mut().map(|signer| view_of(signer, key))).await;

@@ -132,10 +132,7 @@ async fn check_and_show(
     options: &Options,
 ) -> Result<usize> {
     if !options.allow_doubles {
-        let double = |(line, first)| {
-            (line, format!("the same payment as on line {first}; if you mean that, add --allow-doubles"))
-        };
-        lines::refuse(check::doubles(payments).into_iter().map(double).collect())?;
+        lines::refuse(check::doubles(payments))?;
     }
     let progress = Progress::new();
     progress.doing("asking the group which payments it has already");

@@ -39,7 +39,7 @@ struct Unknown(String);
 
 /// A payment, as the members show it.
 pub struct Payment {
-    pub key: EventKey,
+    key: EventKey,
     source: Option<String>,
     /// Each member's answer. `None` if it does not know the payment.
     answers: Vec<(String, Result<Option<EventAnswer>>)>,
@@ -131,10 +131,6 @@ impl Payment {
         let answers =
             signers.iter_mut().map(async |signer| (signer.member.clone(), view_of(signer, key).await));
         Self { key, source, answers: join_all(answers).await }
-    }
-
-    pub async fn ask_again(self, signers: &mut [Signer]) -> Self {
-        Self::ask(self.key, self.source, signers).await
     }
 
     /// The views of the members that know it.

@@ -8,7 +8,7 @@ use igra_config::{Scope, VolumeRule};
 use igra_core::SessionState;
 use igra_group::Sompi;
 
-use super::lines::Payment;
+use super::lines::{Payment, Problem};
 use crate::{connect::first_answer, payments::payer::Payer};
 
 /// Roughly the fee of one payment in a full transaction, and that of the rest of a transaction, on a quiet network.
@@ -17,11 +17,12 @@ const FEE_OF_TRANSACTION: u64 = 1_000_000;
 /// A signer shows this many destinations of a volume: the fullest ones.
 const SHOWN_DESTINATIONS: usize = 100;
 
-/// The lines that repeat an earlier one under another id, each with that earlier line.
-pub fn doubles(payments: &[Payment]) -> Vec<(usize, usize)> {
+/// The lines that repeat an earlier one under another id.
+pub fn doubles(payments: &[Payment]) -> Vec<Problem> {
     let mut lines = BTreeMap::new();
     let doubles = payments.iter().filter_map(|Payment { line, request, .. }| {
-        Some((*line, lines.insert((&request.recipient, request.amount, &request.memo), *line)?))
+        let first = lines.insert((&request.recipient, request.amount, &request.memo), *line)?;
+        Some((*line, format!("the same payment as on line {first}; if you mean that, add --allow-doubles")))
     });
     doubles.collect()
 }

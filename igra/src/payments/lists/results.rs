@@ -35,7 +35,8 @@ pub struct Results {
     pub left: Vec<Fate>,
     /// The sources under which earlier runs sent lines, and which the policy has no more.
     pub former_sources: BTreeSet<String>,
-    wallet: Wallet,
+    /// The id of the group that pays, as the file has it.
+    group: String,
     /// The group whose payments this one knows.
     predecessor: Option<GroupId>,
 }
@@ -70,8 +71,9 @@ impl Results {
         is_source: impl Fn(&str) -> bool,
     ) -> Result<Self> {
         let context = format!("could not go on from {}", file.display());
+        let group = wallet.group.to_string();
         let mut results =
-            Self { file, left: Vec::new(), former_sources: BTreeSet::new(), wallet, predecessor };
+            Self { file, left: Vec::new(), former_sources: BTreeSet::new(), group, predecessor };
         if results.file.exists() {
             results.read(payments, is_source).context(context)?;
         }
@@ -85,8 +87,8 @@ impl Results {
             let file = File::create(&unfinished)?;
             let mut writer = csv::Writer::from_writer(&file);
             writer.write_record(COLUMNS)?;
-            let group = self.wallet.group.to_string();
-            payments.iter().try_for_each(|payment| writer.write_record(Fate::of(payment, &group).cells()))?;
+            let group = &self.group;
+            payments.iter().try_for_each(|payment| writer.write_record(Fate::of(payment, group).cells()))?;
             self.left.iter().try_for_each(|fate| writer.write_record(fate.cells()))?;
             writer.flush()?;
             file.sync_all()?;
@@ -114,27 +116,21 @@ impl Results {
         let ids = payments.iter().map(|payment| as_text(&payment.request.id));
         let mut by_id: HashMap<String, Vec<usize>> = HashMap::with_capacity(payments.len());
         ids.enumerate().for_each(|(at, id)| by_id.entry(id).or_default().push(at));
-        let group = self.wallet.group.to_string();
         for row in rows {
             let row = row?;
             let fate = Fate::new(places.map(|place| place.map_or("", |at| row.field(at)).to_owned()));
             // The ids =1 and '=1 have the same cell. The file has them in the order of the list.
             let unseen = |at: &&usize| payments[**at].recorded == Recorded::Nothing;
             match by_id.get(&as_text(&fate.id)).and_then(|places| places.iter().find(unseen)).copied() {
-                Some(at) => self.go_on(&mut payments[at], &fate, &group, &is_source)?,
+                Some(at) => self.go_on(&mut payments[at], &fate, &is_source)?,
                 None => self.left.push(fate),
             }
         }
         Ok(())
     }
 
-    fn go_on(
-        &mut self,
-        payment: &mut Payment,
-        fate: &Fate,
-        group: &str,
-        is_source: impl Fn(&str) -> bool,
-    ) -> Result<()> {
+    fn go_on(&mut self, payment: &mut Payment, fate: &Fate, is_source: impl Fn(&str) -> bool) -> Result<()> {
+        let group = &self.group;
         let (paying_group, source) = fate.payer.split_once('/').unwrap_or_default();
         let is_former = !is_source(source);
         let is_inherited = self.predecessor.is_some_and(|old| old.to_string() == paying_group);
