@@ -4,7 +4,7 @@ mod replace;
 
 use std::{path::PathBuf, time::Duration};
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, anyhow, bail, ensure};
 use clap::{Args, builder::ArgPredicate};
 use igra_api::{ErrorCode, EventAnswer};
 use igra_core::SessionState;
@@ -170,16 +170,12 @@ impl Pay {
         if let Some(address) = named {
             Progress::new().done(format!("{recipient} is {address}"));
         }
-        let recipient = list::address(named.unwrap_or(recipient), payer.wallet.network).map_err(|why| {
-            anyhow::anyhow!(
-                "{why}{}",
-                if recipient.contains(':') {
-                    ""
-                } else {
-                    ", and it is no name on which the policy and all members agree"
-                }
-            )
-        })?;
+        let hint = match recipient.contains(':') {
+            true => "",
+            false => ", and it is no name on which the policy and all members agree",
+        };
+        let recipient = list::address(named.unwrap_or(recipient), payer.wallet.network)
+            .map_err(|why| anyhow!("{why}{hint}"))?;
         let named = self.id.clone().or_else(|| self.replaces.as_deref().map(replace::id_after));
         let id = named.unwrap_or_else(|| id_of(&recipient, amount, &self.memo));
         Ok(Request {

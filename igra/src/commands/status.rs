@@ -14,7 +14,7 @@ use crate::{
     cluster::{Cluster, ready::condition},
     connect::{ClusterGroup, Signer, Target, first_answer, is_refusal},
     payments::{event_json, read_events, summary},
-    terminal::{Output, time},
+    terminal::{Output, in_words, time},
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -85,10 +85,7 @@ impl Status {
                 match &inside {
                     Ok(inside) => print_payments(inside),
                     Err(error) => {
-                        println!(
-                            "\nMoney and payments are not shown: {}",
-                            crate::terminal::output::in_words(error)
-                        )
+                        println!("\nMoney and payments are not shown: {}", in_words(error))
                     }
                 }
             }
@@ -252,7 +249,7 @@ fn as_json(cluster: &Cluster, group: &SignerGroup, inside: &Result<Inside>) -> V
     });
     match inside {
         Ok(inside) => inside.add_to(&mut all),
-        Err(error) => all["unknown"] = crate::terminal::output::in_words(error).into(),
+        Err(error) => all["unknown"] = in_words(error).into(),
     }
     all
 }

@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 use crate::{
     connect::Signer,
     payments::follow::{event_json, summary, view_of},
-    terminal::Output,
+    terminal::{Output, in_words},
 };
 
 /// Which payment is meant.
@@ -151,11 +151,9 @@ impl Payment {
         }
         for (member, answer) in &self.answers {
             let text = match answer {
-                Ok(Some(event)) => {
-                    format!("{}. {}", event.state_name(), event.why())
-                }
+                Ok(Some(event)) => format!("{}. {}", event.state_name(), event.why()),
                 Ok(None) => "does not know it".to_owned(),
-                Err(error) => crate::terminal::output::in_words(error),
+                Err(error) => in_words(error),
             };
             println!("\n{member}: {}", visible(&text));
         }
@@ -164,7 +162,7 @@ impl Payment {
     fn as_json(&self) -> Value {
         let answer = |(member, answer): &(String, Result<Option<EventAnswer>>)| match answer {
             Ok(event) => json!({"member": member, "event": event.as_ref().map(event_json)}),
-            Err(error) => json!({"member": member, "error": crate::terminal::output::in_words(error)}),
+            Err(error) => json!({"member": member, "error": in_words(error)}),
         };
         json!({"event": self.key, "source": self.source, "members": Vec::from_iter(self.answers.iter().map(answer))})
     }
