@@ -10,7 +10,7 @@ use igra_keys::{Entry, kaspawallet::FromKaspawallet};
 
 use crate::{
     cluster::{ClusterFlags, GroupName},
-    keys::{KeyPlaces, Passphrase, entries, member_name},
+    keys::{KeyPlaces, Passphrase, member_name},
     terminal::Progress,
 };
 
@@ -66,7 +66,7 @@ impl Join {
             existing: &self.existing,
             owners,
         };
-        let entry = entries::provide(name, &places, &progress).await?;
+        let entry = places.provide(name, &progress).await?;
         if let Some(seat) = &entry.kaspawallet {
             progress.done(format!(
                 "key {} of {}: compare that with the address that has your coins",

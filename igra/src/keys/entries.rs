@@ -7,7 +7,7 @@ use igra_keys::{Backup, Entry, PublicWallet};
 
 use crate::{
     cluster::is_forbidden,
-    keys::member::{self, KeyPlaces, Provided, State, secret_name},
+    keys::member::{self, KeyPlaces, State, secret_name},
     terminal::Progress,
 };
 
@@ -53,21 +53,9 @@ pub async fn named(
     }
     let mut members = Vec::new();
     for name in names {
-        members.push(Joined { entry: provide(name, places, progress).await?, keys: KeysAre::Here });
+        members.push(Joined { entry: places.provide(name, progress).await?, keys: KeysAre::Here });
     }
     Ok(members)
-}
-
-/// Makes sure that a member has keys, and says what that took.
-pub async fn provide(name: &str, places: &KeyPlaces<'_>, progress: &Progress) -> Result<Entry> {
-    let (entry, provided) = places.provide(name).await?;
-    let backup = places.backup(name);
-    progress.done(match provided {
-        Provided::Made => format!("keys of {name}, with a backup in {}", backup.display()),
-        Provided::Restored => format!("keys of {name} from the backup {}", backup.display()),
-        Provided::Present => format!("keys of {name} are there already"),
-    });
-    Ok(entry)
 }
 
 /// The members whose entries `igra join` has printed.

@@ -18,7 +18,7 @@ use kube::{
 };
 use zeroize::Zeroizing;
 
-use crate::{cluster::Cluster, keys::passphrase::Passphrase};
+use crate::{cluster::Cluster, keys::passphrase::Passphrase, terminal::Progress};
 
 /// Annotations of a member's Secret. They let this program compare keys without reading them.
 const PUBLIC_KEY: &str = "igra.dev/public-key";
@@ -44,17 +44,6 @@ pub enum State {
     Nothing,
     OnlyBackup(Backup),
     Complete(Backup),
-}
-
-/// What had to be done.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Provided {
-    /// The keys are new.
-    Made,
-    /// The Secret was made from the backup.
-    Restored,
-    /// Everything was there.
-    Present,
 }
 
 /// A member's Secret in the cluster.
@@ -136,22 +125,27 @@ impl KeyPlaces<'_> {
 
     /// Makes new keys only if the member has none. The backup is on the disk before the Secret is in the cluster, so
     /// after an interruption the next run continues with the same keys.
-    pub async fn provide(&self, member: &str) -> Result<(Entry, Provided)> {
+    pub async fn provide(&self, member: &str, progress: &Progress) -> Result<Entry> {
         let name = secret_name(self.group, member);
         let file = self.backup(member);
         match self.check(member).await? {
             State::Nothing => {
                 let (backup, secrets) = self.make(member, &file)?;
                 create(self.cluster, &secret(&name, &backup, &secrets, None)).await?;
-                Ok((entry(&backup), Provided::Made))
+                progress.done(format!("keys of {member}, with a backup in {}", file.display()));
+                Ok(entry(&backup))
             }
             State::OnlyBackup(backup) => {
                 let secrets = open(&backup, self.passphrase).with_context(|| file.display().to_string())?;
                 self.check_pin(member, secrets.signing().owners())?;
                 create(self.cluster, &secret(&name, &backup, &secrets, None)).await?;
-                Ok((entry(&backup), Provided::Restored))
+                progress.done(format!("keys of {member} from the backup {}", file.display()));
+                Ok(entry(&backup))
             }
-            State::Complete(backup) => Ok((entry(&backup), Provided::Present)),
+            State::Complete(backup) => {
+                progress.done(format!("keys of {member} are there already"));
+                Ok(entry(&backup))
+            }
         }
     }
 
