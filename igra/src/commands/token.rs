@@ -13,7 +13,10 @@ use serde_json::json;
 
 use crate::{
     connect::{GroupFlags, has_owners},
-    keys::{Card, Tokens, card::checked},
+    keys::{
+        Card, Tokens,
+        card::{checked, token_entry},
+    },
     payments::Wallet,
     terminal::{Output, Progress},
 };
@@ -86,9 +89,8 @@ impl Token {
             Action::New { name, role } => {
                 let name = checked(name)?;
                 let token = new_token();
-                let (hash, roles) =
-                    (TokenHash::of(token.as_bytes()), role.into_iter().map(Role::from).collect());
-                tokens.add(&TokenEntry { name: name.clone(), member: None, hash, roles, in_clear: false })?;
+                let roles = Vec::from_iter(role.into_iter().map(Role::from));
+                tokens.file.add(&token_entry(&name, TokenHash::of(token.as_bytes()), &roles))?;
                 tokens.write().await?;
                 std::println!("{}", *token);
                 progress.done(format!("the token of {name}; {DELAY}"));
@@ -113,7 +115,7 @@ impl Token {
                         "members with owners accept no admin token: add {name} to the policy's `administrators`"
                     ));
                 }
-                card.entries().iter().try_for_each(|entry| tokens.add(entry))?;
+                card.entries().iter().try_for_each(|entry| tokens.file.add(entry))?;
                 tokens.write().await?;
                 let orders = if card.admin_tokens.is_empty() || has_owners(&group) {
                     ""
@@ -126,9 +128,9 @@ impl Token {
                     card.approver()
                 ));
             }
-            Action::List { output } => list(&tokens.entries()?, output),
+            Action::List { output } => list(&tokens.file.entries()?, output),
             Action::Remove { name } => {
-                let removed = tokens.remove(&name)?;
+                let removed = tokens.file.remove(&name)?;
                 if removed.is_empty() {
                     // A second run is no failure, but a name in another spelling must not look like one.
                     let name = checked(name)?;

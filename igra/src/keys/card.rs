@@ -43,23 +43,21 @@ impl Card {
 
     /// The entries for the group's file of tokens.
     pub fn entries(&self) -> Vec<TokenEntry> {
-        let entry = |name: &str, member: Option<&String>, hash: &TokenHash, roles: &[Role]| TokenEntry {
-            name: name.to_owned(),
-            member: member.cloned(),
-            hash: *hash,
-            roles: roles.to_vec(),
-            in_clear: false,
-        };
         let usual = [
-            entry(&self.name, None, &self.api_token, &[Role::Submit, Role::Read]),
-            entry(&halt_name(&self.name), None, &self.halt_token, &[Role::Halt]),
+            token_entry(&self.name, self.api_token, &[Role::Submit, Role::Read]),
+            token_entry(&halt_name(&self.name), self.halt_token, &[Role::Halt]),
         ];
-        let admin = self
-            .admin_tokens
-            .iter()
-            .map(|(member, hash)| entry(&self.name, Some(member), hash, &[Role::Admin]));
+        let admin = self.admin_tokens.iter().map(|(member, hash)| TokenEntry {
+            member: Some(member.clone()),
+            ..token_entry(&self.name, *hash, &[Role::Admin])
+        });
         usual.into_iter().chain(admin).collect()
     }
+}
+
+/// The entry of a token that all members accept.
+pub fn token_entry(name: &str, hash: TokenHash, roles: &[Role]) -> TokenEntry {
+    TokenEntry { name: name.to_owned(), member: None, hash, roles: roles.to_vec(), in_clear: false }
 }
 
 /// The name of a person's token that can only halt.

@@ -22,12 +22,12 @@ use crate::{
 pub struct Tokens {
     api: Api<Secret>,
     secret: Secret,
-    file: File,
+    pub file: File,
 }
 
 /// Entries stay as they were written. A token that an older file has in clear must not turn into an administrator's.
 #[derive(Serialize, Deserialize)]
-struct File {
+pub struct File {
     tokens: Vec<serde_yaml::Value>,
 }
 
@@ -55,21 +55,9 @@ impl Tokens {
         Ok(serde_json::from_value(json!({"metadata": {"name": name}, "stringData": {TOKENS_FILE: file}}))?)
     }
 
-    pub fn entries(&self) -> Result<Vec<TokenEntry>> {
-        self.file.entries()
-    }
-
-    pub fn add(&mut self, entry: &TokenEntry) -> Result<()> {
-        self.file.add(entry)
-    }
-
-    pub fn remove(&mut self, user: &str) -> Result<Vec<String>> {
-        self.file.remove(user)
-    }
-
     /// Fails if somebody else has changed the Secret meanwhile.
     pub async fn write(mut self) -> Result<()> {
-        self.entries().context("the signers would refuse this")?;
+        self.file.entries().context("the signers would refuse this")?;
         let (name, text) = (self.secret.name_any(), serde_yaml::to_string(&self.file)?);
         self.secret
             .data
@@ -85,12 +73,12 @@ impl Tokens {
 }
 
 impl File {
-    fn entries(&self) -> Result<Vec<TokenEntry>> {
+    pub fn entries(&self) -> Result<Vec<TokenEntry>> {
         Ok(TokensFile::parse(Path::new(TOKENS_FILE), serde_yaml::to_string(self)?.as_bytes())?.tokens)
     }
 
     /// An entry that is there already stays as it is.
-    fn add(&mut self, entry: &TokenEntry) -> Result<()> {
+    pub fn add(&mut self, entry: &TokenEntry) -> Result<()> {
         let (entries, name) = (self.entries()?, &entry.name);
         if let Some(known) = entries.iter().find(|known| known.hash == entry.hash) {
             if known == entry {
@@ -111,7 +99,7 @@ impl File {
     }
 
     /// Removes a user's tokens, and returns their names. One with other roles than its name says is somebody else's.
-    fn remove(&mut self, user: &str) -> Result<Vec<String>> {
+    pub fn remove(&mut self, user: &str) -> Result<Vec<String>> {
         let extras = [(halt_name(user), Role::Halt), (format!("{user}-page"), Role::Read)];
         let is_theirs = |entry: &TokenEntry| {
             entry.name == user

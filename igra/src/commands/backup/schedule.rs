@@ -4,7 +4,7 @@ use std::{num::NonZeroUsize, time::Duration};
 
 use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
-use igra_config::{Role, TokenEntry, TokenHash};
+use igra_config::{Role, TokenHash};
 use igra_crds::SignerGroup;
 use igra_keys::new_token;
 use k8s_openapi::api::{
@@ -22,7 +22,7 @@ use zeroize::Zeroizing;
 use crate::{
     backup::bucket_of,
     cluster::Cluster,
-    keys::Tokens,
+    keys::{Tokens, card::token_entry},
     terminal::{Output, Progress},
 };
 
@@ -206,17 +206,11 @@ async fn give_token(cluster: &Cluster, group: &SignerGroup, name: &str) -> Resul
     let token =
         Zeroizing::new(token.with_context(|| format!("the Secret {name} is there, and has no {TOKEN}"))?.0);
     let hash = TokenHash::of(token.trim_ascii());
-    if tokens.entries()?.iter().any(|entry| entry.hash == hash) {
+    if tokens.file.entries()?.iter().any(|entry| entry.hash == hash) {
         return Ok(());
     }
-    tokens.remove(name)?;
-    tokens.add(&TokenEntry {
-        name: name.to_owned(),
-        member: None,
-        hash,
-        roles: vec![Role::Read],
-        in_clear: false,
-    })?;
+    tokens.file.remove(name)?;
+    tokens.file.add(&token_entry(name, hash, &[Role::Read]))?;
     tokens.write().await
 }
 
