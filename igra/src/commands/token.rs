@@ -117,11 +117,7 @@ impl Token {
                 }
                 card.entries().iter().try_for_each(|entry| tokens.file.add(entry))?;
                 tokens.write().await?;
-                let orders = if card.admin_tokens.is_empty() || has_owners(&group) {
-                    ""
-                } else {
-                    ", and give every order"
-                };
+                let orders = if admin && !has_owners(&group) { ", and give every order" } else { "" };
                 progress.done(format!("{name} can send requests, look and halt{orders}; {DELAY}"));
                 progress.done(format!(
                     "for a source that needs signatures, add {name} to its approvers, and this to those of the policy: {}",
