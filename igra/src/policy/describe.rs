@@ -1,13 +1,12 @@
 //! Puts a signed policy into words. Owners sign what they read here, so no field may be left out.
 
-use std::collections::BTreeSet;
-
 use igra_config::{
     ApiSource, Approver, Binding, FeeRule, PolicyFile, SharedSettings, SignedPolicy, SourceKind, SourceRule,
 };
 use igra_group::Above;
-use k8s_openapi::jiff::Timestamp;
 use serde_json::json;
+
+use crate::terminal::time;
 
 type Both<'a> = (&'a SignedPolicy, &'a PolicyFile);
 
@@ -56,36 +55,26 @@ pub fn warnings(signed: &SignedPolicy, rules: &PolicyFile, old: Option<&SignedPo
     let delayed =
         old.filter(|old| old.owners().delay.is_some() && old.binding().owners == signed.binding().owners);
     let before = delayed.and_then(|old| old.rules("".as_ref()).ok());
-    let gaps =
-        before.iter().flat_map(|old| rules.sources.iter().filter_map(|source| gap(source, rules, old)));
-    let lines = before
-        .iter()
-        .flat_map(|old| old.restrictions.above.iter().filter_map(|line| former_line(line, rules, old)));
-    let idle = rules.restrictions.above.iter().flat_map(|line| idle_line(line, rules));
-    let administrators = without_administrator(rules, before.as_ref());
-    settings
-        .transport_ids
-        .keys()
-        .filter_map(warning)
-        .chain(gaps)
-        .chain(lines)
-        .chain(idle)
-        .chain(administrators)
-        .collect()
+    let mut found = Vec::from_iter(settings.transport_ids.keys().filter_map(warning));
+    if let Some(old) = &before {
+        found.extend(rules.sources.iter().filter_map(|source| gap(source, rules, old)));
+        found.extend(old.restrictions.above.iter().filter_map(|line| former_line(line, rules, old)));
+    }
+    found.extend(rules.restrictions.above.iter().flat_map(|line| idle_line(line, rules)));
+    found.extend(without_administrator(rules, before.as_ref()));
+    found
 }
 
 /// A removed administrator stops counting at once, and a new one only after the timelock.
 fn without_administrator(rules: &PolicyFile, during_timelock: Option<&PolicyFile>) -> Option<String> {
-    let keys = |policy: &PolicyFile| {
-        let people = policy.restrictions.administrators.iter().filter_map(|name| policy.approver(name));
-        BTreeSet::from_iter(people.map(|person| person.public_key.clone()))
-    };
+    let new = keys(rules, &rules.restrictions.administrators);
     let need = "only a person who may exec in the members' pods can end a halt";
-    if keys(rules).is_empty() {
+    if new.is_empty() {
         return Some(format!("Note: it names no `administrators`, so {need}."));
     }
-    let has_gap = during_timelock.is_some_and(|old| keys(old).is_disjoint(&keys(rules)));
-    has_gap.then(|| {
+    let old = during_timelock?;
+    let keeps_one = keys(old, &old.restrictions.administrators).iter().any(|key| new.contains(key));
+    (!keeps_one).then(|| {
         format!("Warning: it keeps no administrator of the last policy, so until the delay ends, {need}.")
     })
 }
@@ -126,16 +115,16 @@ fn gap(source: &SourceRule, rules: &PolicyFile, old: &PolicyFile) -> Option<Stri
             format!("Warning: until the delay ends, a message of {name} must fit its old settings too.");
         return (source.kind != before.kind).then_some(warning);
     };
-    let is_kept = |known: &&Approver| {
-        api.approvers
-            .iter()
-            .filter_map(|name| rules.approver(name))
-            .any(|new| new.public_key == known.public_key)
-    };
-    let kept = old_api.approvers.iter().filter_map(|name| old.approver(name)).filter(is_kept).count();
+    let new = keys(rules, &api.approvers);
+    let kept = keys(old, &old_api.approvers).iter().filter(|&key| new.contains(key)).count();
     (kept < usize::from(old_api.approvals)).then(|| {
         format!("Warning: {name} keeps too few of its approvers, and pays nothing until the delay ends. Add the new ones a delay earlier.")
     })
+}
+
+/// The public keys of these approvers of a policy.
+fn keys(policy: &PolicyFile, names: &[String]) -> Vec<String> {
+    names.iter().filter_map(|name| policy.approver(name)).map(|person| person.public_key.clone()).collect()
 }
 
 /// The old policy is named, because against a looser one of long ago nothing would loosen.
@@ -147,17 +136,13 @@ pub fn comparison(compared: Option<(&SignedPolicy, &[String])>) -> Vec<String> {
         ];
     };
     let head = if loosens.is_empty() { "It loosens nothing." } else { "It loosens:" };
-    let each = loosens.iter().map(|line| format!("- {line}"));
-    [String::new(), format!("It was compared with {}.", name(old)), head.to_owned()]
-        .into_iter()
-        .chain(each)
-        .collect()
+    let mut lines = vec![String::new(), format!("It was compared with {}.", name(old)), head.to_owned()];
+    lines.extend(loosens.iter().map(|line| format!("- {line}")));
+    lines
 }
 
 pub fn name(signed: &SignedPolicy) -> String {
-    let date =
-        i64::try_from(signed.binding().serial).ok().and_then(|seconds| Timestamp::from_second(seconds).ok());
-    format!("the policy {} of {}", signed.hash(), date.unwrap_or(Timestamp::MAX))
+    format!("the policy {} of {}", signed.hash(), time(signed.binding().serial))
 }
 
 fn shared(settings: &SharedSettings) -> Vec<String> {
