@@ -55,20 +55,6 @@ pub struct BackUp {
     output: Output,
 }
 
-/// The group as its cluster has it.
-struct Source {
-    wallet: Group,
-    group: Value,
-    policy: Value,
-    signers: Vec<Signer>,
-}
-
-/// What one run has saved.
-struct Made {
-    saved: Saved,
-    audit_entries: u64,
-}
-
 impl BackUp {
     pub async fn run(self) -> Result<()> {
         let ((cluster, group), progress) = (self.target.group(self.group.given()).await?, Progress::new());
@@ -83,15 +69,8 @@ impl BackUp {
         if let Some(refused) = valid.filter(|valid| valid.status == "False") {
             progress.warn(format!("a recovery needs other resources than these: {}", refused.message));
         }
-        let wallet = group_of(&group.spec).context("the SignerGroup is not valid: `igra status` says why")?;
-        let source = Source {
-            signers: self.signers(&cluster, &group, &wallet)?,
-            wallet,
-            group: resource::<SignerGroup>(&cluster, &group.name_any()).await?,
-            policy: resource::<GroupPolicy>(&cluster, &group.spec.policy_ref.name).await?,
-        };
-        let Made { saved: Saved { about, history, .. }, audit_entries } =
-            source.save(&place, self.keep, &progress).await?;
+        let (Saved { about, history, .. }, audit_entries) =
+            self.save(&cluster, &group, &place, &progress).await?;
         if self.output == Output::Json {
             let (place, history) = (place.to_string(), history.summary);
             println!(
@@ -100,6 +79,71 @@ impl BackUp {
             );
         }
         Ok(())
+    }
+
+    /// Returns the backup, and the number of new entries of the audit logs.
+    async fn save(
+        &self,
+        cluster: &Cluster,
+        group: &SignerGroup,
+        place: &Place,
+        progress: &Progress,
+    ) -> Result<(Saved, u64)> {
+        let wallet = group_of(&group.spec).context("the SignerGroup is not valid: `igra status` says why")?;
+        let mut signers = self.signers(cluster, group, &wallet)?;
+        let manifest = resource::<SignerGroup>(cluster, &group.name_any()).await?;
+        let policy = resource::<GroupPolicy>(cluster, &group.spec.policy_ref.name).await?;
+        let members = Vec::from_iter(signers.iter().map(|signer| signer.member.clone()));
+        let names = saved::names(place).await?;
+        let earlier = earlier(&wallet, place, &names, &members, progress).await?;
+        let time = Timestamp::now().as_second().unsigned_abs();
+        let enough = history::members_to_ask(&wallet).min(members.len());
+        let views = group_view::of_those_who_answer(&mut signers, progress).await?;
+        let known = earlier.as_ref().map(|it| &it.history);
+        let (history, told) = history::gather((wallet.id(), enough), &mut signers, known, progress).await?;
+        let halt = |it: &GroupAnswer| Some((it.member.clone(), it.halt.as_ref()?.text.clone()));
+        let about = About {
+            format: saved::FORMAT,
+            name: saved::next_name(&names),
+            time,
+            cancels_until: if told.len() >= enough {
+                time
+            } else {
+                earlier.as_ref().map_or(0, |it| it.about.cancels_until)
+            },
+            before_move: hold::all_wait(&views),
+            daa_score: views.iter().map(|it| it.virtual_daa).max().unwrap_or(0),
+            group_id: wallet.id(),
+            address: wallet.wallet().address().to_string(),
+            stops: stops(&views, earlier.as_ref(), &policy, &history)?,
+            halts: views.iter().filter(|it| Hold::of(it).is_none()).filter_map(halt).collect(),
+            policies: views.iter().filter_map(followed).collect(),
+            members,
+        };
+        let saved = Saved { about, group: manifest, policy, history };
+        saved.write(place, async |hash| seals(&mut signers, hash).await).await?;
+        let (name, summary) = (&saved.about.name, saved.history.summary);
+        progress.done(format!(
+            "{place}/{name}: the resources, {} payments, and {} requests that were cancelled or came to nothing",
+            summary.events, summary.closed
+        ));
+        // The new backup has all that the old ones have.
+        for old in names.iter().skip(self.keep.get() - 1) {
+            if let Err(error) = saved::delete(place, old).await {
+                progress.warn(format!("old backups stay: {}", in_words(&error)));
+                break;
+            }
+        }
+        let logs =
+            join_all(signers.iter_mut().map(|signer| audit::save(place, signer, name, progress))).await;
+        let audit_entries = logs.into_iter().sum::<Result<u64>>().context("could not save all audit logs")?;
+        progress.done(format!("{audit_entries} new entries of the audit logs"));
+
+        check_counts(&told, enough, progress)?;
+        let noted =
+            join_all(signers.iter_mut().map(async |it| it.call(routes::NOTE_BACKUP, &()).await)).await;
+        ensure!(noted.iter().any(Result::is_ok), "the backup is saved, but no member has heard of it");
+        Ok((saved, audit_entries))
     }
 
     fn signers(&self, cluster: &Cluster, group: &SignerGroup, wallet: &Group) -> Result<Vec<Signer>> {
@@ -117,91 +161,30 @@ impl BackUp {
     }
 }
 
-impl Source {
-    async fn save(mut self, place: &Place, keep: NonZeroUsize, progress: &Progress) -> Result<Made> {
-        let members = Vec::from_iter(self.signers.iter().map(|signer| signer.member.clone()));
-        let names = saved::names(place).await?;
-        let earlier = self.earlier(place, &names, &members, progress).await?;
-        let time = Timestamp::now().as_second().unsigned_abs();
-        let enough = history::members_to_ask(&self.wallet).min(members.len());
-        let views = group_view::of_those_who_answer(&mut self.signers, progress).await?;
-        let (id, signers) = (self.wallet.id(), &mut self.signers);
-        let (history, told) =
-            history::gather((id, enough), signers, earlier.as_ref().map(|it| &it.history), progress).await?;
-        let halt = |it: &GroupAnswer| Some((it.member.clone(), it.halt.as_ref()?.text.clone()));
-        let about = About {
-            format: saved::FORMAT,
-            name: saved::next_name(&names),
-            time,
-            cancels_until: if told.len() >= enough {
-                time
-            } else {
-                earlier.as_ref().map_or(0, |it| it.about.cancels_until)
-            },
-            before_move: hold::all_wait(&views),
-            daa_score: views.iter().map(|it| it.virtual_daa).max().unwrap_or(0),
-            group_id: id,
-            address: self.wallet.wallet().address().to_string(),
-            stops: stops(&views, earlier.as_ref(), &self.policy, &history)?,
-            halts: views.iter().filter(|it| Hold::of(it).is_none()).filter_map(halt).collect(),
-            policies: views.iter().filter_map(followed).collect(),
-            members,
-        };
-        let saved = Saved { about, group: self.group, policy: self.policy, history };
-        saved.write(place, async |hash| seals(signers, hash).await).await?;
-        let (name, summary) = (&saved.about.name, saved.history.summary);
-        progress.done(format!(
-            "{place}/{name}: the resources, {} payments, and {} requests that were cancelled or came to nothing",
-            summary.events, summary.closed
-        ));
-        // The new backup has all that the old ones have.
-        for old in names.iter().skip(keep.get() - 1) {
-            if let Err(error) = saved::delete(place, old).await {
-                progress.warn(format!("old backups stay: {}", in_words(&error)));
-                break;
+/// The newest backup that is undamaged.
+async fn earlier(
+    wallet: &Group,
+    place: &Place,
+    names: &[String],
+    local: &[String],
+    progress: &Progress,
+) -> Result<Option<Saved>> {
+    let address = wallet.wallet().address().to_string();
+    let members = Vec::from_iter(wallet.members().iter().map(|member| member.transport));
+    for name in names {
+        match Saved::read(place, name, Some(&address), &members).await {
+            Ok(Some((saved, _))) => {
+                let theirs = &saved.about.members;
+                let is_ours = theirs.iter().any(|member| local.contains(member));
+                ensure!(is_ours, "the cluster of {} saves to {place}: name another place", theirs.join(", "));
+                return Ok(Some(saved));
             }
+            Ok(None) => {}
+            Err(error) if error.is::<Damaged>() => progress.warn(in_words(&error)),
+            Err(error) => return Err(error),
         }
-        let logs =
-            join_all(signers.iter_mut().map(|signer| audit::save(place, signer, name, progress))).await;
-        let audit_entries = logs.into_iter().sum::<Result<u64>>().context("could not save all audit logs")?;
-        progress.done(format!("{audit_entries} new entries of the audit logs"));
-
-        check_counts(&told, enough, progress)?;
-        let noted =
-            join_all(signers.iter_mut().map(async |it| it.call(routes::NOTE_BACKUP, &()).await)).await;
-        ensure!(noted.iter().any(Result::is_ok), "the backup is saved, but no member has heard of it");
-        Ok(Made { saved, audit_entries })
     }
-
-    /// The newest backup that is undamaged.
-    async fn earlier(
-        &self,
-        place: &Place,
-        names: &[String],
-        local: &[String],
-        progress: &Progress,
-    ) -> Result<Option<Saved>> {
-        let address = self.wallet.wallet().address().to_string();
-        let members = Vec::from_iter(self.wallet.members().iter().map(|member| member.transport));
-        for name in names {
-            match Saved::read(place, name, Some(&address), &members).await {
-                Ok(Some((saved, _))) => {
-                    let theirs = &saved.about.members;
-                    let is_ours = theirs.iter().any(|member| local.contains(member));
-                    ensure!(
-                        is_ours,
-                        "the cluster of {} saves to {place}: name another place",
-                        theirs.join(", ")
-                    );
-                    return Ok(Some(saved));
-                }
-                Ok(None) => {}
-                Err(error) if error.is::<Damaged>() => progress.warn(in_words(&error)),
-                Err(error) => return Err(error),
-            }
-        }
-        Ok(None)
-    }
+    Ok(None)
 }
 
 fn followed(view: &GroupAnswer) -> Option<Followed> {
