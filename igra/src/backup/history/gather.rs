@@ -35,11 +35,11 @@ enum Teller<'a> {
 struct Reading<'a> {
     teller: Teller<'a>,
     /// Events may end while the pages are read, so only the first one says how far the history reaches.
+    /// `None` again once a page has failed.
     first: Option<Head>,
     lines: VecDeque<Line>,
     after: Option<EventKey>,
     has_more: bool,
-    has_failed: bool,
 }
 
 /// Returns the history, and for each member that has told all of its own, why that is incomplete.
@@ -67,9 +67,7 @@ pub async fn gather(
             read_on(&mut readings, progress).await?;
         }
     }
-    let whole = || {
-        readings.iter().filter(|it| !it.has_failed).filter_map(|it| Some((&it.teller, it.first.as_ref()?)))
-    };
+    let whole = || readings.iter().filter_map(|it| Some((&it.teller, it.first.as_ref()?)));
     let of_members = whole().filter(|(teller, _)| matches!(teller, Teller::Member(_)));
     let history = writer.end(whole().filter_map(|(_, first)| first.through).max())?;
     Ok((history, of_members.map(|(_, first)| first.incomplete).collect()))
@@ -79,7 +77,7 @@ async fn read_on(readings: &mut [Reading<'_>], progress: &Progress) -> Result<()
     let read = async |reading: &mut Reading<'_>| match (reading.read_page().await, &reading.teller) {
         (Err(error), Teller::Member(signer)) => {
             progress.warn(format!("going on without the history of {}: {}", signer.member, in_words(&error)));
-            (reading.has_more, reading.has_failed) = (false, true);
+            (reading.has_more, reading.first) = (false, None);
             Ok(())
         }
         (read, _) => read,
@@ -112,7 +110,7 @@ fn key_of(line: &Line) -> Option<EventKey> {
 
 impl<'a> Reading<'a> {
     fn of(teller: Teller<'a>) -> Self {
-        Self { teller, first: None, lines: VecDeque::new(), after: None, has_more: true, has_failed: false }
+        Self { teller, first: None, lines: VecDeque::new(), after: None, has_more: true }
     }
 
     fn needs_page(&self) -> bool {
