@@ -5,7 +5,7 @@ mod gather;
 use std::{
     collections::BTreeSet,
     fs::File,
-    io::{BufRead, BufReader, BufWriter, Read, Write},
+    io::{BufRead, BufReader, BufWriter, Write},
     time::Duration,
 };
 
@@ -18,10 +18,11 @@ use igra_tx::EventKey;
 use serde::{Deserialize, Serialize};
 use tempfile::NamedTempFile;
 
-use crate::connect::group_view;
-
 pub use self::gather::gather;
-use crate::{connect::PodExec, terminal::Progress};
+use crate::{
+    connect::{PodExec, group_view},
+    terminal::Progress,
+};
 
 /// The file that `igra-signer predecessor history` reads, compressed and in the order of the events' keys.
 pub struct History {
@@ -97,17 +98,13 @@ impl History {
     }
 
     fn lines(&self) -> Result<impl Iterator<Item = Result<Line>> + use<>> {
-        Ok(lines_of(self.text()?))
+        Ok(BufReader::new(self.text()?).lines().map(|line| Ok(serde_json::from_str(&line?)?)))
     }
 }
 
 /// A cancel counts if a quorum has it, so any this many members know all that count.
 pub fn members_to_ask(wallet: &Group) -> usize {
     wallet.members().len() + 1 - usize::from(wallet.quorum().get())
-}
-
-fn lines_of(text: impl Read) -> impl Iterator<Item = Result<Line>> {
-    BufReader::new(text).lines().map(|line| Ok(serde_json::from_str(&line?)?))
 }
 
 impl Writer {

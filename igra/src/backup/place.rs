@@ -6,7 +6,6 @@ use anyhow::{Context, Result, bail, ensure};
 use igra_group::Digest;
 use object_store::{
     ObjectStore, ObjectStoreExt,
-    aws::AmazonS3Builder,
     buffered::{BufReader, BufWriter},
     local::LocalFileSystem,
     path::Path,
@@ -57,7 +56,12 @@ impl Place {
                 Arc::new(PrefixStore::new(folder.with_fsync(true).with_automatic_cleanup(true), group))
             }
             Some((bucket, prefix)) => {
-                Arc::new(PrefixStore::new(s3(bucket)?.build()?, format!("{prefix}/{group}")))
+                ensure!(
+                    web::has_s3_credentials(),
+                    "S3 needs credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and AWS_REGION or AWS_ENDPOINT_URL"
+                );
+                let bucket = web::s3(bucket, ONE_REQUEST, TRIES_FOR)?.build()?;
+                Arc::new(PrefixStore::new(bucket, format!("{prefix}/{group}")))
             }
         };
         Ok(Self { store, shown })
@@ -147,12 +151,4 @@ pub fn content_of(file: &NamedTempFile) -> Result<Vec<u8>> {
     let mut content = Vec::new();
     file.reopen()?.take(PART_BYTES as u64).read_to_end(&mut content)?;
     Ok(content)
-}
-
-fn s3(bucket: &str) -> Result<AmazonS3Builder> {
-    ensure!(
-        web::has_s3_credentials(),
-        "S3 needs credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and AWS_REGION or AWS_ENDPOINT_URL"
-    );
-    web::s3(bucket, ONE_REQUEST, TRIES_FOR)
 }
