@@ -59,11 +59,11 @@ impl GroupName {
 }
 
 impl ClusterFlags {
-    /// Connects to the given namespace, or to this one.
+    /// Connects to the given namespace, or to this one. Fails with advice if the operator was never installed.
     pub async fn connect(&self, otherwise: &str) -> Result<Cluster> {
         let namespace = self.namespace.clone().unwrap_or_else(|| otherwise.to_owned());
-        let cluster = Cluster { client: self.client().await?.0, namespace };
-        cluster.check_definitions().await?;
+        let cluster = Cluster { client: self.client().await?, namespace };
+        cluster.groups().list_metadata(&ListParams::default().limit(1)).await.map_err(listing_failed)?;
         Ok(cluster)
     }
 
@@ -81,13 +81,12 @@ impl ClusterFlags {
 
     /// All groups that fit. Fails if there is none.
     pub async fn groups(&self, name: Option<&str>) -> Result<Vec<(Cluster, SignerGroup)>> {
-        let (client, default) = self.client().await?;
-        let namespace = self.namespace.clone().unwrap_or(default);
-        let cluster = Cluster { client: client.clone(), namespace };
-        let mut places = vec![cluster.groups()];
+        let client = self.client().await?;
+        let namespace = self.namespace.as_deref().unwrap_or(client.default_namespace());
+        let mut places = vec![Api::namespaced(client.clone(), namespace)];
         if self.namespace.is_none() {
             places.push(Api::all(client.clone()));
-            places.extend(name.map(|name| Api::namespaced(client, name)));
+            places.extend(name.map(|name| Api::namespaced(client.clone(), name)));
         }
         let found = first_groups(&places, name).await.map_err(|error| match &self.namespace {
             None if is_forbidden(&error) => error.context("could not find the group without --namespace"),
@@ -95,17 +94,16 @@ impl ClusterFlags {
         })?;
         if found.is_empty() {
             let wanted = name.map_or("a group".to_owned(), |name| format!("the group {name}"));
-            bail!("could not find {wanted} (looked in namespace {})", cluster.namespace);
+            bail!("could not find {wanted} (looked in namespace {namespace})");
         }
         let place = |group: &SignerGroup| Cluster {
+            client: client.clone(),
             namespace: group.namespace().unwrap_or_default(),
-            ..cluster.clone()
         };
         Ok(found.into_iter().map(|group| (place(&group), group)).collect())
     }
 
-    /// A client, and the kubeconfig's namespace.
-    async fn client(&self) -> Result<(Client, String)> {
+    async fn client(&self) -> Result<Client> {
         let config = match &self.context {
             None => Config::infer().await.context("could not find a cluster to connect to")?,
             Some(context) => {
@@ -114,8 +112,7 @@ impl ClusterFlags {
                 Config::from_kubeconfig(&options).await?
             }
         };
-        let namespace = config.default_namespace.clone();
-        Ok((Client::try_from(config)?, namespace))
+        Ok(Client::try_from(config)?)
     }
 }
 
@@ -168,12 +165,6 @@ impl Cluster {
     pub async fn assigns_users(&self) -> Result<bool> {
         let known = self.client.list_api_groups().await.context("could not list the cluster's APIs")?;
         Ok(known.groups.iter().any(|group| group.name == "security.openshift.io"))
-    }
-
-    /// Fails with advice if the operator was never installed.
-    async fn check_definitions(&self) -> Result<()> {
-        let listed = self.groups().list_metadata(&ListParams::default().limit(1)).await;
-        listed.map(drop).map_err(listing_failed)
     }
 }
 
