@@ -16,7 +16,7 @@ use igra_crds::{
     convert::{group_of, rules_as_signed},
 };
 use igra_group::{Depths, Group, Member, MemberKey, Network, Quorum, SignatureScheme, Threshold};
-use igra_keys::{Backup, Entry, PublicWallet};
+use igra_keys::{Backup, Entry};
 use k8s_openapi::api::core::v1::Secret;
 use kube::{Api, Resource, ResourceExt, api::PostParams};
 use serde::{Serialize, de::DeserializeOwned};
@@ -173,7 +173,7 @@ impl Init {
                     "the group {} has other keys than these entries: do not pay to it",
                     self.name
                 );
-                entries::complete_backups(members, &self.public(wallet, members), &places, &progress)?;
+                entries::complete_backups(members, wallet, &places, &progress)?;
             }
             if let Some(wallet) = wallet.as_ref().filter(|_| has_hidden_secrets) {
                 for own in joined.iter().flatten().filter(|member| member.keys == KeysAre::Here) {
@@ -213,7 +213,7 @@ impl Init {
         };
         let wallet = self.wallet(&members)?;
         self.dry_run(&cluster, &members).await?;
-        entries::complete_backups(&members, &self.public(&wallet, &members), &places, &progress)?;
+        entries::complete_backups(&members, &wallet, &places, &progress)?;
         let mut group = self.group(&members)?;
         let access = Credentials::to(&group, wallet.id())?;
         group.metadata.namespace = Some(cluster.namespace.clone());
@@ -246,14 +246,11 @@ impl Init {
         access.make(self.network(), &[])?;
         access.keep_name(&self.approver_name())?;
         let (name, namespace) = (self.tokens_name(), &cluster.namespace);
-        if !create(&cluster.api(), &Tokens::first(&name, self.approver_name(), access, &[])?).await? {
-            let file = cluster
-                .api::<Secret>()
-                .get(&name)
-                .await?
-                .data
-                .and_then(|mut files| files.remove(TOKENS_FILE))
-                .unwrap_or_default();
+        let secrets = cluster.api::<Secret>();
+        let first = Tokens::first(&name, self.approver_name(), access, &[])?;
+        if !create(&secrets, &first, &PostParams::default()).await? {
+            let found = secrets.get(&name).await?;
+            let file = found.data.and_then(|mut files| files.remove(TOKENS_FILE)).unwrap_or_default();
             let own = TokenHash::of(access.halt_token()?.as_bytes()).to_string();
             ensure!(
                 String::from_utf8_lossy(&file.0).contains(&own),
@@ -299,14 +296,6 @@ impl Init {
 
     fn count(&self) -> usize {
         self.members.len().max(self.entry.len())
-    }
-
-    fn public(&self, wallet: &Group, members: &[Joined]) -> PublicWallet {
-        PublicWallet {
-            address: wallet.wallet().address().to_string(),
-            threshold: self.threshold,
-            members: members.iter().map(|member| member.entry.clone()).collect(),
-        }
     }
 
     /// Finds mistakes before anything is made.
@@ -425,23 +414,16 @@ fn annotation(text: &str) -> Result<(String, String), &'static str> {
     Ok((key.to_owned(), value.to_owned()))
 }
 
-/// Creates an object, and leaves one that is there as it is. Returns whether it is new.
-async fn create<K>(api: &Api<K>, object: &K) -> Result<bool>
-where
-    K: Resource<DynamicType = ()> + Clone + DeserializeOwned + Serialize + std::fmt::Debug,
-{
-    create_with(api, object, &PostParams::default()).await
-}
-
-/// The same for a resource that people later change with `kubectl apply`.
+/// Creates a resource that people later change with `kubectl apply`. Returns whether it is new.
 async fn create_as_applied<K>(api: &Api<K>, object: &K) -> Result<bool>
 where
     K: Resource<DynamicType = ()> + Clone + DeserializeOwned + Serialize + std::fmt::Debug,
 {
-    create_with(api, &serde_json::from_value(as_applied(json!(object))?)?, &apply::params(false)).await
+    create(api, &serde_json::from_value(as_applied(json!(object))?)?, &apply::params(false)).await
 }
 
-async fn create_with<K>(api: &Api<K>, object: &K, params: &PostParams) -> Result<bool>
+/// Creates an object, and leaves one that is there as it is. Returns whether it is new.
+async fn create<K>(api: &Api<K>, object: &K, params: &PostParams) -> Result<bool>
 where
     K: Resource<DynamicType = ()> + Clone + DeserializeOwned + Serialize + std::fmt::Debug,
 {

@@ -3,6 +3,7 @@
 use std::{fs, path::PathBuf};
 
 use anyhow::{Context, Result, ensure};
+use igra_group::Group;
 use igra_keys::{Backup, Entry, PublicWallet};
 
 use crate::{
@@ -107,10 +108,15 @@ pub fn existing_wallet(members: &[Joined]) -> Result<Option<(String, Vec<String>
 /// Writes the wallet into the backups of the members that this cluster runs.
 pub fn complete_backups(
     members: &[Joined],
-    wallet: &PublicWallet,
+    group: &Group,
     places: &KeyPlaces<'_>,
     progress: &Progress,
 ) -> Result<()> {
+    let wallet = PublicWallet {
+        address: group.wallet().address().to_string(),
+        threshold: group.threshold().needed(),
+        members: members.iter().map(|member| member.entry.clone()).collect(),
+    };
     for Joined { entry, .. } in members.iter().filter(|member| member.keys == KeysAre::Here) {
         let file = places.backup(&entry.name);
         let backup = file.exists().then(|| Backup::read(&file)).transpose()?;

@@ -1,7 +1,5 @@
 //! The end of `igra init`: waits for the new group, and says what to do next.
 
-use std::time::Duration;
-
 use anyhow::{Result, ensure};
 use igra_crds::{ConditionStatus, ConditionType};
 use igra_group::Group;
@@ -39,7 +37,6 @@ impl Init {
         wallet: Option<&Group>,
         is_new: bool,
     ) -> Result<()> {
-        let timeout: Duration = self.timeout.into();
         let mut group = cluster.groups().get(&self.name).await?;
         let is_suspended = group.spec.suspend
             || group.spec.members.iter().flat_map(|member| &member.local).any(|local| local.suspend);
@@ -59,21 +56,19 @@ impl Init {
         if group.spec.expected_address.is_some() && !is_ready {
             self.complete_history(cluster, &group, progress).await?;
         }
-        if !timeout.is_zero() && !is_suspended && !sweeps_for_long {
-            group = ready::wait(cluster, &self.name, timeout, progress).await?;
+        if !self.timeout.is_zero() && !is_suspended && !sweeps_for_long {
+            group = ready::wait(cluster, &self.name, *self.timeout, progress).await?;
         }
         let status = group.status.unwrap_or_default();
-        let (address, id) = (status.address.unwrap_or_default(), status.group_id.unwrap_or_default());
-        if let Some(expected) = wallet.map(|group| group.wallet().address().to_string())
-            && !address.is_empty()
-        {
+        let (mut address, mut id) = (status.address.unwrap_or_default(), status.group_id.unwrap_or_default());
+        if let Some(wallet) = wallet {
+            let expected = wallet.wallet().address().to_string();
             ensure!(
-                expected == address,
+                address.is_empty() || expected == address,
                 "the cluster says that the group's address is {address}, but by its keys it is {expected}: do not pay to it"
             );
+            (address, id) = (expected, wallet.id().to_string());
         }
-        let address = wallet.map_or(address, |group| group.wallet().address().to_string());
-        let id = wallet.map_or(id, |group| group.id().to_string());
         if self.output == Output::Json {
             let made = json!({"namespace": cluster.namespace, "group": self.name, "groupId": id, "address": address});
             println!("{made}");
