@@ -106,6 +106,7 @@ impl Set {
         let (cluster, group) = self.target.group(self.group.as_deref()).await?;
         check_for(&signed, &group)?;
         self.check_applied(&cluster, &group, &signed).await?;
+        let owners = signed.binding().owners;
         let mut members = Vec::new();
         let (chosen, others): (Vec<_>, Vec<_>) =
             (local_members(&cluster, &group, &progress).await?.into_iter())
@@ -124,14 +125,10 @@ impl Set {
                 "{name} is stopped for its pin: wait until its key holder has finished this command"
             );
             let found = member::find(&cluster, &local.key_secret_ref.name).await?;
-            left.extend(
-                found
-                    .is_none_or(|found| found.owners != Some(signed.binding().owners))
-                    .then_some(name.as_str()),
-            );
+            left.extend(found.is_none_or(|found| found.owners != Some(owners)).then_some(name.as_str()));
         }
         for (member, local) in chosen {
-            members.push(self.prepare(&cluster, &group, (member, local), signed.binding().owners).await?);
+            members.push(self.prepare(&cluster, &group, (member, local), owners).await?);
         }
         // A member that an interrupted run left stopped comes first, so that two are never away.
         members.sort_by_key(|member| (!Mark::PINNING.has(&group, &member.name), !member.is_pinned));
@@ -150,10 +147,7 @@ impl Set {
             .filter(|it| it.status == "True")
             .inspect(|it| eprintln!("{}.", it.message));
         if self.output == Output::Json {
-            println!(
-                "{}",
-                json!({"owners": signed.binding().owners, "policy": signed.hash(), "pinned": names, "left": left})
-            );
+            println!("{}", json!({"owners": owners, "policy": signed.hash(), "pinned": names, "left": left}));
             return Ok(());
         }
         let standing = match left.is_empty() {
@@ -248,17 +242,15 @@ impl Set {
         signed: &SignedPolicy,
         progress: &Progress,
     ) -> Result<()> {
-        let Member { name, secret, file, backup, secrets, password, is_pinned, is_suspended } = member;
+        let Member { name, secret, file, mut backup, mut secrets, password, is_pinned, is_suspended } =
+            member;
         let (owners, beside) = (signed.binding().owners, PodExec::new(cluster, group, &name));
         let suspension = Suspension::of(cluster, group, &name, Mark::PINNING);
-        let (backup, secrets) = match secrets.signing().owners() == Some(owners) {
-            true => (backup, secrets),
-            false => {
-                let secrets = secrets.pinned(owners);
-                let passphrase = backup.is_encrypted().then(|| self.passphrase.for_existing()).transpose()?;
-                (backup.replace_keys(&secrets, passphrase.as_deref().map(String::as_str), &file)?, secrets)
-            }
-        };
+        if secrets.signing().owners() != Some(owners) {
+            secrets = secrets.pinned(owners);
+            let passphrase = self.passphrase.for_existing(&backup)?;
+            backup = backup.replace_keys(&secrets, passphrase.as_deref().map(String::as_str), &file)?;
+        }
         progress.done(format!("the backup {} has the pin", file.display()));
         let was_ready = beside.is_ready().await? == Some(true);
         let is_ours = Mark::PINNING.has(group, &name);

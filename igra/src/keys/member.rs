@@ -179,7 +179,7 @@ impl KeyPlaces<'_> {
 
 /// Asks for the passphrase only if the backup is encrypted.
 pub fn open(backup: &Backup, passphrase: &Passphrase) -> Result<MemberSecrets> {
-    let passphrase = backup.is_encrypted().then(|| passphrase.for_existing()).transpose()?;
+    let passphrase = passphrase.for_existing(backup)?;
     Ok(backup.open(passphrase.as_ref().map(|text| text.as_str()))?)
 }
 

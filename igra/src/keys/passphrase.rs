@@ -2,8 +2,9 @@
 
 use std::{cell::RefCell, fs, io::IsTerminal, path::PathBuf};
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, ensure};
 use clap::Args;
+use igra_keys::Backup;
 use zeroize::Zeroizing;
 
 use crate::keys::personal::PASSPHRASE_FILE;
@@ -52,9 +53,9 @@ impl Passphrase {
         Ok(passphrase)
     }
 
-    /// The passphrase of a backup that is there already.
-    pub fn for_existing(&self) -> Result<Zeroizing<String>> {
-        self.get("The passphrase of the backups: ", false)
+    /// The passphrase of a backup that is there already, or `None` if that is not encrypted.
+    pub fn for_existing(&self, backup: &Backup) -> Result<Option<Zeroizing<String>>> {
+        backup.is_encrypted().then(|| self.get("The passphrase of the backups: ", false)).transpose()
     }
 
     fn get(&self, question: &str, is_new: bool) -> Result<Zeroizing<String>> {
@@ -76,11 +77,10 @@ impl Passphrase {
 }
 
 fn ask(question: &str, twice: bool) -> Result<Zeroizing<String>> {
-    if !std::io::stdin().is_terminal() {
-        bail!(
-            "nobody can be asked for a passphrase here: use --passphrase-file, or --no-passphrase for a trial"
-        );
-    }
+    ensure!(
+        std::io::stdin().is_terminal(),
+        "nobody can be asked for a passphrase here: use --passphrase-file, or --no-passphrase for a trial"
+    );
     let first = rpassword::prompt_password(question).map(Zeroizing::new)?;
     if twice {
         let second = rpassword::prompt_password("The same again: ").map(Zeroizing::new)?;
