@@ -163,11 +163,7 @@ fn configuration() -> Result<PathBuf> {
 }
 
 fn write_new(file: &Path, text: &str) -> Result<()> {
-    let mut opened = fs::OpenOptions::new()
-        .write(true)
-        .create_new(true)
-        .mode(0o600)
-        .open(file)
-        .with_context(|| format!("could not write {}", file.display()))?;
-    writeln!(opened, "{text}").with_context(|| format!("could not write {}", file.display()))
+    let opened = fs::OpenOptions::new().write(true).create_new(true).mode(0o600).open(file);
+    let written = opened.and_then(|mut opened| writeln!(opened, "{text}"));
+    written.with_context(|| format!("could not write {}", file.display()))
 }
