@@ -6,7 +6,7 @@ use axum::{
 };
 use igra_api::{ErrorCode, Refusal, refusal::Code};
 use igra_config::Role;
-use igra_core::{Denial, DenialCode, GroupView, Halt, UnixSeconds};
+use igra_core::{Denial, DenialCode, GroupView, Halt, Ignored, UnixSeconds};
 use igra_events::{VerifyCode, VerifyError};
 use serde_json::{Value, json};
 
@@ -33,14 +33,27 @@ impl ApiError {
         Self::new(StatusCode::BAD_REQUEST, code, message).with("field", field)
     }
 
+    /// The query or the body does not have the form that the route takes.
+    pub fn malformed(message: impl Into<String>) -> Self {
+        Self::new(StatusCode::BAD_REQUEST, VerifyCode::MalformedRequest, message)
+    }
+
+    pub fn forbidden(message: impl Into<String>) -> Self {
+        Self::new(StatusCode::FORBIDDEN, ErrorCode::Forbidden, message)
+    }
+
+    /// The core has ignored an order.
+    pub fn nothing_to_do(why: &Ignored, message: &str) -> Self {
+        Self::new(StatusCode::CONFLICT, ErrorCode::NothingToDo, message).with("why", why.as_str())
+    }
+
     pub fn unknown_event() -> Self {
         Self::new(StatusCode::NOT_FOUND, ErrorCode::UnknownEvent, "this signer knows no event with this key")
     }
 
     pub fn lacks_role(role: Role) -> Self {
         let role = role.as_str();
-        Self::new(StatusCode::FORBIDDEN, ErrorCode::Forbidden, format!("the token lacks the role {role}"))
-            .with("role", role)
+        Self::forbidden(format!("the token lacks the role {role}")).with("role", role)
     }
 
     /// The signer takes no events while it is halted.

@@ -5,7 +5,6 @@ use axum::{
     Json,
     body::Bytes,
     extract::{Path, State},
-    http::StatusCode,
 };
 use igra_api::{AdminRequest, ClearHalt, ErrorCode, EventAnswer, GroupAnswer, HaltAnswer};
 use igra_core::{Ignored, Input};
@@ -212,5 +211,5 @@ pub(crate) fn nothing_to_do(why: &Ignored) -> ApiError {
         }
         _ => "there is nothing that this would change",
     };
-    ApiError::new(StatusCode::CONFLICT, ErrorCode::NothingToDo, message).with("why", why.as_str())
+    ApiError::nothing_to_do(why, message)
 }

@@ -7,7 +7,6 @@ use axum::{
 };
 use igra_api::{AuditItem, AuditPage, AuditQuery, ErrorCode};
 use igra_core::UnixSeconds;
-use igra_events::VerifyCode;
 use serde_json::{json, value::to_raw_value};
 
 use crate::{
@@ -22,17 +21,13 @@ pub async fn list(
 ) -> Result<Json<AuditPage>, ApiError> {
     let Query(AuditQuery { after, since, event, proposals, .. }) = query.map_err(|_| {
         let message = "the query may have after=NUMBER, since=SECONDS, event=KEY and proposals=ID,ID";
-        ApiError::new(StatusCode::BAD_REQUEST, VerifyCode::MalformedRequest, message)
+        ApiError::malformed(message)
     })?;
     let event = event.map(|key| event_key(&key, "event")).transpose()?;
+    let bad_id =
+        |_| ApiError::malformed("the id of a proposal has 64 digits of hex").with("field", "proposals");
     let proposals =
-        proposals.split_terminator(',').map(str::parse).collect::<Result<_, _>>().map_err(|_| {
-            ApiError::bad_request(
-                VerifyCode::MalformedRequest,
-                "proposals",
-                "the id of a proposal has 64 digits of hex",
-            )
-        })?;
+        proposals.split_terminator(',').map(str::parse).collect::<Result<_, _>>().map_err(bad_id)?;
     let found = api.handle.audit(Search { after, since: since.map(UnixSeconds), event, proposals }).await?;
     let Found { entries, next } =
         found.map_err(|why| ApiError::new(StatusCode::CONFLICT, ErrorCode::AuditUnreadable, why))?;

@@ -1,7 +1,7 @@
 //! The route with which an administrator confirms the policy that the owners signed.
 
-use axum::{Json, body::Bytes, extract::State, http::StatusCode};
-use igra_api::{ErrorCode, GroupAnswer, PolicyConfirmation};
+use axum::{Json, body::Bytes, extract::State};
+use igra_api::{GroupAnswer, PolicyConfirmation};
 use igra_core::{Ignored, Input};
 
 use crate::{
@@ -47,5 +47,5 @@ pub async fn confirm(
         }
         _ => "this member's key is not pinned to owners, so there is nothing to confirm",
     };
-    Err(ApiError::new(StatusCode::CONFLICT, ErrorCode::NothingToDo, message).with("why", refusal.as_str()))
+    Err(ApiError::nothing_to_do(&refusal, message))
 }

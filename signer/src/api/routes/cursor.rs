@@ -1,6 +1,5 @@
 //! Writes a place in the books as a text that a client keeps. It names the group, and a changed character is noticed.
 
-use axum::http::StatusCode;
 use base64::{Engine, prelude::BASE64_URL_SAFE_NO_PAD};
 use igra_api::ErrorCode;
 use igra_events::VerifyCode;
@@ -28,9 +27,7 @@ pub(crate) fn read(group: GroupId, text: &str) -> Result<Place, ApiError> {
              read the old one to its end, and begin the new one without a cursor",
             hex::encode(of)
         );
-        return Err(
-            ApiError::new(StatusCode::BAD_REQUEST, VerifyCode::WrongGroup, message).with("field", "after")
-        );
+        return Err(ApiError::bad_request(VerifyCode::WrongGroup, "after", message));
     }
     Ok(place)
 }

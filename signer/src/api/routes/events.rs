@@ -4,12 +4,11 @@ use axum::{
     Json,
     body::Bytes,
     extract::{Path, Query, State, rejection::QueryRejection},
-    http::StatusCode,
     response::{IntoResponse, Response},
 };
 use igra_api::{ErrorCode, EventAnswer, EventPage, EventQuery, RequestQuery};
 use igra_core::{SessionView, SourceName, VerifiedEvent};
-use igra_events::{Submission, VerifyCode};
+use igra_events::Submission;
 use igra_tx::EventKey;
 
 use crate::api::{
@@ -46,13 +45,8 @@ pub async fn request(
     State(api): State<Api>,
     query: Result<Query<RequestQuery>, QueryRejection>,
 ) -> Result<Json<EventAnswer>, ApiError> {
-    let Query(RequestQuery { source, id, .. }) = query.map_err(|_| {
-        ApiError::new(
-            StatusCode::BAD_REQUEST,
-            VerifyCode::MalformedRequest,
-            "the query needs source=NAME and id=ID",
-        )
-    })?;
+    let Query(RequestQuery { source, id, .. }) =
+        query.map_err(|_| ApiError::malformed("the query needs source=NAME and id=ID"))?;
     let event = EventKey::of_request(api.identity.network, &source, &id);
     // This comes first. In the other order, the member could learn of the event between the two questions.
     let may_have_missed = api.handle.may_have_missed(event).await?;
@@ -97,14 +91,14 @@ pub async fn list(
         let largest = EventQuery::LARGEST_PAGE;
         let message =
             format!("the query may have after=KEY, limit=N with N up to {largest}, open=true and held=true");
-        ApiError::new(StatusCode::BAD_REQUEST, VerifyCode::MalformedRequest, message)
+        ApiError::malformed(message)
     })?;
     let after = query.after.map(|key| event_key(&key, "after")).transpose()?;
     let limit = query.limit.unwrap_or(DEFAULT_PAGE);
     if !(1..=EventQuery::LARGEST_PAGE).contains(&limit) {
         let largest = EventQuery::LARGEST_PAGE;
         let message = format!("a page has from 1 to {largest} events");
-        return Err(ApiError::bad_request(VerifyCode::MalformedRequest, "limit", message));
+        return Err(ApiError::malformed(message).with("field", "limit"));
     }
     // One event more than wanted shows whether there is a next page.
     let mut sessions = match query.held {
@@ -118,7 +112,6 @@ pub async fn list(
 }
 
 pub(crate) fn event_key(text: &str, field: &str) -> Result<EventKey, ApiError> {
-    let bad =
-        |_| ApiError::bad_request(VerifyCode::MalformedRequest, field, "an event key has 64 digits of hex");
+    let bad = |_| ApiError::malformed("an event key has 64 digits of hex").with("field", field);
     text.parse().map_err(bad)
 }

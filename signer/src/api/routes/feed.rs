@@ -9,7 +9,6 @@ use axum::{
 };
 use igra_api::{Amount, FeedGap, FeedPage, FeedQuery};
 use igra_core::{DenialCode, UnixSeconds};
-use igra_events::VerifyCode;
 use tokio::time::{Instant, timeout_at};
 
 use super::cursor;
@@ -53,7 +52,7 @@ fn check(api: &Api, query: Option<FeedQuery>) -> Result<(Wanted, Duration), ApiE
             "the query may have after=CURSOR, since=SECONDS, until=SECONDS, limit=N with N up to {largest}, \
              wait=SECONDS up to {LONGEST_WAIT}, and gaps=true"
         );
-        ApiError::new(StatusCode::BAD_REQUEST, VerifyCode::MalformedRequest, message)
+        ApiError::malformed(message)
     })?;
     // A client may always send the time at which it began, and its cursor once it has one.
     let after = after.map(|text| cursor::read(api.identity.group, &text)).transpose()?;

@@ -7,13 +7,11 @@ use axum::{
     Json,
     body::Bytes,
     extract::{Query, State, rejection::QueryRejection},
-    http::StatusCode,
 };
 use igra_api::{
     GroupAnswer, HistoryComplete, HistoryPage, HistoryQuery, HistoryUpload, SuccessorConfirmation,
 };
 use igra_core::{Input, SourceName};
-use igra_events::VerifyCode;
 use igra_tx::{EventKey, Script};
 use serde::Deserialize;
 
@@ -39,7 +37,7 @@ pub async fn confirm_successor(
         read(&body, "{\"address\": \"kaspa:…\", \"reason\": \"…\"}")?;
     let reason = with_caller(caller.caller.as_deref(), &reason)?;
     let successor = Script::of_address(api.identity.network, &address)
-        .map_err(|error| ApiError::bad_request(VerifyCode::MalformedRequest, "address", error.to_string()))?;
+        .map_err(|error| ApiError::malformed(error.to_string()).with("field", "address"))?;
     tracing::warn!(address, reason, "an administrator confirms the successor");
     obey(&api, Input::ConfirmSuccessor { successor, reason }).await
 }
@@ -56,7 +54,7 @@ pub async fn history(
     let Query(HistoryQuery { after, limit, amounts, .. }) = query.ok_or_else(|| {
         let largest = HistoryQuery::LARGEST_PAGE;
         let message = format!("the query may have after=KEY, amounts=true, and a limit from 1 to {largest}");
-        ApiError::new(StatusCode::BAD_REQUEST, VerifyCode::MalformedRequest, message)
+        ApiError::malformed(message)
     })?;
     let (after, limit) =
         (after.map(|key| event_key(&key, "after")).transpose()?, limit.unwrap_or(USUAL_PAGE));
@@ -127,8 +125,6 @@ pub async fn know_history(
 }
 
 pub(crate) fn read<'a, T: Deserialize<'a>>(body: &'a [u8], shape: &str) -> Result<T, ApiError> {
-    let bad = |error| {
-        ApiError::bad_request(VerifyCode::MalformedRequest, "body", format!("the body is {shape}: {error}"))
-    };
+    let bad = |error| ApiError::malformed(format!("the body is {shape}: {error}")).with("field", "body");
     serde_json::from_slice(body).map_err(bad)
 }

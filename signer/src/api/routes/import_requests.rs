@@ -3,7 +3,7 @@
 use axum::{Json, body::Bytes, extract::State};
 use igra_api::{ImportReceipt, RequestImport};
 use igra_core::VerifiedEvent;
-use igra_events::{VerifyCode, event_key};
+use igra_events::event_key;
 
 use super::history::read;
 use crate::{
@@ -20,9 +20,8 @@ pub(crate) async fn import(
     let RequestImport { requests, .. } = read(&body, "{\"requests\": [\"…\"]}")?;
     let decode = |text: &String| borsh::from_slice(&hex::decode(text).ok()?).ok();
     let events: Option<Vec<VerifiedEvent>> = requests.iter().map(decode).collect();
-    let mut events = events.ok_or_else(|| {
-        ApiError::bad_request(VerifyCode::MalformedRequest, "requests", "a request is damaged")
-    })?;
+    let mut events =
+        events.ok_or_else(|| ApiError::malformed("a request is damaged").with("field", "requests"))?;
     let verifier = (api.verifier)();
     events.retain(|event| match event.evidence.request_id() {
         Some(id) => event_key(api.identity.network, &event.source.0, &id) == event.payment.event,

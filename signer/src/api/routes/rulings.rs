@@ -1,9 +1,8 @@
 //! The routes for yeses and stops. Their signatures are all the authority that they need.
 
-use axum::{Json, body::Bytes, extract::State, http::StatusCode};
-use igra_api::{ErrorCode, RulingReceipt, Stops};
+use axum::{Json, body::Bytes, extract::State};
+use igra_api::{RulingReceipt, Stops};
 use igra_core::{Ignored, Input, MAX_REASON_BYTES, MAX_STOPS, Ruling, Says};
-use igra_events::VerifyCode;
 
 use super::{admin_commands::refuse_if_moved, history::read};
 use crate::{
@@ -19,7 +18,7 @@ pub(crate) async fn take(State(api): State<Api>, body: Bytes) -> Result<Json<Rul
     let ruling: Ruling = read(&body, "{\"publicKey\": \"…\", \"says\": {…}, \"signature\": \"…\"}")?;
     if !ruling.says.is_well_formed() {
         let message = format!("a reason has from 1 to {MAX_REASON_BYTES} bytes, and no control characters");
-        return Err(ApiError::bad_request(VerifyCode::MalformedRequest, "reason", message));
+        return Err(ApiError::malformed(message).with("field", "reason"));
     }
     // Anybody may call, so a false signature does not get as far as the loop.
     (api.verifier)().check_ruling(&ruling)?;
@@ -49,9 +48,7 @@ async fn stops(api: &Api) -> Result<Stops, ApiError> {
 }
 
 fn refusal(why: &Ignored, is_stop: bool) -> ApiError {
-    let not_allowed = |message| {
-        ApiError::new(StatusCode::FORBIDDEN, ErrorCode::Forbidden, message).with("field", "publicKey")
-    };
+    let not_allowed = |message| ApiError::forbidden(message).with("field", "publicKey");
     let message = match why {
         Ignored::UnknownEvent => return ApiError::unknown_event(),
         Ignored::UnknownPerson if is_stop => {
@@ -69,5 +66,5 @@ fn refusal(why: &Ignored, is_stop: bool) -> ApiError {
         Ignored::ClosedEvent => "the event has expired, or was cancelled or denied",
         _ => "a transaction has paid or voided the event",
     };
-    ApiError::new(StatusCode::CONFLICT, ErrorCode::NothingToDo, message).with("why", why.as_str())
+    ApiError::nothing_to_do(why, message)
 }

@@ -71,7 +71,7 @@ pub(crate) async fn execute(
                 .order(Input::ClearHalt { reason: with_caller(name, &reason)?, read: Some(halt) })
                 .await?
         }
-        _ => return Err(ApiError::bad_request(VerifyCode::MalformedRequest, "command", "unknown command")),
+        _ => return Err(ApiError::malformed("unknown command").with("field", "command")),
     }
     .map_err(|why| nothing_to_do(&why))?;
     Ok(Json(CommandReceipt::new(api.identity.member.clone(), person.name)))
@@ -132,5 +132,5 @@ fn not_an_administrator(person: &Approver, more: &str) -> ApiError {
 }
 
 fn forbidden(message: impl Into<String>) -> ApiError {
-    ApiError::new(StatusCode::FORBIDDEN, ErrorCode::Forbidden, message).with("field", "publicKey")
+    ApiError::forbidden(message).with("field", "publicKey")
 }

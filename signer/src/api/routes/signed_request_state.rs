@@ -20,9 +20,7 @@ pub async fn look(State(api): State<Api>, body: Bytes) -> Result<Json<EventAnswe
     let request = RequestJson::parse(&body)?.request()?;
     if (api.verifier)().needs_token(&request.source) {
         let message = format!("the source {:?} lacks api.withoutToken: true", request.source);
-        return Err(
-            ApiError::new(StatusCode::FORBIDDEN, ErrorCode::Forbidden, message).with("field", "source")
-        );
+        return Err(ApiError::forbidden(message).with("field", "source"));
     }
     let network = api.identity.network;
     let (key, payload) = (request.event_key(network), request.payload_hash(&request.check(network)?));

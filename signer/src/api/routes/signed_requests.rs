@@ -2,7 +2,7 @@
 //! PaymentRequests this way, and repeats them to learn their state.
 
 use axum::{Json, body::Bytes, extract::State, http::StatusCode};
-use igra_api::{ErrorCode, EventAnswer};
+use igra_api::EventAnswer;
 use igra_events::{RequestJson, Submission};
 
 use super::events::explained;
@@ -16,9 +16,7 @@ pub async fn submit(State(api): State<Api>, body: Bytes) -> Result<Json<EventAns
     let request = json.request()?;
     if !(api.verifier)().needs_no_token(&request.source) {
         let message = format!("the policy has no source {:?} with api.withoutToken: true", request.source);
-        return Err(
-            ApiError::new(StatusCode::FORBIDDEN, ErrorCode::Forbidden, message).with("field", "source")
-        );
+        return Err(ApiError::forbidden(message).with("field", "source"));
     }
     let key = request.event_key(api.identity.network);
     if let Err(refusal) = api.take(Ok(Submission::Request(json)), None).await {

@@ -2,7 +2,6 @@
 
 use axum::{Json, body::Bytes, extract::State, http::StatusCode};
 use igra_api::{Compaction, ErrorCode, StoreCopy};
-use igra_events::VerifyCode;
 
 use crate::api::{Api, error::ApiError, server::auth::IsBeside};
 
@@ -10,9 +9,7 @@ pub async fn back_up(_: IsBeside, State(api): State<Api>, body: Bytes) -> Result
     let StoreCopy { folder, .. } = serde_json::from_slice(&body)
         .ok()
         .filter(|order: &StoreCopy| order.folder.is_absolute())
-        .ok_or_else(|| {
-            ApiError::bad_request(VerifyCode::MalformedRequest, "folder", "the body is {\"folder\": \"/…\"}")
-        })?;
+        .ok_or_else(|| ApiError::malformed("the body is {\"folder\": \"/…\"}").with("field", "folder"))?;
     match api.handle.back_up(folder.clone()).await? {
         Ok(()) => Ok(Json(StoreCopy::new(folder))),
         Err(why) => Err(ApiError::new(StatusCode::CONFLICT, ErrorCode::BackupFailed, why)),

@@ -18,7 +18,7 @@ pub async fn take(
     body: Bytes,
 ) -> Result<Json<GroupAnswer>, ApiError> {
     let UnpaidIds { reason, source, ids, .. } = serde_json::from_slice(&body)
-        .map_err(|error| ApiError::bad_request(VerifyCode::MalformedRequest, "body", error.to_string()))?;
+        .map_err(|error| ApiError::malformed(error.to_string()).with("field", "body"))?;
     let reason = with_caller(caller.caller.as_deref(), &reason)?;
     if ids.is_empty() || !ids.iter().all(|id| is_id(id)) {
         let message =

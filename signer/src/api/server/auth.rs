@@ -218,16 +218,16 @@ impl IntoResponse for Refused {
             Self::Nobody => {
                 let message = "this signer has no tokens, so nobody may give it orders over the network: run igra-signer \
                                beside the signer, or set api.auth to tokens";
-                ApiError::new(StatusCode::FORBIDDEN, ErrorCode::Forbidden, message).into_response()
+                ApiError::forbidden(message).into_response()
             }
             Self::Elsewhere => {
                 let message = "only igra-signer beside the signer may do this";
-                ApiError::new(StatusCode::FORBIDDEN, ErrorCode::Forbidden, message).into_response()
+                ApiError::forbidden(message).into_response()
             }
             Self::Owned => {
                 let message = "this member has owners, so it accepts no admin token. The policy's `administrators` can cancel \
                                and resume with signed commands; other commands need igra-signer in the member's pod";
-                ApiError::new(StatusCode::FORBIDDEN, ErrorCode::Forbidden, message).into_response()
+                ApiError::forbidden(message).into_response()
             }
             Self::Closed => {
                 let message = "the signer cannot read its tokens, so its API is closed; its /health says why";
