@@ -124,6 +124,10 @@ pub async fn release_predecessor(
 
 pub(crate) async fn obey(api: &Api, input: Input) -> Result<Json<GroupAnswer>, ApiError> {
     api.handle.order(input).await?.map_err(|why| nothing_to_do(&why))?;
+    group_after_order(api).await
+}
+
+pub(crate) async fn group_after_order(api: &Api) -> Result<Json<GroupAnswer>, ApiError> {
     Ok(Json(GroupAnswer::new(api.handle.with_priority(Priority::Order).group().await?, &api.identity)))
 }
 

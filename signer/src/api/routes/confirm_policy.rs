@@ -4,14 +4,14 @@ use axum::{Json, body::Bytes, extract::State};
 use igra_api::{GroupAnswer, PolicyConfirmation};
 use igra_core::{Ignored, Input};
 
-use crate::{
-    api::{
-        Api,
-        error::ApiError,
-        routes::{admin_commands::with_caller, history::read},
-        server::auth::{AT_THE_SOCKET, IsBeside},
-    },
-    handle::Priority,
+use super::{
+    admin_commands::{group_after_order, with_caller},
+    history::read,
+};
+use crate::api::{
+    Api,
+    error::ApiError,
+    server::auth::{AT_THE_SOCKET, IsBeside},
 };
 
 /// The administrator vouches that the owners have signed no later policy than this one.
@@ -23,15 +23,10 @@ pub async fn confirm(
     let PolicyConfirmation { hash, end_delay, reason, .. } =
         read(&body, "{\"hash\": \"…\", \"reason\": \"…\"}")?;
     let reason = with_caller(Some(AT_THE_SOCKET), &reason)?;
-    let refusal = match api.handle.order(Input::ConfirmPolicy { hash, ends_delay: end_delay, reason }).await?
-    {
+    let input = Input::ConfirmPolicy { hash, ends_delay: end_delay, reason };
+    let refusal = match api.handle.order(input).await? {
         // Giving the same order twice is not an error.
-        Ok(()) | Err(Ignored::Duplicate) => {
-            return Ok(Json(GroupAnswer::new(
-                api.handle.with_priority(Priority::Order).group().await?,
-                &api.identity,
-            )));
-        }
+        Ok(()) | Err(Ignored::Duplicate) => return group_after_order(&api).await,
         Err(why) => why,
     };
     let message = match refusal {

@@ -5,7 +5,7 @@ use igra_api::{GroupAnswer, UnpaidIds};
 use igra_core::{Ignored, Input, SourceName};
 use igra_events::{VerifyCode, limits::ID_BYTES};
 
-use super::admin_commands::{nothing_to_do, with_caller};
+use super::admin_commands::{group_after_order, nothing_to_do, with_caller};
 use crate::{
     api::{Api, error::ApiError, server::auth::MayAdmin},
     handle::Priority,
@@ -34,14 +34,13 @@ pub async fn take(
     }
     tracing::warn!(source, ids = ids.len(), reason, "an administrator says that ids were not paid");
     match api.handle.order(Input::Unpaid { source: source.map(SourceName), ids, reason }).await? {
-        Ok(()) | Err(Ignored::Duplicate) => {}
+        Ok(()) | Err(Ignored::Duplicate) => group_after_order(&api).await,
         Err(Ignored::TooMany) => {
             let message = "too many ids were named: name the beginning that they share, followed by *";
-            return Err(ApiError::bad_request(VerifyCode::InvalidId, "ids", message));
+            Err(ApiError::bad_request(VerifyCode::InvalidId, "ids", message))
         }
-        Err(why) => return Err(nothing_to_do(&why)),
+        Err(why) => Err(nothing_to_do(&why)),
     }
-    Ok(Json(GroupAnswer::new(api.handle.group().await?, &api.identity)))
 }
 
 fn is_id(id: &str) -> bool {
