@@ -4,19 +4,15 @@ use axum::{Json, body::Bytes, extract::State};
 use igra_api::{LastBackup, Seal, SealRequest};
 
 use super::history::read;
-use crate::api::{
-    Api,
-    error::ApiError,
-    server::auth::{MayRead, MayReadAs},
-};
+use crate::api::{Api, error::ApiError, server::auth::MayRead};
 
 pub(crate) async fn seal(
-    MayReadAs(by): MayReadAs,
+    caller: MayRead,
     State(api): State<Api>,
     body: Bytes,
 ) -> Result<Json<Seal>, ApiError> {
     let SealRequest { hash, .. } = read(&body, "{\"hash\": \"64 digits of hex\"}")?;
-    let seal = api.handle.seal_backup(hash, by.unwrap_or_default()).await?;
+    let seal = api.handle.seal_backup(hash, caller.caller.unwrap_or_default()).await?;
     Ok(Json(Seal::new(seal.by, hex::encode(seal.signature))))
 }
 

@@ -68,10 +68,10 @@ pub struct MaySubmit {
 }
 
 /// A caller who may look.
-pub struct MayRead;
-
-/// The same, with the name of the caller's token. `None` if no token is needed.
-pub struct MayReadAs(pub Option<String>);
+pub struct MayRead {
+    /// The name of the caller's token. `None` if no token is needed.
+    pub caller: Option<String>,
+}
 
 /// A caller who may see the group's page. The token comes as programs send it, or as a password from a browser.
 ///
@@ -114,15 +114,7 @@ impl FromRequestParts<Api> for MayRead {
     type Rejection = Refused;
 
     async fn from_request_parts(parts: &mut Parts, api: &Api) -> Result<Self, Refused> {
-        admit(api, &parts.headers, Role::Read).map(|_| Self)
-    }
-}
-
-impl FromRequestParts<Api> for MayReadAs {
-    type Rejection = Refused;
-
-    async fn from_request_parts(parts: &mut Parts, api: &Api) -> Result<Self, Refused> {
-        admit(api, &parts.headers, Role::Read).map(Self)
+        Ok(Self { caller: admit(api, &parts.headers, Role::Read)? })
     }
 }
 
