@@ -109,30 +109,26 @@ impl Certificate {
 
 /// rustls shows the end of a certificate only in its refusal of one that has ended.
 fn end_of(certificate: &CertificateDer<'_>) -> Option<u64> {
-    let (parsed, never) =
-        (ParsedCertificate::try_from(certificate).ok()?, UnixTime::since_unix_epoch(Duration::MAX));
-    match verify_server_cert_signed_by_trust_anchor(&parsed, &RootCertStore::empty(), &[], never, &[]) {
-        Err(InvalidCertificate(ExpiredContext { not_after, .. })) => Some(not_after.as_secs()),
-        Ok(()) | Err(_) => None,
+    match refusal_at(UnixTime::since_unix_epoch(Duration::MAX), certificate)? {
+        InvalidCertificate(ExpiredContext { not_after, .. }) => Some(not_after.as_secs()),
+        _ => None,
     }
 }
 
 fn doubt_about(certificate: &CertificateDer<'_>) -> Option<&'static str> {
-    let parsed = ParsedCertificate::try_from(certificate).ok()?;
-    match verify_server_cert_signed_by_trust_anchor(
-        &parsed,
-        &RootCertStore::empty(),
-        &[],
-        UnixTime::now(),
-        &[],
-    ) {
-        Err(InvalidCertificate(NotValidYetContext { .. })) => Some("is not valid yet"),
+    match refusal_at(UnixTime::now(), certificate)? {
+        InvalidCertificate(NotValidYetContext { .. }) => Some("is not valid yet"),
         // rustls has no variant for this.
-        Err(error) if error.to_string().contains("CaUsedAsEndEntity") => {
+        error if error.to_string().contains("CaUsedAsEndEntity") => {
             Some("is marked as a CA: add to `openssl req`: -addext basicConstraints=critical,CA:FALSE")
         }
-        Ok(()) | Err(_) => None,
+        _ => None,
     }
+}
+
+fn refusal_at(time: UnixTime, certificate: &CertificateDer<'_>) -> Option<rustls::Error> {
+    let parsed = ParsedCertificate::try_from(certificate).ok()?;
+    verify_server_cert_signed_by_trust_anchor(&parsed, &RootCertStore::empty(), &[], time, &[]).err()
 }
 
 /// Makes the handshake if the client begins one.
