@@ -8,36 +8,22 @@ use super::words;
 /// In DAA score. A node that is no further behind may only have been asked a little earlier than the others.
 const IN_STEP: u64 = 200;
 
-/// What is wrong with a member, after its name.
-pub(super) fn sentence(trouble: Trouble) -> &'static str {
+/// What is wrong with a member: as a label, and as the rest of a sentence after its name.
+pub(super) fn describe(trouble: Trouble) -> (&'static str, &'static str) {
     match trouble {
-        Trouble::Away => "cannot be reached",
-        Trouble::Halted => "is halted",
-        Trouble::AwaitsPolicy => "cannot rely on the policy of its owners",
-        Trouble::Quarantined => "is in quarantine",
-        Trouble::AwaitsPredecessor => "waits for the coins of the group's predecessor",
-        Trouble::OtherConfiguration => "has another configuration of the group",
-        Trouble::NodeDown => "has no synced Kaspa node",
-        Trouble::DiskNearlyFull => "has a disk that is nearly full",
-        Trouble::Starting => "has started, and waits for the other members or for its node",
-        Trouble::LacksHistory => "does not know what the group has paid, and holds every request",
-        Trouble::Other => "says that it cannot sign now",
-    }
-}
-
-fn short(trouble: Trouble) -> &'static str {
-    match trouble {
-        Trouble::Away => "Away",
-        Trouble::Halted => "Halted",
-        Trouble::AwaitsPolicy => "Waits for its policy",
-        Trouble::Quarantined => "In quarantine",
-        Trouble::AwaitsPredecessor => "Waits for coins",
-        Trouble::OtherConfiguration => "Other configuration",
-        Trouble::NodeDown => "Waits for its node",
-        Trouble::DiskNearlyFull => "Disk nearly full",
-        Trouble::Starting => "Starting",
-        Trouble::LacksHistory => "Lacks its history",
-        Trouble::Other => "Cannot sign",
+        Trouble::Away => ("Away", "cannot be reached"),
+        Trouble::Halted => ("Halted", "is halted"),
+        Trouble::AwaitsPolicy => ("Waits for its policy", "cannot rely on the policy of its owners"),
+        Trouble::Quarantined => ("In quarantine", "is in quarantine"),
+        Trouble::AwaitsPredecessor => ("Waits for coins", "waits for the coins of the group's predecessor"),
+        Trouble::OtherConfiguration => ("Other configuration", "has another configuration of the group"),
+        Trouble::NodeDown => ("Waits for its node", "has no synced Kaspa node"),
+        Trouble::DiskNearlyFull => ("Disk nearly full", "has a disk that is nearly full"),
+        Trouble::Starting => ("Starting", "has started, and waits for the other members or for its node"),
+        Trouble::LacksHistory => {
+            ("Lacks its history", "does not know what the group has paid, and holds every request")
+        }
+        Trouble::Other => ("Cannot sign", "says that it cannot sign now"),
     }
 }
 
@@ -61,8 +47,8 @@ fn row(member: &MemberView, group: &GroupView, now: UnixSeconds) -> Markup {
                 @if let Some(version) = &member.software { small { "version " (version) } }
             }
             td {
-                @match group.trouble_of(member) {
-                    Some(trouble) => strong.bad { (short(trouble)) },
+                @match group.trouble_of(member).map(describe) {
+                    Some((label, _)) => strong.bad { (label) },
                     None => span.well { "Takes part" },
                 }
                 small {

@@ -126,11 +126,11 @@ pub(super) fn funds(group: &GroupView) -> Markup {
 fn about_member(member: &MemberView, group: &GroupView) -> Vec<String> {
     let name = &member.name;
     let mut concerns = Vec::new();
-    if let Some(trouble) = group.trouble_of(member) {
+    if let Some((_, sentence)) = group.trouble_of(member).map(members::describe) {
         let halt = group.halt.as_ref().filter(|_| member.index == group.me);
         concerns.push(match halt {
             Some(halt) => format!("{name} is halted: {}.", halt.text),
-            None => format!("{name} {}.", members::sentence(trouble)),
+            None => format!("{name} {sentence}."),
         });
     }
     if member.policy.is_some_and(|policy| policy != group.policy) {
