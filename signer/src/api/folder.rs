@@ -146,24 +146,14 @@ async fn json_files(folder: &Path) -> io::Result<BTreeMap<PathBuf, Version>> {
 
 /// Reads one byte more than a file may have, at most.
 async fn read(file: &Path) -> io::Result<Vec<u8>> {
+    // Others write into the folder. A link there could lead to the signer's key, and a pipe would block.
+    let flags = (OFlags::NOFOLLOW | OFlags::NONBLOCK).bits().cast_signed();
+    let file = fs::OpenOptions::new().read(true).custom_flags(flags).open(file).await?;
     let mut content = Vec::new();
-    without_links()
-        .read(true)
-        .open(file)
-        .await?
-        .take(MAX_FILE_BYTES as u64 + 1)
-        .read_to_end(&mut content)
-        .await?;
+    file.take(MAX_FILE_BYTES as u64 + 1).read_to_end(&mut content).await?;
     // A file that is too large stays so, because only its beginning was read.
     let text = igra_config::text::unicode(&content).filter(|_| content.len() <= MAX_FILE_BYTES);
     Ok(text.map(|text| text.into_owned().into_bytes()).unwrap_or(content))
-}
-
-/// Others write into the folder. A link there could lead to the signer's key, and a pipe would block.
-fn without_links() -> fs::OpenOptions {
-    let mut options = fs::OpenOptions::new();
-    options.custom_flags((OFlags::NOFOLLOW | OFlags::NONBLOCK).bits().cast_signed());
-    options
 }
 
 fn unreadable(why: String) -> Result<Value, ApiError> {

@@ -27,10 +27,8 @@ impl Api {
         let recipient = event.payment.recipient.to_address(self.identity.network);
         let submitted = self.handle.submit(event).await;
         if matches!(submitted, Err(NoAnswer::Moved)) {
-            return Err(ApiError::moved(
-                &self.handle.with_priority(Priority::Payment).group().await?,
-                "send the request there, with the same id",
-            ));
+            let group = self.handle.with_priority(Priority::Payment).group().await?;
+            return Err(ApiError::moved(&group, "send the request there, with the same id"));
         }
         let (intake, session) = match submitted? {
             Submitted::Halted(halt) => return Err(ApiError::halted(&halt)),
@@ -50,12 +48,11 @@ impl Api {
                 self.metrics.event(EventOutcome::Same);
                 Ok((StatusCode::OK, receipt(state, None)))
             }
-            Intake::Final(transaction) if session.as_deref().is_some_and(is_paid_with_unknown_amount) => {
-                self.metrics.event(EventOutcome::Same);
-                Err(payment_unknown(key, transaction))
-            }
             Intake::Final(transaction) => {
                 self.metrics.event(EventOutcome::Same);
+                if session.as_deref().is_some_and(is_paid_with_unknown_amount) {
+                    return Err(payment_unknown(key, transaction));
+                }
                 Ok((StatusCode::OK, receipt(SessionState::Paid, Some(transaction))))
             }
             Intake::Replayed { first } => {
