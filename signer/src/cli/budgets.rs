@@ -41,7 +41,7 @@ pub struct Simulate {
 
 impl Budget {
     pub async fn run(self) -> anyhow::Result<()> {
-        show(&self.target.connect().await?.call(routes::BUDGETS.verbatim(), &()).await?.json, self.output)
+        show(&self.target.call(routes::BUDGETS.verbatim(), &()).await?.json, self.output)
     }
 }
 
@@ -52,6 +52,6 @@ impl Simulate {
         let request: Value = serde_json::from_slice(&body).with_context(|| format!("{file} is not JSON"))?;
         // The file is sent as it is, so that the signer says what is wrong with it.
         let route = Route::untyped(routes::SIMULATE.method, &routes::SIMULATE.path);
-        show(&self.target.connect().await?.call(route, &request).await?, self.output)
+        show(&self.target.call(route, &request).await?, self.output)
     }
 }

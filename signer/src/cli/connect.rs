@@ -64,6 +64,15 @@ impl Target {
         let Some(api) = &self.api else { return Ok(Signer::local(&Config::load(&self.config)?)) };
         api.connect(self.token_file.as_deref().map(read_token).transpose()?, None).await
     }
+
+    /// Connects for one call.
+    pub async fn call<In: Serialize, Out: DeserializeOwned>(
+        &self,
+        route: Route<In, Out>,
+        request: &In,
+    ) -> anyhow::Result<Out> {
+        self.connect().await?.call(route, request).await
+    }
 }
 
 impl Address {

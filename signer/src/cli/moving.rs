@@ -15,7 +15,7 @@ use igra_group::GroupId;
 
 use crate::cli::{
     connect::{Refused, Signer, Target},
-    orders::{Order, Status, Why, part, show},
+    orders::{Order, Status, part, show},
 };
 
 pub const SUCCESSOR_EXAMPLES: &str = "Examples:
@@ -92,9 +92,7 @@ pub enum Predecessor {
 #[derive(Debug, Args)]
 pub struct Confirm {
     #[command(flatten)]
-    target: Target,
-    #[command(flatten)]
-    why: Why,
+    order: Order,
     /// The successor's address, as the new group's members told it
     #[arg(value_name = "ADDRESS")]
     address: String,
@@ -112,9 +110,7 @@ pub struct Export {
 #[derive(Debug, Args)]
 pub struct Import {
     #[command(flatten)]
-    target: Target,
-    #[command(flatten)]
-    why: Why,
+    order: Order,
     /// The file, or - for standard input
     #[arg(value_name = "FILE")]
     file: PathBuf,
@@ -163,10 +159,9 @@ impl Successor {
         let fields = ["successor", "history", "interventions"];
         match self {
             Self::Status(status) => status.show(&fields).await,
-            Self::Confirm(Confirm { target, why, address }) => {
+            Self::Confirm(Confirm { order: Order { target, why }, address }) => {
                 let confirmation = SuccessorConfirmation::new(address, why.reason);
-                let group =
-                    target.connect().await?.call(routes::CONFIRM_SUCCESSOR.verbatim(), &confirmation).await?;
+                let group = target.call(routes::CONFIRM_SUCCESSOR.verbatim(), &confirmation).await?;
                 show(&part(&group.json, &fields), why.output)
             }
             Self::History(Export { target, incomplete }) => {
@@ -197,12 +192,15 @@ impl Predecessor {
                 vouch(&mut signer, group.group, Some(through), why.reason).await?;
                 (signer, why.output)
             }
-            Self::Cancelled(Import { target, why, file }) => {
+            Self::Cancelled(Import { order: Order { target, why }, file }) => {
                 let mut signer = target.connect().await?;
                 import(&mut signer, &file, Wanted::Closed, &why.reason).await?;
                 (signer, why.output)
             }
-            Self::History(ImportAll { import: Import { target, why, file }, incomplete }) => {
+            Self::History(ImportAll {
+                import: Import { order: Order { target, why }, file },
+                incomplete,
+            }) => {
                 let mut signer = target.connect().await?;
                 let (group, through) = import(&mut signer, &file, Wanted::All, &why.reason).await?;
                 if !incomplete {

@@ -72,9 +72,7 @@ until you say otherwise. At each member:
 #[derive(Debug, Args)]
 pub struct ForEvent {
     #[command(flatten)]
-    target: Target,
-    #[command(flatten)]
-    why: Why,
+    order: Order,
     /// The event's key: 64 digits of hex
     #[arg(value_name = "EVENT")]
     event: EventKey,
@@ -119,9 +117,9 @@ pub struct Why {
 impl ForEvent {
     /// Gives an order, and says how the event stands now.
     pub async fn give(self, route: Route<AdminRequest, EventAnswer>) -> anyhow::Result<()> {
-        let (route, order) = (route.of(self.event).verbatim(), AdminRequest::new(self.why.reason));
-        let event = self.target.connect().await?.call(route, &order).await?;
-        match (self.why.output, event.typed.explanation) {
+        let Order { target, why } = self.order;
+        let event = target.call(route.of(self.event).verbatim(), &AdminRequest::new(why.reason)).await?;
+        match (why.output, event.typed.explanation) {
             (Output::Text, Some(explanation)) => println!("{}", visible(&explanation.text)),
             (output, _) => show(&event.json, output)?,
         }
@@ -156,8 +154,7 @@ impl Status {
 
 impl Order {
     pub async fn give(self, route: Route<AdminRequest, GroupAnswer>, fields: &[&str]) -> anyhow::Result<()> {
-        let group =
-            self.target.connect().await?.call(route.verbatim(), &AdminRequest::new(self.why.reason)).await?;
+        let group = self.target.call(route.verbatim(), &AdminRequest::new(self.why.reason)).await?;
         show(&part(&group.json, fields), self.why.output)?;
         advise_on_lost_history(&group.typed);
         Ok(())

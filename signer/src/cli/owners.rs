@@ -94,13 +94,8 @@ impl Policy {
             Self::Status(status) => status.show(&["signedPolicy"]).await,
             Self::Confirm(Confirm { order: Order { target, why }, end_delay, hash }) => {
                 let confirmation = PolicyConfirmation::new(hash, end_delay, why.reason);
-                let group = target
-                    .connect()
-                    .await?
-                    .call(routes::CONFIRM_POLICY.verbatim(), &confirmation)
-                    .await?
-                    .json;
-                show(&part(&group, &["signedPolicy"]), why.output)
+                let group = target.call(routes::CONFIRM_POLICY.verbatim(), &confirmation).await?;
+                show(&part(&group.json, &["signedPolicy"]), why.output)
             }
         }
     }

@@ -4,10 +4,7 @@ use clap::Args;
 use igra_api::{UnpaidIds, routes};
 use serde_json::Value;
 
-use crate::cli::{
-    connect::Target,
-    orders::{Why, part, show},
-};
+use crate::cli::orders::{Order, part, show};
 
 /// So many of the longest ids fit into the body of one call.
 const IDS_A_CALL: usize = 100;
@@ -24,9 +21,7 @@ paid, it is paid again.";
 #[derive(Debug, Args)]
 pub struct Unpaid {
     #[command(flatten)]
-    target: Target,
-    #[command(flatten)]
-    why: Why,
+    order: Order,
     /// The source of the ids [default: every source]
     #[arg(long, value_name = "NAME")]
     source: Option<String>,
@@ -37,11 +32,12 @@ pub struct Unpaid {
 
 impl Unpaid {
     pub async fn run(self) -> anyhow::Result<()> {
-        let (mut signer, mut group) = (self.target.connect().await?, Value::Null);
+        let Order { target, why } = self.order;
+        let (mut signer, mut group) = (target.connect().await?, Value::Null);
         for ids in self.ids.chunks(IDS_A_CALL) {
-            let order = UnpaidIds::new(self.why.reason.clone(), self.source.clone(), ids.to_vec());
+            let order = UnpaidIds::new(why.reason.clone(), self.source.clone(), ids.to_vec());
             group = signer.call(routes::UNPAID.verbatim(), &order).await?.json;
         }
-        show(&part(&group, &["lacksHistory", "interventions"]), self.why.output)
+        show(&part(&group, &["lacksHistory", "interventions"]), why.output)
     }
 }
