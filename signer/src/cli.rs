@@ -25,8 +25,8 @@ use clap::{CommandFactory, Parser, Subcommand, ValueEnum};
 use clap_complete::{Shell, generate};
 use igra_api::routes;
 
-pub use self::connect::Token;
 use self::connect::wait_for;
+pub use igra_api::client::Token;
 pub use way::Way;
 
 #[cfg(test)]

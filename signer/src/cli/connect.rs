@@ -11,7 +11,7 @@ use anyhow::{Context, bail};
 use clap::Args;
 use igra_api::{
     Client, ErrorCode, GroupAnswer, Refusal, Verbatim,
-    client::{Error, Url},
+    client::{Error, Token, Url},
     routes::{self, Route},
 };
 use igra_config::{Config, HostPort, defaults::CONFIG_FILE};
@@ -22,9 +22,6 @@ use zeroize::Zeroizing;
 use crate::api::socket;
 
 const TLS_PROBES: usize = 5;
-
-/// A bearer token, which is wiped when it is dropped.
-pub type Token = Zeroizing<String>;
 
 /// Which signer a command calls.
 #[derive(Debug, Args)]

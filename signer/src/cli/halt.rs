@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use anyhow::{Context, bail, ensure};
 use clap::{Args, Subcommand};
 use futures::future::join_all;
-use igra_api::{AdminRequest, ClearHalt, routes};
+use igra_api::{AdminRequest, ClearHalt, client::Token, routes};
 use igra_config::{Config, MemberConfig, defaults::CONFIG_FILE};
 use serde::Serialize;
 
@@ -13,7 +13,7 @@ use crate::{
     audit::visible,
     cli::{
         Output,
-        connect::{Address, Signer, Token, read_token},
+        connect::{Address, Signer, read_token},
         orders::{Order, Status, part, show},
     },
 };

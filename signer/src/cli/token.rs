@@ -11,10 +11,7 @@ use clap::{Args, ValueEnum};
 use igra_config::{Role, TokenEntry, TokenHash, TokensFile};
 use igra_keys::new_token;
 
-use crate::cli::{
-    Output,
-    connect::{Token, read_token},
-};
+use crate::cli::{Output, connect::read_token};
 
 pub const EXAMPLES: &str = "Examples:
   igra-signer token --name desk --role submit,read --add-to tokens.yaml
@@ -60,9 +57,13 @@ enum MayDo {
 
 impl NewToken {
     pub fn run(self) -> anyhow::Result<()> {
-        let (existing, output, file) = (self.existing, self.output, self.add_to.clone());
+        let Self { name, role, member, existing, add_to: file, output } = self;
         let token = if existing { read_token(Path::new("-"))? } else { new_token() };
-        let entry = self.entry(&token)?;
+        let least = TokensFile::LEAST_TOKEN_BYTES;
+        ensure!(token.len() >= least, "a token has at least {least} characters");
+        let roles = role.into_iter().map(Role::from).collect();
+        let entry =
+            TokenEntry { name, member, hash: TokenHash::of(token.as_bytes()), roles, in_clear: false };
         if let Some(file) = &file {
             add(&entry, file)?;
         }
@@ -78,14 +79,6 @@ impl NewToken {
             Output::Json => println!("{}", serde_json::json!({"token": *token, "entry": entry})),
         }
         Ok(())
-    }
-
-    fn entry(self, token: &Token) -> anyhow::Result<TokenEntry> {
-        let least = TokensFile::LEAST_TOKEN_BYTES;
-        ensure!(token.len() >= least, "a token has at least {least} characters");
-        let roles = self.role.into_iter().map(Role::from).collect();
-        let hash = TokenHash::of(token.as_bytes());
-        Ok(TokenEntry { name: self.name, member: self.member, hash, roles, in_clear: false })
     }
 }
 

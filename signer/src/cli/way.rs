@@ -3,11 +3,11 @@
 use std::path::PathBuf;
 
 use hyper::Method;
-use igra_api::routes::Route;
+use igra_api::{client::Token, routes::Route};
 use igra_config::{Config, HostPort};
 use serde_json::{Value, json};
 
-use super::connect::{Address, Signer, Token};
+use super::connect::{Address, Signer};
 use crate::api::socket;
 
 /// How a command reaches a signer's API.
