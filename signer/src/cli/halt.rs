@@ -96,10 +96,8 @@ impl Halt {
         let config = Config::load(&self.config)?;
         let order = &AdminRequest::new(self.reason.clone().context("--reason is missing")?);
         if !self.all {
-            return show(
-                &Signer::local(&config).call(routes::HALT.verbatim(), order).await?.json,
-                self.output,
-            );
+            let answer = Signer::local(&config).call(routes::HALT.verbatim(), order).await?;
+            return show(&answer.json, self.output);
         }
         for (name, _) in &self.at {
             ensure!(
@@ -108,12 +106,15 @@ impl Halt {
             );
         }
         let token = self.token_file.as_deref().map(read_token).transpose()?;
-        let (config, token) = (&config, &token);
-        let asked = config
-            .members
-            .iter()
-            .map(|member| async move { (member, self.halt(config, member, token, order).await) });
-        let report = Report::of(join_all(asked).await);
+        let asked = config.members.iter().map(|member| self.halt(&config, member, &token, order));
+        let mut report = Report::default();
+        for (member, halted) in config.members.iter().zip(join_all(asked).await) {
+            let member = member.name.clone();
+            match halted {
+                Ok(()) => report.halted.push(member),
+                Err(error) => report.not_halted.push(Failure { member, error: format!("{error:#}") }),
+            }
+        }
         show(&serde_json::to_value(&report)?, self.output)?;
         match report.not_halted.len() {
             0 => Ok(()),
@@ -155,20 +156,6 @@ impl Halt {
             }
         }
         Err(failed.context("the configuration has no address of it")?)
-    }
-}
-
-impl Report {
-    fn of(asked: Vec<(&MemberConfig, anyhow::Result<()>)>) -> Self {
-        let mut report = Self::default();
-        for (member, halted) in asked {
-            let member = member.name.clone();
-            match halted {
-                Ok(()) => report.halted.push(member),
-                Err(error) => report.not_halted.push(Failure { member, error: format!("{error:#}") }),
-            }
-        }
-        report
     }
 }
 
