@@ -58,7 +58,11 @@ impl Approve {
         let file = self.request.display().to_string();
         let body = fs::read(&self.request).with_context(|| format!("could not read {file}"))?;
         let mut request = RequestJson::parse(&body).with_context(|| file.clone())?;
-        let key = ApproverKey::read(self.scheme.into(), &self.key)?;
+        let scheme = match self.scheme {
+            Scheme::Schnorr => ApproverScheme::Schnorr,
+            Scheme::Ed25519 => ApproverScheme::Ed25519,
+        };
+        let key = ApproverKey::read(scheme, &self.key)?;
         let shown = sign(&mut request, &self.approver, &key).with_context(|| file.clone())?;
         let signed = serde_json::to_string_pretty(&request)? + "\n";
         match self.in_place {
@@ -80,15 +84,6 @@ fn sign(request: &mut RequestJson, approver: &str, key: &ApproverKey) -> anyhow:
     let signature = hex::encode(key.sign(&asked.hash(network, group)));
     request.approvals.push(ApprovalJson { approver: approver.to_owned(), signature });
     Ok(format!("{} {}: {} to {} on {network}", asked.source, asked.id, asked.amount, asked.recipient))
-}
-
-impl From<Scheme> for ApproverScheme {
-    fn from(scheme: Scheme) -> Self {
-        match scheme {
-            Scheme::Schnorr => Self::Schnorr,
-            Scheme::Ed25519 => Self::Ed25519,
-        }
-    }
 }
 
 #[cfg(test)]

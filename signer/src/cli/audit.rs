@@ -61,10 +61,7 @@ impl Audit {
         if let Some(dir) = &self.files {
             return match self.verify {
                 true => self.report(verify_files(dir)?),
-                false => {
-                    let found = lines(dir)?.map(|line| -> anyhow::Result<Found> { Ok(line??) });
-                    self.print(found, since, &[])
-                }
+                false => self.print(lines(dir)?.map(|line| anyhow::Ok(line??)), since, &[]),
             };
         }
         let config = Config::load(&self.config)?;
@@ -74,7 +71,7 @@ impl Audit {
         }
         let first = since.map_or(Ok(1), |since| first_since(&store, UnixSeconds(since)))?;
         let names: Vec<String> = config.group()?.members().iter().map(|member| member.name.clone()).collect();
-        let found = stored(&store, first).map(|entry| -> anyhow::Result<Found> { Ok(entry?) });
+        let found = stored(&store, first).map(|entry| anyhow::Ok(entry?));
         self.print(found, since, &names)
     }
 

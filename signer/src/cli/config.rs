@@ -9,6 +9,7 @@ use anyhow::{Context, bail};
 use clap::{Args, Subcommand};
 use igra_config::{Config, TlsConfig, TokensFile, defaults::CONFIG_FILE};
 use igra_core::UnixSeconds;
+use serde_json::json;
 use zeroize::Zeroizing;
 
 use crate::{
@@ -46,11 +47,14 @@ pub struct Files {
 impl ConfigCommand {
     pub fn run(self) -> anyhow::Result<()> {
         match self {
-            Self::Validate(files) => {
-                let config = validate(&files.config)?;
-                print!("{}", valid(&config, files.output)?);
+            Self::Validate(files) => say_valid(&validate(&files.config)?, files.output)?,
+            Self::Show(files) => {
+                let config = Config::load(&files.config)?;
+                match files.output {
+                    Output::Text => print!("{}", config.to_yaml()),
+                    Output::Json => println!("{}", serde_json::to_string_pretty(&config)?),
+                }
             }
-            Self::Show(files) => print!("{}", show(&Config::load(&files.config)?, files.output)?),
         }
         Ok(())
     }
@@ -89,23 +93,14 @@ fn check_tls(files: &TlsConfig) -> anyhow::Result<()> {
     }
 }
 
-fn valid(config: &Config, output: Output) -> anyhow::Result<String> {
-    let group = config.group()?;
-    let address = group.wallet().address().to_string();
-    Ok(match output {
-        Output::Text => format!("valid: member {} of group {}, {address}\n", config.member, group.id()),
+fn say_valid(config: &Config, output: Output) -> anyhow::Result<()> {
+    let (member, group) = (&config.member, config.group()?);
+    let (id, address) = (group.id(), group.wallet().address().to_string());
+    match output {
+        Output::Text => println!("valid: member {member} of group {id}, {address}"),
         Output::Json => {
-            let facts = serde_json::json!({
-                "valid": true, "member": config.member, "group": group.id(), "address": address,
-            });
-            format!("{facts}\n")
+            println!("{}", json!({"valid": true, "member": member, "group": id, "address": address}))
         }
-    })
-}
-
-fn show(config: &Config, output: Output) -> anyhow::Result<String> {
-    Ok(match output {
-        Output::Text => config.to_yaml(),
-        Output::Json => format!("{}\n", serde_json::to_string_pretty(config)?),
-    })
+    }
+    Ok(())
 }

@@ -5,7 +5,7 @@ mod old_flags;
 use std::path::PathBuf;
 
 use clap::{ArgGroup, Args};
-use igra_group::{MemberKey, Network, Wallet};
+use igra_group::{MemberKey, Network};
 use igra_keys::{KeyError, MemberSecrets, kaspawallet::FromKaspawallet, read_new_password};
 use serde::Serialize;
 
@@ -80,7 +80,11 @@ impl Keygen {
         if let Some(warning) = multisig.as_ref().and_then(|multisig| multisig.other_addresses()) {
             eprintln!("{warning}");
         }
-        let wallet = multisig.map(|multisig| ExistingWallet::of(&multisig.wallet));
+        let wallet = multisig.map(|multisig| ExistingWallet {
+            threshold: multisig.wallet.threshold().needed(),
+            expected_address: multisig.wallet.address().to_string(),
+            public_keys: multisig.wallet.keys().to_vec(),
+        });
         let entry = (!self.public_only).then(|| self.write_keys()).transpose()?;
         let text = Printed { entry, wallet }.text(self.output)?;
         match self.secret.is_wanted() {
@@ -116,16 +120,6 @@ impl Entry {
             public_key: secrets.public_key()?.to_string(),
             transport_id: secrets.transport_id().to_string(),
         })
-    }
-}
-
-impl ExistingWallet {
-    fn of(wallet: &Wallet) -> Self {
-        Self {
-            threshold: wallet.threshold().needed(),
-            expected_address: wallet.address().to_string(),
-            public_keys: wallet.keys().to_vec(),
-        }
     }
 }
 
