@@ -19,11 +19,12 @@ mod token;
 mod unpaid;
 mod way;
 
-use std::process::ExitCode;
+use std::{fmt::Display, process::ExitCode};
 
 use clap::{CommandFactory, Parser, Subcommand, ValueEnum};
 use clap_complete::{Shell, generate};
 use igra_api::routes;
+use serde::Serialize;
 
 use self::connect::wait_for;
 pub use igra_api::client::Token;
@@ -132,6 +133,16 @@ enum Output {
     Text,
     /// For programs.
     Json,
+}
+
+impl Output {
+    /// Prints the data as JSON, or the text that shows it to people.
+    fn say(self, data: &impl Serialize, text: impl Display) -> anyhow::Result<()> {
+        match self {
+            Self::Text => table::say(text),
+            Self::Json => table::say_json(data),
+        }
+    }
 }
 
 /// Runs the program. An error goes to stderr with its causes, in one line.

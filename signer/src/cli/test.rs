@@ -13,10 +13,7 @@ use igra_group::{Group, MemberIndex};
 use serde::Serialize;
 
 use crate::{
-    cli::{
-        Output,
-        table::{Table, say, say_json},
-    },
+    cli::{Output, table::Table},
     health::CheckStatus,
 };
 
@@ -101,10 +98,7 @@ impl Trial {
     }
 
     fn show(&self, findings: &[Finding]) -> anyhow::Result<()> {
-        match self.output {
-            Output::Json => say_json(&findings)?,
-            Output::Text => say(table(findings))?,
-        }
+        self.output.say(&findings, table(findings))?;
         match findings.iter().filter(|finding| finding.status == CheckStatus::Fail).count() {
             0 => Ok(()),
             failed => bail!("{failed} of {} checks failed", findings.len()),

@@ -16,7 +16,7 @@ use crate::{
     cli::{
         Output,
         connect::wait_for,
-        table::{Facts, Table, or_empty, say, say_json, short},
+        table::{Facts, Table, or_empty, short},
     },
     date::time,
     events::event_key,
@@ -69,23 +69,18 @@ impl Inspect {
         let event = known(&views, &member, &key)?;
         let records = EventRecords::find(&member.store()?, &key)?;
         let checks = failing_checks(&member);
-        match self.output {
-            Output::Json => say_json(&json!({
-                "member": member.config.member, "from": views.source(), "event": event, "promises": records.promises,
-                "checks": checks,
-            })),
-            Output::Text => {
-                let name = &member.config.member;
-                let mut text = facts(&event).to_string();
-                if !records.promises.is_empty() {
-                    text += &format!("\nPromises of {name}:\n{}", promises(&records.promises));
-                }
-                if !checks.is_empty() {
-                    text += &format!("\nHealth checks of {name} that do not pass:\n{}", health(&checks));
-                }
-                say(format!("{text}\n{}\n", visible(event.why())))
-            }
+        let name = &member.config.member;
+        let mut text = facts(&event).to_string();
+        if !records.promises.is_empty() {
+            text += &format!("\nPromises of {name}:\n{}", promises(&records.promises));
         }
+        if !checks.is_empty() {
+            text += &format!("\nHealth checks of {name} that do not pass:\n{}", health(&checks));
+        }
+        let data = json!({
+            "member": name, "from": views.source(), "event": event, "promises": records.promises, "checks": checks,
+        });
+        self.output.say(&data, format!("{text}\n{}\n", visible(event.why())))
     }
 }
 

@@ -7,7 +7,7 @@ use super::{place::Place, views::Views};
 use crate::{
     cli::{
         Output,
-        table::{Table, or_empty, say, say_json, short},
+        table::{Table, or_empty, short},
     },
     date::time,
 };
@@ -51,10 +51,7 @@ impl Sessions {
         // A denied or expired event may be open or closed, so those are looked for among all events.
         let is_open = self.state.as_deref().is_none_or(|state| OPEN.contains(&state));
         let Listed { events, more } = if is_open { self.oldest(&views)? } else { self.first(&views)? };
-        match self.output {
-            Output::Json => say_json(&events)?,
-            Output::Text => say(table(&events))?,
-        }
+        self.output.say(&events, table(&events))?;
         match more {
             Some(0) => {}
             Some(more) => eprintln!("there are {more} more: raise --limit to list them"),

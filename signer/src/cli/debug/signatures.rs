@@ -8,10 +8,7 @@ use super::{
     place::Place,
     views::Views,
 };
-use crate::cli::{
-    Output,
-    table::{say, say_json},
-};
+use crate::cli::Output;
 
 #[derive(Debug, Args)]
 pub struct Signatures {
@@ -41,9 +38,6 @@ impl Signatures {
             }
             None => promises(&store, self.before, self.limit)?,
         };
-        match self.output {
-            Output::Json => say_json(&found),
-            Output::Text => say(table(&found)),
-        }
+        self.output.say(&found, table(&found))
     }
 }

@@ -12,7 +12,7 @@ use super::place::Place;
 use crate::{
     cli::{
         Output,
-        table::{Table, say, say_json, short},
+        table::{Table, short},
     },
     log::in_one_line,
     store::{StoreError, StoreReader},
@@ -47,14 +47,10 @@ impl Verify {
         if faults.is_empty() {
             faults = check(&member.group, member.me, &store);
         }
-        match self.output {
-            Output::Json => {
-                let rows: serde_json::Map<_, _> =
-                    rows.iter().map(|(family, count)| (family.name().to_owned(), json!(count))).collect();
-                say_json(&json!({"rows": rows, "faults": faults}))?;
-            }
-            Output::Text => say(format!("{}{}", records(&rows), table(&faults)))?,
-        }
+        let counts: serde_json::Map<_, _> =
+            rows.iter().map(|(family, count)| (family.name().to_owned(), json!(count))).collect();
+        let text = format!("{}{}", records(&rows), table(&faults));
+        self.output.say(&json!({"rows": counts, "faults": faults}), text)?;
         match faults.len() {
             0 => Ok(()),
             found => bail!("{found} faults: {WHAT_TO_DO}"),

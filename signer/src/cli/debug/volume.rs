@@ -9,10 +9,7 @@ use igra_group::Sompi;
 
 use super::place::Place;
 use crate::{
-    cli::{
-        Output,
-        table::{Table, say, say_json},
-    },
+    cli::{Output, table::Table},
     date::{day, utc_now},
 };
 
@@ -34,10 +31,7 @@ impl ShowVolume {
         let ago = self.since_days.saturating_mul(SECONDS_PER_DAY);
         let since = UnixSeconds(utc_now().0.saturating_sub(ago));
         let days = payments_by_day(&self.place.member()?.store()?, since)?;
-        match self.output {
-            Output::Json => say_json(&days),
-            Output::Text => say(table(&days)),
-        }
+        self.output.say(&days, table(&days))
     }
 }
 
