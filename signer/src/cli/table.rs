@@ -15,12 +15,6 @@ pub struct Table {
     rows: Vec<Vec<String>>,
 }
 
-/// A list of names and values. Empty values are left out.
-#[derive(Default)]
-pub struct Facts {
-    facts: Vec<(&'static str, String)>,
-}
-
 impl Table {
     pub fn new<const N: usize>(head: [&str; N]) -> Self {
         Self { rows: vec![head.map(str::to_owned).to_vec()] }
@@ -48,23 +42,11 @@ impl fmt::Display for Table {
     }
 }
 
-impl Facts {
-    pub fn add(&mut self, name: &'static str, text: impl Into<String>) {
-        let text = text.into();
-        if !text.is_empty() {
-            self.facts.push((name, visible(&text)));
-        }
-    }
-}
-
-impl fmt::Display for Facts {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let width = self.facts.iter().map(|(name, _)| name.chars().count()).max().unwrap_or(0);
-        for (name, text) in &self.facts {
-            writeln!(f, "{name:width$}  {text}")?;
-        }
-        Ok(())
-    }
+/// A list of names and values. Empty values are left out.
+pub fn list(facts: &[(&str, String)]) -> String {
+    let shown = || facts.iter().filter(|(_, text)| !text.is_empty());
+    let width = shown().map(|(name, _)| name.chars().count()).max().unwrap_or(0);
+    shown().map(|(name, text)| format!("{name:width$}  {}\n", visible(text))).collect()
 }
 
 /// Prints a text. It is not an error if the reader closes the output early, as `head` does.
@@ -103,9 +85,7 @@ mod tests {
 
     #[test]
     fn empty_facts_are_left_out() {
-        let mut facts = Facts::default();
-        facts.add("state", "held");
-        facts.add("memo", "");
-        assert_eq!(facts.to_string(), "state  held\n");
+        let facts = [("state", "held".to_owned()), ("memo", String::new())];
+        assert_eq!(list(&facts), "state  held\n");
     }
 }

@@ -16,7 +16,7 @@ use crate::{
     cli::{
         Output,
         connect::wait_for,
-        table::{Facts, Table, or_empty, short},
+        table::{Table, list, or_empty, short},
     },
     date::time,
     events::event_key,
@@ -70,7 +70,7 @@ impl Inspect {
         let records = EventRecords::find(&member.store()?, &key)?;
         let checks = failing_checks(&member);
         let name = &member.config.member;
-        let mut text = facts(&event).to_string();
+        let mut text = facts(&event);
         if !records.promises.is_empty() {
             text += &format!("\nPromises of {name}:\n{}", promises(&records.promises));
         }
@@ -95,25 +95,25 @@ pub fn known(views: &Views, member: &Member, key: &EventKey) -> anyhow::Result<E
     })
 }
 
-fn facts(event: &EventAnswer) -> Facts {
-    let mut facts = Facts::default();
-    facts.add("event", event.event.to_string());
-    facts.add("state", event.state_name());
-    facts.add("amount", or_empty(event.amount_sompi));
-    facts.add("recipient", or_empty(event.recipient.as_ref()));
-    facts.add("source", or_empty(event.source.as_ref().map(|source| &source.0)));
-    facts.add("id", or_empty(event.id.as_ref()));
-    facts.add("memo", or_empty(event.memo.as_ref()));
-    facts.add("first seen", or_empty(event.first_seen.map(time)));
-    facts.add("deadline", or_empty(event.deadline.map(time)));
-    facts.add("transaction", or_empty(event.transaction));
-    facts.add("approved by", event.approvals.join(", "));
-    facts.add("signed by", event.partials.join(", "));
+fn facts(event: &EventAnswer) -> String {
     let refusals = event.refusals.iter().map(|refusal| format!("{} ({})", refusal.member, refusal.code));
-    facts.add("refused by", Vec::from_iter(refusals).join(", "));
-    facts.add("missing coins", event.missing_coins.join(", "));
-    facts.add("maybe paid by", or_empty(event.maybe_paid_by));
-    facts
+    list(&[
+        ("event", event.event.to_string()),
+        ("state", event.state_name()),
+        ("amount", or_empty(event.amount_sompi)),
+        ("recipient", or_empty(event.recipient.as_ref())),
+        ("source", or_empty(event.source.as_ref().map(|source| &source.0))),
+        ("id", or_empty(event.id.as_ref())),
+        ("memo", or_empty(event.memo.as_ref())),
+        ("first seen", or_empty(event.first_seen.map(time))),
+        ("deadline", or_empty(event.deadline.map(time))),
+        ("transaction", or_empty(event.transaction)),
+        ("approved by", event.approvals.join(", ")),
+        ("signed by", event.partials.join(", ")),
+        ("refused by", Vec::from_iter(refusals).join(", ")),
+        ("missing coins", event.missing_coins.join(", ")),
+        ("maybe paid by", or_empty(event.maybe_paid_by)),
+    ])
 }
 
 /// One line for each promise.
