@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::{
-    inspect::{Which, known},
+    inspect::Which,
     place::{Member, Place},
     views::Views,
 };
@@ -65,21 +65,20 @@ impl Export {
     pub fn run(self) -> anyhow::Result<()> {
         let member = self.place.member()?;
         let views = Views::of(&member)?;
-        let key = self.which.key(&member, &views)?;
-        let event = known(&views, &member, &key)?;
+        let event = self.which.find(&member, &views)?;
         let store = member.store()?;
-        let EventRecords { promises, event: verified, rows } = EventRecords::find(&store, &key)?;
+        let EventRecords { promises, event: verified, rows } = EventRecords::find(&store, &event.event)?;
         let exported = Exported {
             written_by: env!("CARGO_PKG_VERSION").to_owned(),
             written_at: utc_now().0,
             from: views.source().to_owned(),
             policy: crate::policy::owners::policy_file(&member.config)?,
             group: group(&views),
-            event: serde_json::to_value(event)?,
+            event: serde_json::to_value(&event)?,
             request: verified.map(|event| Submission::from_evidence(&event.evidence.bytes)).transpose()?,
             promises: serde_json::to_value::<Vec<PromiseView>>(promises)?,
             records: rows,
-            others: others(&store, key.as_bytes()),
+            others: others(&store, event.event.as_bytes()),
             config: without_places(member)?,
         };
         say_json(&exported)

@@ -4,7 +4,6 @@ use anyhow::Context;
 use clap::Args;
 use igra_api::{CheckStatus, Client, EventAnswer, HealthCheck, Open, routes};
 use igra_core::inspect::{EventRecords, Outcome, PromiseView};
-use igra_tx::EventKey;
 use serde_json::json;
 
 use super::{
@@ -47,17 +46,20 @@ pub struct Inspect {
 }
 
 impl Which {
-    pub fn of(event: String) -> Self {
-        Self { event: Some(event), source: None, id: None }
-    }
-
-    /// The event's key, whether or not the event is known here.
-    pub fn key(&self, member: &Member, views: &Views) -> anyhow::Result<EventKey> {
-        match (&self.event, &self.source, &self.id) {
-            (Some(event), _, _) => views.find(event),
-            (None, Some(source), Some(id)) => Ok(event_key(member.group.network(), source, id)),
+    /// Returns the event in the form of the API. The error says what to check if the member does not know it.
+    pub fn find(&self, member: &Member, views: &Views) -> anyhow::Result<EventAnswer> {
+        let key = match (&self.event, &self.source, &self.id) {
+            (Some(event), _, _) => views.find(event)?,
+            (None, Some(source), Some(id)) => event_key(member.group.network(), source, id),
             (None, _, _) => unreachable!("the command line asks for one of them"),
-        }
+        };
+        views.event(&key)?.with_context(|| {
+            format!(
+                "{} does not know event {key}: check that source and id are exactly those of the request, and ask the member to \
+                 which it was sent",
+                member.config.member
+            )
+        })
     }
 }
 
@@ -65,9 +67,8 @@ impl Inspect {
     pub fn run(self) -> anyhow::Result<()> {
         let member = self.place.member()?;
         let views = Views::of(&member)?;
-        let key = self.which.key(&member, &views)?;
-        let event = known(&views, &member, &key)?;
-        let records = EventRecords::find(&member.store()?, &key)?;
+        let event = self.which.find(&member, &views)?;
+        let records = EventRecords::find(&member.store()?, &event.event)?;
         let checks = failing_checks(&member);
         let name = &member.config.member;
         let mut text = facts(&event);
@@ -82,17 +83,6 @@ impl Inspect {
         });
         self.output.say(&data, format!("{text}\n{}\n", visible(event.why())))
     }
-}
-
-/// Returns the event in the form of the API. The error says what to check if the member does not know it.
-pub fn known(views: &Views, member: &Member, key: &EventKey) -> anyhow::Result<EventAnswer> {
-    views.event(key)?.with_context(|| {
-        format!(
-            "{} does not know event {key}: check that source and id are exactly those of the request, and ask the member to \
-             which it was sent",
-            member.config.member
-        )
-    })
 }
 
 fn facts(event: &EventAnswer) -> String {

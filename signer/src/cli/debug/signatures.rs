@@ -3,11 +3,7 @@
 use clap::Args;
 use igra_core::inspect::{EventRecords, promises};
 
-use super::{
-    inspect::{Which, promises as table},
-    place::Place,
-    views::Views,
-};
+use super::{inspect::promises as table, place::Place, views::Views};
 use crate::cli::Output;
 
 #[derive(Debug, Args)]
@@ -32,10 +28,7 @@ impl Signatures {
         let member = self.place.member()?;
         let store = member.store()?;
         let found = match self.event {
-            Some(event) => {
-                let key = Which::of(event).key(&member, &Views::of(&member)?)?;
-                EventRecords::find(&store, &key)?.promises
-            }
+            Some(event) => EventRecords::find(&store, &Views::of(&member)?.find(&event)?)?.promises,
             None => promises(&store, self.before, self.limit)?,
         };
         self.output.say(&found, table(&found))
