@@ -47,10 +47,7 @@ struct Listed {
 
 impl Sessions {
     pub fn run(self) -> anyhow::Result<()> {
-        let views = Views::of(&self.place.member()?)?;
-        // A denied or expired event may be open or closed, so those are looked for among all events.
-        let is_open = self.state.as_deref().is_none_or(|state| OPEN.contains(&state));
-        let Listed { events, more } = if is_open { self.oldest(&views)? } else { self.first(&views)? };
+        let Listed { events, more } = self.list(&Views::of(&self.place.member()?)?)?;
         self.output.say(&events, table(&events))?;
         match more {
             Some(0) => {}
@@ -60,32 +57,26 @@ impl Sessions {
         Ok(())
     }
 
-    /// Looks through all open events.
-    fn oldest(&self, views: &Views) -> anyhow::Result<Listed> {
+    /// Looks through all open events for the oldest ones. Among all events it takes the first ones in the order of their
+    /// keys, and stops as soon as it has enough: there may be millions.
+    fn list(&self, views: &Views) -> anyhow::Result<Listed> {
+        // A denied or expired event may be open or closed, so those are looked for among all events.
+        let is_open = self.state.as_deref().is_none_or(|state| OPEN.contains(&state));
         let (mut listed, mut after) = (Listed { events: Vec::new(), more: Some(0) }, None);
         loop {
-            let page = views.events(after, true)?;
+            let page = views.events(after, is_open)?;
             after = page.last().map(|event| event.event);
             if after.is_none() {
                 return Ok(listed);
             }
-            listed.add(page.into_iter().filter(|event| self.is_wanted(event)), self.limit);
-        }
-    }
-
-    /// Looks through all events in the order of their keys, and stops as soon as it has enough: there may be millions.
-    fn first(&self, views: &Views) -> anyhow::Result<Listed> {
-        let (mut events, mut after) = (Vec::new(), None);
-        loop {
-            let page = views.events(after, false)?;
-            after = page.last().map(|event| event.event);
-            if after.is_none() {
-                return Ok(Listed { events, more: Some(0) });
+            let wanted = page.into_iter().filter(|event| self.is_wanted(event));
+            match is_open {
+                true => listed.add(wanted, self.limit),
+                false => listed.events.extend(wanted),
             }
-            events.extend(page.into_iter().filter(|event| self.is_wanted(event)));
-            if events.len() > self.limit {
-                events.truncate(self.limit);
-                return Ok(Listed { events, more: None });
+            if listed.events.len() > self.limit {
+                listed.events.truncate(self.limit);
+                return Ok(Listed { events: listed.events, more: None });
             }
         }
     }
