@@ -58,7 +58,7 @@ pub enum Debug {
     Backup(copy::Backup),
     /// Rewrites the store's files, so that deleted records take no more room.
     #[command(after_help = EXAMPLES)]
-    Compact(copy::Compact),
+    Compact(place::Place),
 }
 
 impl Debug {
@@ -72,7 +72,7 @@ impl Debug {
             Self::ExportRequest(export) => export.run(),
             Self::ReplayRequest(replay) => replay.run(),
             Self::Backup(backup) => backup.run(),
-            Self::Compact(compact) => compact.run(),
+            Self::Compact(place) => copy::compact(&place),
         }
     }
 }

@@ -25,12 +25,6 @@ pub struct Backup {
     folder: PathBuf,
 }
 
-#[derive(Debug, Args)]
-pub struct Compact {
-    #[command(flatten)]
-    place: Place,
-}
-
 impl Backup {
     pub fn run(self) -> anyhow::Result<()> {
         let member = self.place.member()?;
@@ -44,19 +38,17 @@ impl Backup {
     }
 }
 
-impl Compact {
-    pub fn run(self) -> anyhow::Result<()> {
-        let member = self.place.member()?;
-        if by_signer(&member, routes::COMPACT_STORE, &())? {
-            println!("the signer compacts its store, and its log says when that is done");
-            return Ok(());
-        }
-        let store = open(&member)?;
-        let before = store.size_bytes();
-        wait_for(async { Ok(store.compact().await?) })?;
-        println!("{before} bytes before, {} after", store.size_bytes());
-        Ok(())
+pub fn compact(place: &Place) -> anyhow::Result<()> {
+    let member = place.member()?;
+    if by_signer(&member, routes::COMPACT_STORE, &())? {
+        println!("the signer compacts its store, and its log says when that is done");
+        return Ok(());
     }
+    let store = open(&member)?;
+    let before = store.size_bytes();
+    wait_for(async { Ok(store.compact().await?) })?;
+    println!("{before} bytes before, {} after", store.size_bytes());
+    Ok(())
 }
 
 /// Returns true if the running signer did it, and false if none runs.
@@ -82,10 +74,7 @@ fn by_signer<In: Serialize>(
 fn open(member: &Member) -> anyhow::Result<Store> {
     let identity = Identity::of(&member.group, member.me, member.config.volume_id.clone())
         .context("the group does not have this member")?;
-    anyhow::ensure!(
-        member.folder().join("CURRENT").exists(),
-        "there is no store in {}",
-        member.folder().display()
-    );
-    Ok(Store::open(member.folder(), &identity)?)
+    let folder = &member.folder;
+    anyhow::ensure!(folder.join("CURRENT").exists(), "there is no store in {}", folder.display());
+    Ok(Store::open(folder, &identity)?)
 }

@@ -1,7 +1,6 @@
 //! `igra-signer debug export-request`: writes everything that a member knows about one event into one file, so that
 //! somebody else can look at it.
 
-use anyhow::Context;
 use clap::Args;
 use igra_api::routes;
 use igra_config::{Config, PolicyFile};
@@ -120,9 +119,5 @@ impl Exported {
     /// An amount in the same answer.
     pub fn sompi(&self, field: &str) -> Option<Sompi> {
         self.group.as_ref()?[field].as_str()?.parse().ok().map(Sompi)
-    }
-
-    pub fn read(text: &[u8]) -> anyhow::Result<Self> {
-        serde_json::from_slice(text).context("this is not the output of `igra-signer debug export-request`")
     }
 }

@@ -1,19 +1,14 @@
 //! Finds the member and the store that a command looks at.
 
-use std::{
-    path::{Path, PathBuf},
-    sync::Arc,
-};
+use std::path::PathBuf;
 
 use anyhow::Context;
 use clap::Args;
 use igra_config::{Config, defaults::CONFIG_FILE};
-use igra_core::Coordinator;
 use igra_group::{Group, MemberIndex};
 
 use crate::{
     api::socket,
-    node,
     store::{Store, StoreReader},
 };
 
@@ -32,7 +27,7 @@ pub struct Member {
     pub config: Config,
     pub group: Group,
     pub me: MemberIndex,
-    folder: PathBuf,
+    pub folder: PathBuf,
     /// If the store is a copy, the running signer is not asked.
     is_copy: bool,
 }
@@ -55,10 +50,6 @@ impl Member {
         (!self.is_copy).then(|| socket::path(&self.config.data_dir))
     }
 
-    pub fn folder(&self) -> &Path {
-        &self.folder
-    }
-
     pub fn store(&self) -> anyhow::Result<StoreReader> {
         let store = Store::open_read_only(&self.folder)?;
         let found = store.identity();
@@ -70,10 +61,5 @@ impl Member {
             self.group.id()
         );
         Ok(store)
-    }
-
-    /// Restores the core from the store.
-    pub fn coordinator(&self, store: &StoreReader) -> anyhow::Result<Coordinator> {
-        Ok(node::restored(&self.config, &self.group, self.me, Arc::new(store.clone()))?)
     }
 }

@@ -6,11 +6,11 @@ use std::collections::VecDeque;
 
 use anyhow::Context;
 use igra_core::{
-    AcceptedBlock, AcceptedTransaction, BlockId, ChainUpdate, Coordinator, Effect, Input, Intake, Millis,
-    Now, Policy, Records, SessionView, Step, StoreWarnings, SubmitOutcome, Timing, UnixSeconds,
+    AcceptedBlock, AcceptedTransaction, BlockId, ChainUpdate, Coordinator, Effect, Explanation, Input,
+    Intake, Millis, Now, Policy, Records, Step, StoreWarnings, SubmitOutcome, Timing, UnixSeconds,
     VerifiedEvent, WalletUpdate,
 };
-use igra_group::{Depths, Group, Member, MemberIndex, Network, SignatureScheme, Sompi};
+use igra_group::{Group, Member, MemberIndex, SignatureScheme, Sompi};
 use igra_tx::{Coin, EventKey, FeeRate, Outpoint, Script, SignedTransaction, TransactionId};
 
 use crate::{
@@ -48,7 +48,11 @@ impl Rehearsal {
         let network = like.network();
         let secret = Secret::generate(network);
         let key = SigningKey::from_secret(&secret, "a key for one rehearsal")?;
-        let group = alone(network, &key, &secret, like.depths(), like.dust())?;
+        let transport = TransportKey::from_secret(&secret, "").id();
+        let members = vec![Member { name: "rehearsal".to_owned(), key: key.public_key(), transport }];
+        let group =
+            Group::new(network, SignatureScheme::Schnorr, 1, None, members, like.depths(), like.dust())
+                .context("could not make a group of one member")?;
         let now = Now { monotonic: Millis(0), utc: now };
         let timing = Timing {
             view_timeout: Millis(1_000),
@@ -100,16 +104,8 @@ impl Rehearsal {
         }
     }
 
-    pub fn session(&self, event: &EventKey) -> Option<SessionView> {
-        self.core.session(event)
-    }
-
-    pub fn core(&self) -> &Coordinator {
-        &self.core
-    }
-
-    pub fn now(&self) -> UnixSeconds {
-        self.now.utc
+    pub fn explain(&self, event: &EventKey) -> Option<Explanation> {
+        Some(Explanation::of(&self.core.session(event)?, &self.core.view(), self.now.utc))
     }
 
     /// Handles an input, and then all inputs that its effects cause.
@@ -208,17 +204,4 @@ impl Rehearsal {
         let transactions = transactions.iter().map(accepted).collect();
         AcceptedBlock { block: self.tip(), daa_score: self.daa_score, transactions }
     }
-}
-
-fn alone(
-    network: Network,
-    key: &SigningKey,
-    secret: &Secret,
-    depths: Depths,
-    dust: Sompi,
-) -> anyhow::Result<Group> {
-    let transport = TransportKey::from_secret(secret, "").id();
-    let member = Member { name: "rehearsal".to_owned(), key: key.public_key(), transport };
-    Group::new(network, SignatureScheme::Schnorr, 1, None, vec![member], depths, dust)
-        .context("could not make a group of one member")
 }

@@ -1,13 +1,14 @@
 //! `igra-signer debug replay-request`: runs an exported event through a fresh core, and prints each step.
 
 use std::{
+    fs,
     io::{IsTerminal, Read, stdin, stdout},
     path::PathBuf,
 };
 
 use anyhow::{Context, bail};
 use clap::Args;
-use igra_core::{Explanation, Intake, Records, UnixSeconds};
+use igra_core::{Intake, Records, UnixSeconds};
 use igra_group::Sompi;
 use tracing_subscriber::fmt;
 
@@ -34,7 +35,8 @@ pub struct Replay {
 
 impl Replay {
     pub fn run(self) -> anyhow::Result<()> {
-        let exported = Exported::read(&self.read()?)?;
+        let exported = serde_json::from_slice(&self.read()?)
+            .context("this is not the output of `igra-signer debug export-request`")?;
         let log = fmt()
             .with_max_level(tracing::Level::DEBUG)
             .with_writer(stdout)
@@ -49,14 +51,11 @@ impl Replay {
     }
 
     fn read(&self) -> anyhow::Result<Vec<u8>> {
-        let mut text = Vec::new();
-        match self.file.as_os_str() == "-" {
-            true => stdin().read_to_end(&mut text).map(drop).context("could not read standard input")?,
-            false => {
-                text = std::fs::read(&self.file)
-                    .with_context(|| format!("could not read {}", self.file.display()))?;
-            }
+        if self.file.as_os_str() != "-" {
+            return fs::read(&self.file).with_context(|| format!("could not read {}", self.file.display()));
         }
+        let mut text = Vec::new();
+        stdin().read_to_end(&mut text).context("could not read standard input")?;
         Ok(text)
     }
 
@@ -93,8 +92,7 @@ impl Replay {
                 "a member's API would refuse the request with this code"
             );
         }
-        if let Some(session) = rehearsal.session(&key) {
-            let explanation = Explanation::of(&session, &rehearsal.core().view(), rehearsal.now());
+        if let Some(explanation) = rehearsal.explain(&key) {
             tracing::info!("{explanation}");
         }
         Ok(())

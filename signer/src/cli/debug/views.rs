@@ -1,7 +1,7 @@
 //! Reads events from the running signer, or from its store if the signer does not answer. Both have the form of the
 //! API.
 
-use std::path::PathBuf;
+use std::{path::PathBuf, sync::Arc};
 
 use anyhow::{Context, bail, ensure};
 use igra_api::{ErrorCode, EventQuery, routes};
@@ -12,6 +12,7 @@ use super::place::Member;
 use crate::{
     api::{EventAnswer, Identity},
     cli::connect::{Refused, call_now},
+    node::restored,
 };
 
 /// Events per request.
@@ -33,7 +34,8 @@ impl Views {
                 Err(error) => eprintln!("{error:#}: showing what the store says"),
             }
         }
-        let coordinator = Box::new(member.coordinator(&member.store()?)?);
+        let coordinator =
+            Box::new(restored(&member.config, &member.group, member.me, Arc::new(member.store()?))?);
         let identity =
             Identity::new(&member.group, member.me).context("the group does not have this member")?;
         Ok(Self::Store { coordinator, identity: Box::new(identity) })
