@@ -8,6 +8,7 @@ use std::{path::PathBuf, time::Duration};
 
 use anyhow::{Context, bail};
 use clap::{Args, Subcommand};
+use igra_api::Open;
 use igra_config::{Config, defaults::CONFIG_FILE};
 use igra_group::{Group, MemberIndex};
 use serde::Serialize;
@@ -115,6 +116,10 @@ impl Finding {
         Self::new(of, check, CheckStatus::Pass, message)
     }
 
+    fn warn(of: &str, check: &'static str, message: impl Into<String>) -> Self {
+        Self::new(of, check, CheckStatus::Warn, message)
+    }
+
     fn fail(of: &str, check: &'static str, message: impl Into<String>) -> Self {
         Self::new(of, check, CheckStatus::Fail, message)
     }
@@ -122,30 +127,19 @@ impl Finding {
     /// Judges how long something took. If that is too long, the message ends with the `remedy`.
     fn timed(of: &str, check: &'static str, took: Duration, max: Duration, remedy: &str) -> Self {
         let (took_ms, max_ms) = (took.as_secs_f64() * 1_000.0, max.as_millis());
-        let status = match took {
-            took if took <= max => CheckStatus::Pass,
-            took if took <= max * SLOW => CheckStatus::Warn,
-            _ => CheckStatus::Fail,
-        };
-        let message = match status {
-            CheckStatus::Pass => format!("{took_ms:.1} ms"),
-            CheckStatus::Warn | CheckStatus::Fail => {
-                format!("{took_ms:.1} ms, and at most {max_ms} ms are good: {remedy}")
-            }
-        };
-        Self::new(of, check, status, message)
+        if took <= max {
+            return Self::pass(of, check, format!("{took_ms:.1} ms"));
+        }
+        let status = if took <= max * SLOW { CheckStatus::Warn } else { CheckStatus::Fail };
+        Self::new(of, check, status, format!("{took_ms:.1} ms, and at most {max_ms} ms are good: {remedy}"))
     }
 }
 
 fn table(findings: &[Finding]) -> Table {
     let mut table = Table::new(["OF", "CHECK", "STATUS", "FOUND"]);
     for Finding { of, check, status, message } in findings {
-        let status = match status {
-            CheckStatus::Pass => "pass",
-            CheckStatus::Warn => "warn",
-            CheckStatus::Fail => "fail",
-        };
-        table.row([of.clone(), (*check).to_owned(), status.to_owned(), message.clone()]);
+        let status = Open::Known(*status).to_string();
+        table.row([of.clone(), (*check).to_owned(), status, message.clone()]);
     }
     table
 }

@@ -8,7 +8,7 @@ use std::{
 };
 
 use super::{Candidate, Finding};
-use crate::{disk::Room, health::CheckStatus};
+use crate::disk::Room;
 
 /// Each promise waits for such a write.
 const MAX: Duration = Duration::from_millis(10);
@@ -39,7 +39,7 @@ pub fn test(candidate: &Candidate) -> Vec<Finding> {
         }
         room if room.free < ENOUGH => {
             let text = format!("{room}: 5 GiB are good, because the records of payments are kept forever");
-            Finding::new(&of, "room", CheckStatus::Warn, text)
+            Finding::warn(&of, "room", text)
         }
         room => Finding::pass(&of, "room", room.to_string()),
     }));

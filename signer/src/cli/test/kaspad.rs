@@ -10,7 +10,6 @@ use crate::{
     chain::{CLOCK_TOLERANCE, NodeError, Trial, shows_time, try_node},
     cli::connect::wait_for,
     date::utc_now,
-    health::CheckStatus,
     log::in_one_line,
 };
 
@@ -93,10 +92,9 @@ fn clock(network: Network, url: &str, trial: &Trial) -> Option<Finding> {
     let text = format!("its last block is {apart} seconds {}", if last > now { "ahead" } else { "old" });
     Some(match apart <= CLOCK_TOLERANCE {
         true => Finding::pass(url, "clock", text),
-        false => Finding::new(
+        false => Finding::warn(
             url,
             "clock",
-            CheckStatus::Warn,
             format!("{text}: set this machine's clock by NTP, because deadlines and volumes depend on it"),
         ),
     })

@@ -12,7 +12,6 @@ use crate::{
     app::offline::policy_of,
     cli::connect::{call_now, wait_for},
     gossip::{GossipMetrics, Meeting, Settings, meet},
-    health::CheckStatus,
     keys::TransportKey,
     metrics::Metrics,
     policy::owners::policy_file,
@@ -74,7 +73,7 @@ fn look(
         }
         None if *reaches_us => {
             let text = "it reaches this member, but this one does not reach it: payments go on, but open UDP to its gossip port";
-            Finding::new(name, "reached", CheckStatus::Warn, text)
+            Finding::warn(name, "reached", text)
         }
         None => return vec![unreachable(name)],
     }];
@@ -82,7 +81,7 @@ fn look(
         let port = candidate.config.gossip.listen.port();
         let text =
             format!("it does not reach this member: payments go on, but open UDP port {port} here for it");
-        findings.push(Finding::new(name, "reaches us", CheckStatus::Warn, text));
+        findings.push(Finding::warn(name, "reaches us", text));
     }
     match hello {
         Some(Hello { software, config, policy: theirs, .. }) => findings.extend([
@@ -92,7 +91,7 @@ fn look(
         ]),
         None => {
             let text = "it said nothing: it may still be starting, and its log says more";
-            findings.push(Finding::new(name, "version", CheckStatus::Warn, text));
+            findings.push(Finding::warn(name, "version", text));
         }
     }
     findings
@@ -112,7 +111,7 @@ fn version(name: &str, theirs: &str) -> Finding {
         "{theirs}, and this program is {own}: members work together only with the next older and newer version, so bring all \
          to one"
     );
-    Finding::new(name, "version", CheckStatus::Warn, text)
+    Finding::warn(name, "version", text)
 }
 
 fn configuration(name: &str, same: bool) -> Finding {
@@ -129,10 +128,9 @@ fn configuration(name: &str, same: bool) -> Finding {
 fn policy(name: &str, same: bool) -> Finding {
     match same {
         true => Finding::pass(name, "policy", "has the same rules"),
-        false => Finding::new(
+        false => Finding::warn(
             name,
             "policy",
-            CheckStatus::Warn,
             "has other rules, and approves only what those allow: give all members one policy",
         ),
     }
