@@ -66,7 +66,7 @@ enum Command {
     Approve(approve::Approve),
     /// Shows how much of each volume of the policy is used, and when there is room again.
     #[command(after_help = budgets::BUDGET_EXAMPLES)]
-    Budget(budgets::Budget),
+    Budget(orders::Status),
     /// Says what would happen to a payment request now, and changes nothing.
     #[command(after_help = budgets::SIMULATE_EXAMPLES)]
     Simulate(budgets::Simulate),
@@ -154,7 +154,7 @@ pub fn main() -> ExitCode {
         Command::Config(config) => config.run(),
         Command::Openapi => table::say_json(&crate::api::document()),
         Command::Approve(approve) => approve.run(),
-        Command::Budget(budget) => wait_for(budget.run()),
+        Command::Budget(status) => wait_for(budgets::budget(status)),
         Command::Simulate(simulate) => wait_for(simulate.run()),
         Command::Audit(audit) => audit.run(),
         Command::Cancel(order) => wait_for(order.give(routes::CANCEL)),

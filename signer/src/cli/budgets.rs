@@ -7,7 +7,11 @@ use clap::Args;
 use igra_api::routes::{self, Route};
 use serde_json::Value;
 
-use crate::cli::{Output, connect::Target, orders::show};
+use crate::cli::{
+    Output,
+    connect::Target,
+    orders::{Status, show},
+};
 
 pub const BUDGET_EXAMPLES: &str = "Examples:
   igra-signer budget
@@ -21,14 +25,6 @@ The request has the form that `POST /v1/events` takes, with its approvals. The s
 the payment would be allowed, until when it would be held, or what stands against it.";
 
 #[derive(Debug, Args)]
-pub struct Budget {
-    #[command(flatten)]
-    target: Target,
-    #[arg(long, value_enum, default_value_t)]
-    output: Output,
-}
-
-#[derive(Debug, Args)]
 pub struct Simulate {
     #[command(flatten)]
     target: Target,
@@ -39,10 +35,8 @@ pub struct Simulate {
     request: PathBuf,
 }
 
-impl Budget {
-    pub async fn run(self) -> anyhow::Result<()> {
-        show(&self.target.call(routes::BUDGETS.verbatim(), &()).await?.json, self.output)
-    }
+pub async fn budget(Status { target, output }: Status) -> anyhow::Result<()> {
+    show(&target.call(routes::BUDGETS.verbatim(), &()).await?.json, output)
 }
 
 impl Simulate {

@@ -91,9 +91,9 @@ pub enum Quarantine {
 #[derive(Debug, Args)]
 pub struct Status {
     #[command(flatten)]
-    target: Target,
+    pub target: Target,
     #[arg(long, value_enum, default_value_t)]
-    output: Output,
+    pub output: Output,
 }
 
 #[derive(Debug, Args)]
