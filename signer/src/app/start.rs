@@ -3,7 +3,7 @@
 use std::{collections::VecDeque, future::Future, sync::Arc, time::Duration};
 
 use igra_config::Config;
-use igra_core::{Coordinator, Input, Millis, Records, SourceName, StoreWarnings, Timing, UnixSeconds};
+use igra_core::{Coordinator, Input, Millis, Records, SourceName, Step, StoreWarnings, Timing, UnixSeconds};
 use igra_group::{Group, MemberIndex};
 use tokio::{sync::watch, task::spawn_blocking, time::timeout};
 
@@ -19,13 +19,13 @@ use crate::{
     api::{Access, folder::Folder},
     audit::Copies,
     books::Books,
-    chain::{Beginning, BreakerSettings, CLOCKS_DIFFER, Chain, ChainMetrics, Node, WatchedCoins},
+    chain::{Beginning, BreakerSettings, CLOCKS_DIFFER, Chain, ChainMetrics, Node},
     date::utc_now,
     disk::Disk,
     error::{PolicyError, RunError},
-    gossip::{Gossip, GossipHandle, GossipMetrics, Settings},
-    handle::{ApiHandle, Pace, Queues},
-    health::{Concern, Health, Heartbeat, checks::Checks, loop_state::Standing},
+    gossip::{Gossip, GossipMetrics, Settings},
+    handle::{ApiHandle, Queues},
+    health::{Concern, Health, Heartbeat, checks::Checks},
     keys::{SigningKey, TransportKey},
     memory,
     metrics::Metrics,
@@ -43,7 +43,7 @@ use crate::{
         clock::Clock,
         effects::Performer,
         last_backup::LastBackup,
-        submitting::{Submitting, submitting},
+        submitting::submitting,
     },
     store::{Identity, Store, StoreError},
     watched_file::Reread,
@@ -183,7 +183,6 @@ async fn start_edges(
 
     let disk = Disk::default();
     let checks = Checks::new(&group, &store, chain.health(), gossip.handle(), &metrics, disk.clone());
-    let standing = checks.standing.clone();
     let reader = match pinned {
         Some(pinned) => pinned.reader(rules.clone()),
         None => policy::unsigned(policy_file.file(), Setting::of(&config, &group)),
@@ -216,23 +215,48 @@ async fn start_edges(
     });
     serving.open_api(&config, api, tls)?;
 
-    let heartbeat = Heartbeat::new();
-    let own = Own { config, group, me, signing_key, transport_key, rules, both, source_names };
-    let edges = Edges {
+    let signed = rules.signed.is_some().then(|| rules.input(&signing_key));
+    let (clock, timing, warnings) = (Clock::new(), timing(&config), store.warnings());
+    let (coordinator, step) =
+        Coordinator::restore(group.clone(), me, rules.policy, timing, records, warnings, clock.now());
+    let epoch = coordinator.epoch();
+    let performer = Performer {
+        group,
+        me,
+        signing_key,
+        transport_key,
         gossip: gossip.handle(),
         submitting,
+        verifier: rules.verifier,
+        disk: disk.clone(),
+        metrics: metrics.clone(),
+        spans: Default::default(),
+    };
+    let mut signer = Signer {
+        last_backup: LastBackup::read(&config.data_dir, &metrics),
+        suspected: warnings != StoreWarnings::default() || store.is_behind(),
+        coordinator,
+        store,
+        performer,
+        clock,
+        heartbeat: Heartbeat::new(),
+        metrics,
+        pace: handle.pace(),
+        standing: checks.standing.clone(),
+        troubles: Vec::new(),
+        rules: newest,
+        both,
         watching,
+        watched: 0,
+        room_for_events: memory::room_for_events(),
+        disk,
         audited,
         bookkeeping,
-        disk,
-        rules: newest,
-        heartbeat: heartbeat.clone(),
-        pace: handle.pace(),
-        standing,
-        metrics,
+        own: VecDeque::new(),
     };
-    let signer = begin(own, store, records, edges).await?;
-    health.begin(heartbeat, move || checks.clone().run());
+    first_turn(&mut signer, step, signed.into_iter().chain([Input::SourceNames(source_names)])).await?;
+    tracing::info!(member = config.member, epoch, "the signer runs");
+    health.begin(signer.heartbeat.clone(), move || checks.clone().run());
     Ok(Started { signer, arrivals, handle, chain, gossip, serving, tasks })
 }
 
@@ -246,101 +270,21 @@ fn access(config: &Config, tasks: &mut Tasks, concern: Concern, metrics: &Metric
     Access::Tokens(newest)
 }
 
-/// The keys, rules and settings that the loop needs.
-struct Own {
-    config: Config,
-    group: Group,
-    me: MemberIndex,
-    signing_key: SigningKey,
-    transport_key: TransportKey,
-    rules: Rules,
-    both: Option<BothPolicies>,
-    source_names: Vec<SourceName>,
-}
-
-/// The handles of the edges that the loop needs.
-struct Edges {
-    gossip: GossipHandle,
-    submitting: Submitting,
-    watching: watch::Sender<WatchedCoins>,
-    audited: watch::Sender<u64>,
-    bookkeeping: Bookkeeping,
-    disk: Disk,
-    rules: watch::Sender<Rules>,
-    heartbeat: Heartbeat,
-    standing: Standing,
-    pace: Pace,
-    metrics: Metrics,
-}
-
-/// Restores the core and takes its first step, which begins a new epoch and repeats what was not finished.
-async fn begin(own: Own, store: Store, records: Records, edges: Edges) -> Result<Signer, StoreError> {
-    let Own { config, group, me, signing_key, transport_key, rules, both, source_names } = own;
-    let signed = rules.signed.is_some().then(|| rules.input(&signing_key));
-    let Rules { policy, verifier, .. } = rules;
-    let Edges {
-        gossip,
-        submitting,
-        watching,
-        audited,
-        bookkeeping,
-        disk,
-        rules,
-        heartbeat,
-        standing,
-        pace,
-        metrics,
-    } = edges;
-    let clock = Clock::new();
-    let (timing, warnings) = (timing(&config), store.warnings());
-    let (coordinator, step) =
-        Coordinator::restore(group.clone(), me, policy, timing, records, warnings, clock.now());
-    let epoch = coordinator.epoch();
-    let performer = Performer {
-        group,
-        me,
-        signing_key,
-        transport_key,
-        gossip,
-        submitting,
-        verifier,
-        disk: disk.clone(),
-        metrics: metrics.clone(),
-        spans: Default::default(),
-    };
-    let (own, suspected) = (VecDeque::new(), warnings != StoreWarnings::default() || store.is_behind());
-    let mut signer = Signer {
-        last_backup: LastBackup::read(&config.data_dir, &metrics),
-        coordinator,
-        store,
-        performer,
-        clock,
-        heartbeat,
-        metrics,
-        pace,
-        standing,
-        troubles: Vec::new(),
-        suspected,
-        rules,
-        both,
-        watching,
-        watched: 0,
-        room_for_events: memory::room_for_events(),
-        disk,
-        audited,
-        bookkeeping,
-        own,
-    };
+/// Takes the first step of the restored core, which begins a new epoch and repeats what was not finished.
+async fn first_turn(
+    signer: &mut Signer,
+    step: Step,
+    inputs: impl Iterator<Item = Input>,
+) -> Result<(), StoreError> {
     let mut turn = Turn::default();
     let _ = turn.add(step, &signer.metrics);
-    for input in signed.into_iter().chain([Input::SourceNames(source_names)]) {
+    for input in inputs {
         let _ = signer.input(input, &mut turn);
     }
     signer.finish(turn).await?;
     let view = signer.coordinator.view();
     signer.show_standing(&view);
-    tracing::info!(member = config.member, epoch, "the signer runs");
-    Ok(signer)
+    Ok(())
 }
 
 pub(crate) fn timing(config: &Config) -> Timing {
