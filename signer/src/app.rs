@@ -30,26 +30,15 @@ async fn run_with(
     stop: impl Future<Output = ()> + Send,
 ) -> Result<(), RunError> {
     let data_dir = config.data_dir.clone();
-    let ended = run_to_its_end(config, log, stop).await;
-    if let Err(error) = &ended {
-        last_error::remember(&data_dir, error.kind());
-    }
-    ended
-}
-
-async fn run_to_its_end(
-    config: Config,
-    log: Option<WatchedLog>,
-    stop: impl Future<Output = ()> + Send,
-) -> Result<(), RunError> {
-    let mut started = start::start(config.clone()).await?;
-    if let Some(log) = log {
-        let metrics = started.signer.metrics.clone();
-        started.tasks.spawn("the watch over the configuration", log::watch(log, config, metrics));
-    }
-    let ended = started.run_until(stop).await;
-    started.shutdown().await;
-    ended
+    let running = async {
+        let mut started = start::start(config.clone()).await?;
+        if let Some(log) = log {
+            let metrics = started.signer.metrics.clone();
+            started.tasks.spawn("the watch over the configuration", log::watch(log, config, metrics));
+        }
+        Embedded(started).run(stop).await
+    };
+    running.await.inspect_err(|error| last_error::remember(&data_dir, error.kind()))
 }
 
 /// A signer inside another program, which speaks to it by function calls.
