@@ -1,12 +1,14 @@
 //! Reads the API's certificate, and reads it again when it is renewed. The API is closed to the network until a valid one
 //! was read.
 
-use igra_config::{ConfigError, TlsConfig};
+use std::error::Error;
+
+use igra_config::TlsConfig;
 use tokio::sync::watch;
 use zeroize::Zeroizing;
 
 use crate::{
-    api::server::tls::{Certificate, CertificateError, Newest},
+    api::server::tls::{Certificate, Newest},
     health::{CheckStatus, Concern},
     log::in_one_line,
     metrics::{ErrorKind, Metrics, WatchedFile},
@@ -20,14 +22,6 @@ pub(crate) struct CertificateWatch {
     newest: watch::Sender<Option<Certificate>>,
     concern: Concern,
     metrics: Metrics,
-}
-
-#[derive(Debug, thiserror::Error)]
-enum Unusable {
-    #[error(transparent)]
-    File(#[from] ConfigError),
-    #[error(transparent)]
-    Content(#[from] CertificateError),
 }
 
 impl CertificateWatch {
@@ -71,7 +65,7 @@ impl CertificateWatch {
                     }
                     None => (CheckStatus::Fail, "the API is closed, because its certificate cannot be used"),
                 };
-                let error = in_one_line(&error);
+                let error = in_one_line(&*error);
                 tracing::error!(error, "{result}");
                 self.metrics.error(ErrorKind::Config);
                 self.concern.set(Some((status, format!("{result}: {error}"))));
@@ -79,7 +73,7 @@ impl CertificateWatch {
         }
     }
 
-    fn read(&mut self) -> Result<Certificate, Unusable> {
+    fn read(&mut self) -> Result<Certificate, Box<dyn Error>> {
         let (chain, key) = (self.chain.read(), self.key.read().map(Zeroizing::new));
         Ok(Certificate::from_pem(&chain?, &key?)?)
     }

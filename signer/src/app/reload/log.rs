@@ -1,11 +1,14 @@
 //! Changes the log when its settings in the configuration file change. All other settings need another start.
 
-use std::path::{Path, PathBuf};
+use std::{
+    error::Error,
+    path::{Path, PathBuf},
+};
 
-use igra_config::{Config, ConfigError, LogConfig};
+use igra_config::{Config, LogConfig};
 
 use crate::{
-    log::{Log, LogError, in_one_line},
+    log::{Log, in_one_line},
     metrics::{ErrorKind, Metrics, WatchedFile},
     watched_file::Reread,
 };
@@ -16,15 +19,6 @@ pub struct WatchedLog {
     pub log: Log,
     /// The configuration file. If it names a separate file for the log settings, that one is watched instead.
     pub file: PathBuf,
-}
-
-/// Why a changed file changes nothing.
-#[derive(Debug, thiserror::Error)]
-enum Refused {
-    #[error(transparent)]
-    File(#[from] ConfigError),
-    #[error(transparent)]
-    Log(#[from] LogError),
 }
 
 /// Changes the log each time its settings in the file change. Logs an error if the file cannot be taken.
@@ -47,13 +41,13 @@ pub(crate) async fn watch(watched: WatchedLog, running: Config, metrics: Metrics
             Err(error) => {
                 metrics.error(ErrorKind::Config);
                 metrics.process.refused(WatchedFile::Config, true);
-                tracing::error!(error = in_one_line(&error), "the new configuration cannot be taken");
+                tracing::error!(error = in_one_line(&*error), "the new configuration cannot be taken");
             }
         }
     }
 }
 
-fn take(log: &Log, file: &Path, in_force: &LogConfig) -> Result<Config, Refused> {
+fn take(log: &Log, file: &Path, in_force: &LogConfig) -> Result<Config, Box<dyn Error>> {
     let found = Config::load(file)?;
     if found.log != *in_force {
         log.change(&found.log)?;
