@@ -85,36 +85,46 @@ impl Checks {
 
     pub(crate) async fn run(self) -> Vec<Check> {
         let (storage, node, gossip) = join!(self.storage(), self.kaspa_node(), self.gossip());
-        let facts = self.standing.facts();
-        let mut checks = vec![
-            storage,
-            node.with(BALANCE, facts.balance_sompi.to_string()),
-            gossip.with(ABLE, facts.able),
-            // These only read what is known, so none of them waits.
-            Check::timed(ALARM, async { self.alarm() }).await,
-            Check::timed(QUARANTINE, async { self.quarantine() }).await,
-            Check::timed("successor", async { self.successor() }).await,
-            Check::timed(PREDECESSOR, async { self.predecessor() }).await,
+        // The other checks only read what is known, so none of them waits.
+        let known = self.standing.get();
+        let mut checks =
+            vec![storage, node.with(BALANCE, known.balance_sompi.to_string()), gossip.with(ABLE, known.able)];
+        for (name, trouble, status, if_none) in [
+            (ALARM, known.halt, CheckStatus::Fail, "nothing has halted the signer"),
+            (
+                QUARANTINE,
+                known.quarantine,
+                CheckStatus::Fail,
+                "nothing says that the store has forgotten a promise",
+            ),
+            ("successor", known.successor, CheckStatus::Warn, "no successor waits to be confirmed"),
+            // Waiting for the old group's coins is not a fault: a restart or another node would not end it.
+            (PREDECESSOR, known.predecessor, CheckStatus::Warn, "waits for no other group's coins"),
+        ] {
+            let verdict = trouble.map_or((CheckStatus::Pass, if_none.to_owned()), |text| (status, text));
+            checks.push(Check::timed(name, async { verdict }).await);
+        }
+        checks.extend([
             Check::timed(POLICY, async { as_in_file(&self.policy) })
                 .await
-                .with(POLICY_HASH, facts.policy_hash),
+                .with(POLICY_HASH, known.policy_hash),
             Check::timed("tokens", async { as_in_file(&self.tokens) }).await,
             Check::timed("memory", async { memory::check() }).await,
             Check::timed("audit", async { self.audit() }).await,
             Check::timed("clock", async { clock(self.chain.get().clock_ahead) }).await,
-        ];
-        if self.standing.lacks_history() {
+        ]);
+        if known.lacks_history {
             let message = "holds every request that nobody has called unpaid, because it may have been paid: see igra-signer quarantine status";
             checks.push(Check::timed(HISTORY, async { (CheckStatus::Warn, message.to_owned()) }).await);
         }
-        if let Some(signed) = self.standing.signed_policy() {
+        if let Some(signed) = known.signed_policy {
             let check = Check::timed(OWNERS, async { owners(&signed) }).await;
             checks.push(check.with(DELAYED_UNTIL, signed.delayed_until.map(|until| until.0)));
         }
-        if let Some(freeze) = self.standing.freeze() {
+        if let Some(freeze) = known.freeze {
             checks.push(Check::timed(FROZEN, async { (CheckStatus::Warn, freeze) }).await);
         }
-        if let Some(high) = self.standing.high_fee_rate() {
+        if let Some(high) = known.high_fee_rate {
             let check = Check::timed("fee-rate", async { (CheckStatus::Warn, high.to_string()) }).await;
             let check = check.with("networkSompiPerGram", high.network_sompi_per_gram);
             checks.push(check.with("maxSompiPerGram", high.max_sompi_per_gram));
@@ -138,35 +148,6 @@ impl Checks {
         match error {
             Some(error) => check.with("error", error),
             None => check,
-        }
-    }
-
-    fn alarm(&self) -> Verdict {
-        match self.standing.halt() {
-            Some(halt) => (CheckStatus::Fail, halt),
-            None => (CheckStatus::Pass, "nothing has halted the signer".to_owned()),
-        }
-    }
-
-    fn quarantine(&self) -> Verdict {
-        match self.standing.quarantine() {
-            Some(quarantine) => (CheckStatus::Fail, quarantine),
-            None => (CheckStatus::Pass, "nothing says that the store has forgotten a promise".to_owned()),
-        }
-    }
-
-    fn successor(&self) -> Verdict {
-        match self.standing.successor() {
-            Some(successor) => (CheckStatus::Warn, successor),
-            None => (CheckStatus::Pass, "no successor waits to be confirmed".to_owned()),
-        }
-    }
-
-    /// Waiting for the old group's coins is not a fault: a restart or another node would not end it.
-    fn predecessor(&self) -> Verdict {
-        match self.standing.predecessor() {
-            Some(predecessor) => (CheckStatus::Warn, predecessor),
-            None => (CheckStatus::Pass, "waits for no other group's coins".to_owned()),
         }
     }
 

@@ -14,22 +14,23 @@ pub(crate) struct Standing(Arc<Mutex<Known>>);
 const STRANDED: &str = "the group has moved, but its policy names no successor, so deposits stay at the old address: name the \
                         successor again, and run igra move";
 
-#[derive(Default)]
-struct Known {
-    halt: Option<String>,
-    quarantine: Option<String>,
-    successor: Option<String>,
-    predecessor: Option<String>,
-    lacks_history: bool,
-    freeze: Option<String>,
-    signed_policy: Option<SignedPolicyView>,
-    high_fee_rate: Option<HighFeeRate>,
-    facts: Facts,
-}
-
-/// The facts that the operator shows in the group's status.
+/// The state as the loop showed it last.
 #[derive(Clone, Default)]
-pub(crate) struct Facts {
+pub(crate) struct Known {
+    /// Why the signer halted, if it did.
+    pub(crate) halt: Option<String>,
+    /// Why the signer is quarantined and what it waits for, if it is.
+    pub(crate) quarantine: Option<String>,
+    /// Why coins would not move: nobody has confirmed the successor here, or the policy has lost it.
+    pub(crate) successor: Option<String>,
+    /// The predecessor for whose coins the signer waits, and what is missing, if it waits.
+    pub(crate) predecessor: Option<String>,
+    /// Whether the signer would pay, but holds every request because it may have been paid.
+    pub(crate) lacks_history: bool,
+    /// Who has frozen the group and why, if a guardian has.
+    pub(crate) freeze: Option<String>,
+    pub(crate) signed_policy: Option<SignedPolicyView>,
+    pub(crate) high_fee_rate: Option<HighFeeRate>,
     /// The hash of the policy file that is in force.
     pub(crate) policy_hash: String,
     pub(crate) balance_sompi: u64,
@@ -39,7 +40,8 @@ pub(crate) struct Facts {
 
 impl Standing {
     pub(crate) fn set(&self, view: &GroupView, policy_hash: &str, high_fee_rate: Option<HighFeeRate>) {
-        match (self.high_fee_rate(), high_fee_rate) {
+        let before = self.known().high_fee_rate;
+        match (before, high_fee_rate) {
             (None, Some(high)) => tracing::warn!(
                 network_sompi_per_gram = high.network_sompi_per_gram,
                 max_sompi_per_gram = high.max_sompi_per_gram,
@@ -50,72 +52,28 @@ impl Standing {
             }
             (_, _) => {}
         }
-        let halt = view.halt.as_ref().map(|halt| format!("halted ({}): {}", halt.cause.as_str(), halt.text));
-        let predecessor = view.predecessor.as_ref().filter(|from| from.begun.is_none()).map(awaits);
-        let quarantine = view.quarantine.as_ref().map(told);
         let successor = view.successor.as_ref().filter(|successor| !successor.confirmed).map(unconfirmed);
         let is_stranded = view.history.migrated && view.successor.is_none();
-        let successor = successor.or_else(|| is_stranded.then(|| STRANDED.to_owned()));
-        let able = view.able_names().map(str::to_owned).collect();
-        let facts = Facts { policy_hash: policy_hash.to_owned(), balance_sompi: view.balance.0, able };
         let own = view.members.iter().find(|member| member.index == view.me);
-        let lacks_history = own.is_some_and(|own| own.trouble == Some(Trouble::LacksHistory));
-        let signed_policy = view.signed_policy.clone();
         let freeze =
             view.freezes().next().map(|stop| format!("{stop}; it ends when the policy lifts {}", stop.hash));
         *self.known() = Known {
-            halt,
-            quarantine,
-            successor,
-            predecessor,
-            lacks_history,
+            halt: view.halt.as_ref().map(|halt| format!("halted ({}): {}", halt.cause.as_str(), halt.text)),
+            quarantine: view.quarantine.as_ref().map(told),
+            successor: successor.or_else(|| is_stranded.then(|| STRANDED.to_owned())),
+            predecessor: view.predecessor.as_ref().filter(|from| from.begun.is_none()).map(awaits),
+            lacks_history: own.is_some_and(|own| own.trouble == Some(Trouble::LacksHistory)),
             freeze,
-            signed_policy,
+            signed_policy: view.signed_policy.clone(),
             high_fee_rate,
-            facts,
+            policy_hash: policy_hash.to_owned(),
+            balance_sompi: view.balance.0,
+            able: view.able_names().map(str::to_owned).collect(),
         };
     }
 
-    pub(crate) fn facts(&self) -> Facts {
-        self.known().facts.clone()
-    }
-
-    /// Why the signer halted, if it did.
-    pub(crate) fn halt(&self) -> Option<String> {
-        self.known().halt.clone()
-    }
-
-    /// Why the signer is quarantined and what it waits for, if it is.
-    pub(crate) fn quarantine(&self) -> Option<String> {
-        self.known().quarantine.clone()
-    }
-
-    /// Why coins would not move: nobody has confirmed the successor here, or the policy has lost it.
-    pub(crate) fn successor(&self) -> Option<String> {
-        self.known().successor.clone()
-    }
-
-    /// The predecessor for whose coins the signer waits, and what is missing, if it waits.
-    pub(crate) fn predecessor(&self) -> Option<String> {
-        self.known().predecessor.clone()
-    }
-
-    /// Whether the signer would pay, but holds every request because it may have been paid.
-    pub(crate) fn lacks_history(&self) -> bool {
-        self.known().lacks_history
-    }
-
-    /// Who has frozen the group and why, if a guardian has.
-    pub(crate) fn freeze(&self) -> Option<String> {
-        self.known().freeze.clone()
-    }
-
-    pub(crate) fn signed_policy(&self) -> Option<SignedPolicyView> {
-        self.known().signed_policy.clone()
-    }
-
-    pub(crate) fn high_fee_rate(&self) -> Option<HighFeeRate> {
-        self.known().high_fee_rate
+    pub(crate) fn get(&self) -> Known {
+        self.known().clone()
     }
 
     fn known(&self) -> MutexGuard<'_, Known> {
