@@ -2,11 +2,16 @@
 
 use std::time::Duration;
 
+use strum::IntoStaticStr;
+
 /// Why a call to a Kaspa node failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum NodeError {
     /// The circuit breaker did not let the call through, so nothing was sent.
     #[error("no kaspa node has answered lately, so none is asked now")]
+    #[strum(serialize = "breaker_open")]
     Rejected,
     /// No connection to the node could be opened.
     #[error("could not reach kaspa node {endpoint}: {text}")]
@@ -93,16 +98,7 @@ pub enum Refusal {
 impl NodeError {
     /// The stable name, for programs.
     pub fn code(&self) -> &'static str {
-        match self {
-            Self::Rejected => "breaker_open",
-            Self::Unreachable { .. } => "unreachable",
-            Self::Silent { .. } => "silent",
-            Self::Refused { .. } => "refused",
-            Self::Incomplete { .. } => "incomplete",
-            Self::NotReady(_) => "not_ready",
-            Self::KeyFromFuture { .. } => "key_from_future",
-            Self::TooManyUtxos { .. } => "too_many_utxos",
-        }
+        self.into()
     }
 
     /// The call that failed, if it was a certain one.
@@ -148,14 +144,7 @@ impl NodeError {
 
     /// The node's refusal, if it was one.
     pub fn refusal(&self) -> Option<Refusal> {
-        match self {
-            Self::Refused { refusal, .. } => Some(*refusal),
-            Self::Rejected | Self::Unreachable { .. } | Self::Silent { .. } => None,
-            Self::Incomplete { .. }
-            | Self::NotReady(_)
-            | Self::KeyFromFuture { .. }
-            | Self::TooManyUtxos { .. } => None,
-        }
+        if let Self::Refused { refusal, .. } = self { Some(*refusal) } else { None }
     }
 }
 

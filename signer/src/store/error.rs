@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use rocksdb::ErrorKind;
+use strum::IntoStaticStr;
 
 const LOST_VOLUME: &str = "Treat its volume as lost: keep a copy of the folder, and start the signer with the same keys on \
     an empty volume (in Kubernetes, delete the member's claim and then its pod). It pays again after a quarantine. See \
@@ -10,6 +11,8 @@ const LOST_VOLUME: &str = "Treat its volume as lost: keep a copy of the folder, 
 
 /// An error of the store.
 #[derive(Debug, thiserror::Error)]
+#[derive(IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum StoreError {
     /// The store's folder could not be made.
     #[error("could not make the folder {}", dir.display())]
@@ -69,6 +72,7 @@ pub enum StoreError {
          {what}, or an empty volume if it has none yet",
         dir.display()
     )]
+    #[strum(serialize = "other_store")]
     Other {
         /// The folder of the store.
         dir: PathBuf,
@@ -85,6 +89,7 @@ pub enum StoreError {
          group that has promised anything",
         dir.display()
     )]
+    #[strum(serialize = "other_terms")]
     Terms {
         /// The folder of the store.
         dir: PathBuf,
@@ -153,26 +158,7 @@ impl StoreError {
 
     /// The stable name, for programs.
     pub fn code(&self) -> &'static str {
-        match self {
-            Self::Folder { .. } => "folder",
-            Self::InUse { .. } => "in_use",
-            Self::Open { .. } => "open",
-            Self::Damaged { .. } => "damaged",
-            Self::Note { .. } => "note",
-            Self::Missing { .. } => "missing",
-            Self::Busy { .. } => "busy",
-            Self::NoPlace { .. } => "no_place",
-            Self::Copy { .. } => "copy",
-            Self::NewerSchema { .. } => "newer_schema",
-            Self::Other { .. } => "other_store",
-            Self::Terms { .. } => "other_terms",
-            Self::Nameless { .. } => "nameless",
-            Self::Marker { .. } => "marker",
-            Self::Read(_) => "read",
-            Self::Write(_) => "write",
-            Self::Stopped => "stopped",
-            Self::Interrupted => "interrupted",
-        }
+        self.into()
     }
 
     /// Whether the configuration must be corrected. Other errors come from the disk.
