@@ -199,9 +199,9 @@ impl Metrics {
     /// Creates the series that rates and alerts need before anything is counted.
     fn start_at_zero(&self) {
         let zero = |counters: &IntCounterVec, labels: &[&str]| counters.with_label_values(labels).reset();
-        EventOutcome::ALL.iter().for_each(|outcome| zero(&self.events, &[SOURCE, outcome.as_str()]));
+        EventOutcome::VARIANTS.iter().for_each(|outcome| zero(&self.events, &[SOURCE, outcome.into()]));
         ErrorKind::ALL.iter().for_each(|kind| zero(&self.errors, &[kind.as_str()]));
-        LimitedAt::ALL.iter().for_each(|at| zero(&self.rate_limited, &[at.as_str()]));
+        LimitedAt::VARIANTS.iter().for_each(|at| zero(&self.rate_limited, &[at.into()]));
         DenialCode::ALL.iter().for_each(|code| zero(&self.refusals, &[code.as_str()]));
         Alarm::KINDS.iter().for_each(|kind| zero(&self.alarms, &[*kind]));
     }
@@ -224,7 +224,7 @@ impl Metrics {
 
     /// Counts one event in `igra_events_total`. [`Self::note`] already counts the outcomes that the core reports.
     pub fn event(&self, outcome: EventOutcome) {
-        self.events.with_label_values(&[SOURCE, outcome.as_str()]).inc();
+        self.events.with_label_values(&[SOURCE, outcome.into()]).inc();
     }
 
     /// Counts one input without effect in `igra_ignored_messages_total`.
@@ -241,7 +241,7 @@ impl Metrics {
 
     /// Counts one request or message over a rate limit in `igra_rate_limited_total`.
     pub fn rate_limited(&self, at: LimitedAt) {
-        self.rate_limited.with_label_values(&[at.as_str()]).inc();
+        self.rate_limited.with_label_values(&[<&str>::from(at)]).inc();
     }
 
     /// Counts a note of the core, and how long its events took to get there.
@@ -309,22 +309,6 @@ impl ErrorKind {
 
     /// The stable name: a label for metrics.
     pub fn as_str(self) -> &'static str {
-        self.into()
-    }
-}
-
-impl EventOutcome {
-    const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.first_chunk().unwrap();
-
-    fn as_str(self) -> &'static str {
-        self.into()
-    }
-}
-
-impl LimitedAt {
-    const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.first_chunk().unwrap();
-
-    fn as_str(self) -> &'static str {
         self.into()
     }
 }

@@ -130,7 +130,7 @@ impl ChainMetrics {
     }
 
     pub(super) fn called(&self, method: &'static str, outcome: CallOutcome, time: Duration) {
-        self.requests.with_label_values(&[method, outcome.label()]).inc();
+        self.requests.with_label_values(&[method, outcome.into()]).inc();
         self.durations.with_label_values(&[method]).observe(time.as_secs_f64());
     }
 
@@ -236,10 +236,6 @@ impl CallOutcome {
             Err(error) if error.is_answer() => Self::Refused,
             Err(_) => Self::Unreachable,
         }
-    }
-
-    fn label(self) -> &'static str {
-        self.into()
     }
 }
 

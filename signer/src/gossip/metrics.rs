@@ -1,7 +1,7 @@
 //! The metrics of the gossip edge.
 
 use prometheus::{IntCounterVec, Opts};
-use strum::IntoStaticStr;
+use strum::AsRefStr;
 
 use crate::metrics::{LimitedAt, Metrics};
 
@@ -15,7 +15,7 @@ pub struct GossipMetrics {
 
 /// The way by which a message came.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[derive(IntoStaticStr)]
+#[derive(AsRefStr)]
 #[strum(serialize_all = "snake_case")]
 pub(super) enum Path {
     Gossip,
@@ -24,7 +24,7 @@ pub(super) enum Path {
 
 /// Why a message, a connection or a datagram was dropped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[derive(IntoStaticStr)]
+#[derive(AsRefStr)]
 #[strum(serialize_all = "snake_case")]
 pub(super) enum Dropped {
     /// More bytes than a message may have.
@@ -62,7 +62,7 @@ impl GossipMetrics {
     }
 
     pub(super) fn received(&self, path: Path) {
-        self.received.with_label_values(&[path.label()]).inc();
+        self.received.with_label_values(&[path]).inc();
     }
 
     pub(super) fn dropped(&self, reason: Dropped) {
@@ -70,7 +70,7 @@ impl GossipMetrics {
     }
 
     pub(super) fn dropped_many(&self, reason: Dropped, count: u64) {
-        self.dropped.with_label_values(&[reason.label()]).inc_by(count);
+        self.dropped.with_label_values(&[reason]).inc_by(count);
     }
 
     pub(super) fn limited(&self) {
@@ -79,12 +79,12 @@ impl GossipMetrics {
 
     #[cfg(test)]
     pub(super) fn count(&self, path: Path) -> u64 {
-        self.received.with_label_values(&[path.label()]).get()
+        self.received.with_label_values(&[path]).get()
     }
 
     #[cfg(test)]
     pub(super) fn drops(&self, reason: Dropped) -> u64 {
-        self.dropped.with_label_values(&[reason.label()]).get()
+        self.dropped.with_label_values(&[reason]).get()
     }
 }
 
@@ -92,17 +92,5 @@ impl Default for GossipMetrics {
     /// Counts in a registry that nobody reads.
     fn default() -> Self {
         Self::register(&Metrics::new()).expect("a fresh registry has no names taken")
-    }
-}
-
-impl Path {
-    fn label(self) -> &'static str {
-        self.into()
-    }
-}
-
-impl Dropped {
-    fn label(self) -> &'static str {
-        self.into()
     }
 }

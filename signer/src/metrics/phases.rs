@@ -8,7 +8,7 @@ use std::{
 use igra_core::Note;
 use igra_tx::{EventKey, TransactionId};
 use prometheus::{Histogram, HistogramVec, Registry};
-use strum::IntoStaticStr;
+use strum::AsRefStr;
 
 use crate::metrics::build::{histogram, long_histogram, long_histograms};
 
@@ -26,7 +26,7 @@ pub struct Phases {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[derive(IntoStaticStr)]
+#[derive(AsRefStr)]
 #[strum(serialize_all = "snake_case")]
 enum Phase {
     Proposed,
@@ -125,7 +125,7 @@ impl Phases {
 
     fn reached(&self, phase: Phase, events: &[EventKey], now: Instant) {
         for took in self.times(events, now) {
-            self.durations.with_label_values(&[phase.as_str()]).observe(took.as_secs_f64());
+            self.durations.with_label_values(&[phase]).observe(took.as_secs_f64());
         }
     }
 
@@ -145,12 +145,6 @@ impl Phases {
 
     fn forget(&mut self, event: &EventKey) {
         self.taken.remove(event);
-    }
-}
-
-impl Phase {
-    fn as_str(self) -> &'static str {
-        self.into()
     }
 }
 

@@ -65,13 +65,13 @@ impl ProcessGauges {
                 &["file"],
             ),
         };
-        WatchedFile::ALL.iter().for_each(|file| gauges.refused(*file, false));
+        WatchedFile::VARIANTS.iter().for_each(|file| gauges.refused(*file, false));
         gauges
     }
 
     /// Whether the file that is there now could not be taken.
     pub fn refused(&self, file: WatchedFile, refused: bool) {
-        self.file_refused.with_label_values(&[file.as_str()]).set(refused.into());
+        self.file_refused.with_label_values(&[<&str>::from(file)]).set(refused.into());
     }
 
     /// In seconds since 1970.
@@ -100,13 +100,5 @@ impl ProcessGauges {
     pub fn disk(&self, free: u64, size: u64) {
         self.disk_free.set(number(free));
         self.disk_size.set(number(size));
-    }
-}
-
-impl WatchedFile {
-    const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.first_chunk().unwrap();
-
-    fn as_str(self) -> &'static str {
-        self.into()
     }
 }
