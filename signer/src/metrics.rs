@@ -16,9 +16,10 @@ use std::{
 };
 
 use igra_core::{Alarm, DenialCode, Ignored, Note};
-use prometheus::{Histogram, IntCounter, IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry, TextEncoder};
+use prometheus::{Histogram, IntCounter, IntCounterVec, IntGauge, IntGaugeVec, Registry, TextEncoder};
 use strum::{IntoStaticStr, VariantArray};
 
+pub(crate) use self::build::{BUCKETS, register};
 use self::{
     build::{counter, counters, gauge, gauges, histogram, now_seconds},
     phases::Phases,
@@ -128,12 +129,8 @@ impl Metrics {
     pub fn new() -> Self {
         let registry = Registry::new();
         let r = &registry;
-        let build_info = gauge(
-            r,
-            Opts::new("build_info", "1, with the version as label.")
-                .const_label("version", env!("CARGO_PKG_VERSION")),
-        );
-        build_info.set(1);
+        let build_info = gauges(r, "build_info", "1, with the version as label.", &["version"]);
+        build_info.with_label_values(&[env!("CARGO_PKG_VERSION")]).set(1);
         let metrics = Self {
             proposals: counter(r, "proposals_total", "Proposals made by this signer."),
             proposals_accepted: counter(
@@ -166,18 +163,16 @@ impl Metrics {
                 &["kind"],
             ),
             rate_limited: counters(r, "rate_limited_total", "Callers told to slow down.", &["where"]),
-            view: gauge(r, Opts::new("view", "The current view.")),
+            view: gauge(r, "view", "The current view."),
             phases: Arc::new(Mutex::new(Phases::new(r))),
             group: GroupGauges::new(r),
             process: ProcessGauges::new(r),
-            pending_requests: gauge(r, Opts::new("pending_requests", "Requests that wait for the loop.")),
-            storage_size_bytes: gauge(r, Opts::new("storage_size_bytes", "Bytes of the store on disk.")),
+            pending_requests: gauge(r, "pending_requests", "Requests that wait for the loop."),
+            storage_size_bytes: gauge(r, "storage_size_bytes", "Bytes of the store on disk."),
             audit_unwritten_entries: gauge(
                 r,
-                Opts::new(
-                    "audit_unwritten_entries",
-                    "Entries of the audit log that a copy of it lacks; the store has them.",
-                ),
+                "audit_unwritten_entries",
+                "Entries of the audit log that a copy of it lacks; the store has them.",
             ),
             proposal_validation: histogram(
                 r,

@@ -12,11 +12,7 @@ use strum::IntoStaticStr;
 use tokio::sync::watch;
 
 use super::{BreakerState, NodeError, purpose::Purpose};
-use crate::metrics::OptionalGauge;
-
-/// From 1 ms to 10 s.
-const BUCKETS_SECONDS: [f64; 13] =
-    [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0];
+use crate::metrics::{BUCKETS, OptionalGauge, register};
 
 /// Counters and gauges of the chain edge. Clones count together.
 #[derive(Clone)]
@@ -91,15 +87,18 @@ impl ChainMetrics {
             "igra_breaker_state",
             "Breaker of a connection to a Kaspa node: 0 closed, 1 trial, 2 open.",
         );
-        let metrics = Self {
-            requests: IntCounterVec::new(counters, &["method", "outcome"])?,
-            durations: HistogramVec::new(durations.buckets(BUCKETS_SECONDS.to_vec()), &["method"])?,
-            breakers: IntGaugeVec::new(breakers, &["endpoint", "connection"])?,
-            synced: IntGauge::new("igra_node_synced", "1 when the Kaspa node answers, fits and is synced.")?,
-            blocks: IntGauge::new(
-                "igra_node_virtual_daa_score",
-                "DAA score of the Kaspa node's virtual block.",
+        let synced = IntGauge::new("igra_node_synced", "1 when the Kaspa node answers, fits and is synced.")?;
+        let blocks =
+            IntGauge::new("igra_node_virtual_daa_score", "DAA score of the Kaspa node's virtual block.")?;
+        Ok(Self {
+            requests: register(registry, IntCounterVec::new(counters, &["method", "outcome"])?)?,
+            durations: register(
+                registry,
+                HistogramVec::new(durations.buckets(BUCKETS.to_vec()), &["method"])?,
             )?,
+            breakers: register(registry, IntGaugeVec::new(breakers, &["endpoint", "connection"])?)?,
+            synced: register(registry, synced)?,
+            blocks: register(registry, blocks)?,
             last_block: OptionalGauge::register(
                 registry,
                 "igra_node_last_block_timestamp_seconds",
@@ -120,13 +119,7 @@ impl ChainMetrics {
                 "igra_node_utxos_limit",
                 "The most UTXOs that fit into the signer's memory.",
             )?,
-        };
-        registry.register(Box::new(metrics.requests.clone()))?;
-        registry.register(Box::new(metrics.durations.clone()))?;
-        registry.register(Box::new(metrics.breakers.clone()))?;
-        registry.register(Box::new(metrics.synced.clone()))?;
-        registry.register(Box::new(metrics.blocks.clone()))?;
-        Ok(metrics)
+        })
     }
 
     pub(super) fn called(&self, method: &'static str, outcome: CallOutcome, time: Duration) {

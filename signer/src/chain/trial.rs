@@ -6,7 +6,6 @@ use igra_core::UnixSeconds;
 use igra_group::Group;
 use kaspa_grpc_client::GrpcClient;
 use kaspa_rpc_core::{RpcDataVerbosityLevel, api::rpc::RpcApi};
-use prometheus::Registry;
 
 use super::{BreakerSettings, ChainMetrics, Node, NodeError, accepted, purpose::Purpose, wallet};
 
@@ -38,8 +37,7 @@ pub struct Trial {
 /// # Errors
 /// The node does not answer, or does not know one of the calls.
 pub async fn try_node(url: &str, group: &Group) -> Result<Trial, NodeError> {
-    let metrics = ChainMetrics::register(&Registry::new()).expect("a new registry has no names yet");
-    let node = Node::new(&[url.to_owned()], BreakerSettings::default(), metrics);
+    let node = Node::new(&[url.to_owned()], BreakerSettings::default(), ChainMetrics::default());
     // The test usually runs in the container of a signer.
     if let Some(most) = crate::memory::room_for_utxos() {
         node.limit_utxos(most);

@@ -3,7 +3,7 @@
 use prometheus::{IntCounterVec, Opts};
 use strum::AsRefStr;
 
-use crate::metrics::{LimitedAt, Metrics};
+use crate::metrics::{LimitedAt, Metrics, register};
 
 /// Counters of the gossip edge. Clones count together.
 #[derive(Clone)]
@@ -54,10 +54,8 @@ impl GossipMetrics {
             Opts::new("igra_gossip_received_total", "Messages that came in, by the way they took.");
         let dropped =
             Opts::new("igra_gossip_dropped_total", "Messages and connections that went no further.");
-        let (received, dropped) =
-            (IntCounterVec::new(received, &["path"])?, IntCounterVec::new(dropped, &["reason"])?);
-        signer.registry().register(Box::new(received.clone()))?;
-        signer.registry().register(Box::new(dropped.clone()))?;
+        let received = register(signer.registry(), IntCounterVec::new(received, &["path"])?)?;
+        let dropped = register(signer.registry(), IntCounterVec::new(dropped, &["reason"])?)?;
         Ok(Self { received, dropped, signer: signer.clone() })
     }
 

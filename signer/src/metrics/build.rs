@@ -10,7 +10,7 @@ use prometheus::{
 const PREFIX: &str = "igra";
 
 /// 1 ms to 10 s, in seconds. That shows how fast payments are between machines that are close to each other.
-const BUCKETS: [f64; 13] = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0];
+pub const BUCKETS: [f64; 13] = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0];
 
 /// 30 s to a day, in seconds. On the main network a payment is settled after two minutes and final after an hour.
 const LONG_BUCKETS: [f64; 13] = [
@@ -25,8 +25,8 @@ pub fn counters(registry: &Registry, name: &str, help: &str, labels: &[&str]) ->
     registered(registry, IntCounterVec::new(Opts::new(name, help).namespace(PREFIX), labels))
 }
 
-pub fn gauge(registry: &Registry, opts: Opts) -> IntGauge {
-    registered(registry, IntGauge::with_opts(opts.namespace(PREFIX)))
+pub fn gauge(registry: &Registry, name: &str, help: &str) -> IntGauge {
+    registered(registry, IntGauge::with_opts(Opts::new(name, help).namespace(PREFIX)))
 }
 
 pub fn gauges(registry: &Registry, name: &str, help: &str, labels: &[&str]) -> IntGaugeVec {
@@ -57,8 +57,13 @@ fn long_histogram_opts(name: &str, help: &str) -> HistogramOpts {
 
 fn registered<C: Collector + Clone + 'static>(registry: &Registry, made: prometheus::Result<C>) -> C {
     let metric = made.expect("names and labels are written here, and fit Prometheus");
-    registry.register(Box::new(metric.clone())).expect("each name is registered once");
-    metric
+    register(registry, metric).expect("each name is registered once")
+}
+
+/// Registers a metric and returns it; fails if its name is taken.
+pub fn register<C: Collector + Clone + 'static>(registry: &Registry, metric: C) -> prometheus::Result<C> {
+    registry.register(Box::new(metric.clone()))?;
+    Ok(metric)
 }
 
 /// An amount, a size or a time as the value of a gauge.

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use igra_core::{BudgetView, GroupView, OpenEvents, OpenState, UnixSeconds};
 use igra_group::{Group, Sompi};
-use prometheus::{IntGauge, IntGaugeVec, Opts, Registry};
+use prometheus::{IntGauge, IntGaugeVec, Registry};
 
 use super::{
     build::{gauge, gauges, now_seconds, number},
@@ -46,11 +46,9 @@ pub struct GroupGauges {
 
 impl GroupGauges {
     pub(super) fn new(r: &Registry) -> Self {
-        let plain = |name: &str, help: &str| gauge(r, Opts::new(name, help));
+        let plain = |name: &str, help: &str| gauge(r, name, help);
         let of_member = |name: &str, help: &str| gauges(r, name, help, &["member"]);
-        let since = |name: &str, help: &str| {
-            OptionalGauge::register(r, name, help).expect("each name is registered once")
-        };
+        let since = |name: &str, help: &str| OptionalGauge::new(r, name, help);
         Self {
             peers_connected: plain("peers_connected", "Other members that can be reached."),
             peers_needed: plain("peers_needed", "Other members that a payment needs."),

@@ -2,7 +2,7 @@
 
 use prometheus::{IntGaugeVec, Opts, Registry};
 
-use super::build::number;
+use super::build::{number, register};
 
 /// Clones show the same.
 #[derive(Clone)]
@@ -11,9 +11,12 @@ pub struct OptionalGauge(IntGaugeVec);
 impl OptionalGauge {
     /// Registers it under its whole name; fails if that is taken.
     pub fn register(registry: &Registry, name: &str, help: &str) -> prometheus::Result<Self> {
-        let gauge = IntGaugeVec::new(Opts::new(name, help), &[])?;
-        registry.register(Box::new(gauge.clone()))?;
-        Ok(Self(gauge))
+        register(registry, IntGaugeVec::new(Opts::new(name, help), &[])?).map(Self)
+    }
+
+    /// The same for a name that cannot be taken.
+    pub(super) fn new(registry: &Registry, name: &str, help: &str) -> Self {
+        Self::register(registry, name, help).expect("each name is registered once")
     }
 
     /// Shows the value, or nothing.

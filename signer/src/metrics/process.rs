@@ -1,6 +1,6 @@
 //! Gauges for the process's memory and disk, and for files that it could not take.
 
-use prometheus::{IntGauge, IntGaugeVec, Opts, Registry};
+use prometheus::{IntGauge, IntGaugeVec, Registry};
 use strum::{IntoStaticStr, VariantArray};
 
 use super::{
@@ -39,25 +39,23 @@ pub enum WatchedFile {
 
 impl ProcessGauges {
     pub(super) fn new(r: &Registry) -> Self {
-        let plain = |name: &str, help: &str| gauge(r, Opts::new(name, help));
-        let limit = OptionalGauge::register(r, "igra_memory_limit_bytes", "The container's memory limit.");
-        let certificate_end = OptionalGauge::register(
-            r,
-            "igra_certificate_end_timestamp_seconds",
-            "When the API's certificate ends.",
-        );
         let gauges = Self {
-            certificate_end: certificate_end.expect("each name is registered once"),
-            memory_used: plain("memory_used_bytes", "Memory that the kernel cannot take back."),
-            memory_limit: limit.expect("each name is registered once"),
-            disk_free: plain("disk_free_bytes", "Free space on the volume of the data folder."),
-            disk_size: plain("disk_size_bytes", "Size of the volume of the data folder."),
-            last_backup: plain(
+            certificate_end: OptionalGauge::new(
+                r,
+                "igra_certificate_end_timestamp_seconds",
+                "When the API's certificate ends.",
+            ),
+            memory_used: gauge(r, "memory_used_bytes", "Memory that the kernel cannot take back."),
+            memory_limit: OptionalGauge::new(r, "igra_memory_limit_bytes", "The container's memory limit."),
+            disk_free: gauge(r, "disk_free_bytes", "Free space on the volume of the data folder."),
+            disk_size: gauge(r, "disk_size_bytes", "Size of the volume of the data folder."),
+            last_backup: gauge(
+                r,
                 "last_backup_timestamp_seconds",
                 "When `igra backup` last saved the group, or 0 if this member has heard of no backup.",
             ),
-            feed_through: plain("feed_through_timestamp_seconds", "The time up to which the feed goes."),
-            feed_gaps: plain("feed_gaps", "The times for which this member cannot account."),
+            feed_through: gauge(r, "feed_through_timestamp_seconds", "The time up to which the feed goes."),
+            feed_gaps: gauge(r, "feed_gaps", "The times for which this member cannot account."),
             file_refused: gauges(
                 r,
                 "file_refused",
