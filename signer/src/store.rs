@@ -147,7 +147,7 @@ impl Store {
         }
         let mut options = WriteOptions::default();
         options.set_sync(true);
-        let moment = std::time::UNIX_EPOCH.elapsed().map_or(0, |since| since.as_secs());
+        let moment = crate::date::utc_now().0;
         self.db.put_opt(LAST_CHECK, moment.to_be_bytes(), &options).map_err(StoreError::Write)?;
         self.syncs.sync(&self.dir)
     }

@@ -4,7 +4,7 @@
 //!
 //! A round never waits for an answer without a new block, because blocks may come faster than answers.
 
-use std::time::{Duration, Instant, UNIX_EPOCH};
+use std::time::{Duration, Instant};
 
 use backoff::{ExponentialBackoff, ExponentialBackoffBuilder, backoff::Backoff};
 use igra_core::{BlockId, ChainUpdate, Input, UnixSeconds};
@@ -34,6 +34,7 @@ use super::{
     watched::Watched,
     witness::{Witness, Witnessed},
 };
+use crate::date::{time, utc_now};
 
 /// The time between two rounds.
 const POLL: Duration = Duration::from_millis(200);
@@ -221,7 +222,7 @@ impl Watch {
         let error = self.timed_out.clone();
         let mut health = NodeHealth { is_read, error, coins_error, last_block, latency_ms, ..health.clone() };
         if let Some(last_block) = last_block.filter(|_| health.is_ready() && shows_time(self.network)) {
-            health.clock_ahead = self.clock.compare(clock(), last_block, Instant::now());
+            health.clock_ahead = self.clock.compare(utc_now(), last_block, Instant::now());
         }
         self.health.set(health);
     }
@@ -377,9 +378,10 @@ impl Watch {
 
     async fn await_birthday(&self, line: &Line, sink: Hash) -> Result<(), NodeError> {
         let Some(born) = self.born else { return Ok(()) };
-        let now = if shows_time(self.network) { accepted::place_of(line, sink).await?.made } else { clock() };
+        let now =
+            if shows_time(self.network) { accepted::place_of(line, sink).await?.made } else { utc_now() };
         if birthday::is_before_reading_begins(now, born) {
-            let until = crate::date::time(UnixSeconds(born.0.saturating_sub(birthday::READ_BEFORE)));
+            let until = time(UnixSeconds(born.0.saturating_sub(birthday::READ_BEFORE)));
             return Err(NodeError::KeyFromFuture { until });
         }
         Ok(())
@@ -438,8 +440,4 @@ impl From<NodeError> for Stop {
     fn from(error: NodeError) -> Self {
         Self::Node(error)
     }
-}
-
-fn clock() -> UnixSeconds {
-    UnixSeconds(UNIX_EPOCH.elapsed().map_or(0, |since| since.as_secs()))
 }

@@ -1,9 +1,6 @@
 //! Runs the checks of `/health`.
 
-use std::{
-    sync::Arc,
-    time::{Duration, UNIX_EPOCH},
-};
+use std::{sync::Arc, time::Duration};
 
 use futures::join;
 use igra_config::health::{
@@ -21,6 +18,7 @@ use tokio::{
 use super::{Check, CheckStatus, Concern, loop_state::Standing};
 use crate::{
     chain::{CLOCK_TOLERANCE, HealthReader, shows_time},
+    date::utc_now,
     disk::Disk,
     gossip::GossipHandle,
     log::in_one_line,
@@ -172,8 +170,7 @@ impl Checks {
         let check = Check::timed(KASPA_NODE, async { verdict }).await;
         let mut check = check.with("endpoint", health.endpoint).with("virtualDaa", health.virtual_daa);
         if let Some(made) = health.last_block.filter(|_| shows_time(self.group.network())) {
-            let now = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();
-            check = check.with(LAG, now.saturating_sub(made.0));
+            check = check.with(LAG, utc_now().0.saturating_sub(made.0));
         }
         if let Some(error) = health.error {
             check = check.with("error", error.code()).with("method", error.method());

@@ -1,11 +1,11 @@
 //! Makes and registers metrics with our prefix and our buckets.
 
-use std::time::UNIX_EPOCH;
-
 use prometheus::{
     Histogram, HistogramOpts, HistogramVec, IntCounter, IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry,
     core::Collector,
 };
+
+use crate::date::utc_now;
 
 const PREFIX: &str = "igra";
 
@@ -73,5 +73,5 @@ pub fn number(value: u64) -> i64 {
 
 /// The time as the value of a gauge.
 pub fn now_seconds() -> i64 {
-    number(UNIX_EPOCH.elapsed().map_or(0, |since| since.as_secs()))
+    number(utc_now().0)
 }
