@@ -61,9 +61,8 @@ pub(super) struct Line {
 
 struct Endpoint {
     url: String,
-    chain: Connection,
-    coins: Connection,
-    submissions: Connection,
+    /// In the order of [`Purpose`].
+    connections: [Connection; Purpose::ALL.len()],
     /// 0 while the node can be used. Otherwise the count at which it was found on another network, unsynced or behind,
     /// so that the one checked longest ago comes first.
     unfit_since: AtomicU64,
@@ -94,9 +93,7 @@ impl Node {
             };
             Arc::new(Endpoint {
                 url: url.clone(),
-                chain: connection(Purpose::Chain),
-                coins: connection(Purpose::Coins),
-                submissions: connection(Purpose::Submissions),
+                connections: Purpose::ALL.map(connection),
                 unfit_since: AtomicU64::new(0),
                 is_forbidden: AtomicBool::new(false),
             })
@@ -142,12 +139,13 @@ impl Node {
 
     /// Closes all connections.
     pub async fn close(&self) {
-        let purposes = |endpoint| Purpose::ALL.map(|purpose| Endpoint::connection(endpoint, purpose));
-        for connection in self.endpoints.iter().flat_map(|endpoint| purposes(endpoint.as_ref())) {
-            *connection.utxo_slot() = None;
-            let client = connection.slot().take();
-            if let Some(client) = client {
-                say_goodbye(client).await;
+        for endpoint in self.endpoints.iter() {
+            for connection in &endpoint.connections {
+                *connection.utxo_slot() = None;
+                let client = connection.slot().take();
+                if let Some(client) = client {
+                    say_goodbye(client).await;
+                }
             }
         }
     }
@@ -246,18 +244,14 @@ impl Line {
 
 impl Endpoint {
     fn connection(&self, purpose: Purpose) -> &Connection {
-        match purpose {
-            Purpose::Chain => &self.chain,
-            Purpose::Coins => &self.coins,
-            Purpose::Submissions => &self.submissions,
-        }
+        &self.connections[purpose as usize]
     }
 
     /// The chain's connection is used several times a second, so it notices first that a node is down.
     fn rank(&self, purpose: Purpose) -> impl Ord + use<> {
-        let own = self.connection(purpose);
-        let state = own.breaker.state().max(self.chain.breaker.state());
-        let failures = [own, &self.chain].map(|connection| connection.failures.load(Ordering::Relaxed));
+        let (own, chain) = (self.connection(purpose), self.connection(Purpose::Chain));
+        let state = own.breaker.state().max(chain.breaker.state());
+        let failures = [own, chain].map(|connection| connection.failures.load(Ordering::Relaxed));
         (state, self.unfit_since.load(Ordering::Relaxed), failures.into_iter().max())
     }
 }
