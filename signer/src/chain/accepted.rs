@@ -30,6 +30,7 @@ const AT_ONCE: usize = 32;
 const MERGED_AT_ONCE: usize = 4;
 
 /// The changes between one place on the virtual chain and a later one.
+#[derive(Default)]
 pub(super) struct Advance {
     /// Blocks that left the chain.
     pub removed: Vec<BlockId>,
@@ -39,6 +40,20 @@ pub(super) struct Advance {
     pub seen: Vec<Seen>,
     /// All blocks that joined the chain; none if the cursor is the node's last block, or the node is behind it.
     pub joined: Vec<Place>,
+}
+
+impl Advance {
+    fn removing(blocks: &[Hash]) -> Self {
+        Self { removed: blocks.iter().map(block_id).collect(), ..Self::default() }
+    }
+
+    /// Adds a block, with those of its transactions that concern the group.
+    fn join(&mut self, place: Place, transactions: Vec<AcceptedTransaction>) {
+        if !transactions.is_empty() {
+            self.added.push(AcceptedBlock { block: place.block, daa_score: place.daa_score, transactions });
+        }
+        self.joined.push(place);
+    }
 }
 
 /// Reads what comes after `start` in one call. The node leaves out the blocks that have no more than
@@ -58,18 +73,20 @@ pub(super) async fn in_one_call(
 
 fn read(answer: &GetVirtualChainFromBlockV2Response, concern: &Concern) -> Result<Advance, NodeError> {
     let blocks = answer.added_chain_block_hashes.iter().zip(answer.chain_block_accepted_transactions.iter());
-    let (mut added, mut seen, mut joined) = (Vec::new(), Vec::new(), Vec::new());
+    let mut advance = Advance::removing(&answer.removed_chain_block_hashes);
     for (hash, accepted) in blocks {
-        let place = place(hash, accepted)?;
-        added.extend(read_block(place, accepted, concern, &mut seen)?);
-        joined.push(place);
+        let (place, mut transactions) = (place(hash, accepted)?, Vec::new());
+        // Nearly all transactions are from others, and need no copy.
+        for shown in accepted.accepted_transactions.iter().filter(|shown| concerns(shown, concern)) {
+            let spent: Vec<Option<UtxoEntry>> = shown.inputs.iter().map(spent_by).collect();
+            let transaction = Transaction::try_from(shown.clone()).map_err(|_| lacks("whole transaction"))?;
+            let Some(told) = concern.tell(&transaction, &spent) else { continue };
+            advance.seen.extend(Seen::of(&told, place, concern.shares(&told.spends, &spent)));
+            transactions.push(told);
+        }
+        advance.join(place, transactions);
     }
-    Ok(Advance {
-        removed: answer.removed_chain_block_hashes.iter().map(block_id).collect(),
-        added,
-        seen,
-        joined,
-    })
+    Ok(advance)
 }
 
 fn place(hash: &Hash, accepted: &RpcChainBlockAcceptedTransactions) -> Result<Place, NodeError> {
@@ -81,28 +98,6 @@ fn place(hash: &Hash, accepted: &RpcChainBlockAcceptedTransactions) -> Result<Pl
 
 fn made(timestamp_ms: u64) -> UnixSeconds {
     UnixSeconds(timestamp_ms / 1_000)
-}
-
-fn read_block(
-    place: Place,
-    accepted: &RpcChainBlockAcceptedTransactions,
-    concern: &Concern,
-    seen: &mut Vec<Seen>,
-) -> Result<Option<AcceptedBlock>, NodeError> {
-    let mut transactions = Vec::new();
-    // Nearly all transactions are from others, and need no copy.
-    for shown in accepted.accepted_transactions.iter().filter(|shown| concerns(shown, concern)) {
-        let spent: Vec<Option<UtxoEntry>> = shown.inputs.iter().map(spent_by).collect();
-        let transaction = Transaction::try_from(shown.clone()).map_err(|_| lacks("whole transaction"))?;
-        let Some(told) = concern.tell(&transaction, &spent) else { continue };
-        seen.extend(Seen::of(&told, place, concern.shares(&told.spends, &spent)));
-        transactions.push(told);
-    }
-    if transactions.is_empty() {
-        return Ok(None);
-    }
-    let Place { block, daa_score, .. } = place;
-    Ok(Some(AcceptedBlock { block, daa_score, transactions }))
 }
 
 fn concerns(shown: &RpcOptionalTransaction, concern: &Concern) -> bool {
@@ -143,22 +138,13 @@ pub(super) async fn walk(
         client.get_virtual_chain_from_block(start, true, least_confirmations).await
     };
     let answer = line.ask("get_virtual_chain_from_block", LIMIT, call).await?;
-    let mut advance = Advance {
-        removed: answer.removed_chain_block_hashes.iter().map(block_id).collect(),
-        added: vec![],
-        seen: vec![],
-        joined: vec![],
-    };
+    let mut advance = Advance::removing(&answer.removed_chain_block_hashes);
     let blocks: Vec<_> =
         answer.accepted_transaction_ids.iter().map(|accepted| walk_block(line, accepted, concern)).collect();
     let mut blocks = stream::iter(blocks).buffered(AT_ONCE);
     while let Some((place, transactions)) = blocks.try_next().await? {
-        let Place { block, daa_score, .. } = place;
         advance.seen.extend(transactions.iter().filter_map(|told| Seen::of(told, place, Vec::new())));
-        if !transactions.is_empty() {
-            advance.added.push(AcceptedBlock { block, daa_score, transactions });
-        }
-        advance.joined.push(place);
+        advance.join(place, transactions);
     }
     Ok(advance)
 }
