@@ -1,9 +1,6 @@
 //! The metrics of the chain edge, and the last known health of its node.
 
-use std::{
-    sync::Arc,
-    time::{Duration, Instant},
-};
+use std::time::{Duration, Instant};
 
 use igra_config::health::{BEING_READ, ChainRead};
 use igra_core::UnixSeconds;
@@ -235,7 +232,7 @@ impl CallOutcome {
 /// The watch writes the node's health here.
 pub(super) struct HealthWriter {
     metrics: ChainMetrics,
-    latest: Arc<watch::Sender<NodeHealth>>,
+    latest: watch::Sender<NodeHealth>,
     read: watch::Sender<Option<ChainRead>>,
 }
 
@@ -243,7 +240,7 @@ impl HealthWriter {
     pub(super) fn new(metrics: ChainMetrics) -> (Self, HealthReader) {
         let (latest, read) = (watch::Sender::new(NodeHealth::unknown()), watch::Sender::new(None));
         let reader = HealthReader { node: latest.subscribe(), read: read.subscribe() };
-        (Self { metrics, latest: Arc::new(latest), read }, reader)
+        (Self { metrics, latest, read }, reader)
     }
 
     /// Says how much of the chain is read. None if the signer does not catch up.

@@ -1,6 +1,6 @@
 //! Asks a Kaspa node for its network and its state.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use igra_group::Network;
 use kaspa_grpc_client::GrpcClient;
@@ -20,12 +20,6 @@ pub(super) async fn server_state(line: &Line, network: Network) -> Result<NodeHe
         utxo_index: info.has_utxo_index,
         synced: info.is_synced,
         virtual_daa: info.virtual_daa_score,
-        last_block: None,
-        clock_ahead: None,
-        latency_ms: 0,
-        error: None,
-        coins_error: None,
-        is_read: false,
-        seen: Instant::now(),
+        ..NodeHealth::unknown()
     })
 }
