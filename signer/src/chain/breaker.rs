@@ -30,11 +30,11 @@ pub struct BreakerSettings {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum BreakerState {
     /// All calls are let through.
-    Closed,
+    Closed = 0,
     /// One caller at a time.
-    Trial,
+    Trial = 1,
     /// No call is let through until [`BreakerSettings::open_for`] has passed.
-    Open,
+    Open = 2,
 }
 
 /// See the head of this file.
@@ -70,11 +70,7 @@ impl Default for BreakerSettings {
 impl BreakerState {
     /// The value for the metric `igra_breaker_state`: 0 closed, 1 trial, 2 open.
     pub fn as_gauge(self) -> i64 {
-        match self {
-            Self::Closed => 0,
-            Self::Trial => 1,
-            Self::Open => 2,
-        }
+        self as i64
     }
 }
 
@@ -89,7 +85,11 @@ impl Breaker {
 
     /// The present state. It changes from open to trial only in [`Breaker::admit`], not by time alone.
     pub fn state(&self) -> BreakerState {
-        self.phase().state()
+        match *self.phase() {
+            Phase::Closed => BreakerState::Closed,
+            Phase::Open => BreakerState::Open,
+            Phase::Trial { .. } => BreakerState::Trial,
+        }
     }
 
     /// Lets a call through, or not.
@@ -113,15 +113,15 @@ impl Breaker {
     fn enter(&self, phase: &mut Phase, next: Phase) {
         *phase = next;
         let (endpoint, connection) = (&self.endpoint, self.connection);
-        match next.state() {
-            BreakerState::Open => {
+        match next {
+            Phase::Open => {
                 let open_ms = self.settings.open_for.as_millis() as u64;
                 tracing::warn!(%endpoint, connection, open_ms, "the kaspa node does not answer, so it is not asked for a while");
             }
-            BreakerState::Trial => {
+            Phase::Trial { .. } => {
                 tracing::info!(%endpoint, connection, "the kaspa node is asked again, one call at a time");
             }
-            BreakerState::Closed => tracing::info!(%endpoint, connection, "the kaspa node answers again"),
+            Phase::Closed => tracing::info!(%endpoint, connection, "the kaspa node answers again"),
         }
     }
 
@@ -171,16 +171,6 @@ impl Permit<'_> {
                 self.breaker.enter(&mut phase, Phase::Open);
             }
             Phase::Trial { .. } | Phase::Open => {}
-        }
-    }
-}
-
-impl Phase {
-    fn state(self) -> BreakerState {
-        match self {
-            Self::Closed => BreakerState::Closed,
-            Self::Open => BreakerState::Open,
-            Self::Trial { .. } => BreakerState::Trial,
         }
     }
 }
