@@ -154,7 +154,7 @@ impl Gossip {
 
         let gossip = topic::start(&endpoint);
         let router = Router::builder(endpoint)
-            .accept(link::ALPN, link::Accepting::new(accepting))
+            .accept(link::ALPN, link::Accepting { links: accepting })
             .accept(GOSSIP_ALPN, gossip.clone())
             .spawn();
         let (topic, outgoing) = mpsc::channel(QUEUE);

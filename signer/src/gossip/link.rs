@@ -1,6 +1,6 @@
 //! Keeps a connection to one peer, opens it again when it breaks, and sends each message over a stream of its own.
 
-use std::{collections::BTreeMap, fmt, sync::Arc, time::Duration};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 use futures::future::BoxFuture;
 use igra_group::MemberIndex;
@@ -204,14 +204,9 @@ pub(super) async fn read_message(mut stream: RecvStream) -> Result<Vec<u8>, Drop
 }
 
 /// Hands connections that peers open to their links.
+#[derive(Debug)]
 pub(super) struct Accepting {
-    links: BTreeMap<EndpointId, mpsc::Sender<Connection>>,
-}
-
-impl Accepting {
-    pub(super) fn new(links: BTreeMap<EndpointId, mpsc::Sender<Connection>>) -> Self {
-        Self { links }
-    }
+    pub(super) links: BTreeMap<EndpointId, mpsc::Sender<Connection>>,
 }
 
 impl ProtocolHandler for Accepting {
@@ -223,11 +218,5 @@ impl ProtocolHandler for Accepting {
             refused.into_inner().close(VarInt::from_u32(0), b"too many connections");
         }
         Ok(())
-    }
-}
-
-impl fmt::Debug for Accepting {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Accepting").field("peers", &self.links.keys()).finish()
     }
 }
