@@ -34,15 +34,12 @@ impl Peers {
     /// Applies a change. Returns an input if the member can be reached now and could not before, or the other way
     /// round.
     fn apply(&mut self, change: Change) -> Option<Input> {
-        let (member, set, now) = match change {
-            Change::Connected(member, now) => (member, &mut self.connected, now),
-            Change::Neighbour(member, now) => (member, &mut self.neighbours, now),
+        let (member, now, way, other_way) = match change {
+            Change::Connected(member, now) => (member, now, &mut self.connected, &self.neighbours),
+            Change::Neighbour(member, now) => (member, now, &mut self.neighbours, &self.connected),
         };
-        let changed = if now { set.insert(member) } else { set.remove(&member) };
-        let other = match change {
-            Change::Connected(..) => self.neighbours.contains(&member),
-            Change::Neighbour(..) => self.connected.contains(&member),
-        };
+        let changed = if now { way.insert(member) } else { way.remove(&member) };
+        let other = other_way.contains(&member);
         (changed && !other).then_some(if now { Input::PeerUp(member) } else { Input::PeerDown(member) })
     }
 }
