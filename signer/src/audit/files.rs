@@ -6,7 +6,8 @@
 
 use std::{
     fs::{self, File, OpenOptions},
-    io::{self, BufRead, BufReader, Read, Seek, SeekFrom, Write},
+    io::{self, BufRead, BufReader, Write},
+    os::unix::fs::FileExt,
     path::{Path, PathBuf},
     sync::Arc,
 };
@@ -198,29 +199,27 @@ fn sync_newest(dir: &Path) -> io::Result<()> {
 
 /// Returns the last whole line, and cuts off an incomplete one after it.
 fn last_line(path: &Path) -> io::Result<Option<Vec<u8>>> {
-    let mut file = OpenOptions::new().read(true).write(true).open(path)?;
+    let file = OpenOptions::new().read(true).write(true).open(path)?;
     let length = file.metadata()?.len();
-    let end = after_line_break(&mut file, length)?;
+    let end = after_line_break(&file, length)?;
     if end < length {
         file.set_len(end)?;
     }
     if end == 0 {
         return Ok(None);
     }
-    let start = after_line_break(&mut file, end - 1)?;
+    let start = after_line_break(&file, end - 1)?;
     let mut line = vec![0; (end - start) as usize];
-    file.seek(SeekFrom::Start(start))?;
-    file.read_exact(&mut line)?;
+    file.read_exact_at(&mut line, start)?;
     Ok(Some(line))
 }
 
 /// The place after the last line break before `end`; 0 if there is none.
-fn after_line_break(file: &mut File, mut end: u64) -> io::Result<u64> {
+fn after_line_break(file: &File, mut end: u64) -> io::Result<u64> {
     while end > 0 {
         let start = end.saturating_sub(CHUNK);
         let mut chunk = vec![0; (end - start) as usize];
-        file.seek(SeekFrom::Start(start))?;
-        file.read_exact(&mut chunk)?;
+        file.read_exact_at(&mut chunk, start)?;
         if let Some(at) = chunk.iter().rposition(|byte| *byte == b'\n') {
             return Ok(start + at as u64 + 1);
         }
