@@ -17,12 +17,8 @@ pub(crate) fn of_the_wallet(field: &str) -> Rule {
 }
 
 pub(crate) fn threshold_at_most_members() -> Rule {
-    at(
-        ".threshold",
-        Rule::new("self.threshold <= size(self.members)").message(expression(
-            "'threshold %d is larger than the number of members, %d'.format([self.threshold, size(self.members)])",
-        )),
-    )
+    let message = "'threshold %d is larger than the number of members, %d'.format([self.threshold, size(self.members)])";
+    at(".threshold", "self.threshold <= size(self.members)", expression(message))
 }
 
 pub(crate) fn quorum_bounds() -> Rule {
@@ -32,24 +28,20 @@ pub(crate) fn quorum_bounds() -> Rule {
         "'quorum must be from %d to %d: at least the threshold and more than half of the members'\
          .format([{MAX_OF_M_AND_MAJORITY}, size(self.members)])"
     );
-    at(".quorum", Rule::new(rule).message(expression(&message)))
+    at(".quorum", rule, expression(&message))
 }
 
 pub(crate) fn mainnet_threshold() -> Rule {
-    at(
-        ".threshold",
-        Rule::new("self.network != 'mainnet' || self.threshold >= 2")
-            .message("mainnet needs a threshold of at least 2"),
-    )
+    let rule = "self.network != 'mainnet' || self.threshold >= 2";
+    at(".threshold", rule, "mainnet needs a threshold of at least 2")
 }
 
 pub(crate) fn key_length_of_scheme() -> Rule {
     let rule = "self.members.all(m, m.publicKey.size() == (self.signatureScheme == 'schnorr' ? 64 : 66))";
     at(
         ".members",
-        Rule::new(rule).message(
-            "publicKey must have 64 hex digits with schnorr, and 66 starting with 02 or 03 with ecdsa",
-        ),
+        rule,
+        "publicKey must have 64 hex digits with schnorr, and 66 starting with 02 or 03 with ecdsa",
     )
 }
 
@@ -58,9 +50,8 @@ pub(crate) fn keys_differ_beyond_sign() -> Rule {
                 self.members.exists_one(o, o.publicKey.size() == 66 && o.publicKey.substring(2) == m.publicKey.substring(2)))";
     at(
         ".members",
-        Rule::new(rule).message(
-            "two members have keys that differ only in their first byte: one secret would count twice",
-        ),
+        rule,
+        "two members have keys that differ only in their first byte: one secret would count twice",
     )
 }
 
@@ -71,15 +62,12 @@ pub(crate) fn quorum_immutable() -> Rule {
         "has(self.quorum) ? self.quorum == (has(oldSelf.quorum) ? oldSelf.quorum : {default}) \
          : !has(oldSelf.quorum) || oldSelf.quorum == {default}"
     );
-    at(".quorum", Rule::new(rule).message("quorum is immutable")).reason(Reason::FieldValueForbidden)
+    at(".quorum", rule, "quorum is immutable").reason(Reason::FieldValueForbidden)
 }
 
 pub(crate) fn node_for_every_local_member() -> Rule {
-    at(
-        ".kaspaNode",
-        Rule::new("has(self.kaspaNode) || self.members.all(m, !has(m.local) || has(m.local.kaspaNode))")
-            .message("every local member needs a Kaspa node: its own, or the group's"),
-    )
+    let rule = "has(self.kaspaNode) || self.members.all(m, !has(m.local) || has(m.local.kaspaNode))";
+    at(".kaspaNode", rule, "every local member needs a Kaspa node: its own, or the group's")
 }
 
 /// A pod that mounts another member's key as well could sign for both.
@@ -91,7 +79,7 @@ pub(crate) fn key_secrets_differ() -> Rule {
          .format([self.members.filter(m, has(m.local) && !{unique}).map(m, m.name)])"
     );
     let rule = format!("self.members.all(m, !has(m.local) || {unique})");
-    at(".members", Rule::new(rule).message(expression(&message)))
+    at(".members", rule, expression(&message))
 }
 
 /// All pods of the group mount the tokens.
@@ -100,8 +88,8 @@ pub(crate) fn tokens_apart_from_keys() -> Rule {
                 m.local.keySecretRef.name != self.api.tokensSecretRef.name)";
     at(
         ".api.tokensSecretRef",
-        Rule::new(rule)
-            .message("every pod mounts the tokens: they need a Secret that holds no member's keys"),
+        rule,
+        "every pod mounts the tokens: they need a Secret that holds no member's keys",
     )
 }
 
@@ -120,7 +108,7 @@ pub(crate) fn depths_immutable() -> Rule {
         default("self"),
         default("oldSelf")
     );
-    at(".depths", Rule::new(rule).message("depths are immutable")).reason(Reason::FieldValueForbidden)
+    at(".depths", rule, "depths are immutable").reason(Reason::FieldValueForbidden)
 }
 
 /// An optional field that cannot be added, changed or removed later.
@@ -128,14 +116,14 @@ pub(crate) fn set_once(field: &str) -> Rule {
     let rule = format!(
         "has(self.{field}) == has(oldSelf.{field}) && (!has(self.{field}) || self.{field} == oldSelf.{field})"
     );
-    at(&format!(".{field}"), Rule::new(rule).message(format!("{field} is immutable").as_str()))
+    at(&format!(".{field}"), rule, format!("{field} is immutable").as_str())
         .reason(Reason::FieldValueForbidden)
 }
 
 pub(crate) fn order_of_all_members() -> Rule {
     let rule = "!has(self.scriptOrder) || size(self.scriptOrder) == size(self.members) \
                 && self.members.all(m, m.name in self.scriptOrder)";
-    at(".scriptOrder", Rule::new(rule).message("scriptOrder must name each member exactly once"))
+    at(".scriptOrder", rule, "scriptOrder must name each member exactly once")
 }
 
 pub(crate) fn public_keys() -> Rule {
@@ -249,7 +237,7 @@ pub(crate) fn kas(field: &str) -> Rule {
 pub(crate) fn min_at_most_max() -> Rule {
     let rule = "!has(self.min) || !has(self.max) || !isQuantity(self.min) || !isQuantity(self.max) \
                 || quantity(self.min).compareTo(quantity(self.max)) <= 0";
-    at(".min", Rule::new(rule).message("min is larger than max"))
+    at(".min", rule, "min is larger than max")
 }
 
 pub(crate) fn one_window() -> Rule {
@@ -269,38 +257,24 @@ pub(crate) fn at_most_30_days(field: &str) -> Rule {
 }
 
 pub(crate) fn approvals_at_most_approvers() -> Rule {
-    at(
-        ".approvals",
-        Rule::new("self.approvals <= size(self.approvers)")
-            .message("approvals is larger than the number of approvers"),
-    )
+    let rule = "self.approvals <= size(self.approvers)";
+    at(".approvals", rule, "approvals is larger than the number of approvers")
 }
 
 pub(crate) fn approvals_or_trust() -> Rule {
-    at(
-        ".approvals",
-        Rule::new("self.approvals >= 1 || self.trustIngress")
-            .message("at least 1 approval is needed, or trustIngress: true for development"),
-    )
+    let rule = "self.approvals >= 1 || self.trustIngress";
+    at(".approvals", rule, "at least 1 approval is needed, or trustIngress: true for development")
 }
 
 pub(crate) fn trust_or_approvals() -> Rule {
-    at(
-        ".trustIngress",
-        Rule::new("!self.trustIngress || self.approvals == 0")
-            .message("trustIngress replaces approvals: set only one of them"),
-    )
+    let rule = "!self.trustIngress || self.approvals == 0";
+    at(".trustIngress", rule, "trustIngress replaces approvals: set only one of them")
 }
 
 pub(crate) fn source_approvers_exist() -> Rule {
-    at(
-        ".sources",
-        Rule::new(
-            "!has(self.sources) || self.sources.all(s, !has(s.api) || s.api.approvers.all(a, \
-             has(self.approvers) && self.approvers.exists(p, p.name == a)))",
-        )
-        .message("a source names an approver that is not among the approvers"),
-    )
+    let rule = "!has(self.sources) || self.sources.all(s, !has(s.api) || s.api.approvers.all(a, \
+                has(self.approvers) && self.approvers.exists(p, p.name == a)))";
+    at(".sources", rule, "a source names an approver that is not among the approvers")
 }
 
 pub(crate) fn unique_approver_keys() -> Rule {
@@ -313,16 +287,13 @@ pub(crate) fn addresses() -> Rule {
 }
 
 pub(crate) fn anyone_or_list() -> Rule {
-    let rule = Rule::new("!has(self.anyone) || !self.anyone || !has(self.allow) || size(self.allow) == 0");
-    at(".anyone", rule.message("with anyone: true the list allow would limit nothing: set only one of them"))
+    let rule = "!has(self.anyone) || !self.anyone || !has(self.allow) || size(self.allow) == 0";
+    at(".anyone", rule, "with anyone: true the list allow would limit nothing: set only one of them")
 }
 
 pub(crate) fn token_or_approvals() -> Rule {
-    let rule = Rule::new("!self.trustIngress || !has(self.withoutToken) || !self.withoutToken");
-    at(
-        ".withoutToken",
-        rule.message("withoutToken needs approvers: together with trustIngress, everyone could pay"),
-    )
+    let rule = "!self.trustIngress || !has(self.withoutToken) || !self.withoutToken";
+    at(".withoutToken", rule, "withoutToken needs approvers: together with trustIngress, everyone could pay")
 }
 
 pub(crate) fn one_kind_of_source() -> Rule {
@@ -336,17 +307,14 @@ pub(crate) fn contract() -> Rule {
 }
 
 pub(crate) fn threshold_at_most(list: &str) -> Rule {
-    let rule = Rule::new(format!("self.threshold <= size(self.{list})"));
-    at(".threshold", rule.message(format!("threshold is larger than the number of {list}").as_str()))
+    let rule = format!("self.threshold <= size(self.{list})");
+    at(".threshold", rule, format!("threshold is larger than the number of {list}").as_str())
 }
 
 /// These decoders need the field, and the others do not use it.
 pub(crate) fn with_decoders(field: &str, decoders: &[&str]) -> Rule {
     let message = format!("set {field} with the decoder {}, and with no other", decoders.join(" or "));
-    at(
-        &format!(".{field}"),
-        Rule::new(format!("has(self.{field}) == (self.decoder in {decoders:?})")).message(message.as_str()),
-    )
+    at(&format!(".{field}"), format!("has(self.{field}) == (self.decoder in {decoders:?})"), message.as_str())
 }
 
 pub(crate) fn first_nonce_never_lower() -> Rule {
@@ -364,8 +332,8 @@ pub(crate) fn payment_immutable() -> Rule {
         .reason(Reason::FieldValueForbidden)
 }
 
-fn at(field: &str, rule: Rule) -> Rule {
-    rule.field_path(field).reason(Reason::FieldValueInvalid)
+fn at(field: &str, rule: impl Into<String>, message: impl Into<Message>) -> Rule {
+    Rule::new(rule).message(message).field_path(field).reason(Reason::FieldValueInvalid)
 }
 
 /// Every text in a list must match the pattern. The message names those that do not.
