@@ -76,22 +76,15 @@ fn simplify(schema: &mut Value) {
                     values.retain(|value| !value.is_null());
                 }
             }
-            let format = fields.get("format").and_then(Value::as_str).and_then(known_format);
-            if let Some(format) = format {
-                fields.insert("format".into(), format.into());
+            match fields.get("format").and_then(Value::as_str) {
+                Some("uint8" | "uint16") => fields["format"] = "int32".into(),
+                Some("uint32" | "uint64") => fields["format"] = "int64".into(),
+                Some(_) | None => {}
             }
             fields.values_mut().for_each(simplify);
         }
         Value::Array(items) => items.iter_mut().for_each(simplify),
         Value::Null | Value::Bool(_) | Value::Number(_) | Value::String(_) => {}
-    }
-}
-
-fn known_format(rust: &str) -> Option<&'static str> {
-    match rust {
-        "uint8" | "uint16" => Some("int32"),
-        "uint32" | "uint64" => Some("int64"),
-        _ => None,
     }
 }
 
