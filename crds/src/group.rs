@@ -6,6 +6,7 @@
 use kube::{CustomResource, KubeSchema};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use strum::Display;
 
 use crate::{
     GossipSpec, MemberExpose, MemberStorage, NetworkPolicySpec, PodSettings, ResourcesSpec,
@@ -294,7 +295,7 @@ pub struct KaspaNodeSpec {
 // In a definition, kube replaces the description of an optional field with that of its enum. So this enum, `ApiAuth`,
 // `LogLevel`, `LogFormat` and `AccessMode` repeat the text of their optional field.
 /// The `imagePullPolicy` of the signer's container. An image under `igra.dev/` is never pulled.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, Display)]
 pub enum ImagePullPolicy {
     /// The machine asks the registry each time the container starts.
     Always,
@@ -380,8 +381,9 @@ pub struct AuditSpec {
 }
 
 /// The least important level that is logged. By default `info`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, Display)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase")]
 pub enum LogLevel {
     /// Only failures that need a person at once.
     Error,

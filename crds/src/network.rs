@@ -6,6 +6,7 @@ use k8s_openapi::api::networking::v1::{NetworkPolicyEgressRule, NetworkPolicyPee
 use kube::KubeSchema;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use strum::Display;
 
 use crate::{rules, schema::brief};
 
@@ -39,7 +40,7 @@ pub struct ExposeSpec {
 }
 
 /// The type of the Service through which other clusters reach a member.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, Display)]
 pub enum ExposeType {
     /// The member gets an address of a load balancer, which must support UDP.
     LoadBalancer,

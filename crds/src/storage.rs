@@ -3,6 +3,7 @@
 use kube::KubeSchema;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use strum::Display;
 
 use crate::rules;
 
@@ -27,7 +28,7 @@ pub struct StorageSpec {
 }
 
 /// The access mode of a new claim.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema, Display)]
 pub enum AccessMode {
     /// Only one pod can use the volume. This is the default, and it needs a storage driver that supports it.
     #[default]

@@ -15,8 +15,8 @@ pub use igra_crds::convert::{
     rules_of, signed_policy,
 };
 use igra_crds::{
-    ApiAuth, AuditSpec, ExposeSpec, GROUP_NAME_MAX, GroupPolicy, ImagePullPolicy, LogLevel, LogSpec,
-    NetworkName, NetworkPolicySpec, RateLimitSpec, Reason, Scheme, SignerGroup, SignerGroupSpec,
+    ApiAuth, AuditSpec, ExposeSpec, GROUP_NAME_MAX, GroupPolicy, ImagePullPolicy, LogSpec, NetworkName,
+    NetworkPolicySpec, RateLimitSpec, Reason, Scheme, SignerGroup, SignerGroupSpec,
     convert::{
         policy,
         problems::Problems,
@@ -316,18 +316,12 @@ fn trusted_proxies(spec: &SignerGroupSpec, problems: &mut Problems) -> Vec<Cidr>
 /// A field that is not set gets the signer's default.
 fn log(LogSpec { level, format }: LogSpec) -> LogConfig {
     let default = LogConfig::default();
-    let level = level.map(|level| match level {
-        LogLevel::Error => "error",
-        LogLevel::Warn => "warn",
-        LogLevel::Info => "info",
-        LogLevel::Debug => "debug",
-        LogLevel::Trace => "trace",
-    });
+    let level = level.map_or(default.level, |level| level.to_string());
     let format = format.map(|format| match format {
         igra_crds::LogFormat::Json => LogFormat::Json,
         igra_crds::LogFormat::Text => LogFormat::Text,
     });
-    LogConfig { level: level.map_or(default.level, str::to_owned), format: format.unwrap_or(default.format) }
+    LogConfig { level, format: format.unwrap_or(default.format) }
 }
 
 fn audit(AuditSpec { stdout, files }: AuditSpec) -> AuditConfig {

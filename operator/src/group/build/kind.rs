@@ -7,10 +7,11 @@ use k8s_openapi::api::{
     policy::v1::PodDisruptionBudget,
 };
 use kube::{Api, Client, api::DynamicObject, core::ApiResource};
+use strum::{IntoStaticStr, VariantArray};
 
 /// The kinds of objects that a group consists of, in the order in which they are written. Objects that pods need come
 /// first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray)]
 pub enum Kind {
     /// The claim of a member's volume, which holds its store.
     PersistentVolumeClaim,
@@ -30,27 +31,11 @@ pub enum Kind {
 
 impl Kind {
     /// Every kind, in the order in which objects are written.
-    pub const ALL: [Self; 7] = [
-        Self::PersistentVolumeClaim,
-        Self::ServiceAccount,
-        Self::ConfigMap,
-        Self::Service,
-        Self::NetworkPolicy,
-        Self::PodDisruptionBudget,
-        Self::StatefulSet,
-    ];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.first_chunk().unwrap();
 
     /// The name that Kubernetes uses in an object's `kind`.
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::PersistentVolumeClaim => "PersistentVolumeClaim",
-            Self::ServiceAccount => "ServiceAccount",
-            Self::ConfigMap => "ConfigMap",
-            Self::Service => "Service",
-            Self::NetworkPolicy => "NetworkPolicy",
-            Self::PodDisruptionBudget => "PodDisruptionBudget",
-            Self::StatefulSet => "StatefulSet",
-        }
+        self.into()
     }
 
     /// The API group, version and plural by which a client addresses objects of this kind.

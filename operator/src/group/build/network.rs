@@ -1,6 +1,6 @@
 //! Builds the Services of a group, and the PodDisruptionBudget that keeps its quorum while machines are drained.
 
-use igra_crds::{ExposeSpec, ExposeType, MemberExpose};
+use igra_crds::{ExposeSpec, MemberExpose};
 use k8s_openapi::{
     api::{
         core::v1::{Service, ServicePort, ServiceSpec},
@@ -52,16 +52,12 @@ pub(super) fn outside_service(group: &ValidGroup, member: &ValidMember, local: &
         names::member_labels(&group.name, &member.name),
     );
     metadata.annotations = Some(annotations);
-    let type_ = match type_ {
-        ExposeType::LoadBalancer => "LoadBalancer",
-        ExposeType::NodePort => "NodePort",
-    };
     let port = ServicePort {
         node_port: node_port.map(i32::from),
         ..port(names::GOSSIP_PORT_NAME, "UDP", group.gossip_port)
     };
     let spec = ServiceSpec {
-        type_: Some(type_.to_owned()),
+        type_: Some(type_.to_string()),
         selector: Some(names::member_selector(&group.name, &member.name)),
         publish_not_ready_addresses: Some(true),
         ports: Some(vec![port]),

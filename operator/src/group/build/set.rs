@@ -369,12 +369,7 @@ fn resources(given: &Resources) -> ResourceRequirements {
 
 fn pull_policy(group: &ValidGroup) -> Option<String> {
     let is_local = group.image.starts_with(LOCAL_IMAGES);
-    let name = match is_local.then_some(ImagePullPolicy::Never).or(group.image_pull_policy)? {
-        ImagePullPolicy::Always => "Always",
-        ImagePullPolicy::IfNotPresent => "IfNotPresent",
-        ImagePullPolicy::Never => "Never",
-    };
-    Some(name.to_owned())
+    is_local.then_some(ImagePullPolicy::Never).or(group.image_pull_policy).map(|policy| policy.to_string())
 }
 
 pub(super) fn selector(labels: BTreeMap<String, String>) -> LabelSelector {

@@ -2,8 +2,8 @@
 
 use igra_config::HostPort;
 use igra_crds::{
-    AccessMode, KaspaNodeSpec, LocalMember, MEMBER_NAME_MAX, MemberExpose, MemberSpec, MemberStorage,
-    PodSettings, RESERVED_MEMBER_NAMES, ResourceAmounts, ResourcesSpec, SignerGroupSpec, StorageSpec,
+    KaspaNodeSpec, LocalMember, MEMBER_NAME_MAX, MemberExpose, MemberSpec, MemberStorage, PodSettings,
+    RESERVED_MEMBER_NAMES, ResourceAmounts, ResourcesSpec, SignerGroupSpec, StorageSpec,
     convert::problems::{Problems, transport_id},
 };
 use igra_group::TransportId;
@@ -278,14 +278,10 @@ fn storage(own: MemberStorage, group: &StorageSpec, field: &str, problems: &mut 
         problems.spec(format!("{field}.storage.size"), "size must be a positive quantity, for example 10Gi");
         return None;
     };
-    let mode = match access_mode.unwrap_or(group.access_mode) {
-        AccessMode::ReadWriteOncePod => "ReadWriteOncePod",
-        AccessMode::ReadWriteOnce => "ReadWriteOnce",
-    };
     Some(Storage {
         size,
         class: storage_class_name.or(group.storage_class_name.clone()),
-        access_modes: vec![mode.to_owned()],
+        access_modes: vec![access_mode.unwrap_or(group.access_mode).to_string()],
     })
 }
 
