@@ -10,53 +10,41 @@ use axum::{Router, extract::State, http::StatusCode, routing::get};
 use tokio::net::TcpListener;
 
 use crate::{
-    cluster::cache::{Cache, Scopes},
-    metrics::{
-        Metrics,
-        fleet::{self, Facts},
-    },
+    context::Operator,
+    metrics::fleet::{self, Facts},
 };
 
-#[derive(Clone)]
-pub(crate) struct Admin {
-    pub metrics: Arc<Metrics>,
-    pub cache: Arc<Cache>,
-    pub watches: Scopes,
+/// Serves until the listener fails.
+pub(crate) async fn serve(operator: Arc<Operator>, address: SocketAddr) -> std::io::Result<()> {
+    let router = Router::new()
+        .route("/livez", get(livez))
+        .route("/readyz", get(readyz))
+        .route("/metrics", get(metrics))
+        .with_state(operator);
+    let listener = match TcpListener::bind(address).await {
+        Err(_) if address.ip() == Ipv6Addr::UNSPECIFIED => {
+            TcpListener::bind((Ipv4Addr::UNSPECIFIED, address.port())).await?
+        }
+        listener => listener?,
+    };
+    tracing::info!(address = %listener.local_addr()?, "admin server listens");
+    axum::serve(listener, router).await
 }
 
-impl Admin {
-    /// Serves until the listener fails.
-    pub async fn serve(self, address: SocketAddr) -> std::io::Result<()> {
-        let router = Router::new()
-            .route("/livez", get(livez))
-            .route("/readyz", get(readyz))
-            .route("/metrics", get(metrics))
-            .with_state(self);
-        let listener = match TcpListener::bind(address).await {
-            Err(_) if address.ip() == Ipv6Addr::UNSPECIFIED => {
-                TcpListener::bind((Ipv4Addr::UNSPECIFIED, address.port())).await?
-            }
-            listener => listener?,
-        };
-        tracing::info!(address = %listener.local_addr()?, "admin server listens");
-        axum::serve(listener, router).await
-    }
-}
-
-async fn livez(State(admin): State<Admin>) -> (StatusCode, String) {
-    answer(admin.watches.open().find_map(|watch| watch.why_dead(Instant::now())))
+async fn livez(State(operator): State<Arc<Operator>>) -> (StatusCode, String) {
+    answer(operator.watches.open().find_map(|watch| watch.why_dead(Instant::now())))
 }
 
 /// A standby is ready too.
-async fn readyz(State(admin): State<Admin>) -> (StatusCode, String) {
-    let has_no_rights =
-        admin.watches.open().next().is_none().then(|| "it has rights in none of its namespaces".to_owned());
-    answer(
-        has_no_rights.or_else(|| admin.watches.open().find_map(|watch| watch.why_not_ready(Instant::now()))),
-    )
+async fn readyz(State(operator): State<Arc<Operator>>) -> (StatusCode, String) {
+    if operator.watches.open().next().is_none() {
+        return answer(Some("it has rights in none of its namespaces".to_owned()));
+    }
+    answer(operator.watches.open().find_map(|watch| watch.why_not_ready(Instant::now())))
 }
 
-async fn metrics(State(Admin { metrics, cache, watches }): State<Admin>) -> String {
+async fn metrics(State(operator): State<Arc<Operator>>) -> String {
+    let Operator { metrics, cache, watches, .. } = &*operator;
     // While the cache of pods is being filled, it would seem that no signer runs.
     if !watches.are_filled() {
         return metrics.text(&Facts::default());

@@ -22,8 +22,7 @@ use kube::{
 use serde::de::DeserializeOwned;
 
 use crate::{
-    Error, SignerImages,
-    admin::Admin,
+    Error, SignerImages, admin,
     cluster::{
         cache::{Watches, found::Key, resources::Resources},
         election::{Candidate, Election},
@@ -58,17 +57,15 @@ pub async fn run(client: Client, options: Options, stop: impl Future<Output = ()
     let scopes = scopes(&namespaces);
     let metrics = Arc::new(Metrics::new());
     let Watches { cache, all: watches, mut tasks, .. } = Watches::start(&client, &scopes, metrics.clone());
-    let admin = Admin { metrics: metrics.clone(), cache: cache.clone(), watches: watches.clone() };
+    let operator = Arc::new(Operator { client: client.clone(), cache, metrics, images, watches });
     let admin = async {
         let Some(address) = address else { return pending().await };
-        admin.serve(address).await.with_context(|| format!("could not serve on {address}"))
+        admin::serve(operator.clone(), address).await.with_context(|| format!("could not serve on {address}"))
     };
-    let operator =
-        Arc::new(Operator { client: client.clone(), cache, metrics, images, watches: watches.clone() });
     let mut candidate = election.map(|election| Candidate::new(client.clone(), election));
     let work = async {
         log_missing_rights(&client, &scopes).await;
-        while !watches.are_filled() {
+        while !operator.watches.are_filled() {
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
         match &mut candidate {

@@ -7,7 +7,7 @@ use std::{collections::BTreeMap, sync::Arc};
 use super::Watch;
 
 /// The watches of each namespace, or under `None` those of the whole cluster. The first one is that of the groups.
-#[derive(Clone, Default)]
+#[derive(Default)]
 pub(crate) struct Scopes(BTreeMap<Option<String>, Vec<Arc<Watch>>>);
 
 impl Scopes {
