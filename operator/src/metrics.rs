@@ -84,8 +84,8 @@ fn by_group(name: &str, help: &str, values: &ByGroup) -> Vec<MetricFamily> {
         return Vec::new();
     }
     let gauge = IntGaugeVec::new(opts(name, help), &["namespace", "group"]).expect(STATIC);
-    for ((namespace, group), value) in values {
-        gauge.with_label_values(&[namespace, group]).set(*value);
+    for (group, value) in values {
+        gauge.with_label_values(&[&group.namespace, &group.name]).set(*value);
     }
     gauge.collect()
 }

@@ -9,18 +9,18 @@ use std::{
 };
 
 use igra_crds::{ConditionStatus, ConditionType, SignerGroup};
-use kube::{Resource, ResourceExt};
+use kube::Resource;
 
 use crate::{
     cluster::cache::found::{FoundGroup, Key},
     group::suspended::is_suspended,
 };
 
-/// A number for each group, by its namespace and name.
-pub(crate) type ByGroup = BTreeMap<(String, String), i64>;
+/// A number for each group.
+pub(crate) type ByGroup = BTreeMap<Key, i64>;
 
 /// What the metrics say about the groups.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Default)]
 pub(crate) struct Facts {
     /// How many signers run. Groups without a member that should run in this cluster are left out.
     pub running: ByGroup,
@@ -32,20 +32,14 @@ pub(crate) struct Facts {
 pub(crate) fn facts(groups: &[Arc<FoundGroup>], running: &BTreeSet<(Key, String)>) -> Facts {
     let mut facts = Facts::default();
     for found in groups.iter().filter(|group| group.meta().deletion_timestamp.is_none()) {
-        let (namespace, name) = (found.namespace().unwrap_or_default(), found.name_any());
-        let Ok(group) = &found.0 else {
-            facts.refused.insert((namespace, name), 1);
-            continue;
-        };
-        let members = group.spec.members.iter();
-        let wanted = members
-            .filter(|member| member.local.is_some() && !is_suspended(&group.spec, &member.name))
-            .map(|member| (Key::of(group), member.name.clone()));
-        let runs: Vec<bool> = wanted.map(|member| running.contains(&member)).collect();
-        facts.refused.insert((namespace.clone(), name.clone()), i64::from(is_refused(group)));
-        if !runs.is_empty() {
-            let count = runs.into_iter().filter(|runs| *runs).count();
-            facts.running.insert((namespace, name), count as i64);
+        let key = Key::of(&**found);
+        facts.refused.insert(key.clone(), i64::from(found.0.as_ref().ok().is_none_or(is_refused)));
+        let Ok(SignerGroup { spec, .. }) = &found.0 else { continue };
+        for member in &spec.members {
+            if member.local.is_some() && !is_suspended(spec, &member.name) {
+                let runs = running.contains(&(key.clone(), member.name.clone()));
+                *facts.running.entry(key.clone()).or_default() += i64::from(runs);
+            }
         }
     }
     facts
