@@ -8,6 +8,7 @@ use k8s_openapi::{
 
 use crate::group::status::facts::Verdict;
 
+/// If the condition has the same status as before, it keeps the time of its last change.
 pub(crate) fn stamped(
     type_: ConditionType,
     verdict: Verdict,
@@ -16,20 +17,9 @@ pub(crate) fn stamped(
     now: Timestamp,
 ) -> Condition {
     let (status, reason, message) = verdict;
-    since_when(old, condition(type_, status, reason, message, generation, Time(whole_seconds(now))))
-}
-
-/// If the condition has the same status as before, keeps the time of its last change.
-pub(crate) fn since_when(old: &[Condition], new: Condition) -> Condition {
-    match old.iter().find(|old| old.type_ == new.type_) {
-        Some(before) if before.status == new.status => {
-            Condition { last_transition_time: before.last_transition_time.clone(), ..new }
-        }
-        Some(_) | None => new,
-    }
-}
-
-/// The API server keeps only whole seconds. With a finer time, the status would always seem to have changed.
-pub(crate) fn whole_seconds(now: Timestamp) -> Timestamp {
-    Timestamp::from_second(now.as_second()).expect("a timestamp's seconds make a timestamp")
+    // The API server keeps only whole seconds. With a finer time, the status would always seem to have changed.
+    let now = Timestamp::from_second(now.as_second()).expect("a timestamp's seconds make a timestamp");
+    let unchanged = type_.among(old).filter(|before| before.status == status.as_ref());
+    let since = unchanged.map_or(Time(now), |before| before.last_transition_time.clone());
+    condition(type_, status, reason, message, generation, since)
 }
