@@ -8,6 +8,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use crate::group::{
     build::{Intent, TEMPLATE, claim, claim_name, live_config_name},
     quantity::is_larger,
+    status::events::has_changed,
     validate::{Storage, ValidGroup},
 };
 
@@ -37,9 +38,6 @@ pub fn claims(group: &ValidGroup, sizes: &BTreeMap<String, String>) -> Vec<Inten
 #[deprecated(note = "use `events`")]
 pub fn transitions<'a>(old: Option<&SignerGroupStatus>, new: &'a SignerGroupStatus) -> Vec<&'a Condition> {
     let old = old.map(|old| old.conditions.as_slice()).unwrap_or_default();
-    let is_same = |new: &Condition| {
-        old.iter().any(|old| old.type_ == new.type_ && old.status == new.status && old.reason == new.reason)
-    };
     let is_usual = |new: &Condition| old.is_empty() && new.reason == Reason::UpToDate.as_ref();
-    new.conditions.iter().filter(|new| !is_same(new) && !is_usual(new)).collect()
+    new.conditions.iter().filter(|new| has_changed(new, old) && !is_usual(new)).collect()
 }

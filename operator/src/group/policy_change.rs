@@ -13,7 +13,7 @@ use crate::{
     group::{
         apply::is_controlled_by,
         build::{POLICY_FILE, kind::Kind},
-        status::events::MAX_NOTE_BYTES,
+        status::events,
     },
 };
 
@@ -53,7 +53,7 @@ fn trusted(signed: &str) -> Option<Binding> {
 
 /// The number comes first, because a long note is cut.
 fn event(loosened: &[String]) -> Event {
-    let (type_, reason, mut note) = match loosened.len() {
+    let (type_, reason, note) = match loosened.len() {
         0 => (EventType::Normal, "PolicyChanged", "the new policy loosens nothing".to_owned()),
         count => {
             let ways = if count == 1 { "1 way".to_owned() } else { format!("{count} ways") };
@@ -61,12 +61,5 @@ fn event(loosened: &[String]) -> Event {
             (EventType::Warning, "PolicyLoosened", note)
         }
     };
-    note.truncate(note.floor_char_boundary(MAX_NOTE_BYTES));
-    Event {
-        type_,
-        reason: reason.to_owned(),
-        note: Some(note),
-        action: "DeliverPolicy".to_owned(),
-        secondary: None,
-    }
+    events::event(type_, reason, "DeliverPolicy", note)
 }

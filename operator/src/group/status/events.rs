@@ -8,7 +8,7 @@ use kube::runtime::events::{Event, EventType};
 use crate::payment_request::status::needs_attention;
 
 /// The API server refuses a longer note.
-pub(crate) const MAX_NOTE_BYTES: usize = 1024;
+const MAX_NOTE_BYTES: usize = 1024;
 
 /// One Event for each condition that has changed. A new group gets only the one about `Valid`, and warnings.
 pub fn events(old: Option<&SignerGroupStatus>, new: &SignerGroupStatus) -> Vec<Event> {
@@ -23,7 +23,7 @@ pub fn events(old: Option<&SignerGroupStatus>, new: &SignerGroupStatus) -> Vec<E
         .filter(|condition| condition.type_ != ConditionType::Stalled.as_ref())
         .filter(is_news)
         .filter(is_known)
-        .map(|condition| event(condition, is_warning(condition, old, new)))
+        .map(|condition| about(condition, is_warning(condition, old, new)))
         .collect()
 }
 
@@ -37,24 +37,23 @@ pub fn payment_events(old: Option<&PaymentRequestStatus>, new: &PaymentRequestSt
         .among(&new.conditions)
         .into_iter()
         .filter(is_news)
-        .map(|paid| event(paid, is_warning))
+        .map(|paid| about(paid, is_warning))
         .collect()
 }
 
-fn has_changed(new: &Condition, old: &[Condition]) -> bool {
+pub(crate) fn has_changed(new: &Condition, old: &[Condition]) -> bool {
     !old.iter().any(|old| (&old.type_, &old.status, &old.reason) == (&new.type_, &new.status, &new.reason))
 }
 
-fn event(condition: &Condition, is_warning: bool) -> Event {
-    let mut note = format!("{} is {}: {}", condition.type_, condition.status, condition.message);
+fn about(condition: &Condition, is_warning: bool) -> Event {
+    let note = format!("{} is {}: {}", condition.type_, condition.status, condition.message);
+    let type_ = if is_warning { EventType::Warning } else { EventType::Normal };
+    event(type_, &condition.reason, &condition.type_, note)
+}
+
+pub(crate) fn event(type_: EventType, reason: &str, action: &str, mut note: String) -> Event {
     note.truncate(note.floor_char_boundary(MAX_NOTE_BYTES));
-    Event {
-        type_: if is_warning { EventType::Warning } else { EventType::Normal },
-        reason: condition.reason.clone(),
-        note: Some(note),
-        action: condition.type_.clone(),
-        secondary: None,
-    }
+    Event { type_, reason: reason.to_owned(), note: Some(note), action: action.to_owned(), secondary: None }
 }
 
 fn is_warning(condition: &Condition, old: Option<&SignerGroupStatus>, new: &SignerGroupStatus) -> bool {
