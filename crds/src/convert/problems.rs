@@ -32,7 +32,12 @@ impl Problems {
 
     /// Adds a problem of the GroupPolicy.
     pub fn policy(&mut self, field: impl Into<String>, what: impl Into<String>) {
-        self.0.push(Problem { field: field.into(), what: what.into(), reason: Reason::InvalidPolicy });
+        self.push(Reason::InvalidPolicy, field, what);
+    }
+
+    /// Adds a problem with any reason.
+    pub fn push(&mut self, reason: Reason, field: impl Into<String>, what: impl Into<String>) {
+        self.0.push(Problem { field: field.into(), what: what.into(), reason });
     }
 }
 

@@ -141,13 +141,10 @@ pub fn validate(
     {
         problems.spec("spec.rollout.deadline", "deadline is a duration, for example 30s, 90m, 24h or 1h30m");
     }
-    let image = image(spec, images, &mut problems);
+    let image = images.choose(spec.image.as_deref());
+    let image = image.map_err(|what| problems.push(Reason::ImageNotAllowed, "spec.image", what)).ok();
     if spec.signature_scheme == Scheme::Ecdsa {
-        problems.0.push(Problem {
-            field: "spec.signatureScheme".to_owned(),
-            what: "signers support only schnorr so far".to_owned(),
-            reason: Reason::NotSupportedYet,
-        });
+        problems.push(Reason::NotSupportedYet, "spec.signatureScheme", "signers support only schnorr so far");
     }
     match (group, rules, image) {
         (Some(group), Some(policy), Some(image)) if problems.0.is_empty() => Ok(ValidGroup {
@@ -251,30 +248,19 @@ fn rules(
     group: Option<&Group>,
     problems: &mut Problems,
 ) -> Option<PolicyFile> {
-    let rules = find_policy(spec, policy, problems)?;
-    trust_has_bounds(spec, &rules, problems);
-    signed::says_the_same(&policy?.spec, &rules, problems);
-    if let Some(group) = group {
-        policy::fits(&rules, group, problems);
-        signed::fits(&policy?.spec, group, problems);
-    }
-    Some(rules)
-}
-
-fn find_policy(
-    spec: &SignerGroupSpec,
-    policy: Option<&GroupPolicy>,
-    problems: &mut Problems,
-) -> Option<PolicyFile> {
     let Some(policy) = policy else {
-        problems.0.push(Problem {
-            field: "spec.policyRef.name".to_owned(),
-            what: format!("there is no GroupPolicy {} in this namespace", spec.policy_ref.name),
-            reason: Reason::PolicyNotFound,
-        });
+        let what = format!("there is no GroupPolicy {} in this namespace", spec.policy_ref.name);
+        problems.push(Reason::PolicyNotFound, "spec.policyRef.name", what);
         return None;
     };
-    policy::rules(&policy.spec, Some(network(spec.network)), problems)
+    let rules = policy::rules(&policy.spec, Some(network(spec.network)), problems)?;
+    trust_has_bounds(spec, &rules, problems);
+    signed::says_the_same(&policy.spec, &rules, problems);
+    if let Some(group) = group {
+        policy::fits(&rules, group, problems);
+        signed::fits(&policy.spec, group, problems);
+    }
+    Some(rules)
 }
 
 fn tokens(spec: &SignerGroupSpec, problems: &mut Problems) -> Option<String> {
@@ -326,14 +312,6 @@ fn log(LogSpec { level, format }: LogSpec) -> LogConfig {
 
 fn audit(AuditSpec { stdout, files }: AuditSpec) -> AuditConfig {
     AuditConfig { dir: files.then(|| AUDIT_DIR.into()), stdout }
-}
-
-fn image(spec: &SignerGroupSpec, images: &SignerImages, problems: &mut Problems) -> Option<String> {
-    let refuse = |what| {
-        let field = "spec.image".to_owned();
-        problems.0.push(Problem { field, what, reason: Reason::ImageNotAllowed });
-    };
-    images.choose(spec.image.as_deref()).map_err(refuse).ok()
 }
 
 /// Only a member's own pod may mount the Secret with its keys.
