@@ -109,16 +109,9 @@ fn one(
             self::local(spec, local, &field(".local"), problems).map(Box::new).map(Place::Local)
         }
         (None, Some(remote)) => addresses(&remote.addresses, &field(".remote.addresses"), problems),
-        (Some(_), Some(_)) => {
-            problems
-                .spec(field(""), format!("member {name} has both local and remote; exactly one is needed"));
-            None
-        }
-        (None, None) => {
-            problems.spec(
-                field(""),
-                format!("member {name} has neither local nor remote; exactly one is needed"),
-            );
+        (Some(_), Some(_)) | (None, None) => {
+            let has = if local.is_some() { "both local and remote" } else { "neither local nor remote" };
+            problems.spec(field(""), format!("member {name} has {has}; exactly one is needed"));
             None
         }
     };
@@ -175,10 +168,9 @@ fn local(
             None
         }
     };
-    let resources = match (resources, &spec.resources) {
-        (Some(own), _) => self::resources(own, &format!("{field}.resources"), problems),
-        (None, Some(groups)) => self::resources(groups, "spec.resources", problems),
-        (None, None) => Some(default_resources()),
+    let resources = match resources {
+        Some(own) => self::resources(own, &format!("{field}.resources"), problems),
+        None => self::resources(&spec.resources.clone().unwrap_or_default(), "spec.resources", problems),
     };
     let storage = self::storage(storage.clone().unwrap_or_default(), &spec.storage, field, problems);
     let pod = self::pod(pod.as_deref(), field, problems).or(self::pod(spec.pod.as_deref(), "spec", problems));
@@ -192,7 +184,7 @@ fn local(
         key_secret: key_secret_ref.name.clone(),
         password_secret: key_password_secret_ref.clone().map(|secret| secret.name),
         endpoints: endpoints?,
-        resources: resources?,
+        resources,
         storage: storage?,
         pod: Box::new(pod),
         expose: expose.clone().unwrap_or_default(),
@@ -213,8 +205,10 @@ fn endpoints(node: &KaspaNodeSpec, field: &str, problems: &mut Problems) -> Opti
 
 /// Kubernetes reads a quantity without a unit as bytes. No pod starts with such a limit, and its events do not say why.
 const LEAST_MEMORY: &str = "8Mi";
+const DEFAULT_REQUESTS: [(&str, &str); 2] = [("cpu", "50m"), ("memory", "64Mi")];
+const DEFAULT_LIMITS: [(&str, &str); 1] = [("memory", "512Mi")];
 
-fn resources(given: &ResourcesSpec, field: &str, problems: &mut Problems) -> Option<Resources> {
+fn resources(given: &ResourcesSpec, field: &str, problems: &mut Problems) -> Resources {
     let ResourcesSpec { requests, limits } = given;
     let mut amounts = |given: &Option<ResourceAmounts>, part: &str| {
         let ResourceAmounts { cpu, memory } = given.clone().unwrap_or_default();
@@ -240,35 +234,27 @@ fn resources(given: &ResourcesSpec, field: &str, problems: &mut Problems) -> Opt
         let what = format!("a signer cannot start with less than {LEAST_MEMORY}: give a unit, as in 512Mi");
         problems.spec(format!("{field}.limits.memory"), what);
     }
-    Some(filled(given))
+    filled(given)
 }
 
 /// Adds the defaults for what is left out. Without a limit for memory, nothing would warn before the machine is full.
 fn filled(mut given: Resources) -> Resources {
-    let default = default_resources();
     let find = |amounts: &[(&str, String)], name: &str| {
         amounts.iter().find(|(known, _)| *known == name).map(|(_, amount)| amount.clone())
     };
-    for (name, amount) in default.limits {
+    for (name, amount) in DEFAULT_LIMITS {
         if find(&given.limits, name).is_none() {
-            let larger = find(&given.requests, name).filter(|request| quantity::is_larger(request, &amount));
-            given.limits.push((name, larger.unwrap_or(amount)));
+            let larger = find(&given.requests, name).filter(|request| quantity::is_larger(request, amount));
+            given.limits.push((name, larger.unwrap_or_else(|| amount.to_owned())));
         }
     }
-    for (name, amount) in default.requests {
+    for (name, amount) in DEFAULT_REQUESTS {
         if find(&given.requests, name).is_none() {
-            let smaller = find(&given.limits, name).filter(|limit| quantity::is_larger(&amount, limit));
-            given.requests.push((name, smaller.unwrap_or(amount)));
+            let smaller = find(&given.limits, name).filter(|limit| quantity::is_larger(amount, limit));
+            given.requests.push((name, smaller.unwrap_or_else(|| amount.to_owned())));
         }
     }
     given
-}
-
-fn default_resources() -> Resources {
-    let amounts = |cpu: Option<&str>, memory: &str| {
-        cpu.map(|cpu| ("cpu", cpu.to_owned())).into_iter().chain([("memory", memory.to_owned())]).collect()
-    };
-    Resources { requests: amounts(Some("50m"), "64Mi"), limits: amounts(None, "512Mi") }
 }
 
 fn storage(own: MemberStorage, group: &StorageSpec, field: &str, problems: &mut Problems) -> Option<Storage> {
