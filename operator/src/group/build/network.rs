@@ -6,12 +6,13 @@ use k8s_openapi::{
         core::v1::{Service, ServicePort, ServiceSpec},
         policy::v1::{PodDisruptionBudget, PodDisruptionBudgetSpec},
     },
-    apimachinery::pkg::{apis::meta::v1::LabelSelector, util::intstr::IntOrString},
+    apimachinery::pkg::util::intstr::IntOrString,
 };
 
 use super::{
     names,
     object::{Observed, owned},
+    set::selector,
 };
 use crate::group::validate::{Local, ValidGroup, ValidMember};
 
@@ -76,10 +77,7 @@ pub(super) fn budget(group: &ValidGroup, observed: &Observed) -> PodDisruptionBu
             min_available: Some(IntOrString::Int(
                 i32::try_from(needed).expect("a group has at most 15 members"),
             )),
-            selector: Some(LabelSelector {
-                match_labels: Some(names::pod_selector(&group.name)),
-                ..LabelSelector::default()
-            }),
+            selector: Some(selector(names::pod_selector(&group.name))),
             unhealthy_pod_eviction_policy: Some("AlwaysAllow".to_owned()),
             ..PodDisruptionBudgetSpec::default()
         }),

@@ -82,17 +82,11 @@ pub(super) fn stateful_set(
 /// If you change what is hashed, the next upgrade of the operator restarts all members of all groups. The annotations
 /// that are added after the hash reach only new pods.
 fn template(group: &ValidGroup, member: &ValidMember, local: &Local, start_config: &str) -> PodTemplateSpec {
+    let mut labels = local.pod.labels.clone();
+    labels.extend(names::member_labels(&group.name, &member.name));
     let mut template = PodTemplateSpec {
         metadata: Some(ObjectMeta {
-            labels: Some(
-                local
-                    .pod
-                    .labels
-                    .clone()
-                    .into_iter()
-                    .chain(names::member_labels(&group.name, &member.name))
-                    .collect(),
-            ),
+            labels: Some(labels),
             annotations: Some(local.pod.annotations.clone()),
             ..ObjectMeta::default()
         }),
@@ -125,6 +119,7 @@ fn pod(group: &ValidGroup, member: &ValidMember, local: &Local, start_config: &s
     let PodUser { run_as_user, run_as_group, fs_group } = security_context.unwrap_or(USER);
     let mut affinity = affinity.unwrap_or_default();
     affinity.pod_anti_affinity.get_or_insert_with(|| apart(group));
+    let (volumes, mounts) = volumes(group, member, local, start_config).into_iter().unzip();
     PodSpec {
         service_account_name: Some(names::set_name(&group.name, &member.name)),
         automount_service_account_token: Some(false),
@@ -152,8 +147,8 @@ fn pod(group: &ValidGroup, member: &ValidMember, local: &Local, start_config: &s
         node_selector,
         tolerations,
         priority_class_name,
-        containers: vec![container(group, member, local)],
-        volumes: Some(volumes(group, member, local, start_config)),
+        containers: vec![container(group, member, local, mounts)],
+        volumes: Some(volumes),
         ..PodSpec::default()
     }
 }
@@ -182,7 +177,7 @@ fn over_zones(group: &ValidGroup) -> TopologySpreadConstraint {
     }
 }
 
-fn container(group: &ValidGroup, member: &ValidMember, local: &Local) -> Container {
+fn container(group: &ValidGroup, member: &ValidMember, local: &Local, mounts: Vec<VolumeMount>) -> Container {
     let config = format!("{}/{}", config::CONFIG_DIR, config::CONFIG_FILE);
     Container {
         name: names::SIGNER_CONTAINER.to_owned(),
@@ -225,7 +220,7 @@ fn container(group: &ValidGroup, member: &ValidMember, local: &Local) -> Contain
         }),
         // If the signer could not write why it stopped, Kubernetes takes the last lines of its log.
         termination_message_policy: Some("FallbackToLogsOnError".to_owned()),
-        volume_mounts: Some(mounts(group, local)),
+        volume_mounts: Some(mounts),
         ..Container::default()
     }
 }
@@ -251,63 +246,52 @@ fn variables(group: &ValidGroup, member: &ValidMember) -> Vec<EnvVar> {
     ]
 }
 
-fn mounts(group: &ValidGroup, local: &Local) -> Vec<VolumeMount> {
-    let mount = |name: &str, path: &str, read_only: Option<bool>| VolumeMount {
-        name: name.to_owned(),
-        mount_path: path.to_owned(),
-        read_only,
-        ..VolumeMount::default()
+/// Each volume of the pod, with its mount in the signer's container.
+fn volumes(
+    group: &ValidGroup,
+    member: &ValidMember,
+    local: &Local,
+    start_config: &str,
+) -> Vec<(Volume, VolumeMount)> {
+    let live_config = names::live_config_name(&group.name, &member.name);
+    let live_files = [config::POLICY_FILE, SIGNED_POLICY_FILE, config::LOG_FILE, SOURCE_NAMES_FILE];
+    let settings = Volume {
+        name: "config".to_owned(),
+        projected: Some(ProjectedVolumeSource {
+            sources: Some(vec![
+                from_config_map(start_config, &[config::CONFIG_FILE]),
+                from_config_map(&live_config, &live_files),
+            ]),
+            ..ProjectedVolumeSource::default()
+        }),
+        ..Volume::default()
     };
-    let mut mounts = vec![
-        mount("config", config::CONFIG_DIR, Some(true)),
-        mount("keys", config::KEYS_DIR, Some(true)),
-        mount("data", config::DATA_DIR, None),
+    let data = Volume {
+        name: "data".to_owned(),
+        persistent_volume_claim: Some(PersistentVolumeClaimVolumeSource {
+            claim_name: names::claim_name(&group.name, &member.name),
+            ..PersistentVolumeClaimVolumeSource::default()
+        }),
+        ..Volume::default()
+    };
+    let mut volumes = vec![
+        mounted(settings, config::CONFIG_DIR, Some(true)),
+        mounted(secret("keys", &local.key_secret, &config::KEY_FILES), config::KEYS_DIR, Some(true)),
+        mounted(data, config::DATA_DIR, None),
     ];
-    if group.tokens_secret.is_some() {
-        mounts.push(mount("tokens", config::TOKENS_DIR, Some(true)));
+    for (name, given, files, path) in [
+        ("tokens", &group.tokens_secret, &[config::TOKENS_FILE][..], config::TOKENS_DIR),
+        (config::TLS_VOLUME, &group.tls_secret, &config::TLS_FILES[..], config::TLS_DIR),
+        ("password", &local.password_secret, &[config::PASSWORD_FILE][..], config::PASSWORD_DIR),
+    ] {
+        volumes.extend(given.as_deref().map(|given| mounted(secret(name, given, files), path, Some(true))));
     }
-    if group.tls_secret.is_some() {
-        mounts.push(mount(config::TLS_VOLUME, config::TLS_DIR, Some(true)));
-    }
-    if local.password_secret.is_some() {
-        mounts.push(mount("password", config::PASSWORD_DIR, Some(true)));
-    }
-    mounts
+    volumes
 }
 
-fn volumes(group: &ValidGroup, member: &ValidMember, local: &Local, start_config: &str) -> Vec<Volume> {
-    let live_config = names::live_config_name(&group.name, &member.name);
-    let mut volumes = vec![
-        Volume {
-            name: "config".to_owned(),
-            projected: Some(ProjectedVolumeSource {
-                sources: Some(vec![
-                    from_config_map(start_config, &[config::CONFIG_FILE]),
-                    from_config_map(
-                        &live_config,
-                        &[config::POLICY_FILE, SIGNED_POLICY_FILE, config::LOG_FILE, SOURCE_NAMES_FILE],
-                    ),
-                ]),
-                ..ProjectedVolumeSource::default()
-            }),
-            ..Volume::default()
-        },
-        secret("keys", &local.key_secret, &config::KEY_FILES),
-        Volume {
-            name: "data".to_owned(),
-            persistent_volume_claim: Some(PersistentVolumeClaimVolumeSource {
-                claim_name: names::claim_name(&group.name, &member.name),
-                ..PersistentVolumeClaimVolumeSource::default()
-            }),
-            ..Volume::default()
-        },
-    ];
-    let tokens = group.tokens_secret.as_deref();
-    volumes.extend(tokens.map(|tokens| secret("tokens", tokens, &[config::TOKENS_FILE])));
-    volumes.extend(group.tls_secret.iter().map(|name| secret(config::TLS_VOLUME, name, &config::TLS_FILES)));
-    volumes
-        .extend(local.password_secret.iter().map(|name| secret("password", name, &[config::PASSWORD_FILE])));
-    volumes
+fn mounted(volume: Volume, path: &str, read_only: Option<bool>) -> (Volume, VolumeMount) {
+    let name = volume.name.clone();
+    (volume, VolumeMount { name, mount_path: path.to_owned(), read_only, ..VolumeMount::default() })
 }
 
 fn from_config_map(name: &str, files: &[&str]) -> VolumeProjection {
