@@ -8,7 +8,7 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use futures::future::join_all;
 use igra_api::RequestJson;
-use igra_crds::{GroupPolicy, MemberSpec, PaymentRequest, Refusal, SignerGroup};
+use igra_crds::{MemberSpec, PaymentRequest, Refusal, SignerGroup};
 use k8s_openapi::{api::core::v1::Pod, jiff::Timestamp};
 use kube::{Resource, runtime::controller::Action};
 
@@ -47,10 +47,8 @@ pub(crate) async fn reconcile_payment(
     let request = match &found.0 {
         Ok(request) => request,
         Err(why) => {
-            return operator
-                .write_status(cache, &found, &status::unreadable(why))
-                .await
-                .map(|_| Action::await_change());
+            operator.write_status(cache, &found, &status::unreadable(why)).await?;
+            return Ok(Action::await_change());
         }
     };
     let heard = operator.carry(request).await;
@@ -112,12 +110,9 @@ impl Operator {
     /// One commit often brings a request together with the policy that allows it.
     fn has_policy_in_force(&self, group: &SignerGroup) -> bool {
         let found = self.cache.policies.get(&Key::of(group).sibling(&group.spec.policy_ref.name));
-        found.is_some_and(|found| found.0.as_ref().is_ok_and(|policy| is_in_force(policy, group)))
+        let Some(Ok(policy)) = found.as_ref().map(|found| &found.0) else { return false };
+        group.status.as_ref().is_some_and(|status| status.policy_in_force == Some(revision(policy)))
     }
-}
-
-fn is_in_force(policy: &GroupPolicy, group: &SignerGroup) -> bool {
-    group.status.as_ref().is_some_and(|status| status.policy_in_force == Some(revision(policy)))
 }
 
 impl Members<'_> {
@@ -126,7 +121,7 @@ impl Members<'_> {
     async fn send(&self, body: &RequestJson) -> Answer {
         let (mut unclear, mut denied) = (None, None);
         for (member, pod) in self.pods.iter().filter(|(_, pod)| is_ready(pod)) {
-            match ask(member, pod, self.group.spec.api.port, Question::Take, body).await {
+            match self.ask(member, pod, Question::Take, body).await {
                 // The next member would take the request as a new one if it has not heard of the id.
                 answer @ (Answer::Known(_) | Answer::Conflict { .. } | Answer::Unconfirmed { .. }) => {
                     return answer;
@@ -147,7 +142,9 @@ impl Members<'_> {
     async fn look(&self, body: &RequestJson, sent: Answer) -> Heard {
         let (mut known, mut conflict, mut unconfirmed) = (Vec::new(), None, None);
         let (mut never, mut doubt, mut key) = (None, None, None);
-        for (member, answer) in self.look_at_each(body).await {
+        let members = &self.group.spec.members;
+        let answers = join_all(members.iter().map(|member| self.look_at(member, body))).await;
+        for (MemberSpec { name: member, .. }, answer) in members.iter().zip(answers) {
             match answer {
                 Answer::Known(event) => known.push(event),
                 Answer::Conflict { event } => conflict = Some(Heard::Conflict(event)),
@@ -181,24 +178,18 @@ impl Members<'_> {
         }
     }
 
-    /// One answer for each member of the group. A member that is not ready may still know the request.
-    async fn look_at_each(&self, body: &RequestJson) -> Vec<(&str, Answer)> {
-        let answers = self.group.spec.members.iter().map(|member| self.look_at(member, body));
-        self.group
-            .spec
-            .members
-            .iter()
-            .map(|member| member.name.as_str())
-            .zip(join_all(answers).await)
-            .collect()
-    }
-
+    /// A member that is not ready may still know the request.
     async fn look_at(&self, member: &MemberSpec, body: &RequestJson) -> Answer {
         let name = &member.name;
         match (&member.local, self.pods.get(name)) {
             (None, _) => Answer::Silent(format!("{name} runs in another cluster: ask its administrator")),
             (Some(_), None) => Answer::Silent(format!("{name} does not run")),
-            (Some(_), Some(pod)) => ask(name, pod, self.group.spec.api.port, Question::Look, body).await,
+            (Some(_), Some(pod)) => self.ask(name, pod, Question::Look, body).await,
         }
+    }
+
+    async fn ask(&self, member: &str, pod: &Pod, question: Question, body: &RequestJson) -> Answer {
+        let answer = ask(pod, self.group.spec.api.port, question, body).await;
+        answer.unwrap_or_else(|error| Answer::Silent(format!("could not ask {member}: {error:#}")))
     }
 }

@@ -50,17 +50,11 @@ pub(super) enum Answer {
 }
 
 pub(super) async fn ask(
-    member: &str,
     pod: &Pod,
     port: u16,
     question: Question,
     body: &RequestJson,
-) -> Answer {
-    let answer = try_to_ask(pod, port, question, body).await;
-    answer.unwrap_or_else(|error| Answer::Silent(format!("could not ask {member}: {error:#}")))
-}
-
-async fn try_to_ask(pod: &Pod, port: u16, question: Question, body: &RequestJson) -> anyhow::Result<Answer> {
+) -> anyhow::Result<Answer> {
     let ip =
         pod.status.as_ref().and_then(|status| status.pod_ip.as_ref()).context("its pod has no address")?;
     let route = match question {
