@@ -74,10 +74,7 @@ impl Watches {
             this.add_ours("PaymentRequest", client, scope, Cache::keep_payment);
             this.add("Pod", scope, api(client, scope), GROUP_LABEL, Cache::keep_pod);
             for kind in Kind::ALL {
-                let api = match scope {
-                    Some(namespace) => kind.api(client, namespace),
-                    None => Api::all_with(client.clone(), &kind.api_resource()),
-                };
+                let api = dynamic_api(client, scope, &kind.api_resource());
                 this.add(kind.as_str(), scope, api, &ours, move |cache, key, object| {
                     cache.keep_object(kind, key, object)
                 });
@@ -96,11 +93,7 @@ impl Watches {
     ) where
         K: Resource<DynamicType = ()> + DeserializeOwned + 'static,
     {
-        let resource = ApiResource::erase::<K>(&());
-        let api: Api<DynamicObject> = match scope {
-            Some(namespace) => Api::namespaced_with(client.clone(), namespace, &resource),
-            None => Api::all_with(client.clone(), &resource),
-        };
+        let api = dynamic_api(client, scope, &ApiResource::erase::<K>(&()));
         self.add(kind, scope, api, "", move |cache, key, object| keep(cache, key, object.map(strict::read)));
     }
 
@@ -241,4 +234,11 @@ pub(crate) fn api<K: Resource<DynamicType = (), Scope = NamespaceResourceScope>>
     scope: Option<&str>,
 ) -> Api<K> {
     scope.map_or_else(|| Api::all(client.clone()), |namespace| Api::namespaced(client.clone(), namespace))
+}
+
+pub(crate) fn dynamic_api(client: &Client, scope: Option<&str>, kind: &ApiResource) -> Api<DynamicObject> {
+    match scope {
+        Some(namespace) => Api::namespaced_with(client.clone(), namespace, kind),
+        None => Api::all_with(client.clone(), kind),
+    }
 }

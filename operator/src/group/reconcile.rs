@@ -5,16 +5,14 @@ use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use igra_config::{PolicyFile, health::POLICY};
 use igra_crds::{MemberSpec, RECONCILE, Reason, SignerGroup};
 use k8s_openapi::{api::core::v1::Pod, jiff::Timestamp};
-use kube::{
-    Api, ResourceExt,
-    api::{ApiResource, DynamicObject},
-    core::error_boundary::InvalidObject,
-    runtime::controller::Action,
-};
+use kube::{ResourceExt, api::ApiResource, core::error_boundary::InvalidObject, runtime::controller::Action};
 
 use crate::{
     Error,
-    cluster::cache::found::{FoundGroup, FoundPolicy, Key},
+    cluster::cache::{
+        dynamic_api,
+        found::{FoundGroup, FoundPolicy, Key},
+    },
     context::Operator,
     group::{
         apply::{Applier, request},
@@ -169,11 +167,7 @@ async fn reconcile_unreadable(
     operator: &Operator,
 ) -> Result<Action, Error> {
     let key = Key::of(found);
-    let api: Api<DynamicObject> = Api::namespaced_with(
-        operator.client.clone(),
-        &key.namespace,
-        &ApiResource::erase::<SignerGroup>(&()),
-    );
+    let api = dynamic_api(&operator.client, Some(&key.namespace), &ApiResource::erase::<SignerGroup>(&()));
     let raw = request(format!("could not read SignerGroup {key}"), api.get(&key.name)).await?.data;
     suspend::stop(found, operator, |member| {
         crate::group::suspended::is_suspended_in_json(&raw["spec"], member)
