@@ -25,6 +25,7 @@ use crate::{
             facts::{Facts, Sync},
         },
         suspend,
+        suspended::{is_suspended, is_suspended_in_json},
         validate::{self, Problem, ValidGroup},
         wallets::wallet_of,
     },
@@ -47,10 +48,7 @@ pub(crate) async fn reconcile_group(
         Err(why) => return reconcile_unreadable(&found, why, &operator).await,
     };
     // This comes before everything that can fail or take long: an administrator may be stopping a theft.
-    let stopped = suspend::stop(&found, &operator, |member| {
-        crate::group::suspended::is_suspended(&object.spec, member)
-    })
-    .await;
+    let stopped = suspend::stop(&found, &operator, |member| is_suspended(&object.spec, member)).await;
     if object.metadata.deletion_timestamp.is_some() {
         return stopped.map(|()| Action::await_change());
     }
@@ -169,10 +167,7 @@ async fn reconcile_unreadable(
     let key = Key::of(found);
     let api = dynamic_api(&operator.client, Some(&key.namespace), &ApiResource::erase::<SignerGroup>(&()));
     let raw = request(format!("could not read SignerGroup {key}"), api.get(&key.name)).await?.data;
-    suspend::stop(found, operator, |member| {
-        crate::group::suspended::is_suspended_in_json(&raw["spec"], member)
-    })
-    .await?;
+    suspend::stop(found, operator, |member| is_suspended_in_json(&raw["spec"], member)).await?;
     operator
         .write_status(&operator.cache.groups, found, &status::unreadable_group(why, &raw["status"]))
         .await?;

@@ -12,11 +12,8 @@ pub(crate) fn is_stopped(set: &DynamicObject) -> bool {
 }
 
 pub(crate) fn is_suspended(spec: &SignerGroupSpec, member: &str) -> bool {
-    let alone = |name: &str| {
-        let found = spec.members.iter().find(|member| member.name == name);
-        found.and_then(|member| member.local.as_ref()).is_some_and(|local| local.suspend)
-    };
-    spec.suspend || alone(member)
+    let found = spec.members.iter().find(|one| one.name == member);
+    spec.suspend || found.and_then(|member| member.local.as_ref()).is_some_and(|local| local.suspend)
 }
 
 /// The same for a specification that this version of the operator cannot read as a whole.
