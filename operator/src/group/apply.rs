@@ -94,7 +94,7 @@ impl Applier<'_> {
         }
         let added = differ::foreign_pod_field(&intent.object, &live_json);
         let unchanged = Applied {
-            uid: uid_of(live),
+            uid: live.uid().unwrap_or_default(),
             has_foreign_pod_field: added.is_some(),
             foreign: added,
             written: false,
@@ -154,7 +154,7 @@ impl Applier<'_> {
         let (wanted, found) = (&intent.object, as_json(intent.kind, &written));
         let added = differ::foreign_pod_field(wanted, &found);
         Ok(Applied {
-            uid: uid_of(&written),
+            uid: written.uid().unwrap_or_default(),
             has_foreign_pod_field: added.is_some(),
             foreign: added.or_else(|| differ::first_difference(wanted, &found)),
             written: is_changed,
@@ -214,7 +214,7 @@ impl Applier<'_> {
         self.owns(live) || controller(live).is_none() && is_labelled(&live.metadata, &self.group.name)
     }
 
-    fn key(&self) -> Key {
+    pub fn key(&self) -> Key {
         Key::new(&self.group.namespace, &self.group.name)
     }
 
@@ -263,8 +263,7 @@ pub(crate) fn is_controlled_by(object: &DynamicObject, group_uid: &str) -> bool 
 }
 
 fn controller(object: &DynamicObject) -> Option<&OwnerReference> {
-    let owners = object.metadata.owner_references.as_deref().unwrap_or_default();
-    owners.iter().find(|owner| owner.controller == Some(true))
+    object.owner_references().iter().find(|owner| owner.controller == Some(true))
 }
 
 /// Whether a claim belongs to the group of this name. A claim has no owner. Instead its labels show it, or an earlier
@@ -291,10 +290,6 @@ fn is_forbidden_for_now(error: &kube::Error) -> bool {
 
 fn is_not_found(error: &kube::Error) -> bool {
     matches!(error, kube::Error::Api(status) if status.is_not_found())
-}
-
-fn uid_of(object: &DynamicObject) -> String {
-    object.metadata.uid.clone().unwrap_or_default()
 }
 
 pub(crate) fn as_json(kind: Kind, object: &DynamicObject) -> Value {

@@ -135,8 +135,7 @@ impl Outcome {
 /// back with settings that may not work.
 fn must_wait(applier: &Applier<'_>, intent: &Intent, pod: Option<&Pod>) -> bool {
     let Some(wanted) = template_hash(&intent.object) else { return false };
-    let Some(live) = applier.cache.object(intent.kind, &Key::new(&applier.group.namespace, &intent.name))
-    else {
+    let Some(live) = applier.cache.object(intent.kind, &applier.key().sibling(&intent.name)) else {
         return false;
     };
     let runs = live.data["spec"]["replicas"] == 1 && intent.object["spec"]["replicas"] == 1;
@@ -149,8 +148,7 @@ fn must_wait(applier: &Applier<'_>, intent: &Intent, pod: Option<&Pod>) -> bool 
 
 /// Whether the API server gives IPv6 to the group's Services. None of them asks for a family.
 async fn is_ipv6(applier: &Applier<'_>) -> bool {
-    let services =
-        || applier.cache.objects(Kind::Service, &Key::new(&applier.group.namespace, &applier.group.name));
+    let services = || applier.cache.objects(Kind::Service, &applier.key());
     if services().is_empty() {
         // It is applied again with all other objects, and an error is reported then.
         let _ = applier.apply(&build::gossip_service(applier.group)).await;

@@ -23,9 +23,7 @@ const ATOMIC: [&str; 4] = ["selector", "matchLabels", "nodeSelector", "data"];
 /// Puts the hash of an object into its annotation.
 pub fn sign(object: &mut Value) {
     let hash = hash_text(&object.to_string());
-    let metadata = object["metadata"].as_object_mut().expect("every object that is built has metadata");
-    let annotations = metadata.entry("annotations").or_insert_with(|| Value::Object(Map::new()));
-    annotations[APPLIED] = Value::String(hash);
+    object["metadata"]["annotations"][APPLIED] = hash.into();
 }
 
 /// A short hash of a text.
@@ -36,8 +34,12 @@ pub fn hash_text(text: &str) -> String {
 /// Whether the live object is as the intent says, so that no request is needed.
 pub fn is_applied(intent: &Value, live: &Value) -> bool {
     let managers = live["metadata"]["managedFields"].as_array();
-    let ours = |entry: &Value| entry["manager"] == FIELD_MANAGER && entry["operation"] == "Apply";
-    managers.is_some_and(|managers| managers.iter().any(ours)) && first_difference(intent, live).is_none()
+    managers.is_some_and(|managers| managers.iter().any(is_ours)) && first_difference(intent, live).is_none()
+}
+
+/// Whether an entry of managedFields is that of our apply.
+pub(crate) fn is_ours(entry: &Value) -> bool {
+    entry["manager"] == FIELD_MANAGER && entry["operation"] == "Apply"
 }
 
 /// The dotted path of the first field whose value in the live object is not that of the intent.
@@ -89,10 +91,8 @@ fn difference(intent: &Value, live: &Value, path: &str) -> Option<String> {
             })
         }
         (Value::Array(wanted), Value::Array(found)) if wanted.len() == found.len() => {
-            let pairs = wanted.iter().zip(found).enumerate();
-            pairs
-                .into_iter()
-                .find_map(|(at, (wanted, found))| difference(wanted, found, &format!("{path}[{at}]")))
+            let mut pairs = wanted.iter().zip(found).enumerate();
+            pairs.find_map(|(at, (wanted, found))| difference(wanted, found, &format!("{path}[{at}]")))
         }
         (wanted, found) if wanted == found => None,
         // The API server drops empty values, which a user may write into the settings of a pod.

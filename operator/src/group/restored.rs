@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use crate::{
     FIELD_MANAGER,
-    group::differ::{APPLIED, POD_FIELDS},
+    group::differ::{APPLIED, POD_FIELDS, is_ours},
 };
 
 /// Whether somebody else has created this StatefulSet.
@@ -39,8 +39,4 @@ pub(crate) fn takeover(set: &Value) -> Value {
 fn is_of_creator(entry: &Value) -> bool {
     !is_ours(entry)
         && entry["fieldsV1"].pointer(POD_FIELDS).is_some_and(|pod| pod.get("f:restartPolicy").is_some())
-}
-
-fn is_ours(entry: &Value) -> bool {
-    entry["manager"] == FIELD_MANAGER && entry["operation"] == "Apply"
 }
