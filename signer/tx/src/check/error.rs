@@ -5,7 +5,8 @@ use igra_group::Sompi;
 use crate::{EventKey, LEAST_CONSOLIDATED, MAX_CHANGE, MAX_INPUTS, MAX_POOL, Outpoint};
 
 /// Why a signer does not approve a proposal.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error, strum::IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum CheckError {
     /// The proposal names a wallet that is not this group's.
     #[error("the proposal is of another group")]
@@ -145,37 +146,7 @@ pub enum CheckError {
 impl CheckError {
     /// A stable code for logs, metrics and refusals.
     pub fn code(&self) -> &'static str {
-        match self {
-            Self::Group => "group",
-            Self::NoSuccessor => "no-successor",
-            Self::EventCount(_) => "event-count",
-            Self::EventOrder => "event-order",
-            Self::Events => "events",
-            Self::Payload => "payload",
-            Self::IdPrefix => "id-prefix",
-            Self::TooFewCoins(_) => "too-few-coins",
-            Self::InputCount(_) => "input-count",
-            Self::DuplicateInput(_) => "duplicate-input",
-            Self::InputOrder(_) => "input-order",
-            Self::ForeignCoin(_) => "foreign-coin",
-            Self::DustCoin { .. } => "dust-coin",
-            Self::UnknownCoin(_) => "unknown-coin",
-            Self::CoinDiffers(_) => "coin-differs",
-            Self::TooYoung { .. } => "too-young",
-            Self::OutputCount { .. } => "output-count",
-            Self::NotStandard(_) => "not-standard",
-            Self::Recipient(_) => "recipient",
-            Self::Amount { .. } => "amount",
-            Self::StrangeChange => "strange-change",
-            Self::DustChange(_) => "dust-change",
-            Self::UnevenChange { .. } => "uneven-change",
-            Self::NeedlessParts => "needless-parts",
-            Self::Amounts => "amounts",
-            Self::Overspent => "overspent",
-            Self::FeeTooLow { .. } => "fee-too-low",
-            Self::FeeTooHigh { .. } => "fee-too-high",
-            Self::Mass { .. } => "mass",
-        }
+        self.into()
     }
 
     /// The coins that are the reason. A proposer avoids a coin that many members refuse.

@@ -8,7 +8,8 @@ use crate::{EventKey, LEAST_CONSOLIDATED, MAX_INPUTS, MAX_PAYMENTS, ProposalId};
 pub const TOO_MANY_COINS: &str = "too_many_coins";
 
 /// Why no transaction could be drafted.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error, strum::IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum DraftError {
     /// There is nothing to pay, or more than one transaction can carry.
     #[error("a proposal names from 1 to {MAX_PAYMENTS} events, not {0}")]
@@ -76,21 +77,7 @@ pub enum DraftError {
 impl DraftError {
     /// The kind of error, without its amounts.
     pub fn code(&self) -> &'static str {
-        match self {
-            Self::Payments(_) => "payments",
-            Self::SameEvent(_) => "same_event",
-            Self::NoChange => "no_change",
-            Self::ZeroAmount(_) => "zero_amount",
-            Self::Recipient(_) => "recipient",
-            Self::Overflow => "overflow",
-            Self::AnchorGone(_) => "anchor_gone",
-            Self::TooManyAnchors => "too_many_anchors",
-            Self::TooFewCoins(_) => "too_few_coins",
-            Self::NotEnoughFunds { .. } => "not_enough_funds",
-            Self::TooManyCoins { .. } => TOO_MANY_COINS,
-            Self::FeeOverLimit { .. } => "fee_over_limit",
-            Self::MassOverLimit { .. } => "mass_over_limit",
-        }
+        self.into()
     }
 
     /// If the coins were not enough: the sum that was needed, and the sum of those that the draft could spend.

@@ -33,6 +33,7 @@ fn more_than_sixty_four_coins_are_never_spent_at_once() {
     assert_eq!(pay(63 * KAS).unwrap().inputs.len(), 64);
     let refused = pay(65 * KAS);
     let expected = DraftError::TooManyCoins { needed: Sompi(65 * KAS), available: Sompi(64 * KAS) };
+    assert_eq!(expected.code(), igra_tx::TOO_MANY_COINS);
     assert_eq!(refused, Err(expected));
 }
 
