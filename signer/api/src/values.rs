@@ -8,8 +8,9 @@ use serde::{Deserialize, Deserializer, Serialize, de::DeserializeOwned, de::Erro
 use serde_json::{Value, json};
 
 /// An amount in sompi. JSON has it as a string, because some programs cannot hold such large numbers exactly.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(try_from = "String", into = "String")]
+#[schemars(inline, description = "")]
 pub struct Amount(pub Sompi);
 
 /// A value to which a later signer may add variants. A variant that is unknown here does not make the response unreadable.
@@ -46,20 +47,6 @@ impl TryFrom<String> for Amount {
 impl From<Amount> for String {
     fn from(Amount(Sompi(sompi)): Amount) -> Self {
         sompi.to_string()
-    }
-}
-
-impl JsonSchema for Amount {
-    fn inline_schema() -> bool {
-        true
-    }
-
-    fn schema_name() -> Cow<'static, str> {
-        "Amount".into()
-    }
-
-    fn json_schema(schemas: &mut SchemaGenerator) -> Schema {
-        String::json_schema(schemas)
     }
 }
 

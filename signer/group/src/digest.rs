@@ -1,9 +1,9 @@
 //! Hashes with domain tags. Each kind of hash has its own tag, so a hash of one kind never equals a hash of another.
 
-use std::{borrow::Cow, cmp::Ordering, fmt, str::FromStr};
+use std::{cmp::Ordering, fmt, str::FromStr};
 
 use borsh::{BorshDeserialize, BorshSerialize};
-use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
+use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
 
 /// 32 bytes of blake3 in its key-derivation mode, which takes the domain tag as its context.
@@ -12,7 +12,8 @@ pub fn tagged_hash(tag: &'static str, bytes: &[u8]) -> [u8; 32] {
 }
 
 /// A 32-byte hash. Its text form is lower-case hex.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, BorshSerialize, BorshDeserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, BorshSerialize, BorshDeserialize, JsonSchema)]
+#[schemars(inline, with = "String", description = "", extend("pattern" = "^[0-9a-f]{64}$"))]
 pub struct Digest(pub [u8; 32]);
 
 /// The order of the bytes. Maps compare hashes very often, and the first eight bytes nearly always decide.
@@ -54,20 +55,6 @@ impl FromStr for Digest {
         let mut bytes = [0; 32];
         hex::decode_to_slice(text, &mut bytes)?;
         Ok(Self(bytes))
-    }
-}
-
-impl JsonSchema for Digest {
-    fn inline_schema() -> bool {
-        true
-    }
-
-    fn schema_name() -> Cow<'static, str> {
-        "Digest".into()
-    }
-
-    fn json_schema(_: &mut SchemaGenerator) -> Schema {
-        json_schema!({"type": "string", "pattern": "^[0-9a-f]{64}$"})
     }
 }
 

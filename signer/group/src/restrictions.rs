@@ -4,10 +4,10 @@
 //! `igra-config`.
 //! It needs no new version of the records, because they store a list of [`Stored`].
 
-use std::{borrow::Cow, collections::BTreeSet, fmt, io};
+use std::{collections::BTreeSet, fmt, io};
 
 use borsh::{BorshDeserialize, BorshSerialize};
-use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{AmountError, Digest, Period, Sompi};
@@ -60,7 +60,9 @@ pub struct Above {
 
 /// An amount that files have as a text in KAS.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize)]
+#[derive(JsonSchema)]
 #[serde(try_from = "String", into = "String")]
+#[schemars(inline, description = "", extend("pattern" = "^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$"))]
 pub struct Kas(pub Sompi);
 
 /// One rule in the store. A new kind goes last.
@@ -201,20 +203,6 @@ impl TryFrom<String> for Kas {
 impl From<Kas> for String {
     fn from(amount: Kas) -> Self {
         amount.0.to_kas()
-    }
-}
-
-impl JsonSchema for Kas {
-    fn inline_schema() -> bool {
-        true
-    }
-
-    fn schema_name() -> Cow<'static, str> {
-        "Kas".into()
-    }
-
-    fn json_schema(_: &mut SchemaGenerator) -> Schema {
-        json_schema!({"type": "string", "pattern": "^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$"})
     }
 }
 
