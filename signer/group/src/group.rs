@@ -1,15 +1,13 @@
 //! Defines a group as its members see it: the wallet, the members with their keys, and the terms that all of them
 //! share.
 
-use std::{fmt, str::FromStr};
-
 use borsh::{BorshDeserialize, BorshSerialize};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    ConfigDigest, Digest, GroupId, MemberKey, Network, Predecessor, Quorum, SignatureScheme, Sompi,
-    Threshold, ThresholdError, Wallet, WalletError, tagged_hash,
+    ConfigDigest, GroupId, MemberKey, Network, Predecessor, Quorum, SignatureScheme, Sompi, Threshold,
+    ThresholdError, Wallet, WalletError, digest_type, tagged_hash,
 };
 
 const CONFIG_DIGEST_TAG: &str = "igra.dev 2026 config digest v1";
@@ -33,23 +31,10 @@ const CONFIG_DIGEST_TAG: &str = "igra.dev 2026 config digest v1";
 #[serde(transparent)]
 pub struct MemberIndex(pub u8);
 
-/// A member's address in gossip: its Ed25519 transport key of 32 bytes. As text it is hex.
-#[derive(
-    Clone,
-    Copy,
-    PartialEq,
-    Eq,
-    PartialOrd,
-    Ord,
-    Hash,
-    Serialize,
-    Deserialize,
-    BorshSerialize,
-    BorshDeserialize,
-    JsonSchema
-)]
-#[serde(transparent)]
-pub struct TransportId(pub Digest);
+digest_type!(
+    /// A member's address in gossip: its Ed25519 transport key of 32 bytes. As text it is hex.
+    TransportId
+);
 
 /// One member.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -316,28 +301,10 @@ fn refuse_doubles(members: &[Member]) -> Result<(), GroupError> {
     Ok(())
 }
 
-impl fmt::Display for TransportId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.fmt(f)
-    }
-}
-
-impl fmt::Debug for TransportId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "TransportId({:?})", self.0)
-    }
-}
-
-impl FromStr for TransportId {
-    type Err = <Digest as FromStr>::Err;
-    fn from_str(text: &str) -> Result<Self, Self::Err> {
-        text.parse().map(Self)
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::Digest;
     use secp256k1::{Keypair, SECP256K1, SecretKey};
 
     fn member(seed: u8) -> Member {
