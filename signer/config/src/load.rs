@@ -77,31 +77,6 @@ pub(crate) fn bytes(file: &Path) -> Result<Vec<u8>, ConfigError> {
     fs::read(file).map_err(|source| ConfigError::Read { file: file.to_owned(), source })
 }
 
-/// See [`Config::load`].
-pub(crate) fn config(
-    file: &Path,
-    environment: impl IntoIterator<Item = (String, String)>,
-) -> Result<Config, ConfigError> {
-    let text = read(file)?;
-    // Figment keeps no positions, so the YAML reader reports a text that is not YAML at all.
-    serde_yaml::from_str::<serde_yaml::Value>(&text).map_err(|error| unreadable(file, &text, &error))?;
-    let layers = environment
-        .into_iter()
-        .filter_map(Variable::new)
-        .fold(Figment::from(Yaml::string(&text)), |below, variable| below.merge(variable));
-    let mut config: Config = layers.extract().map_err(|error| problem(file, &text, error))?;
-    resolve_paths(&mut config, file);
-    if let Some(file) = &config.log_settings_file {
-        config.log = yaml(file, &bytes(file)?)?;
-    }
-    config.check().map_err(|problem| Problem { file: file.to_owned(), ..problem })?;
-    Ok(config)
-}
-
-fn read(file: &Path) -> Result<String, ConfigError> {
-    Ok(text::decode(&bytes(file)?).into_owned())
-}
-
 fn problem(file: &Path, text: &str, error: FigmentError) -> Problem {
     let variable =
         error.metadata.as_ref().and_then(|layer| layer.name.strip_prefix(Variable::LAYER)).map(str::to_owned);
@@ -159,13 +134,27 @@ impl Config {
         path: impl AsRef<Path>,
         environment: impl IntoIterator<Item = (String, String)>,
     ) -> Result<Self, ConfigError> {
-        config(path.as_ref(), environment)
+        let file = path.as_ref();
+        let text = text::decode(&bytes(file)?).into_owned();
+        // Figment keeps no positions, so the YAML reader reports a text that is not YAML at all.
+        serde_yaml::from_str::<serde_yaml::Value>(&text).map_err(|error| unreadable(file, &text, &error))?;
+        let layers = environment
+            .into_iter()
+            .filter_map(Variable::new)
+            .fold(Figment::from(Yaml::string(&text)), |below, variable| below.merge(variable));
+        let mut config: Self = layers.extract().map_err(|error| problem(file, &text, error))?;
+        resolve_paths(&mut config, file);
+        if let Some(file) = &config.log_settings_file {
+            config.log = yaml(file, &bytes(file)?)?;
+        }
+        config.check().map_err(|problem| Problem { file: file.to_owned(), ..problem })?;
+        Ok(config)
     }
 
     /// Checks what the types alone do not ensure. The problem names the key, and its file is empty.
     pub fn check(&self) -> Result<(), Problem> {
         let fail = |key: &str, what: String| Err(Problem::at(Path::new(""), key, what));
-        if let Err(error) = self.predecessor_alone() {
+        if let Some(Err(error)) = self.predecessor.as_ref().map(|it| it.checked(self.network)) {
             return fail("predecessor", error.to_string());
         }
         if let Err(error) = self.group() {
@@ -204,13 +193,6 @@ impl Config {
             return fail("timing.viewTimeoutCapMs", "less than viewTimeoutMs".to_owned());
         }
         Ok(())
-    }
-}
-
-impl Config {
-    fn predecessor_alone(&self) -> Result<(), GroupError> {
-        let Some(predecessor) = &self.predecessor else { return Ok(()) };
-        predecessor.checked(self.network).map(drop)
     }
 }
 
