@@ -144,7 +144,8 @@ pub fn read_with(
         notes.push(format!("the text above the names of the columns is ignored, up to line {titles}"));
     }
     let ignored = extras.iter().filter(|extra| extra.is_ignored()).map(|extra| extra.name.clone()).collect();
-    let mut reader = Reader::new(columns, extras, source, network, options);
+    let (marks, doubtful, addresses) = Default::default();
+    let mut reader = Reader { columns, extras, source, network, options, marks, doubtful, addresses };
     let (mut lines, mut below) = (Vec::new(), Vec::new());
     for row in rows {
         let row = row?;
@@ -178,18 +179,7 @@ struct Reader<'a> {
     addresses: HashMap<[u8; 32], usize>,
 }
 
-impl<'a> Reader<'a> {
-    fn new(
-        columns: Columns,
-        extras: Vec<Extra>,
-        source: &'a str,
-        network: Network,
-        options: &'a Options,
-    ) -> Self {
-        let (marks, doubtful, addresses) = Default::default();
-        Self { columns, extras, source, network, options, marks, doubtful, addresses }
-    }
-
+impl Reader<'_> {
     fn request(&mut self, row: &Row<'_>) -> Result<Request, String> {
         self.check_shape(row)?;
         let recipient = address(row.field(self.columns.address), self.network)?;
