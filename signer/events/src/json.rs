@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize, de::DeserializeOwned};
 use serde_json::{Value, error::Category};
 
-use crate::{Approval, Request, SignedRequest, VerifyCode, VerifyError, limits};
+use crate::{Approval, Request, SignedRequest, VerifyCode, VerifyError, limits, request::check_size};
 
 /// A request as clients write it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -54,9 +54,7 @@ pub struct ApprovalJson {
 
 /// Reads a JSON object of a client. Errors name the field.
 pub fn parse_object<T: DeserializeOwned>(body: &[u8]) -> Result<T, VerifyError> {
-    if body.len() > limits::EVIDENCE_BYTES {
-        return Err(super::request::too_large(body.len()));
-    }
+    check_size(body)?;
     let text = text::unicode(body).ok_or_else(|| {
         VerifyError::new(VerifyCode::MalformedJson, "the text is neither UTF-8 nor UTF-16: save it as UTF-8")
     })?;

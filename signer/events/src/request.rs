@@ -157,9 +157,7 @@ impl SignedRequest {
 
     /// Reads only what [`SignedRequest::encode`] wrote. Bytes that decode also encode to the same bytes.
     pub fn decode(bytes: &[u8]) -> Result<Self, VerifyError> {
-        if bytes.len() > limits::EVIDENCE_BYTES {
-            return Err(too_large(bytes.len()));
-        }
+        check_size(bytes)?;
         let malformed = |message: &str| VerifyError::new(VerifyCode::MalformedEvidence, message);
         let signed: Self = match bytes.split_first() {
             Some((&EVIDENCE_VERSION, rest)) => {
@@ -175,9 +173,13 @@ impl SignedRequest {
     }
 }
 
-pub(super) fn too_large(bytes: usize) -> VerifyError {
-    let message = format!("{bytes} bytes of evidence, but at most {} are allowed", limits::EVIDENCE_BYTES);
-    VerifyError::new(VerifyCode::EvidenceTooLarge, message)
+pub(super) fn check_size(evidence: &[u8]) -> Result<(), VerifyError> {
+    let (bytes, most) = (evidence.len(), limits::EVIDENCE_BYTES);
+    if bytes > most {
+        let message = format!("{bytes} bytes of evidence, but at most {most} are allowed");
+        return Err(VerifyError::new(VerifyCode::EvidenceTooLarge, message));
+    }
+    Ok(())
 }
 
 pub(crate) fn encoded(value: &impl BorshSerialize) -> Vec<u8> {

@@ -9,7 +9,7 @@ use serde_json::value::RawValue;
 
 use crate::{
     RequestJson, SignedRequest, VerifyCode, VerifyError, hyperlane, layerzero, limits, parse_object,
-    request::{encoded, too_large},
+    request::{check_size, encoded},
 };
 
 /// A request, or the message of a bridge with its proof.
@@ -79,9 +79,7 @@ impl Submission {
 
     /// Reads only what [`Self::into_evidence`] wrote.
     pub fn from_evidence(bytes: &[u8]) -> Result<Self, VerifyError> {
-        if bytes.len() > limits::EVIDENCE_BYTES {
-            return Err(too_large(bytes.len()));
-        }
+        check_size(bytes)?;
         let malformed = |_| VerifyError::new(VerifyCode::MalformedEvidence, "not the message of a bridge");
         match bytes.strip_prefix(Evidence::OF_BRIDGE) {
             Some(rest) => borsh::from_slice(rest).map(OfBridge::submission).map_err(malformed),
