@@ -97,35 +97,29 @@ pub fn draft(group: &Group, view: &ChainView, draft: &Draft<'_>) -> Result<Propo
     }
 }
 
-/// The payments by event, if one transaction can pay them.
-fn in_order(payments: &[Payment]) -> Result<Vec<&Payment>, DraftError> {
-    if !(1..=MAX_PAYMENTS).contains(&payments.len()) {
-        return Err(DraftError::Payments(payments.len()));
-    }
+/// The payments and their events in ascending order, if one transaction can pay them.
+fn in_order(payments: &[Payment]) -> Result<(Vec<&Payment>, Vec<EventKey>), DraftError> {
+    let events = events_in_order(payments.iter().map(|payment| payment.event).collect())?;
     let mut ordered: Vec<&Payment> = payments.iter().collect();
     ordered.sort_by_key(|payment| payment.event);
-    if let Some(pair) = ordered.windows(2).find(|pair| pair[0].event == pair[1].event) {
-        return Err(DraftError::SameEvent(pair[0].event));
-    }
     if let Some(payment) = ordered.iter().find(|payment| payment.amount == Sompi::ZERO) {
         return Err(DraftError::ZeroAmount(payment.event));
     }
     match ordered.iter().find(|payment| !payment.recipient.is_standard()) {
         Some(payment) => Err(DraftError::Recipient(payment.event)),
-        None => Ok(ordered),
+        None => Ok((ordered, events)),
     }
 }
 
 /// The events in ascending order, if one transaction can name them.
-fn events_in_order(events: &[EventKey]) -> Result<Vec<EventKey>, DraftError> {
+fn events_in_order(mut events: Vec<EventKey>) -> Result<Vec<EventKey>, DraftError> {
     if !(1..=MAX_PAYMENTS).contains(&events.len()) {
         return Err(DraftError::Payments(events.len()));
     }
-    let mut ordered = events.to_vec();
-    ordered.sort();
-    match ordered.windows(2).find(|pair| pair[0] == pair[1]) {
+    events.sort();
+    match events.windows(2).find(|pair| pair[0] == pair[1]) {
         Some(pair) => Err(DraftError::SameEvent(pair[0])),
-        None => Ok(ordered),
+        None => Ok(events),
     }
 }
 
@@ -226,11 +220,10 @@ impl<'a> Order<'a> {
         let none = Vec::new;
         let (kind, payments, events, rest) = match draft.purpose {
             Purpose::Pay(payments) | Purpose::Exit(payments) | Purpose::ExitOn(_, payments) => {
-                let payments = in_order(payments)?;
-                let events: Vec<EventKey> = payments.iter().map(|payment| payment.event).collect();
+                let (payments, events) = in_order(payments)?;
                 (ProposalKind::Pay, payments, events, home)
             }
-            Purpose::Void(events) => (ProposalKind::Void, none(), events_in_order(events)?, home),
+            Purpose::Void(events) => (ProposalKind::Void, none(), events_in_order(events.to_vec())?, home),
             Purpose::Consolidate | Purpose::Merge => (ProposalKind::Consolidate, none(), Vec::new(), home),
             Purpose::Sweep(_) => (ProposalKind::Sweep, none(), Vec::new(), home),
             Purpose::Migrate(successor) => (ProposalKind::Migrate, none(), Vec::new(), successor.clone()),
