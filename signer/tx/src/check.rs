@@ -225,10 +225,8 @@ fn check_fee_and_mass(group: &Group, proposal: &Proposal, limits: &FeeLimits) ->
     if fee > most {
         return Err(CheckError::FeeTooHigh { fee, most });
     }
-    let over = |over: crate::mass::OverLimit| CheckError::Mass {
-        which: over.which,
-        found: over.found,
-        limit: over.limit,
-    };
-    masses.refuse_over_limit(group.network()).map_err(over)
+    if let Some((which, found, limit)) = masses.over_limit(group.network()) {
+        return Err(CheckError::Mass { which, found, limit });
+    }
+    Ok(())
 }

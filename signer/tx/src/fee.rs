@@ -71,12 +71,9 @@ pub(crate) fn refuse_over_limits(
     masses: &Masses,
     fee: Sompi,
 ) -> Result<(), DraftError> {
-    let over = |over: crate::mass::OverLimit| DraftError::MassOverLimit {
-        which: over.which,
-        found: over.found,
-        limit: over.limit,
-    };
-    masses.refuse_over_limit(group.network()).map_err(over)?;
+    if let Some((which, found, limit)) = masses.over_limit(group.network()) {
+        return Err(DraftError::MassOverLimit { which, found, limit });
+    }
     let most = limits.most(masses);
     match fee > most {
         true => Err(DraftError::FeeOverLimit { fee, most }),

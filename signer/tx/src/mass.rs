@@ -42,14 +42,6 @@ pub struct Masses {
     pub storage: u64,
 }
 
-/// A mass that is over its limit.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct OverLimit {
-    pub which: &'static str,
-    pub found: u64,
-    pub limit: u64,
-}
-
 impl Default for FeeLimits {
     /// Ten times the least rate that nodes relay, and one KAS for a whole transaction.
     fn default() -> Self {
@@ -90,18 +82,15 @@ impl Masses {
         Sompi(self.relay_mass().saturating_mul(MINIMUM_SOMPI_PER_GRAM))
     }
 
-    pub(crate) fn refuse_over_limit(&self, network: Network) -> Result<(), OverLimit> {
+    /// The first mass that is over its limit: its name, its value and the limit.
+    pub(crate) fn over_limit(&self, network: Network) -> Option<(&'static str, u64, u64)> {
         let limits = kaspa::params(network).block_mass_limits;
-        for (which, found, limit) in [
+        let masses = [
             ("compute", self.compute, limits.compute),
             ("transient", self.transient, limits.transient),
             ("storage", self.storage, limits.storage),
-        ] {
-            if found > limit {
-                return Err(OverLimit { which, found, limit });
-            }
-        }
-        Ok(())
+        ];
+        masses.into_iter().find(|(_, found, limit)| found > limit)
     }
 }
 
