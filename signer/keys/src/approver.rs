@@ -22,10 +22,7 @@ impl ApproverKey {
         if let Some(key) = Self::read_pem(file)? {
             return Ok(key);
         }
-        match scheme {
-            ApproverScheme::Schnorr => SigningKey::read(file).map(Self::Schnorr),
-            ApproverScheme::Ed25519 => TransportKey::read(file).map(Self::Ed25519),
-        }
+        Self::from_secret(scheme, &Secret::read(file)?, &file.display().to_string())
     }
 
     /// Reads a key from `openssl genpkey -algorithm ed25519`. `None` if it is no PEM file.
