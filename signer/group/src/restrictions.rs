@@ -1,8 +1,7 @@
 //! The rules that have one form in a GroupPolicy, in a signer's file, in its core and in its store.
 //!
-//! A new rule is a field here, its check in the core's `facts/events/held.rs`, and how it loosens in `loosens.rs` of
-//! `igra-config`.
-//! It needs no new version of the records, because they store a list of [`Stored`].
+//! `docs/architecture.md` has the steps for a new rule. It needs no new version of the records, because they store a list
+//! of [`Stored`].
 
 use std::{collections::BTreeSet, fmt, io};
 

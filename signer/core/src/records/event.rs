@@ -115,25 +115,9 @@ impl Closed {
 
     pub(crate) fn state(&self) -> SessionState {
         match self.denial.code {
-            DenialCode::HistoryMissing
-            | DenialCode::AwaitsApprovers
-            | DenialCode::Wait
-            | DenialCode::Baseline
-            | DenialCode::RefusedByGuardian
-            | DenialCode::Frozen => SessionState::Held,
             DenialCode::DeadlinePassed => SessionState::Expired,
-            DenialCode::SourceUnknown
-            | DenialCode::AmountZero
-            | DenialCode::AmountUnpayable
-            | DenialCode::AmountBelowMin
-            | DenialCode::AmountAboveMax
-            | DenialCode::DestinationNotAllowed
-            | DenialCode::DestinationDenied
-            | DenialCode::VolumeExceeded
-            | DenialCode::Cancelled
-            | DenialCode::Unproven
-            | DenialCode::IdOfOtherSource
-            | DenialCode::Disputed => SessionState::Denied,
+            code if code.only_holds() => SessionState::Held,
+            _ => SessionState::Denied,
         }
     }
 }

@@ -40,7 +40,7 @@ pub struct Denial {
     pub allowed: String,
 }
 
-/// The stable codes of denials. `docs/reference/api.md` lists them. A new one goes last, because records store its position.
+/// The stable codes of denials. A new one goes last, because records store its position.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[derive(Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
@@ -114,5 +114,30 @@ impl DenialCode {
     /// The stable name in answers, metrics and the reference.
     pub fn as_str(self) -> &'static str {
         self.into()
+    }
+
+    /// Whether a payment with this code is always held, and never denied.
+    pub fn only_holds(self) -> bool {
+        match self {
+            Self::HistoryMissing
+            | Self::AwaitsApprovers
+            | Self::Wait
+            | Self::Baseline
+            | Self::RefusedByGuardian
+            | Self::Frozen => true,
+            Self::SourceUnknown
+            | Self::AmountZero
+            | Self::AmountUnpayable
+            | Self::AmountBelowMin
+            | Self::AmountAboveMax
+            | Self::DestinationNotAllowed
+            | Self::DestinationDenied
+            | Self::VolumeExceeded
+            | Self::DeadlinePassed
+            | Self::Cancelled
+            | Self::Unproven
+            | Self::IdOfOtherSource
+            | Self::Disputed => false,
+        }
     }
 }

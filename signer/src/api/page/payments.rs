@@ -315,12 +315,9 @@ fn sentence(denial: &Denial, network: Network, recipient: Option<&str>) -> Marku
             DenialCode::Unproven => { "It lacks signatures of approvers (" (actual) ")." },
             DenialCode::HistoryMissing => { "It may have been paid in a part of the history that this member lacks, or by the group's successor." },
             DenialCode::IdOfOtherSource => { "The source " bdi { (actual) } " has used the same id." },
-            DenialCode::AwaitsApprovers
-            | DenialCode::Wait
-            | DenialCode::Baseline
-            | DenialCode::RefusedByGuardian
-            | DenialCode::Frozen => { "It is held." },
             DenialCode::Disputed => { "It may have been paid while this member was away." },
+            code if code.only_holds() => { "It is held." },
+            _ => { "The policy's rule " (denial.rule) " allows " (allowed) ", and not " bdi { (actual) } "." },
         }
     }
 }

@@ -244,18 +244,12 @@ impl Case<'_> {
                     self.other_rule()
                 ),
             ),
-            DenialCode::SourceUnknown
-            | DenialCode::AmountZero
-            | DenialCode::AmountUnpayable
-            | DenialCode::AmountBelowMin
-            | DenialCode::AmountAboveMax
-            | DenialCode::VolumeExceeded => (
-                Reason::Denied,
-                format!(
-                    "{me}'s policy denies it by its rule `{rule}`, which allows {allowed} and not {actual}: {}.",
-                    self.other_rule()
-                ),
-            ),
+            // A denial names its rule and both values, so a new rule needs no sentence of its own.
+            _ => {
+                let (reason, does) = if code.only_holds() { (Reason::Held, "holds") } else { (Reason::Denied, "denies") };
+                let next = self.other_rule();
+                (reason, format!("{me}'s policy {does} it by its rule `{rule}`, which allows {allowed} and not {actual}: {next}."))
+            }
         };
         Explanation::new(reason, text)
     }
