@@ -59,23 +59,28 @@ impl Which {
             Err(error) if error.is::<Unknown>() => error,
             found => return found.map(|payment| payment.key),
         };
-        match (&self.source, self.payment.parse()) {
-            (None, Ok(key)) if self.is_key => Ok(key),
-            (None, Ok(_)) => bail!(
+        match (&self.source, self.as_key()) {
+            (None, Some(key)) if self.is_key => Ok(key),
+            (None, Some(_)) => bail!(
                 "no member that answers knows it. Add --key if it is an event's key or a bridge's message, or \
                  --source NAME if it is the id of a request"
             ),
-            (None, Err(_)) => Err(unknown),
+            (None, None) => Err(unknown),
             (Some(source), as_key) => {
                 let key = event_key(network, source, &self.payment);
                 ensure!(
-                    as_key.is_err(),
+                    as_key.is_none(),
                     "no member that answers knows it. If it is an event's key or a bridge's message, replace --source \
                      by --key. If it is the id of a request, give its key instead: {key} --key"
                 );
                 Ok(key)
             }
         }
+    }
+
+    /// A bridge shows the id of a message, which is its key, with 0x.
+    fn as_key(&self) -> Option<EventKey> {
+        self.payment.trim_start_matches("0x").parse().ok()
     }
 
     /// Fails unless the members know exactly one such payment.
@@ -87,8 +92,7 @@ impl Which {
         };
         let as_id =
             sources.iter().map(|source| (event_key(network, source, &self.payment), Some(source.clone())));
-        // A bridge shows the id of a message, which is its key, with 0x.
-        let as_key = self.payment.trim_start_matches("0x").parse().ok().map(|key| (key, None));
+        let as_key = self.as_key().map(|key| (key, None));
         ensure!(as_key.is_some() || !self.is_key, "the key of an event has 64 digits of hex");
         let mut payments = Vec::new();
         for (key, source) in as_id.chain(as_key) {

@@ -150,10 +150,10 @@ async fn cancel_takes_no_guess(stage: &Stage, known_id: &str) -> Result<()> {
     );
     refused(&mut cancel(&["e2e-other", "--source", "tresury-api"]), "has no source tresury-api").await?;
     let unknown = "5e".repeat(32);
-    refused(&mut cancel(&[&unknown]), "Add --key").await?;
-    refused(&mut cancel(&[&unknown, "--source", "treasury-api"]), "give its key instead").await?;
-    for _ in 0..2 {
-        ensure!(cancelled_key(&[&unknown, "--key"]).await? == unknown, "another key was cancelled");
+    for given in [&unknown, &format!("0x{unknown}")] {
+        refused(&mut cancel(&[given]), "Add --key").await?;
+        refused(&mut cancel(&[given, "--source", "treasury-api"]), "give its key instead").await?;
+        ensure!(cancelled_key(&[given, "--key"]).await? == unknown, "another key was cancelled");
     }
     Ok(())
 }
