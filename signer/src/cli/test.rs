@@ -38,7 +38,7 @@ pub enum Test {
     /// Writes to the data folder as a signer does, and checks how much room is left there.
     #[command(after_help = EXAMPLES)]
     Disk(Trial),
-    /// Connects to the other members, and checks who reaches target, how fast, and whether all have the same version and
+    /// Connects to the other members, and checks who reaches whom, how fast, and whether all have the same version and
     /// rules.
     #[command(after_help = EXAMPLES)]
     Peers(Trial),

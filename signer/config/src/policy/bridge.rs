@@ -3,6 +3,7 @@
 use super::{fail, no_doubles};
 use crate::{HexBytes, Problem};
 
+// `crds/src/bridges.rs` has the next two limits too.
 /// The most validators of a Hyperlane source, and the most signers of all verifiers of a LayerZero source.
 pub const MAX_VALIDATORS: usize = 50;
 

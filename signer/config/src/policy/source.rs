@@ -5,7 +5,6 @@ use serde::{Deserialize, Serialize};
 use super::{fail, no_doubles};
 use crate::{HyperlaneSource, LayerZeroSource, PolicyFile, Problem, defaults};
 
-// `crds/src/bridges.rs` has the next two limits too.
 /// The longest deadline of a source. Without a limit, events that can never be paid would pile up. `at_most_30_days` in
 /// `crds/src/rules.rs` has the same limit.
 const MAX_DEADLINE_SECONDS: u64 = 30 * 86_400;

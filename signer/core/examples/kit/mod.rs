@@ -1,7 +1,7 @@
 //! Code that the examples share: members with keys, the loop around their cores, and a Kaspa node that accepts
 //! everything.
 //!
-//! A real signer has the same loop with a disk, a network and a node: see `signer/src/node.rs`.
+//! A real signer has the same loop with a disk, a network and a node: see `signer/src/runtime.rs`.
 #![allow(dead_code, reason = "each example uses a part of it")]
 
 use std::collections::VecDeque;

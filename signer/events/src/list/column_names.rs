@@ -1,6 +1,12 @@
 //! The names that the columns of a list may have.
+//!
+//! The names of a column, without blanks and punctuation, in ranks: a name counts only if no column has one of an earlier
+//! rank. A list that was partly paid must keep its columns, so new names go into a last rank, and id and memo get none.
+//! "No." and "reference" are not ids, because the next list may have the same ones.
+//! Beside a column "KAS", the column "amount" may have dollars, so they have one rank.
 
 use super::words::is_among;
+
 pub(super) const ID: &[&str] = &["id", "paymentid payoutid invoiceid invoice invoiceno invoicenumber"];
 
 pub(super) const ADDRESS: &[&str] = &[

@@ -8,10 +8,6 @@ use super::{
     words,
 };
 
-// The names of a column, without blanks and punctuation, in ranks: a name counts only if no column has one of an earlier
-// rank. A list that was partly paid must keep its columns, so new names go into a last rank, and id and memo get none.
-// "No." and "reference" are not ids, because the next list may have the same ones.
-// Beside a column "KAS", the column "amount" may have dollars, so they have one rank.
 /// The beginning of a list.
 pub(super) struct Head<'a> {
     pub columns: Columns,
