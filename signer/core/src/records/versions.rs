@@ -1,11 +1,10 @@
 //! Reads records that earlier versions wrote, and turns them into the present form. The rows in the store do not
 //! change.
 
-use borsh::{BorshDeserialize, BorshSerialize};
-use igra_group::{GroupId, Sompi};
+use borsh::BorshDeserialize;
+use igra_group::GroupId;
 use igra_tx::{
-    EventKey, Outpoint, Partial, PayloadHash, Proposal, ProposalId, ProposalKind, Script, TransactionId,
-    payload::Link,
+    EventKey, Outpoint, Partial, Proposal, ProposalId, ProposalKind, Script, TransactionId, payload::Link,
 };
 
 use super::{
@@ -18,8 +17,8 @@ use super::{
     readiness::{FirstStart, HaltOrders, Owned, Past, Quarantine, Succession, Word},
 };
 use crate::values::{
-    BlockId, Denial, DenialCode, EMPTY_SINCE_8, EMPTY_SINCE_9, EMPTY_SINCE_11, EMPTY_SINCE_12, Halt,
-    Intervention, Ruling, UnixSeconds,
+    BlockId, DenialCode, EMPTY_SINCE_8, EMPTY_SINCE_9, EMPTY_SINCE_11, EMPTY_SINCE_12, Halt, Intervention,
+    Ruling, UnixSeconds,
 };
 
 /// A value that some version of this program recorded.
@@ -71,34 +70,31 @@ impl Recorded for Tombstone {
     }
 }
 
+/// Up to version 3, groups had no predecessor.
 impl Recorded for ChainRecord {
     fn read_version(version: u8, bytes: &[u8]) -> Option<Self> {
-        match version {
-            1 => borsh::from_slice(bytes).map(ChainRecordV1::into_present).ok(),
-            2 | 3 => borsh::from_slice(bytes).map(ChainRecordV2::into_present).ok(),
-            _ => borsh::from_slice(bytes).ok(),
-        }
+        let (block, daa_score, spends, pays, link, by_group, is_final, body) = match version {
+            // It only recorded transactions that spent a coin of the group, and not what they paid the group.
+            1 => {
+                type Fields = (BlockId, u64, Vec<Outpoint>, Option<(ProposalKind, Vec<EventKey>)>, bool);
+                let (block, daa_score, spends, link, is_final): Fields = borsh::from_slice(bytes).ok()?;
+                let link = link.map(|(kind, events)| Link { kind, events, tags: Default::default() });
+                (block, daa_score, spends, Vec::new(), link, true, is_final, Vec::new())
+            }
+            2 | 3 => borsh::from_slice(bytes).ok()?,
+            _ => return borsh::from_slice(bytes).ok(),
+        };
+        let (by_predecessor, unseen) = (false, false);
+        Some(Self { block, daa_score, spends, pays, link, by_group, is_final, body, by_predecessor, unseen })
     }
 }
 
 /// Up to version 2, this record also said that there is a gap, but not where. Another record had the place.
+#[derive(BorshDeserialize)]
 pub(crate) struct PastRecord {
     pub past: Past,
+    #[borsh(skip)]
     pub gap: bool,
-}
-
-#[derive(BorshSerialize, BorshDeserialize)]
-struct PastV2 {
-    promise: u64,
-    swept_from: u64,
-    gap: bool,
-    moved: bool,
-}
-
-impl BorshDeserialize for PastRecord {
-    fn deserialize_reader<R: std::io::Read>(reader: &mut R) -> std::io::Result<Self> {
-        Ok(Self { past: Past::deserialize_reader(reader)?, gap: false })
-    }
 }
 
 impl Recorded for PastRecord {
@@ -106,46 +102,25 @@ impl Recorded for PastRecord {
         if version > 2 {
             return borsh::from_slice(bytes).ok();
         }
-        let PastV2 { promise, swept_from, gap, moved } = borsh::from_slice(bytes).ok()?;
+        let (promise, swept_from, gap, moved) = borsh::from_slice(bytes).ok()?;
         Some(Self { past: Past { promise, swept_from, moved }, gap })
     }
 }
 
 /// Up to version 6, only the interventions recorded a release.
-#[derive(BorshSerialize, BorshDeserialize)]
-struct InheritanceV6 {
-    from: GroupId,
-    unseen: Option<u64>,
-    known: Option<u64>,
-    begun: Option<UnixSeconds>,
-}
-
-/// Up to version 5, the record did not say up to where others have told the history.
-#[derive(BorshSerialize, BorshDeserialize)]
-struct InheritanceV5 {
-    from: GroupId,
-    unseen: Option<u64>,
-    begun: Option<UnixSeconds>,
-}
-
-/// Up to version 4, the record did not say up to where history is missing.
-#[derive(BorshSerialize, BorshDeserialize)]
-struct InheritanceV4 {
-    from: GroupId,
-    gap: bool,
-    begun: Option<UnixSeconds>,
-}
-
 impl Recorded for Succession {
     fn read_version(version: u8, bytes: &[u8]) -> Option<Self> {
-        let InheritanceV6 { from, unseen, known, begun } = match version {
+        let (from, unseen, known, begun) = match version {
+            // The record did not say up to where history is missing.
             1..=4 => {
-                let InheritanceV4 { from, gap, begun } = borsh::from_slice(bytes).ok()?;
-                InheritanceV6 { from, unseen: gap.then_some(u64::MAX), known: None, begun }
+                let (from, gap, begun): (GroupId, bool, Option<UnixSeconds>) =
+                    borsh::from_slice(bytes).ok()?;
+                (from, gap.then_some(u64::MAX), None, begun)
             }
+            // The record did not say up to where others have told the history.
             5 => {
-                let InheritanceV5 { from, unseen, begun } = borsh::from_slice(bytes).ok()?;
-                InheritanceV6 { from, unseen, known: None, begun }
+                let (from, unseen, begun) = borsh::from_slice(bytes).ok()?;
+                (from, unseen, None, begun)
             }
             6 => borsh::from_slice(bytes).ok()?,
             _ => return borsh::from_slice(bytes).ok(),
@@ -171,26 +146,18 @@ impl Recorded for AuditEntry<'static> {
 }
 
 /// Up to version 5, the note of a closed event did not contain the event itself.
-#[derive(BorshSerialize, BorshDeserialize)]
-struct ClosedV5 {
-    payload: PayloadHash,
-    seen: UnixSeconds,
-    since: UnixSeconds,
-    denial: Denial,
-    objection: Objection,
-}
-
 impl Recorded for Closed {
     fn read_version(version: u8, bytes: &[u8]) -> Option<Self> {
         if version > 5 {
             return borsh::from_slice(bytes).ok();
         }
-        let ClosedV5 { payload, seen, since, mut denial, objection } = borsh::from_slice(bytes).ok()?;
+        let (payload, seen, since, denial, objection) = borsh::from_slice(bytes).ok()?;
+        let mut note = Self { payload, seen, since, denial, objection, event: None };
         // A code is stored as its position. Up to version 4 there was no `AmountUnpayable` among the codes.
-        if version <= 4 && denial.code >= DenialCode::AmountUnpayable {
-            denial.code = *DenialCode::ALL.get(denial.code as usize + 1)?;
+        if version <= 4 && note.denial.code >= DenialCode::AmountUnpayable {
+            note.denial.code = *DenialCode::ALL.get(note.denial.code as usize + 1)?;
         }
-        Some(Self { payload, seen, since, denial, objection, event: None })
+        Some(note)
     }
 }
 
@@ -210,54 +177,5 @@ impl Recorded for Cursor {
             return borsh::from_slice(bytes).ok();
         }
         Some(Self { block: borsh::from_slice(bytes).ok()?, daa_score: None })
-    }
-}
-
-/// Version 1 only recorded transactions that spent a coin of the group, and not what they paid the group.
-#[derive(BorshSerialize, BorshDeserialize)]
-pub(crate) struct ChainRecordV1 {
-    pub block: BlockId,
-    pub daa_score: u64,
-    pub spends: Vec<Outpoint>,
-    pub links: Option<(ProposalKind, Vec<EventKey>)>,
-    pub is_final: bool,
-}
-
-impl ChainRecordV1 {
-    fn into_present(self) -> ChainRecord {
-        let link = |(kind, events)| Link { kind, events, tags: Default::default() };
-        ChainRecord {
-            block: self.block,
-            daa_score: self.daa_score,
-            spends: self.spends,
-            pays: Vec::new(),
-            link: self.links.map(link),
-            by_group: true,
-            is_final: self.is_final,
-            body: Vec::new(),
-            by_predecessor: false,
-            unseen: false,
-        }
-    }
-}
-
-/// Up to version 3, groups had no predecessor.
-#[derive(BorshSerialize, BorshDeserialize)]
-pub(crate) struct ChainRecordV2 {
-    pub block: BlockId,
-    pub daa_score: u64,
-    pub spends: Vec<Outpoint>,
-    pub pays: Vec<(u32, Sompi)>,
-    pub link: Option<Link>,
-    pub by_group: bool,
-    pub is_final: bool,
-    pub body: Vec<u8>,
-}
-
-impl ChainRecordV2 {
-    fn into_present(self) -> ChainRecord {
-        let Self { block, daa_score, spends, pays, link, by_group, is_final, body } = self;
-        let (by_predecessor, unseen) = (false, false);
-        ChainRecord { block, daa_score, spends, pays, link, by_group, is_final, body, by_predecessor, unseen }
     }
 }
