@@ -94,8 +94,7 @@ pub(crate) fn prefixed(prefix: u8, key: &[u8; 32]) -> Vec<u8> {
 
 /// The transaction that a row of the chain family is about, if it is about an accepted one.
 pub(crate) fn accepted_id(key: &[u8]) -> Option<TransactionId> {
-    let (kind, id) = key.split_first()?;
-    (*kind == ACCEPTED).then(|| id.try_into().ok().map(TransactionId::from_bytes))?
+    borsh::from_slice(key.strip_prefix(&[ACCEPTED])?).ok()
 }
 
 /// The key of the record that a proposal is dead.

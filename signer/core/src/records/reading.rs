@@ -5,8 +5,9 @@ use std::{
     sync::Arc,
 };
 
-use igra_group::{Digest, MemberIndex};
-use igra_tx::{EventKey, Outpoint, ProposalId, TransactionId};
+use borsh::BorshDeserialize;
+use igra_group::MemberIndex;
+use igra_tx::{Outpoint, TransactionId};
 
 use super::{
     audit::{AuditEntry, AuditLog},
@@ -157,8 +158,7 @@ impl Records {
             Family::Chain if key == CURSOR => self.cursor = Some(row.read()?),
             Family::Chain if key == GAP => self.gaps = row.read()?,
             Family::Chain if key.len() == 34 && key[0] == STATEMENT => {
-                let event = EventKey::from_32(key[1..33].try_into().map_err(|_| row.damaged())?);
-                self.statements.insert((event, MemberIndex(key[33])), row.read()?);
+                self.statements.insert(row.tail()?, row.read()?);
             }
             Family::Chain if key.first() == Some(&DEAD) => drop(self.dead.insert(row.tail()?, row.read()?)),
             Family::Chain if key.first() == Some(&DISPUTED) => {
@@ -212,16 +212,17 @@ impl Stored<'_> {
         decode(self.value).ok_or_else(|| self.damaged())
     }
 
-    fn key<T: From32>(&self) -> Result<T, RecordError> {
-        self.key.try_into().map(T::from_32).map_err(|_| self.damaged())
+    fn key<T: BorshDeserialize>(&self) -> Result<T, RecordError> {
+        borsh::from_slice(self.key).map_err(|_| self.damaged())
     }
 
     /// The key after its first byte.
-    pub(crate) fn tail<T: From32>(&self) -> Result<T, RecordError> {
+    pub(crate) fn tail<T: BorshDeserialize>(&self) -> Result<T, RecordError> {
         let tail = self.key.get(1..).ok_or_else(|| self.damaged())?;
-        tail.try_into().map(T::from_32).map_err(|_| self.damaged())
+        borsh::from_slice(tail).map_err(|_| self.damaged())
     }
 
+    /// A number in a key is big-endian, unlike in Borsh.
     fn number(&self) -> Result<u64, RecordError> {
         self.key.try_into().map(u64::from_be_bytes).map_err(|_| self.damaged())
     }
@@ -230,22 +231,6 @@ impl Stored<'_> {
         RecordError::Damaged { family: self.family, key: hex::encode(self.key) }
     }
 }
-
-pub(crate) trait From32 {
-    fn from_32(bytes: [u8; 32]) -> Self;
-}
-
-macro_rules! from_32 {
-    ($($name:ident),*) => {
-        $(impl From32 for $name {
-            fn from_32(bytes: [u8; 32]) -> Self {
-                Self(Digest(bytes))
-            }
-        })*
-    };
-}
-
-from_32!(EventKey, ProposalId, TransactionId);
 
 impl AuditHead {
     /// The head that a store recorded with the last entry of its log.
