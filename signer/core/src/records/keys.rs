@@ -40,8 +40,7 @@ pub(crate) const PARENT: u8 = b'p';
 pub(crate) const SIGNED: u8 = b's';
 
 pub(crate) fn live_key(family: Family, key: &[u8]) -> Vec<u8> {
-    let place = Family::ALL.iter().position(|other| *other == family).expect("all families are in the list");
-    [&[place as u8], key].concat()
+    [&[family as u8], key].concat()
 }
 
 pub(crate) fn accepted_key(id: &TransactionId) -> Vec<u8> {

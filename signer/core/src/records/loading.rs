@@ -124,7 +124,7 @@ impl Records {
             self.take_if_there(journal, Family::Proposal, id.as_bytes())?;
             self.take_if_there(journal, Family::Partial, id.as_bytes())?;
             self.take_if_there(journal, Family::Certificate, id.as_bytes())?;
-            self.take_if_there(journal, Family::Chain, &[&[DEAD], id.as_bytes().as_slice()].concat())?;
+            self.take_if_there(journal, Family::Chain, &dead_key(&id))?;
         }
         Ok(())
     }

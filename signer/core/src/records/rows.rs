@@ -130,12 +130,7 @@ impl Row {
     }
 
     pub(crate) fn accepted(id: &TransactionId, record: &ChainRecord) -> Self {
-        let key = accepted_key(id);
-        if record.is_final {
-            Self::promise(Family::Chain, key, record)
-        } else {
-            Self::fact(Family::Chain, key, record)
-        }
+        Self { promise: record.is_final, ..Self::fact(Family::Chain, accepted_key(id), record) }
     }
 
     pub(crate) fn gap_hold(gap_hold: GapHold) -> Self {
