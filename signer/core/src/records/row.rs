@@ -1,9 +1,7 @@
 //! A row is one change of the store. Rows are kept in families.
 
-use std::fmt;
-
 use borsh::BorshSerialize;
-use strum::{IntoStaticStr, VariantArray};
+use strum::{Display, IntoStaticStr, VariantArray};
 
 /// The version in which records are written. Records of earlier versions can be read.
 pub(crate) const VERSION: u8 = 12;
@@ -11,7 +9,7 @@ pub(crate) const VERSION: u8 = 12;
 /// The kind of a row. Each kind has its own column family. Keys in the store contain a kind's position in this
 /// list, so a new kind goes at its end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[derive(IntoStaticStr, VariantArray)]
+#[derive(Display, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "snake_case")]
 pub enum Family {
     /// Records that exist once, for example the epoch, the halt and the quarantine.
@@ -91,12 +89,6 @@ impl Family {
     /// The name of its column family.
     pub fn name(self) -> &'static str {
         self.into()
-    }
-}
-
-impl fmt::Display for Family {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.name())
     }
 }
 
