@@ -55,12 +55,7 @@ pub fn check(group: &Group, me: MemberIndex, journal: &dyn Journal) -> Vec<Fault
 impl Check<'_> {
     fn rows(&mut self) {
         for family in Family::ALL {
-            self.each(family, &[], |check, key, value| {
-                if let Err(error) = check_row(check.journal, family, key, value) {
-                    check.fault(family, key, error.to_string());
-                }
-                Ok(())
-            });
+            self.each(family, |check, key, value| check_row(check.journal, family, key, value));
         }
     }
 
@@ -70,15 +65,14 @@ impl Check<'_> {
         }
     }
 
-    /// Goes through some rows; one that cannot be read is a fault.
+    /// Goes through the rows of a family; one that cannot be read is a fault.
     fn each(
         &mut self,
         family: Family,
-        prefix: &[u8],
         mut look: impl FnMut(&mut Self, &[u8], &[u8]) -> Result<(), RecordError>,
     ) {
         let journal = self.journal;
-        let _ = each_row(journal, family, prefix, |key, value| {
+        let _ = each_row(journal, family, &[], |key, value| {
             if let Err(error) = look(self, key, value) {
                 self.fault(family, key, error.to_string());
             }
@@ -91,7 +85,7 @@ impl Check<'_> {
     fn promises(&mut self) {
         let forgotten = past_promise(self.journal);
         let mut last = 0;
-        self.each(Family::Approval, &[], |check, key, value| {
+        self.each(Family::Approval, |check, key, value| {
             let approval: ApprovalRecord = read_all(Family::Approval, key, value)?;
             let missing = last + 1..approval.promise;
             if !missing.is_empty() && missing.end - 1 > forgotten {
@@ -127,7 +121,7 @@ impl Check<'_> {
     /// Each signature of this signer is valid and in the index by transaction. Otherwise the signer would think that
     /// its store has lost it.
     fn signatures(&mut self) {
-        self.each(Family::Partial, &[], |check, key, value| {
+        self.each(Family::Partial, |check, key, value| {
             if key.len() != 32 {
                 return Ok(());
             }
@@ -152,7 +146,7 @@ impl Check<'_> {
 
     /// The coins that a final transaction spent and the events that it ended are recorded.
     fn chain(&mut self) {
-        self.each(Family::Chain, &[], |check, key, value| {
+        self.each(Family::Chain, |check, key, value| {
             let Some(id) = accepted_id(key) else { return Ok(()) };
             let record: ChainRecord = read_all(Family::Chain, key, value)?;
             if !record.is_final {
@@ -192,7 +186,7 @@ impl Check<'_> {
 
     /// Each transaction in the outbox is valid.
     fn outbox(&mut self) {
-        self.each(Family::Outbox, &[], |check, key, value| {
+        self.each(Family::Outbox, |check, key, value| {
             let record: OutboxRecord = read_all(Family::Outbox, key, value)?;
             if let Err(error) = record.transaction.verify(check.group) {
                 check.fault(Family::Outbox, key, error.to_string());
