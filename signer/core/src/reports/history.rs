@@ -1,7 +1,5 @@
 //! Hands the group's history on to other signers, and says whether it is complete.
 
-use std::ops::Bound;
-
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -59,7 +57,6 @@ impl<R: Rules> Coordinator<R> {
 
     /// All events that ended in this group, page by page in the order of their keys, for the successor.
     pub fn ended_events(&self, after: Option<EventKey>, limit: usize) -> Vec<EndedEvent> {
-        let range = (after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded);
         // The successor must not pay an event that may have ended, either.
         let disputed = |(event, by): (&EventKey, &TransactionId)| EndedEvent {
             event: *event,
@@ -70,7 +67,7 @@ impl<R: Rules> Coordinator<R> {
         let sure = self.archive.tombstones_after(after, limit);
         let sure = sure.iter().map(|(event, stone)| EndedEvent::of(*event, stone));
         let all: BTreeSet<EndedEvent> =
-            sure.chain(self.events.disputed.range(range).take(limit).map(disputed)).collect();
+            sure.chain(self.events.disputed.range(keys_after(after)).take(limit).map(disputed)).collect();
         all.into_iter().take(limit).collect()
     }
 
@@ -106,9 +103,8 @@ impl<R: Rules> Coordinator<R> {
     /// Closed, cancelled and expired events in the order of their keys, after the given one. The repeat of another
     /// source's request is listed without its cancel, which a reader would void.
     pub fn closed_events(&self, after: Option<EventKey>, limit: usize) -> Vec<ClosedEvent> {
-        let range = (after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded);
         // These stay open while they wait for their void, which can take a week.
-        let ruled_out = self.events.sessions.range(range).filter_map(|(event, session)| {
+        let ruled_out = self.events.sessions.range(keys_after(after)).filter_map(|(event, session)| {
             let (payload, first_seen) = (session.event.payment.payload, session.seen);
             let cancelled = session.objection.cancelled.clone();
             let has_expired =

@@ -1,7 +1,5 @@
 //! Shows the state of events, as plain values for the API.
 
-use std::ops::Bound;
-
 use serde::Serialize;
 
 use super::held::AboveView;
@@ -109,8 +107,7 @@ impl<R: Rules> Coordinator<R> {
 
     /// Sessions in ascending order of their event keys, after the given one, at most `limit`.
     pub fn sessions(&self, after: Option<EventKey>, limit: usize) -> Vec<SessionView> {
-        let range = (after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded);
-        let live = self.facts().open_keys(range, limit).into_iter();
+        let live = self.facts().open_keys(keys_after(after), limit).into_iter();
         let finished = self.archive.tombstones_after(after, limit).into_iter().map(|(event, _)| event);
         let closed = self.archive.closed_after(after, limit).into_iter().map(|(event, _)| event);
         let events: BTreeSet<EventKey> = live.chain(finished).chain(closed).collect();
@@ -119,14 +116,14 @@ impl<R: Rules> Coordinator<R> {
 
     /// The same as [`Coordinator::sessions`], but without events that have ended or were closed.
     pub fn open_sessions(&self, after: Option<EventKey>, limit: usize) -> Vec<SessionView> {
-        let range = (after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded);
-        self.facts().open_keys(range, limit).iter().filter_map(|event| self.session(event)).collect()
+        let open = self.facts().open_keys(keys_after(after), limit);
+        open.iter().filter_map(|event| self.session(event)).collect()
     }
 
     /// The same for the events that were held when they were last checked.
     pub fn held_sessions(&self, after: Option<EventKey>, limit: usize) -> Vec<SessionView> {
-        let range = (after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded);
-        self.events.held.range(range).take(limit).filter_map(|event| self.session(event)).collect()
+        let held = self.events.held.range(keys_after(after));
+        held.take(limit).filter_map(|event| self.session(event)).collect()
     }
 
     fn blank(&self, event: &EventKey) -> SessionView {

@@ -1,6 +1,9 @@
 //! The lowest and highest keys, and other help for searching ordered maps.
 
-use std::{collections::BTreeMap, ops::RangeInclusive};
+use std::{
+    collections::BTreeMap,
+    ops::{Bound, RangeInclusive},
+};
 
 use igra_tx::{EventKey, Outpoint, TransactionId};
 
@@ -12,6 +15,11 @@ pub(crate) const LAST_TRANSACTION: TransactionId = TransactionId::from_bytes([0x
 /// All outpoints that a transaction can have made.
 pub(crate) fn outputs_of(id: &TransactionId) -> RangeInclusive<Outpoint> {
     Outpoint { transaction: *id, index: 0 }..=Outpoint { transaction: *id, index: u32::MAX }
+}
+
+/// All keys after the given one. Without one, all keys.
+pub(crate) fn keys_after<K>(key: Option<K>) -> (Bound<K>, Bound<K>) {
+    (key.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded)
 }
 
 /// The keys that are in both maps. It goes through the smaller map.
