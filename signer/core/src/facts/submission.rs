@@ -80,13 +80,9 @@ impl<R: Rules> Facts<'_, R> {
     /// The signed payment or void of an event that should be replaced, with the fee that the node asks for. If an
     /// accepted transaction spends one of its coins, it is not replaced, because a higher fee does not help.
     pub(crate) fn raise_for(&self, event: &EventKey, kind: ProposalKind) -> Option<Proposal> {
-        let assembled = |tracked: &Tracked| tracked.is_live().then_some(tracked.assembled).flatten();
-        let low = self.naming(event).filter(|tracked| {
-            assembled(tracked).is_some_and(|transaction| self.is_underpriced(&transaction))
-                && !self.is_outspent(tracked)
-        });
-        let mut bodies = low.filter_map(|tracked| tracked.body()).filter(|body| body.kind == kind);
-        self.raised(bodies.next()?).ok()
+        let is_low = |tracked: &Tracked| tracked.assembled.is_some_and(|id| self.is_underpriced(&id));
+        let mut rivals = self.naming(event).filter(|tracked| tracked.is(kind) && self.can_succeed(tracked));
+        self.raised(rivals.find(is_low)?.body()?).ok()
     }
 
     pub(crate) fn raised(&self, proposal: &Proposal) -> Result<Proposal, DraftError> {

@@ -162,9 +162,12 @@ impl<'a, R: Rules> Facts<'a, R> {
         loose.sort_by_key(|tracked| (tracked.approvals.len(), tracked.view, tracked.id));
         loose.iter().map(|tracked| tracked.id).collect()
     }
-}
 
-impl<R: Rules> Facts<'_, R> {
+    /// Whether it is neither dead nor outspent.
+    pub(crate) fn can_succeed(&self, tracked: &Tracked) -> bool {
+        tracked.is_live() && !self.is_outspent(tracked)
+    }
+
     /// Whether another accepted transaction spends one of its coins.
     pub(crate) fn is_outspent(&self, tracked: &Tracked) -> bool {
         let Some(body) = tracked.body() else { return false };

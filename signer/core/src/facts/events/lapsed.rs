@@ -100,9 +100,8 @@ impl<R: Rules> Facts<'_, R> {
         self.has_young_void()
             || rivals.any(|tracked| {
                 tracked.is(ProposalKind::Void)
-                    && tracked.is_live()
                     && (tracked.view == Some(self.turns.views.view) || self.may_be_taken(&tracked))
-                    && !self.is_outspent(&tracked)
+                    && self.can_succeed(&tracked)
             })
     }
 }

@@ -100,12 +100,9 @@ impl<R: Rules> Facts<'_, R> {
         kind: ProposalKind,
         fits: impl Fn(&Tracked) -> bool,
     ) -> bool {
-        let quorum = self.setup.quorum();
-        let of_kind = |tracked: &Tracked| fits(tracked) && tracked.is(kind);
-        let live = self.naming(event).filter(|tracked| tracked.is_live() && of_kind(tracked));
-        live.into_iter().any(|tracked| {
+        self.naming(event).filter(|tracked| tracked.is(kind) && self.can_succeed(tracked)).any(|tracked| {
             let complete = tracked.is_certified() || tracked.assembled.is_some();
-            (complete || tracked.approvers().len() >= quorum) && !self.is_outspent(&tracked)
+            (complete || tracked.approvers().len() >= self.setup.quorum()) && fits(&tracked)
         })
     }
 }

@@ -19,9 +19,7 @@ pub(crate) enum Wanted {
 impl<R: Rules> Facts<'_, R> {
     /// Whether a proposal is not fully signed yet, but can still succeed.
     pub(crate) fn is_under_way(&self, id: &ProposalId) -> bool {
-        self.tracked(id).is_some_and(|tracked| {
-            tracked.is_live() && tracked.assembled.is_none() && !self.is_outspent(&tracked)
-        })
+        self.tracked(id).is_some_and(|tracked| tracked.assembled.is_none() && self.can_succeed(&tracked))
     }
 
     /// Drafts a sweep for the first tag for which that is possible.

@@ -17,11 +17,8 @@ use crate::{
 impl<R: Rules> Facts<'_, R> {
     /// Whether a payment waits for a merge. It does not if this signer has approved a transaction for it.
     pub(crate) fn needs_merge(&self) -> bool {
-        let pays = |tracked: Tracked| {
-            (tracked.binds() || tracked.assembled.is_some())
-                && tracked.is_live()
-                && !self.is_outspent(&tracked)
-        };
+        let pays =
+            |tracked: Tracked| (tracked.binds() || tracked.assembled.is_some()) && self.can_succeed(&tracked);
         let mut unpaid =
             self.turns.to_merge_for.iter().filter(|event| !self.naming(event).any(pays)).peekable();
         // The wallet may have changed since the events were looked at.

@@ -7,9 +7,7 @@ impl<R: Rules> Facts<'_, R> {
     /// these coins, so another view would not help the events that wait for them.
     pub(crate) fn on_its_way(&self) -> Sompi {
         let signed = self.outbox.due.iter().filter_map(|(_, id)| self.outbox.get(id));
-        let stands = |id: &ProposalId| {
-            self.tracked(id).is_some_and(|tracked| tracked.is_live() && !self.is_outspent(&tracked))
-        };
+        let stands = |id: &ProposalId| self.tracked(id).is_some_and(|tracked| self.can_succeed(&tracked));
         let coins: BTreeMap<Outpoint, Sompi> = signed
             .filter(|submission| stands(&submission.record.proposal))
             .flat_map(|submission| &submission.record.transaction.proposal.inputs)
