@@ -77,6 +77,11 @@ impl<R: Rules> Facts<'_, R> {
             && self.raised(&submission.record.transaction.proposal).is_ok()
     }
 
+    /// Whether a proposal is live and signed, and its fee need not be raised.
+    pub(crate) fn awaits_acceptance(&self, tracked: &Tracked) -> bool {
+        tracked.is_live() && tracked.assembled.is_some_and(|transaction| !self.is_underpriced(&transaction))
+    }
+
     /// The signed payment or void of an event that should be replaced, with the fee that the node asks for. If an
     /// accepted transaction spends one of its coins, it is not replaced, because a higher fee does not help.
     pub(crate) fn raise_for(&self, event: &EventKey, kind: ProposalKind) -> Option<Proposal> {

@@ -65,14 +65,10 @@ impl<R: Rules> Facts<'_, R> {
         purpose: &Purpose<'_>,
     ) -> Wanted {
         // A signed transaction that pays too low a fee by now may be drafted again.
-        let on_its_way = |tracked: &Tracked| {
-            tracked.is_live()
-                && tracked.assembled.is_some_and(|transaction| !self.is_underpriced(&transaction))
-        };
-        let taken = |tracked: &Tracked| on_its_way(tracked) && self.may_be_taken(tracked);
+        let taken = |tracked: &Tracked| self.awaits_acceptance(tracked) && self.may_be_taken(tracked);
         let held = |tracked: &Tracked| {
             !tracked.events().is_empty() && tracked.has_approvals() && !self.lacks_quorum(tracked)
-                || on_its_way(tracked)
+                || self.awaits_acceptance(tracked)
         };
 
         let nothing = BTreeSet::new();

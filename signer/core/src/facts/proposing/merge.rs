@@ -50,7 +50,7 @@ impl<R: Rules> Facts<'_, R> {
         self.listed(&INTERNAL).any(|tracked| {
             tracked.is(ProposalKind::Consolidate)
                 && self.may_be_taken(&tracked)
-                && tracked.assembled.is_some_and(|transaction| !self.is_underpriced(&transaction))
+                && self.awaits_acceptance(&tracked)
         })
     }
 }

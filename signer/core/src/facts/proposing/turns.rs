@@ -33,10 +33,7 @@ impl<R: Rules> Facts<'_, R> {
 
     /// Whether a transaction for the event is signed, can still be accepted, and pays enough.
     pub(crate) fn is_complete(&self, event: &EventKey) -> bool {
-        let signed = self.naming(event).filter_map(|tracked| Some((tracked, tracked.assembled?)));
-        signed.into_iter().any(|(tracked, transaction)| {
-            tracked.is_live() && !self.is_outspent(&tracked) && !self.is_underpriced(&transaction)
-        })
+        self.naming(event).any(|tracked| !self.is_outspent(&tracked) && self.awaits_acceptance(&tracked))
     }
 
     /// Whether a view is within the last round of views.
