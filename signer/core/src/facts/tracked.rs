@@ -116,6 +116,11 @@ impl<'a, R: Rules> Facts<'a, R> {
         self.each(self.proposals.by_event.get(event).into_iter().flatten())
     }
 
+    /// Those of them that are live and that a member has approved.
+    pub(crate) fn engaged(&self, event: &EventKey) -> impl Iterator<Item = Tracked<'a>> + use<'a, '_, R> {
+        self.naming(event).filter(Tracked::has_approvals)
+    }
+
     /// The proposals whose body names one of these events, each once.
     pub(crate) fn naming_any(
         &self,

@@ -113,9 +113,8 @@ impl<R: Rules> Facts<'_, R> {
             || self.readiness.interventions.iter().any(|it| it.kind == InterventionKind::HistoryKnown);
         let hidden = self.gaps.list.untold().or_else(|| self.gaps.list.end().filter(|_| is_vouched()))?;
         let is_gone = |coin: &&Coin| coin.daa_score <= hidden && self.is_missing(&coin.outpoint);
-        let all_tracked = self.naming(event).filter(|tracked| tracked.has_approvals());
-        let bodies = all_tracked.filter_map(|tracked| Some((tracked.assembled.is_some(), tracked.body()?)));
-        let payments = bodies.filter(|(_, body)| body.kind == ProposalKind::Pay);
+        let payments = self.engaged(event).filter(|tracked| tracked.is(ProposalKind::Pay));
+        let payments = payments.filter_map(|tracked| Some((tracked.assembled.is_some(), tracked.body()?)));
         let gone = payments.filter(|(_, body)| body.inputs.iter().any(|coin| is_gone(&coin)));
         let (_, body) = gone.max_by_key(|(is_signed, body)| (*is_signed, body.fee()))?;
         let coins = body.inputs.iter().filter(is_gone).map(|coin| coin.outpoint).collect();

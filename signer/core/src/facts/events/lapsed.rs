@@ -42,11 +42,9 @@ impl<R: Rules> Facts<'_, R> {
     }
 
     fn awaits_only_void(&self, event: &EventKey) -> bool {
-        let approved = self.naming(event).filter(|tracked| tracked.has_approvals());
-        let mut bodies = approved.filter_map(|tracked| tracked.body());
         self.events.waiting.contains(event)
             && self.may_lapse(event)
-            && !bodies.any(|body| body.kind == ProposalKind::Pay)
+            && !self.engaged(event).any(|tracked| tracked.is(ProposalKind::Pay))
     }
 
     /// A bridge's message has no second id, so only a cancel ends it. An event that may have been paid in a gap must
