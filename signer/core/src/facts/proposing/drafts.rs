@@ -1,4 +1,4 @@
-//! Drafts payments and voids from the coins that this member's node shows.
+//! Drafts transactions from the coins that this member's node shows.
 
 use igra_tx::{Draft, FeeRate, draft, fee_rate, raise_fee};
 
@@ -48,6 +48,10 @@ impl<R: Rules> Facts<'_, R> {
         let must_share = &Vec::from_iter(anchored.iter().map(|approved| &**approved));
         let order = Draft { purpose, tags: &tags, limits: &self.policy.fee, avoid, must_share };
         let drafted = draft(&self.setup.group, &self.chain.view, &order)?;
+        // A merge is there to make a coin as large as possible.
+        if matches!(purpose, Purpose::Merge) {
+            return Ok(drafted);
+        }
         let is_new_payment = matches!(purpose, Purpose::Pay(_)) && must_share.is_empty();
         Ok(self.grow_pool(if is_new_payment { self.shrink_pool(drafted, avoid) } else { drafted }))
     }

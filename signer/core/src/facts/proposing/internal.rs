@@ -1,7 +1,5 @@
 //! Drafts sweeps, consolidations, and the migration to the successor.
 
-use igra_tx::{Draft, draft};
-
 use crate::{
     facts::{Facts, tracked::Tracked},
     prelude::*,
@@ -82,12 +80,6 @@ impl<R: Rules> Facts<'_, R> {
             }
             avoid = signed;
         }
-        let tags = self.readiness.served_tags();
-        let limits = &self.policy.fee;
-        let order = Draft { purpose: *purpose, tags: &tags, limits, avoid: &avoid, must_share: &[] };
-        let drafted = draft(&self.setup.group, &self.chain.view, &order);
-        // A merge is there to make a coin as large as possible.
-        let divides = !matches!(purpose, Purpose::Merge);
-        Wanted::Draft(drafted.map(|proposal| if divides { self.grow_pool(proposal) } else { proposal }))
+        Wanted::Draft(self.draft(*purpose, &avoid, &[]))
     }
 }
