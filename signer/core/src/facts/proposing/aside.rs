@@ -89,14 +89,8 @@ impl<R: Rules> Facts<'_, R> {
     }
 
     pub(crate) fn has_young_void(&self) -> bool {
-        let young = self
-            .chain
-            .open
-            .iter()
-            .rev()
-            .take_while(|(daa, _)| !self.chain.is_deep(*daa, self.setup.group.depths().coin));
-        let mut links = young.filter_map(|(_, id)| self.chain.accepted.get(id)?.link.as_ref());
-        links.any(|link| link.kind == ProposalKind::Void)
+        let young = self.chain.younger_than(self.setup.group.depths().coin);
+        young.filter_map(|record| record.link.as_ref()).any(|link| link.kind == ProposalKind::Void)
     }
 
     pub(crate) fn waits_to_be_paid(&self, event: &EventKey) -> bool {

@@ -72,8 +72,6 @@ impl<R: Rules> Facts<'_, R> {
 
     /// The group's transactions whose change is not spendable yet.
     fn last_cycle(&self) -> impl Iterator<Item = &ChainRecord> {
-        let depth = self.setup.group.depths().coin;
-        let young = self.chain.open.iter().rev().take_while(move |(daa, _)| !self.chain.is_deep(*daa, depth));
-        young.filter_map(|(_, id)| self.chain.accepted.get(id)).filter(|record| record.by_group)
+        self.chain.younger_than(self.setup.group.depths().coin).filter(|record| record.by_group)
     }
 }

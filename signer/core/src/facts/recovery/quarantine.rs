@@ -137,8 +137,7 @@ impl<R: Rules> Facts<'_, R> {
     /// The group's coins at final depth, which are those that no final transaction spends.
     fn final_coins(&self) -> BTreeMap<Outpoint, FinalCoin> {
         let depth = if R::holds(Rule::SweepAtFinal) { self.setup.group.depths().final_ } else { 0 };
-        let is_deep = |daa: u64| daa.saturating_add(depth) <= self.chain.tip_daa;
-        let there = self.chain.view.coins.values().filter(|coin| is_deep(coin.daa_score));
+        let there = self.chain.view.coins.values().filter(|coin| self.chain.is_deep(coin.daa_score, depth));
         let mut coins: BTreeMap<Outpoint, FinalCoin> = there
             .map(|coin| (coin.outpoint, FinalCoin { amount: coin.amount, daa_score: coin.daa_score }))
             .collect();

@@ -162,11 +162,10 @@ impl Chain {
     pub(crate) fn take_old(&mut self, depth: u64) -> Vec<TransactionId> {
         let mut old = Vec::new();
         while let Some((daa_score, id)) = self.ended.first().copied() {
-            let is_deep = daa_score.saturating_add(depth) <= self.tip_daa;
             let shown = |outpoint: &Outpoint| self.view.coins.contains_key(outpoint);
             let matters = |record: &ChainRecord| {
                 let is_late = self.ended.len() <= LATEST || !tags_of(record).is_empty();
-                is_late && !is_deep || record.spends.iter().any(shown)
+                is_late && !self.is_deep(daa_score, depth) || record.spends.iter().any(shown)
             };
             if self.accepted.get(&id).is_none_or(matters) {
                 break;
@@ -193,6 +192,12 @@ impl Chain {
     /// The final transactions that are in memory, the latest one first.
     pub(crate) fn latest_final(&self) -> impl Iterator<Item = &ChainRecord> {
         self.ended.iter().rev().filter_map(|(_, id)| self.accepted.get(id))
+    }
+
+    /// The open transactions that are not this deep yet, the latest one first.
+    pub(crate) fn younger_than(&self, depth: u64) -> impl Iterator<Item = &ChainRecord> {
+        let young = self.open.iter().rev().take_while(move |(daa, _)| !self.is_deep(*daa, depth));
+        young.filter_map(|(_, id)| self.accepted.get(id))
     }
 
     /// The accepted transaction that names an event.
