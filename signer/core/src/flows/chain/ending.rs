@@ -13,9 +13,7 @@ const COUNTED_AT_LEAST: u64 = 7 * 24 * 3_600;
 impl<R: Rules> Coordinator<R> {
     /// Handles a transaction that became final. Its events end, and proposals that conflict with it are dead.
     pub(crate) fn on_final(&mut self, transaction: TransactionId, record: &ChainRecord) {
-        for rival in self.facts().rivals_of(&transaction, &record.spends) {
-            self.note_if_dead(rival);
-        }
+        self.note_spends(&transaction, &record.spends);
         self.promises.parents.forget_after_final(&transaction, &record.spends, &mut self.out);
         let events = events_of(record);
         let kind = record.link.as_ref().map_or(ProposalKind::Pay, |link| link.kind);
@@ -125,10 +123,13 @@ impl<R: Rules> Coordinator<R> {
         }
     }
 
-    /// Records the final transaction that spent these coins.
+    /// Records the final transaction that spent these coins, and the proposals that are dead because of it.
     pub(crate) fn note_spends(&mut self, by: &TransactionId, spends: &[Outpoint]) {
         for outpoint in spends {
             self.out.write(self.archive.keep(Row::final_spend(outpoint, by)));
+        }
+        for rival in self.facts().rivals_of(by, spends) {
+            self.note_if_dead(rival);
         }
     }
 

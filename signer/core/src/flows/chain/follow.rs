@@ -171,7 +171,6 @@ impl<R: Rules> Coordinator<R> {
         self.reload(&id);
         let record = self.chain.finalise(&id).expect("what becomes final was accepted");
         self.out.write(self.archive.keep(Row::accepted(&id, &record)));
-        self.note_spends(&id, &record.spends);
         self.on_final(id, &record);
     }
 

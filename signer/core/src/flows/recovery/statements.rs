@@ -68,9 +68,6 @@ impl<R: Rules> Coordinator<R> {
         let Some((claim, ended)) = self.facts().stated(&event) else { return };
         let transaction = claim.transaction;
         self.note_spends(&transaction, &ended.spends);
-        for rival in self.facts().rivals_of(&transaction, &ended.spends) {
-            self.note_if_dead(rival);
-        }
         if let Some(kind) = ended.kind {
             self.end(event, kind, transaction, ended.daa_score);
             self.out.note(Note::Final { events: vec![event], transaction });
