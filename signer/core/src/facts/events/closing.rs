@@ -8,7 +8,6 @@
 
 use crate::{
     facts::{Facts, tracked::Tracked},
-    parts::events::Stage,
     prelude::*,
 };
 
@@ -75,9 +74,8 @@ impl<R: Rules> Facts<'_, R> {
         Some(Closed { denial: hold.unwrap_or(note.denial), ..note })
     }
 
-    /// Whether new evidence of an event can be ignored: it is closed, and no peer shows an approval of it.
-    pub(crate) fn stays_closed(&self, event: &EventKey, stage: &Stage) -> bool {
-        matches!(stage, Stage::Closed(note) if self.setup.now.utc >= note.since)
-            && !self.events.reopened.contains(event)
+    /// Whether new evidence of a closed event can be ignored, because no peer shows an approval of it.
+    pub(crate) fn stays_closed(&self, event: &EventKey, note: &Closed) -> bool {
+        self.setup.now.utc >= note.since && !self.events.reopened.contains(event)
     }
 }

@@ -5,7 +5,6 @@ use std::{cmp::Reverse, ops::Bound};
 use crate::{
     facts::{Facts, tracked::Tracked},
     parts::{
-        events::Stage,
         peers::catch_up::{MAX_PUSHED, Places},
         proposals::round::INTERNAL,
     },
@@ -115,7 +114,7 @@ impl<R: Rules> Facts<'_, R> {
         }
         if entry.event != INTERNAL && !self.events.is_open(&entry.event) {
             let approved = entry.proposals.iter().any(|theirs| theirs.approvals != 0);
-            let stays_closed = |note| self.stays_closed(&entry.event, &Stage::Closed(note));
+            let stays_closed = |note: Closed| self.stays_closed(&entry.event, &note);
             return approved || !self.archive.closed(&entry.event).is_some_and(stays_closed);
         }
         entry.proposals.iter().any(|theirs| {

@@ -87,7 +87,7 @@ impl<R: Rules> Coordinator<R> {
         match self.facts().stage(&event) {
             Stage::Unloaded => return Err(Ignored::KnownEvent),
             Stage::Ended(_) => return Err(Ignored::FinalEvent),
-            closed @ Stage::Closed(_) if self.facts().stays_closed(&event, &closed) => {
+            Stage::Closed(note) if self.facts().stays_closed(&event, &note) => {
                 return Err(Ignored::ClosedEvent);
             }
             Stage::Open(session) => {

@@ -33,7 +33,7 @@ impl<R: Rules> Coordinator<R> {
             }
             if self.events.sessions.contains_key(&event) || self.facts().is_unloaded(&event) {
                 match cancelled {
-                    Some(_) => _ = self.set_cancelled(&event, cancelled),
+                    Some(cancelled) => _ = self.set_cancelled(&event, cancelled),
                     None => self.expire(event),
                 }
                 continue;
@@ -107,7 +107,7 @@ impl<R: Rules> Coordinator<R> {
             return self.cancel_closed(event, note, by);
         }
         let cancelled = Cancelled { by, utc: self.setup.now.utc };
-        if self.set_cancelled(&event, Some(cancelled)) { Ok(()) } else { Err(Ignored::Duplicate) }
+        if self.set_cancelled(&event, cancelled) { Ok(()) } else { Err(Ignored::Duplicate) }
     }
 
     /// Cancels an event without a session. If it is opened again, it is cancelled.
@@ -123,8 +123,7 @@ impl<R: Rules> Coordinator<R> {
 
     /// Cancels a known event, on an order given here or at a signer whose records are taken over. Returns whether that
     /// is new.
-    fn set_cancelled(&mut self, event: &EventKey, cancelled: Option<Cancelled>) -> bool {
-        let Some(cancelled) = cancelled else { return false };
+    fn set_cancelled(&mut self, event: &EventKey, cancelled: Cancelled) -> bool {
         let by = cancelled.by.clone();
         let is_new = self.object(*event, |objection| _ = objection.cancelled.get_or_insert(cancelled));
         if is_new {

@@ -127,7 +127,7 @@ impl<R: Rules> Coordinator<R> {
         if is_known {
             return Err(Ignored::KnownEvent);
         }
-        if self.facts().stays_closed(&key, &self.facts().stage(&key)) {
+        if matches!(self.facts().stage(&key), Stage::Closed(note) if self.facts().stays_closed(&key, &note)) {
             return Err(Ignored::ClosedEvent);
         }
         let taken = self.on_event(event, Some(from));

@@ -24,7 +24,7 @@ impl<R: Rules> Coordinator<R> {
         }
         match self.facts().stage(&event) {
             Stage::Open(_) | Stage::Unloaded | Stage::Ended(_) => return Err(Ignored::KnownEvent),
-            closed @ Stage::Closed(_) if self.facts().stays_closed(&event, &closed) => {
+            Stage::Closed(note) if self.facts().stays_closed(&event, &note) => {
                 return Err(Ignored::KnownEvent);
             }
             Stage::Closed(_) | Stage::Unknown => {}
