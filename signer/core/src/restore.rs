@@ -128,9 +128,8 @@ impl<R: Rules> Coordinator<R> {
         take(&mut records.partials).into_values().for_each(|partial| self.promises.load_partial(partial));
         take(&mut records.outbox).into_iter().for_each(|(id, record)| self.load_signed(id, record));
         // The wait gives the chain time to show the parents.
-        for id in
-            Vec::from_iter(self.promises.parents.ids().filter(|id| !self.chain.accepted.contains_key(id)))
-        {
+        let dropped = self.promises.parents.by_id.keys().filter(|id| !self.chain.accepted.contains_key(id));
+        for id in Vec::from_iter(dropped.copied()) {
             self.promises.parents.note_dropped(id, self.setup.retry_at(0));
         }
         for (id, certificate) in take(&mut records.certificates) {

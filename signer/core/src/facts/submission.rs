@@ -27,7 +27,7 @@ impl<R: Rules> Facts<'_, R> {
         let members = self.setup.round();
         let me = u64::from(self.setup.me.0);
         let rank = view.map_or(members, |view| (me + members - view % members) % members);
-        Millis(self.setup.now.monotonic.0.saturating_add(self.setup.timing.rank_delay.0.saturating_mul(rank)))
+        self.setup.after(Millis(self.setup.timing.rank_delay.0.saturating_mul(rank)))
     }
 
     /// Whether another transaction that pays more is submitted instead. One that the node refuses does not count.
@@ -69,10 +69,8 @@ impl<R: Rules> Facts<'_, R> {
     /// policy waits, and the policy allows a higher fee.
     pub(crate) fn is_underpriced(&self, transaction: &TransactionId) -> bool {
         let Some(submission) = self.outbox.get(transaction) else { return false };
-        let patience = self.policy.rules.replace_after.0;
-        let stale = |since: Millis| {
-            submission.taken && since.0.saturating_add(patience) <= self.setup.now.monotonic.0
-        };
+        let patience = self.policy.rules.replace_after;
+        let stale = |since: Millis| submission.taken && since.plus(patience) <= self.setup.now.monotonic;
         submission.underpriced.is_some_and(stale)
             && self.raised(&submission.record.transaction.proposal).is_ok()
     }

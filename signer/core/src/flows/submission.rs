@@ -25,7 +25,7 @@ impl<R: Rules> Coordinator<R> {
         transaction: TransactionId,
         outcome: SubmitOutcome,
     ) -> Result<(), Ignored> {
-        if self.promises.parents.contains(&transaction) && !self.outbox.contains(&transaction) {
+        if self.promises.parents.by_id.contains_key(&transaction) && !self.outbox.contains(&transaction) {
             // A parent is submitted again until the chain holds it, whatever the node says.
             self.out.note(Note::Submitted { transaction, outcome });
             return Ok(());

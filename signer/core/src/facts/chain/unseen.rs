@@ -109,8 +109,7 @@ impl<R: Rules> Facts<'_, R> {
         }
         // Once others have told all that ended in a gap, nothing else was paid in it. An administrator who calls the history
         // complete cannot know of a payment that was accepted after all members had stopped.
-        let is_vouched =
-            || self.readiness.interventions.iter().any(|it| it.kind == InterventionKind::HistoryKnown);
+        let is_vouched = || self.readiness.has_had(InterventionKind::HistoryKnown);
         let hidden = self.gaps.list.untold().or_else(|| self.gaps.list.end().filter(|_| is_vouched()))?;
         let is_gone = |coin: &&Coin| coin.daa_score <= hidden && self.is_missing(&coin.outpoint);
         let payments = self.engaged(event).filter(|tracked| tracked.is(ProposalKind::Pay));

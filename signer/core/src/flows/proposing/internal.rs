@@ -2,7 +2,10 @@
 //! no event and pay only the group, or its successor. They are approved, signed and followed like payments, but do not
 //! count as progress of a view.
 
-use crate::{coordinator::Coordinator, facts::proposing::internal::Wanted, prelude::*};
+use crate::{
+    coordinator::Coordinator, facts::proposing::internal::Wanted, parts::proposals::round::INTERNAL,
+    prelude::*,
+};
 
 // A draft looks at every coin, so one that failed is tried again only after this time.
 const DRAFT_AGAIN: Millis = Millis(1_000);
@@ -67,12 +70,7 @@ impl<R: Rules> Coordinator<R> {
         if rests || self.facts().is_merging() {
             return Wanted::Nothing;
         }
-        if self
-            .proposals
-            .internal
-            .proposed_in(self.turns.views.view)
-            .is_some_and(|id| self.facts().is_under_way(&id))
-        {
+        if self.facts().proposed_now(&INTERNAL).is_some_and(|id| self.facts().is_under_way(&id)) {
             return Wanted::Later;
         }
         let obstacle = match self.facts().draft_from(|_: &BTreeSet<Outpoint>| false, &Purpose::Merge) {

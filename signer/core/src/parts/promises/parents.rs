@@ -50,16 +50,8 @@ impl ParentTransactions {
         kept
     }
 
-    pub(crate) fn contains(&self, id: &TransactionId) -> bool {
-        self.by_id.contains_key(id)
-    }
-
     pub(crate) fn spends(&self, id: &TransactionId) -> Option<&[Outpoint]> {
         self.by_id.get(id).map(|parent| parent.record.spends.as_slice())
-    }
-
-    pub(crate) fn ids(&self) -> impl Iterator<Item = TransactionId> + '_ {
-        self.by_id.keys().copied()
     }
 
     /// If the record is on disk, the whole transaction stays only there.
