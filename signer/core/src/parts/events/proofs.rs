@@ -63,11 +63,8 @@ impl Proofs {
 
     /// Gives up on late answers. The verifier is asked about these events again after the others.
     fn give_up(&mut self, now: Millis) {
-        let lapsed = |since: Millis| since.0.saturating_add(PATIENCE.0) <= now.0;
-        let late: Vec<EventKey> =
-            self.asked.values().filter(|(_, since)| lapsed(*since)).map(|(event, _)| *event).collect();
-        self.asked.retain(|_, (_, since)| !lapsed(*since));
-        late.into_iter().for_each(|event| self.miss(event));
+        let late = Vec::from_iter(self.asked.extract_if(.., |_, (_, since)| since.plus(PATIENCE) <= now));
+        late.into_iter().for_each(|(_, (event, _))| self.miss(event));
     }
 
     pub(super) fn ask(&mut self, event: &VerifiedEvent, setup: &Setup<impl Rules>, out: &mut Out) {

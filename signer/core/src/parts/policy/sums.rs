@@ -101,11 +101,7 @@ impl Sums {
     fn forget(&mut self, quarter: u64) {
         if self.by_quarter.remove(&quarter).is_some() {
             let first = quarter * QUARTER;
-            let seconds: Vec<u64> =
-                self.by_second.range(first..=first + (QUARTER - 1)).map(|(at, _)| *at).collect();
-            for second in seconds {
-                self.by_second.remove(&second);
-            }
+            self.by_second.extract_if(first..=first + (QUARTER - 1), |_, _| true).for_each(drop);
         }
     }
 

@@ -57,12 +57,7 @@ impl ToRecheck {
 
     /// The next events to look at. Without `goes_on`, the pass over all events stays where it is.
     pub(crate) fn take(&mut self, waiting: &BTreeSet<EventKey>, goes_on: bool) -> BTreeSet<EventKey> {
-        let mut slice = BTreeSet::new();
-        while slice.len() < SLICE
-            && let Some(event) = self.events.pop_first()
-        {
-            slice.insert(event);
-        }
+        let mut slice = BTreeSet::from_iter(std::iter::from_fn(|| self.events.pop_first()).take(SLICE));
         let Some(from) = self.pass.filter(|_| goes_on) else { return slice };
         if from == FIRST_EVENT {
             self.judged.clear();
