@@ -18,8 +18,7 @@ impl<R: Rules> Facts<'_, R> {
     pub(crate) fn is_split(&self, event: &EventKey) -> bool {
         let Some(held) = self.payments_by_member(event) else { return false };
         let spare = self.setup.spare();
-        let payloads: BTreeSet<&PayloadHash> = held.values().collect();
-        payloads.into_iter().all(|payload| held.values().filter(|other| *other != payload).count() > spare)
+        held.values().all(|payload| held.values().filter(|other| *other != payload).count() > spare)
     }
 
     /// The payment that each member is known to hold, this signer included. None if no other member has shown one.

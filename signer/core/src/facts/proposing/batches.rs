@@ -64,14 +64,9 @@ impl<R: Rules> Facts<'_, R> {
 
     /// When a fresh event has waited long enough for company.
     pub(crate) fn batch_ready_at(&self, event: &EventKey) -> Millis {
-        let Some(session) = self.events.sessions.get(event) else { return self.policy.rules.batch.wait };
-        let wait = self
-            .policy
-            .rules
-            .exits
-            .get(&session.event.source)
-            .map_or(self.policy.rules.batch.wait, |exit| exit.wait);
-        session.since.plus(wait)
+        let Policy { batch, exits, .. } = &self.policy.rules;
+        let Some(session) = self.events.sessions.get(event) else { return batch.wait };
+        session.since.plus(exits.get(&session.event.source).map_or(batch.wait, |exit| exit.wait))
     }
 
     /// Groups the fresh events that are proposed now into batches, the oldest first. An event that members refused by

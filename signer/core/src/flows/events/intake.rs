@@ -131,11 +131,9 @@ impl<R: Rules> Coordinator<R> {
             return Err(Ignored::ClosedEvent);
         }
         let taken = self.on_event(event, Some(from));
-        if taken.is_ok() {
-            self.pulled(from, key);
-        }
-        if taken.is_err() {
-            self.events.verifying.never_again(hash);
+        match taken {
+            Ok(()) => self.pulled(from, key),
+            Err(_) => self.events.verifying.never_again(hash),
         }
         taken
     }

@@ -118,14 +118,12 @@ impl<R: Rules> Coordinator<R> {
             id,
             self.archive.get(Family::Proposal, &key).expect("the proposal of an approval is never deleted"),
         );
-        self.archive
-            .get(Family::Partial, &key)
-            .into_iter()
-            .for_each(|partial| self.promises.load_partial(partial));
-        self.archive
-            .get(Family::Chain, &dead_key(&id))
-            .into_iter()
-            .for_each(|by| self.promises.set_dead(id, by));
+        if let Some(partial) = self.archive.get(Family::Partial, &key) {
+            self.promises.load_partial(partial);
+        }
+        if let Some(by) = self.archive.get(Family::Chain, &dead_key(&id)) {
+            self.promises.set_dead(id, by);
+        }
         if self.archive.has(Family::Certificate, &key) {
             self.promises.load_certificate(&id);
         }

@@ -279,12 +279,6 @@ impl Chain {
 
     /// Every accepted transaction below this DAA score is final.
     pub(crate) fn first_open(&self) -> u64 {
-        self.open
-            .first()
-            .into_iter()
-            .chain(self.unseen.first())
-            .map(|(daa_score, _)| *daa_score)
-            .min()
-            .unwrap_or(u64::MAX)
+        self.open.union(&self.unseen).next().map_or(u64::MAX, |(daa_score, _)| *daa_score)
     }
 }

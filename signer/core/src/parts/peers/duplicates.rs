@@ -66,13 +66,10 @@ impl Window {
     }
 
     fn slide(&mut self, to: u64) {
-        if to - self.highest >= WIDTH {
-            self.seen = [0; (WIDTH / 64) as usize];
-        } else {
-            for passed in self.highest + 1..=to {
-                let (word, mask) = place(passed);
-                self.seen[word] &= !mask;
-            }
+        // `WIDTH` sequences in a row cover the whole window.
+        for passed in (self.highest + 1..=to).take(WIDTH as usize) {
+            let (word, mask) = place(passed);
+            self.seen[word] &= !mask;
         }
         self.highest = to;
     }
