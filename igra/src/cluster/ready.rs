@@ -7,8 +7,7 @@ use std::{
 
 use anyhow::{Result, bail};
 use igra_config::health::ChainRead;
-use igra_crds::{SignerGroup, SignerGroupStatus};
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
+use igra_crds::{ConditionStatus, ConditionType, SignerGroup, SignerGroupStatus};
 
 use crate::{cluster::Cluster, terminal::Progress};
 
@@ -20,20 +19,10 @@ const REFUSED_FOR: Duration = Duration::from_secs(5);
 #[derive(Default)]
 struct Reads(BTreeMap<String, ChainRead>);
 
-/// Returns the group when the condition `Ready` is true for its newest specification. The time limit begins anew
-/// whenever a member has read more of the chain.
+/// Returns the group when this condition is true for its newest specification. The time limit begins anew whenever a
+/// member has read more of the chain.
 pub async fn wait(
-    cluster: &Cluster,
-    name: &str,
-    timeout: Duration,
-    progress: &Progress,
-) -> Result<SignerGroup> {
-    wait_for("Ready", cluster, name, timeout, progress).await
-}
-
-/// The same for another condition.
-pub async fn wait_for(
-    kind: &str,
+    kind: ConditionType,
     cluster: &Cluster,
     name: &str,
     timeout: Duration,
@@ -46,14 +35,13 @@ pub async fn wait_for(
         let group = cluster.groups().get(name).await?;
         let status = group.status.clone().unwrap_or_default();
         let is_current = status.observed_generation == group.metadata.generation;
-        let ready = condition(&status, kind).filter(|_| is_current);
-        if ready.is_some_and(|ready| ready.status == "True") {
+        if is_current && status.has(kind, ConditionStatus::True) {
             let members = status.ready_members.as_deref().unwrap_or("all");
             progress.done(format!("ready: {members} members"));
             return Ok(group);
         }
-        let refused = condition(&status, "Valid").filter(|valid| is_current && valid.status == "False");
-        match refused {
+        let valid = ConditionType::Valid.among(&status.conditions);
+        match valid.filter(|valid| is_current && valid.status == "False") {
             Some(valid) if refused_since.get_or_insert_with(Instant::now).elapsed() > REFUSED_FOR => {
                 bail!("the operator refuses the group: {}", valid.message)
             }
@@ -79,11 +67,6 @@ pub async fn wait_for(
     }
 }
 
-/// One condition of a group.
-pub fn condition<'a>(status: &'a SignerGroupStatus, kind: &str) -> Option<&'a Condition> {
-    status.conditions.iter().find(|condition| condition.type_ == kind)
-}
-
 fn in_words(status: &SignerGroupStatus, is_current: bool) -> String {
     if !is_current {
         return "waiting for the operator (does it run? kubectl get pods -n igra-system)".to_owned();
@@ -92,9 +75,9 @@ fn in_words(status: &SignerGroupStatus, is_current: bool) -> String {
     let waiting: Vec<String> = waiting
         .map(|member| format!("{}: {}", member.name, member.message.as_deref().unwrap_or("starting")))
         .collect();
-    match waiting.is_empty() {
-        true => condition(status, "Ready").map_or_else(String::new, |ready| ready.message.clone()),
-        false => waiting.join("; "),
+    match ConditionType::Ready.among(&status.conditions) {
+        Some(ready) if waiting.is_empty() => ready.message.clone(),
+        _ => waiting.join("; "),
     }
 }
 

@@ -10,7 +10,7 @@ use clap::Args;
 use futures::future::join_all;
 use igra_api::{GroupAnswer, Seal, SealRequest, routes};
 use igra_core::{Incomplete, StopView};
-use igra_crds::{GroupPolicy, SignerGroup, convert::group_of};
+use igra_crds::{ConditionType, GroupPolicy, SignerGroup, convert::group_of};
 use igra_group::{Digest, Group};
 use k8s_openapi::jiff::Timestamp;
 use kube::{Resource, ResourceExt};
@@ -19,7 +19,7 @@ use zeroize::Zeroizing;
 
 use crate::{
     backup::{About, Damaged, Followed, History, Hold, Place, Saved, history, hold, place, saved},
-    cluster::{Cluster, ClusterFlags, GroupName, ready::condition},
+    cluster::{Cluster, ClusterFlags, GroupName},
     connect::{Signer, group_view},
     keys::Credentials,
     terminal::{Output, Progress, in_words},
@@ -65,7 +65,7 @@ impl BackUp {
             fs::create_dir_all(&self.to).with_context(|| format!("could not make the folder {}", self.to))?;
         }
         let place = Place::open(&self.to, &group.name_any())?;
-        let valid = group.status.as_ref().and_then(|status| condition(status, "Valid"));
+        let valid = group.status.as_ref().and_then(|status| ConditionType::Valid.among(&status.conditions));
         if let Some(refused) = valid.filter(|valid| valid.status == "False") {
             progress.warn(format!("a recovery needs other resources than these: {}", refused.message));
         }

@@ -19,7 +19,7 @@ use clap::Args;
 use futures::future::try_join_all;
 use igra_api::{ErrorCode, GroupAnswer};
 use igra_core::{Awaited, Incomplete};
-use igra_crds::convert::group_of;
+use igra_crds::{ConditionType, convert::group_of};
 use igra_group::Group;
 use serde_json::json;
 
@@ -289,7 +289,8 @@ impl Moving {
                 .run(&["predecessor", "complete", "--reason", "igra move: the group is new"])
                 .await?;
         }
-        ready::wait(&new.reached.cluster, &new.name, self.timeout, progress).await.map(drop)
+        ready::wait(ConditionType::Ready, &new.reached.cluster, &new.name, self.timeout, progress).await?;
+        Ok(())
     }
 }
 

@@ -9,7 +9,7 @@ use anyhow::{Context, Result, ensure};
 use clap::{Args, Subcommand};
 use igra_config::SignedPolicy;
 use igra_crds::{
-    LocalMember, MemberSpec, SignerGroup,
+    ConditionType, LocalMember, MemberSpec, SignerGroup,
     convert::{group_of, signed_policy},
 };
 use igra_group::Digest;
@@ -20,7 +20,7 @@ use serde_json::json;
 use zeroize::Zeroizing;
 
 use crate::{
-    cluster::{Cluster, ClusterFlags, Mark, Suspension, ready::condition},
+    cluster::{Cluster, ClusterFlags, Mark, Suspension},
     connect::PodExec,
     keys::{Passphrase, member, secret_name},
     policy::{
@@ -143,9 +143,8 @@ impl Set {
             self.pin(&cluster, &group, member, &signed, &progress).await?;
         }
         let status = cluster.groups().get(&group.name_any()).await?.status.unwrap_or_default();
-        condition(&status, "OwnersRequired")
-            .filter(|it| it.status == "True")
-            .inspect(|it| eprintln!("{}.", it.message));
+        let required = ConditionType::OwnersRequired.among(&status.conditions);
+        required.filter(|it| it.status == "True").inspect(|it| eprintln!("{}.", it.message));
         if self.output == Output::Json {
             println!("{}", json!({"owners": owners, "policy": signed.hash(), "pinned": names, "left": left}));
             return Ok(());
@@ -180,8 +179,9 @@ impl Set {
             self.policy.display()
         );
         let status = group.status.clone().unwrap_or_default();
-        for kind in ["Valid", "Synced"] {
-            let found = condition(&status, kind).context("the operator has not looked at the group yet")?;
+        for kind in [ConditionType::Valid, ConditionType::Synced] {
+            let found =
+                kind.among(&status.conditions).context("the operator has not looked at the group yet")?;
             ensure!(found.status == "True", "the operator could not restart the members: {}", found.message);
         }
         Ok(())

@@ -7,11 +7,13 @@ use clap::Args;
 use igra_api::{ErrorCode, EventAnswer, EventQuery, GroupAnswer, MemberAnswer, routes};
 use igra_config::text::visible;
 use igra_core::{Says, SessionState};
-use igra_crds::{MemberStatus, SettingsState, SignerGroup, SignerGroupStatus, convert::wallet};
+use igra_crds::{
+    ConditionType, MemberStatus, SettingsState, SignerGroup, SignerGroupStatus, convert::wallet,
+};
 use serde_json::{Value, json};
 
 use crate::{
-    cluster::{Cluster, ready::condition},
+    cluster::Cluster,
     connect::{ClusterGroup, Signer, Target, first_answer, is_refusal},
     payments::{event_json, read_events, summary},
     terminal::{Output, in_words, time},
@@ -144,20 +146,22 @@ fn print_group(cluster: &Cluster, group: &SignerGroup, status: &SignerGroupStatu
     let threshold = status.threshold.as_deref().unwrap_or("?");
     let network = wallet::network(group.spec.network);
     println!("{name}: {threshold} on {network}, in namespace {}\n", cluster.namespace);
-    match condition(status, "Ready") {
+    let condition = |kind: ConditionType| kind.among(&status.conditions);
+    match condition(ConditionType::Ready) {
         // The status learns of a halt some seconds later.
         Some(ready) if ready.status == "True" && is_halted => println!("state    a member is halted"),
         Some(ready) if ready.status == "True" => println!("state    ready"),
         Some(ready) => println!("state    not ready: {}", ready.message),
         None => println!("state    the operator has not looked at it yet"),
     }
-    if let Some(bad) = condition(status, "Available").filter(|condition| condition.status == "False") {
+    if let Some(bad) = condition(ConditionType::Available).filter(|condition| condition.status == "False") {
         println!("         cannot pay: {}", bad.message);
     }
-    if let Some(policy) = condition(status, "PolicyProgrammed") {
+    if let Some(policy) = condition(ConditionType::PolicyProgrammed) {
         println!("policy   {}", policy.message);
     }
-    if let Some(owners) = condition(status, "OwnersRequired").filter(|owners| owners.status != "Unknown") {
+    if let Some(owners) = condition(ConditionType::OwnersRequired).filter(|owners| owners.status != "Unknown")
+    {
         let none = if owners.status == "True" { "" } else { "none: " };
         println!("owners   {none}{}", owners.message);
     }

@@ -57,7 +57,7 @@ impl Init {
             self.complete_history(cluster, &group, progress).await?;
         }
         if !self.timeout.is_zero() && !is_suspended && !sweeps_for_long {
-            group = ready::wait(cluster, &self.name, *self.timeout, progress).await?;
+            group = ready::wait(ConditionType::Ready, cluster, &self.name, *self.timeout, progress).await?;
         }
         let status = group.status.unwrap_or_default();
         let (mut address, mut id) = (status.address.unwrap_or_default(), status.group_id.unwrap_or_default());

@@ -5,7 +5,7 @@ use std::time::Duration;
 use anyhow::{Context, Result, anyhow};
 use igra_api::{Refusal, routes};
 use igra_core::StopView;
-use igra_crds::{GroupPolicy, SignerGroup, convert::group_of};
+use igra_crds::{ConditionType, GroupPolicy, SignerGroup, convert::group_of};
 use igra_group::Digest;
 use k8s_openapi::{api::core::v1::Secret, jiff::Timestamp};
 use kube::{Resource, ResourceExt};
@@ -121,9 +121,8 @@ impl Recovery<'_> {
             Err(_) => {
                 let status =
                     self.cluster.groups().get(&self.plan.group.name_any()).await?.status.unwrap_or_default();
-                if let Some(refused) =
-                    ready::condition(&status, "Valid").filter(|it| it.reason == "WalletTaken")
-                {
+                let valid = ConditionType::Valid.among(&status.conditions);
+                if let Some(refused) = valid.filter(|it| it.reason == "WalletTaken") {
                     return Ok(Some(format!("the operator to accept the group: {}", refused.message)));
                 }
                 let why = status.members.into_iter().find(|it| it.name == *name).and_then(|it| it.message);
@@ -255,7 +254,7 @@ impl Recovery<'_> {
         let (group, name) = (&self.plan.group, self.plan.group.name_any());
         let are_all =
             members.len() == group.spec.members.iter().filter(|member| member.local.is_some()).count();
-        let kind = if are_all { "Ready" } else { "Available" };
+        let kind = if are_all { ConditionType::Ready } else { ConditionType::Available };
         let frozen = async {
             for member in members.iter().cycle() {
                 let view = member.status("predecessor").await;
@@ -266,7 +265,7 @@ impl Recovery<'_> {
             }
         };
         tokio::select! {
-            ready = ready::wait_for(kind, self.cluster, &name, self.timeout, self.progress) => drop(ready?),
+            ready = ready::wait(kind, self.cluster, &name, self.timeout, self.progress) => drop(ready?),
             () = frozen => self.progress.warn("the group is frozen, and pays nothing until its policy lifts that"),
         }
         Ok(())
