@@ -13,10 +13,9 @@ use anyhow::{Context, Result, bail};
 use clap::Args;
 use futures::future::join_all;
 use igra_api::routes;
-use igra_core::{Ruling, Says, UnixSeconds};
+use igra_core::{Ruling, Says};
 use igra_crds::convert::group_of;
 use igra_group::Group;
-use k8s_openapi::jiff::Timestamp;
 
 use crate::{
     connect::{Signer, Target},
@@ -82,8 +81,4 @@ impl Contact {
         refusals.into_iter().for_each(|refusal| progress.warn(refusal));
         Ok(taken)
     }
-}
-
-pub fn now() -> UnixSeconds {
-    UnixSeconds(Timestamp::now().as_second().unsigned_abs())
 }

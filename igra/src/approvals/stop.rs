@@ -11,10 +11,10 @@ use igra_core::{MAX_REASON_BYTES, Says, UnixSeconds};
 use igra_tx::EventKey;
 use serde_json::json;
 
-use super::{Contact, GroupFile, KeyFile, confirmed_stops::Stop, now};
+use super::{Contact, GroupFile, KeyFile, confirmed_stops::Stop};
 use crate::{
     connect::Target,
-    terminal::{Output, Progress},
+    terminal::{Output, Progress, now},
 };
 
 const EVERY: Duration = Duration::from_millis(250);
@@ -48,7 +48,7 @@ impl StopFlags {
         event: Option<EventKey>,
         progress: &Progress,
     ) -> Result<Stop> {
-        let says = Says::Stop { time: now(), reason: self.reason.clone(), event };
+        let says = Says::Stop { time: UnixSeconds(now()), reason: self.reason.clone(), event };
         ensure!(says.is_well_formed(), "a reason has from 1 to {MAX_REASON_BYTES} bytes, in one line");
         let ruling = contact.sign(says, &self.key_file)?;
         let hash = ruling.says.hash(contact.group.id());

@@ -12,7 +12,6 @@ use igra_api::{GroupAnswer, Seal, SealRequest, routes};
 use igra_core::{Incomplete, StopView};
 use igra_crds::{ConditionType, GroupPolicy, SignerGroup, convert::group_of};
 use igra_group::{Digest, Group};
-use k8s_openapi::jiff::Timestamp;
 use kube::{Resource, ResourceExt};
 use serde_json::{Value, json};
 use zeroize::Zeroizing;
@@ -22,7 +21,7 @@ use crate::{
     cluster::{Cluster, ClusterFlags, GroupName},
     connect::{Signer, group_view},
     keys::Credentials,
-    terminal::{Output, Progress, in_words},
+    terminal::{Output, Progress, in_words, now},
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -96,7 +95,7 @@ impl BackUp {
         let members = Vec::from_iter(signers.iter().map(|signer| signer.member.clone()));
         let names = saved::names(place).await?;
         let earlier = earlier(&wallet, place, &names, &members, progress).await?;
-        let time = Timestamp::now().as_second().unsigned_abs();
+        let time = now();
         let enough = history::members_to_ask(&wallet).min(members.len());
         let views = group_view::of_those_who_answer(&mut signers, progress).await?;
         let known = earlier.as_ref().map(|it| &it.history);

@@ -8,10 +8,10 @@ use igra_core::{DenialCode, UnixSeconds};
 use serde_json::json;
 
 use crate::{
-    approvals::{Contact, GroupFile, confirmed_stops::Stop, now},
+    approvals::{Contact, GroupFile, confirmed_stops::Stop},
     connect::{Target, first_answer},
     payments::{event_json, summary},
-    terminal::{Output, time},
+    terminal::{Output, now, time},
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -37,7 +37,7 @@ pub struct Held {
 impl Held {
     pub async fn run(self) -> Result<()> {
         let mut contact = Contact::open(&self.target, &self.group_file).await?;
-        let stops = contact.stops(UnixSeconds(now().0.saturating_sub(FRESH_SECONDS)), None).await?;
+        let stops = contact.stops(UnixSeconds(now().saturating_sub(FRESH_SECONDS)), None).await?;
         let (mut held, mut after) = (Vec::new(), Some(EventQuery::held(None)));
         while let Some(query) = after.as_ref().filter(|_| held.len() < MAX_SHOWN) {
             let page = first_answer(&mut contact.signers, routes::EVENTS, query).await?;

@@ -15,7 +15,6 @@ use clap::Args;
 use futures::future::join_all;
 use igra_crds::{SignerGroup, convert::group_of};
 use igra_group::Digest;
-use k8s_openapi::jiff::Timestamp;
 use serde_json::{Value, json};
 
 use self::{keys::KeyBackups, plan::Plan, steps::Recovery, timelock::Candidate};
@@ -25,7 +24,7 @@ use crate::{
     connect::PodExec,
     keys::Passphrase,
     policy::confirmation::QUESTION,
-    terminal::{Output, Progress, confirm},
+    terminal::{Output, Progress, confirm, now},
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -189,9 +188,7 @@ Next:
         }
         let (policy, followed) = (Candidate::new(signed, self.policy.is_some()), &plan.saved.about.policies);
         policy.check_is_followed(followed)?;
-        match policy
-            .running_timelock((followed, plan.saved.about.time), Timestamp::now().as_second().unsigned_abs())
-        {
+        match policy.running_timelock((followed, plan.saved.about.time), now()) {
             Some(why) if !self.end_delay => bail!(why),
             Some(_) => Progress::new().warn("this recovery ends the timelock of the policy"),
             None => {}

@@ -44,6 +44,11 @@ pub fn as_text(cell: &str) -> String {
     parts.collect()
 }
 
+/// The present time in seconds since 1970.
+pub fn now() -> u64 {
+    Timestamp::now().as_second().unsigned_abs()
+}
+
 /// Seconds since 1970 as a date.
 pub fn time(seconds: u64) -> Timestamp {
     i64::try_from(seconds)

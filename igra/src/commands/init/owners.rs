@@ -10,7 +10,6 @@ use igra_crds::{
     GroupPolicy, SignerGroup,
     convert::{group_of, rules_of},
 };
-use k8s_openapi::jiff::Timestamp;
 use serde_json::json;
 
 use super::Init;
@@ -22,7 +21,7 @@ use crate::{
         confirmation::{Order, QUESTION, show},
         file, group_file, local_members, would_skip_timelock,
     },
-    terminal::{Output, Progress, confirm},
+    terminal::{Output, Progress, confirm, now},
 };
 
 impl Init {
@@ -85,7 +84,7 @@ impl Init {
             group: wallet.id(),
             settings: SharedSettings::of(&wallet),
             owners: owners.hash(),
-            serial: Timestamp::now().as_second().unsigned_abs(),
+            serial: now(),
             nodes: group_file::nodes_of(&group.spec),
         };
         self.write_group(group)?;

@@ -9,7 +9,6 @@ use igra_crds::{
     GroupPolicy,
     convert::{rules_as_signed, rules_of, signed_policy},
 };
-use k8s_openapi::jiff::Timestamp;
 use kube::{
     ResourceExt,
     api::{Patch, PatchParams},
@@ -19,6 +18,7 @@ use serde_json::json;
 use crate::{
     connect::ClusterGroup,
     policy::{Document, file},
+    terminal::now,
 };
 
 pub async fn policy_of(group: &ClusterGroup) -> Result<GroupPolicy> {
@@ -64,7 +64,7 @@ pub async fn draft(old: &ClusterGroup, address: &str, members: &[GroupAnswer]) -
     (draft.metadata.namespace, draft.spec.successor) =
         (Some(old.cluster.namespace.clone()), Some(address.to_owned()));
     let rules = rules_of(&draft.spec).map_err(|problem| anyhow!("{}: {}", problem.field, problem.what))?;
-    let serial = Timestamp::now().as_second().unsigned_abs().max(last.binding().serial + 1);
+    let serial = now().max(last.binding().serial + 1);
     let signed =
         SignedPolicy::new(Binding { serial, ..last.binding().clone() }, &rules, last.owners().clone());
     file::write(&file, &signed, Some(serde_yaml::to_value(draft)?))?;

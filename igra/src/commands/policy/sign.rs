@@ -7,13 +7,12 @@ use clap::Args;
 use igra_config::{Binding, Owners, PolicyFile, SIGNED_POLICY_FILE, SharedSettings, SignedPolicy, text};
 use igra_keys::ApproverKey;
 use igra_tx::Script;
-use k8s_openapi::jiff::Timestamp;
 use serde_json::json;
 
 use crate::{
     keys::personal,
     policy::{Document, describe, file, group_file},
-    terminal::{Output, confirm},
+    terminal::{Output, confirm, now},
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -237,8 +236,4 @@ fn loosens(signed: &SignedPolicy, rules: &PolicyFile, old: &SignedPolicy) -> Res
         "it is not later than the old policy, so members would refuse it"
     );
     Ok(describe::loosens((signed, rules), (old, &old.rules("the old policy".as_ref())?)))
-}
-
-fn now() -> u64 {
-    Timestamp::now().as_second().unsigned_abs()
 }

@@ -7,7 +7,7 @@ use igra_api::{Refusal, routes};
 use igra_core::StopView;
 use igra_crds::{ConditionType, GroupPolicy, SignerGroup, convert::group_of};
 use igra_group::Digest;
-use k8s_openapi::{api::core::v1::Secret, jiff::Timestamp};
+use k8s_openapi::api::core::v1::Secret;
 use kube::{Resource, ResourceExt};
 use serde_json::Value;
 use zeroize::Zeroizing;
@@ -19,7 +19,7 @@ use crate::{
     connect::{PodExec, Signer, exec, group_view},
     keys::{Credentials, Tokens, card::person},
     policy::confirmation::Order,
-    terminal::{Progress, confirm, in_words, time},
+    terminal::{Progress, confirm, in_words, now, time},
 };
 
 /// For a member's volume and image to come.
@@ -177,8 +177,8 @@ impl Recovery<'_> {
         let Some((lacks, daa_score)) = unknown else {
             return Ok(Ok(has_moved || saved.history.summary.moved));
         };
-        let now = (daa_score, Timestamp::now().as_second().unsigned_abs());
-        let when = |score| time(time_of(score, (saved.about.daa_score, saved.about.time), now));
+        let present = (daa_score, now());
+        let when = |score| time(time_of(score, (saved.about.daa_score, saved.about.time), present));
         let (from, through) = saved
             .history
             .summary

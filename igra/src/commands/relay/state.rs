@@ -6,7 +6,6 @@ use std::{
     io::{ErrorKind, Write},
     ops::{Not, Range},
     path::{Path, PathBuf},
-    time::UNIX_EPOCH,
 };
 
 use anyhow::{Context, Result, anyhow, ensure};
@@ -15,7 +14,7 @@ use igra_events::{Bytes, hyperlane::Numbered};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use crate::terminal::{Output, time};
+use crate::terminal::{Output, now, time};
 
 const FORMAT: u32 = 1;
 
@@ -96,7 +95,7 @@ pub struct StateFile {
 
 impl Pending {
     pub fn new(message: Bytes, leaf: Option<u32>, transaction: HexBytes<32>) -> Self {
-        let found = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();
+        let found = now();
         Self { message, leaf, transaction, found, waits: None, why: "it was not tried yet".to_owned() }
     }
 }
