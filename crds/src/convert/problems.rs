@@ -1,5 +1,7 @@
 //! Collects the reasons against a resource, each with the field that it is about.
 
+use std::fmt;
+
 use igra_group::TransportId;
 
 use crate::Reason;
@@ -19,6 +21,14 @@ pub struct Problem {
 /// Collects all problems, so that a user sees them together.
 #[derive(Default)]
 pub struct Problems(pub Vec<Problem>);
+
+impl fmt::Display for Problem {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: {}", self.field, self.what)
+    }
+}
+
+impl std::error::Error for Problem {}
 
 impl Problems {
     /// Adds a problem of the SignerGroup.

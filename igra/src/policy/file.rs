@@ -44,8 +44,7 @@ impl Document {
         if let Some(field) = unknown_field(&yaml["spec"], &serde_yaml::to_value(&spec)?) {
             anyhow::bail!("{}: spec{field} is not a field of a GroupPolicy", place());
         }
-        let rules =
-            rules_of(&spec).map_err(|problem| anyhow!("{}: {}: {}", place(), problem.field, problem.what))?;
+        let rules = rules_of(&spec).map_err(|problem| anyhow!("{}: {problem}", place()))?;
         let signed = signed_policy(&spec).transpose().with_context(place)?;
         Ok(Self::Resource { yaml, rules, signed: signed.map(Box::new) })
     }

@@ -78,8 +78,7 @@ impl Init {
         let wallet = group_of(&group.spec).context("these arguments give no valid group")?;
         let mut policy = self.first_policy(access)?;
         policy.metadata.namespace.clone_from(&group.metadata.namespace);
-        let rules = rules_of(&policy.spec)
-            .map_err(|problem| anyhow::anyhow!("{}: {}", problem.field, problem.what))?;
+        let rules = rules_of(&policy.spec)?;
         let binding = Binding {
             group: wallet.id(),
             settings: SharedSettings::of(&wallet),

@@ -106,7 +106,7 @@ pub async fn warnings(groups: (&ClusterGroup, &ClusterGroup), old: &[GroupAnswer
             after.loosens(&before).into_iter().map(|how| format!("the new group's policy is looser: {how}")),
         ),
         (Err(problem), _) | (_, Err(problem)) => {
-            vec![format!("the two policies cannot be compared: {}: {}", problem.field, problem.what)]
+            vec![format!("the two policies cannot be compared: {problem}")]
         }
     };
     let timelock = |spec| signed_policy(spec)?.ok()?.owners().delay.map(|delay| delay.seconds());

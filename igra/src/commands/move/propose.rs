@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use anyhow::{Context, Result, anyhow, ensure};
+use anyhow::{Context, Result, ensure};
 use igra_api::GroupAnswer;
 use igra_config::{Binding, SignedPolicy};
 use igra_crds::{
@@ -51,7 +51,7 @@ pub async fn draft(old: &ClusterGroup, address: &str, members: &[GroupAnswer]) -
         return Ok(Some(file));
     }
     // The owners would sign an editor's change together with the move.
-    rules_as_signed(&policy.spec).map_err(|problem| anyhow!("{}: {}", problem.field, problem.what))?;
+    rules_as_signed(&policy.spec)?;
     // They would also sign an older policy again that Git has put back.
     ensure!(
         members
@@ -63,7 +63,7 @@ pub async fn draft(old: &ClusterGroup, address: &str, members: &[GroupAnswer]) -
     let mut draft = GroupPolicy::new(&policy.name_any(), policy.spec);
     (draft.metadata.namespace, draft.spec.successor) =
         (Some(old.cluster.namespace.clone()), Some(address.to_owned()));
-    let rules = rules_of(&draft.spec).map_err(|problem| anyhow!("{}: {}", problem.field, problem.what))?;
+    let rules = rules_of(&draft.spec)?;
     let serial = now().max(last.binding().serial + 1);
     let signed =
         SignedPolicy::new(Binding { serial, ..last.binding().clone() }, &rules, last.owners().clone());

@@ -159,13 +159,8 @@ impl Plan {
 
 /// Somebody may have edited a signed policy before the backup, and the person must not take that edit for the owners'.
 fn rules_of(policy: &GroupPolicy) -> Result<PolicyFile> {
-    rules_as_signed(&policy.spec).map_err(|it| {
-        anyhow!(
-            "the GroupPolicy cannot be used: {}: {}. Give the right policy with --policy",
-            it.field,
-            it.what
-        )
-    })
+    rules_as_signed(&policy.spec)
+        .map_err(|it| anyhow!("the GroupPolicy cannot be used: {it}. Give the right policy with --policy"))
 }
 
 /// Fails if the group does not have all that the patch says.
