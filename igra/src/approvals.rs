@@ -54,8 +54,7 @@ impl Contact {
             group.context("the SignerGroup is not valid: name an earlier copy of it with --config")?;
         // A ruling needs no token, so a guardian without one can still stop the group.
         let token = reached.access.token().unwrap_or_default();
-        let signer = |member| Signer::of(&reached.cluster, &reached.group, member, &token);
-        let signers = reached.local().into_iter().map(signer).collect();
+        let signers = reached.signers(&reached.local(), &token);
         Ok(Self { group, signers, access: Some(reached.access) })
     }
 

@@ -59,9 +59,8 @@ impl Halt {
         let progress = Progress::new();
         let of_group =
             if all.len() > 1 { format!(" of {}", reached.group.name_any()) } else { String::new() };
-        let token = reached.access.halt_token()?;
-        let signer = |member| Signer::of(&reached.cluster, &reached.group, member, &token);
-        let (_, running) = self.halt_each(reached.local().into_iter().map(signer).collect(), &of_group).await;
+        let signers = reached.signers(&reached.local(), &reached.access.halt_token()?);
+        let (_, running) = self.halt_each(signers, &of_group).await;
         reached.warn_of_remote_members(&progress, "is not halted");
         let successor = reached.successor().await.filter(|name| !all.contains(name)).map(|name| {
             format!("the successor is not halted, and pays once the coins have moved: run this command with --group {name}")

@@ -2,6 +2,7 @@
 
 use anyhow::{Result, ensure};
 use clap::Args;
+use igra_api::client::Token;
 use igra_crds::{ConditionStatus, ConditionType, SignerGroup};
 use kube::{ResourceExt, api::ListParams};
 
@@ -68,21 +69,22 @@ impl ClusterGroup {
         Ok(local)
     }
 
-    /// The signers of these members, with the token that reads.
+    /// The signers of these members, with this token.
+    pub fn signers(&self, members: &[&str], token: &Token) -> Vec<Signer> {
+        members.iter().map(|member| Signer::of(&self.cluster, &self.group, member, token)).collect()
+    }
+
+    /// The signers of all members or the named ones, with the token that reads.
     pub fn readers(&self, named: &[String]) -> Result<Vec<Signer>> {
         let token = self.access.token()?;
-        let signer = |member| Signer::of(&self.cluster, &self.group, member, &token);
-        Ok(self.chosen(named)?.into_iter().map(signer).collect())
+        Ok(self.signers(&self.chosen(named)?, &token))
     }
 
     /// The signers of the members that are ready, with the same token.
     pub fn ready_ones(&self) -> Result<Vec<Signer>> {
-        let members =
-            self.group.status.iter().flat_map(|status| &status.members).filter(|member| member.ready);
-        let token = self.access.token()?;
-        let ready = Vec::from_iter(
-            members.map(|member| Signer::of(&self.cluster, &self.group, &member.name, &token)),
-        );
+        let members = self.group.status.iter().flat_map(|status| &status.members);
+        let names = Vec::from_iter(members.filter(|member| member.ready).map(|member| member.name.as_str()));
+        let ready = self.signers(&names, &self.access.token()?);
         ensure!(
             !ready.is_empty(),
             "no member of {0} is ready here: `igra status {0}` says why",
