@@ -163,7 +163,7 @@ impl Moving {
             let question =
                 format!("Move all coins of {0} to {address}? {0} then never pays again.", old.name);
             confirm::ask(&question, self.yes)?;
-            if propose::policy_of(&old.reached).await?.spec.successor.as_ref() != Some(address) {
+            if old.reached.policy().await?.spec.successor.as_ref() != Some(address) {
                 propose::patch(&old.reached, address).await?;
             }
             old.wait(progress, self.timeout, "to get the policy that names the successor", names_it).await?;

@@ -1,9 +1,9 @@
 //! Finds a group in the cluster, and reaches the signers of its members with this person's tokens.
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 use clap::Args;
 use igra_api::client::Token;
-use igra_crds::{ConditionStatus, ConditionType, SignerGroup};
+use igra_crds::{ConditionStatus, ConditionType, GroupPolicy, SignerGroup};
 use kube::{ResourceExt, api::ListParams};
 
 use crate::{
@@ -103,10 +103,14 @@ impl ClusterGroup {
         self.chosen(named)?.into_iter().map(signer).collect()
     }
 
+    pub async fn policy(&self) -> Result<GroupPolicy> {
+        let name = &self.group.spec.policy_ref.name;
+        self.cluster.policies().get(name).await.with_context(|| format!("could not read the policy {name}"))
+    }
+
     /// The group in this namespace that the policy names as the successor.
     pub async fn successor(&self) -> Option<String> {
-        let address =
-            self.cluster.policies().get(&self.group.spec.policy_ref.name).await.ok()?.spec.successor?;
+        let address = self.policy().await.ok()?.spec.successor?;
         let groups = self.cluster.groups().list(&ListParams::default()).await.ok()?;
         let has_it =
             |it: &SignerGroup| it.status.as_ref().and_then(|it| it.address.as_ref()) == Some(&address);

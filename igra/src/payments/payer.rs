@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeSet, path::PathBuf};
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Result, ensure};
 use clap::Args;
 use igra_api::GroupAnswer;
 use igra_config::PolicyFile;
@@ -73,13 +73,7 @@ impl PayerFlags {
         let reached = self.target.in_cluster().await?;
         let ClusterGroup { cluster, group, wallet, access } = &reached;
         let name = group.metadata.name.clone().unwrap_or_default();
-        let policy = &group.spec.policy_ref.name;
-        let resource = cluster
-            .policies()
-            .get(policy)
-            .await
-            .with_context(|| format!("could not read the policy {policy}"))?;
-        let rules = Rules::of_resource(policy, &resource.spec);
+        let rules = Rules::of_resource(&group.spec.policy_ref.name, &reached.policy().await?.spec);
         let source =
             Source::choose(&rules, self.source.as_deref(), Credentials::key(Some(access), &self.key_file)?)?;
         let signers = reached.ready_ones()?;

@@ -10,7 +10,6 @@ use igra_group::{Group, Sompi};
 use igra_keys::Backup;
 use kube::ResourceExt;
 
-use super::propose::policy_of;
 use crate::{
     connect::{ClusterGroup, group_view},
     keys::secret_name,
@@ -100,7 +99,7 @@ pub fn timelock_has_ended(old: &[GroupAnswer]) -> Result<()> {
 
 /// What a person should know before the move.
 pub async fn warnings(groups: (&ClusterGroup, &ClusterGroup), old: &[GroupAnswer]) -> Result<Vec<String>> {
-    let (before, after) = (policy_of(groups.0).await?.spec, policy_of(groups.1).await?.spec);
+    let (before, after) = (groups.0.policy().await?.spec, groups.1.policy().await?.spec);
     let mut warnings = match (rules_as_signed(&before), rules_as_signed(&after)) {
         (Ok(before), Ok(after)) => Vec::from_iter(
             after.loosens(&before).into_iter().map(|how| format!("the new group's policy is looser: {how}")),

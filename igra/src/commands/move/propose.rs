@@ -21,11 +21,6 @@ use crate::{
     terminal::now,
 };
 
-pub async fn policy_of(group: &ClusterGroup) -> Result<GroupPolicy> {
-    let name = &group.group.spec.policy_ref.name;
-    group.cluster.policies().get(name).await.with_context(|| format!("could not read the policy {name}"))
-}
-
 /// For a group without owners.
 pub async fn patch(old: &ClusterGroup, address: &str) -> Result<()> {
     let (name, patch) =
@@ -37,7 +32,7 @@ pub async fn patch(old: &ClusterGroup, address: &str) -> Result<()> {
 /// Writes the policy that the owners have to sign, unless it is there, and returns its file. `None` if the group has no
 /// owners, or if they have named the successor already.
 pub async fn draft(old: &ClusterGroup, address: &str, members: &[GroupAnswer]) -> Result<Option<PathBuf>> {
-    let policy = policy_of(old).await?;
+    let policy = old.policy().await?;
     let is_named = policy.spec.successor.as_deref() == Some(address);
     let Some(last) = signed_policy(&policy.spec).transpose()?.filter(|_| !is_named) else { return Ok(None) };
     let file = PathBuf::from(format!("{}-move.yaml", old.group.name_any()));
