@@ -288,7 +288,7 @@ impl Set {
         suspension.set(false).await?;
         let order =
             Order { signed, reason: "igra owners set", ends_delay: false, timeout: self.timeout.into() };
-        order.give(cluster, group, &name, progress).await?;
+        order.give(&beside, progress).await?;
         // A member that is halted, or whose peers are down, does not get ready.
         if !(was_ready || is_ours && others_pay) {
             return Ok(());

@@ -33,19 +33,13 @@ pub struct Order<'a> {
 
 impl Order<'_> {
     /// Repeats the order until the member runs, has this policy, and has heard from its node.
-    pub async fn give(
-        &self,
-        cluster: &Cluster,
-        group: &SignerGroup,
-        member: &str,
-        progress: &Progress,
-    ) -> Result<()> {
+    pub async fn give(&self, pod: &PodExec, progress: &Progress) -> Result<()> {
         let (began, hash, reason) =
             (Instant::now(), self.signed.hash().to_string(), format!("--reason={}", self.reason));
-        let beside = PodExec::new(cluster, group, member);
+        let member = &pod.member;
         let mut arguments = vec!["policy", "confirm", &reason, &hash];
         arguments.extend(self.ends_delay.then_some("--end-delay"));
-        while let Err(error) = beside.run(&arguments).await {
+        while let Err(error) = pod.run(&arguments).await {
             let is_lasting = LASTING.iter().any(|refusal| error.to_string().contains(refusal));
             if began.elapsed() > self.timeout || is_lasting || exec::is_forbidden(&error) {
                 bail!("{member}: {}", in_words(&error));

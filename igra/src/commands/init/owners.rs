@@ -15,6 +15,7 @@ use serde_json::json;
 use super::Init;
 use crate::{
     cluster::Cluster,
+    connect::PodExec,
     keys::{Credentials, member},
     policy::{
         Document, check_for,
@@ -156,7 +157,7 @@ Next:
             }
             match local.suspend || group.spec.suspend || order.timeout.is_zero() {
                 true => progress.warn(format!("when {} runs, give it igra policy confirm", member.name)),
-                false => order.give(cluster, group, &member.name, progress).await?,
+                false => order.give(&PodExec::new(cluster, group, &member.name), progress).await?,
             }
         }
         Ok(())

@@ -6,7 +6,7 @@ use anyhow::{Result, ensure};
 use clap::Args;
 
 use crate::{
-    cluster::ClusterFlags,
+    connect::{GroupFlags, PodExec},
     policy::{
         check_for,
         confirmation::{Order, QUESTION, show},
@@ -32,11 +32,8 @@ pub struct Confirm {
     /// Allow at once what the policy loosens, although its delay has not ended
     #[arg(long)]
     end_delay: bool,
-    /// The group [default: the only one]
-    #[arg(long, value_name = "NAME")]
-    group: Option<String>,
     #[command(flatten)]
-    target: ClusterFlags,
+    reach: GroupFlags,
     /// Do not ask
     #[arg(long)]
     yes: bool,
@@ -48,7 +45,7 @@ pub struct Confirm {
 impl Confirm {
     pub async fn run(self) -> Result<()> {
         let (signed, progress) = (file::complete(&self.policy)?, Progress::new());
-        let (cluster, group) = self.target.group(self.group.as_deref()).await?;
+        let (cluster, group) = self.reach.find().await?;
         check_for(&signed, &group)?;
         let mut missed = Vec::new();
         let members = local_members(&cluster, &group, &progress).await?;
@@ -67,7 +64,7 @@ impl Confirm {
                 ends_delay: self.end_delay,
                 timeout: self.timeout.into(),
             };
-            if let Err(error) = order.give(&cluster, &group, &member.name, &progress).await {
+            if let Err(error) = order.give(&PodExec::new(&cluster, &group, &member.name), &progress).await {
                 progress.warn(in_words(&error));
                 missed.push(member.name.clone());
             }

@@ -156,7 +156,7 @@ impl Recovery<'_> {
 
     /// Returns whether the group has moved, which it may have done after the backup. The inner error names a gap.
     pub async fn give_history(&self, members: &[PodExec]) -> Result<Result<bool>> {
-        let (Plan { saved, signed, group, .. }, mut unknown, mut has_moved) = (self.plan, None, false);
+        let (Plan { saved, signed, .. }, mut unknown, mut has_moved) = (self.plan, None, false);
         for member in members {
             let view = saved.history.give(member, &self.reason, self.timeout, self.progress).await?;
             has_moved |= view.has_moved();
@@ -171,7 +171,7 @@ impl Recovery<'_> {
                     ends_delay: false,
                     timeout: self.timeout.min(STARTS_WITHIN),
                 };
-                order.give(self.cluster, group, &member.member, self.progress).await?;
+                order.give(member, self.progress).await?;
             }
         }
         let Some((lacks, daa_score)) = unknown else {
