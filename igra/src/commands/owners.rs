@@ -92,16 +92,8 @@ struct Member {
     is_suspended: bool,
 }
 
-impl Owners {
-    pub async fn run(self) -> Result<()> {
-        match self {
-            Self::Set(set) => set.run().await,
-        }
-    }
-}
-
 impl Set {
-    async fn run(self) -> Result<()> {
+    pub async fn run(self) -> Result<()> {
         let (signed, progress) = (file::complete(&self.policy)?, Progress::new());
         let (cluster, group) = self.target.group(self.group.as_deref()).await?;
         check_for(&signed, &group)?;

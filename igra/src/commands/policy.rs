@@ -18,12 +18,3 @@ pub enum Policy {
     #[command(after_help = confirm::EXAMPLES)]
     Confirm(confirm::Confirm),
 }
-
-impl Policy {
-    pub async fn run(self) -> anyhow::Result<()> {
-        match self {
-            Self::Sign(sign) => sign.run(),
-            Self::Confirm(confirm) => confirm.run().await,
-        }
-    }
-}
