@@ -4,7 +4,11 @@ use std::{collections::BTreeMap, net::SocketAddr};
 
 use anyhow::{Context, Result};
 use axum::{Router, routing::get};
-use prometheus::{IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry, TextEncoder};
+use prometheus::{
+    IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry, TextEncoder,
+    register_int_counter_vec_with_registry, register_int_gauge_vec_with_registry,
+    register_int_gauge_with_registry,
+};
 use tokio::net::TcpListener;
 
 use super::{
@@ -55,37 +59,26 @@ pub struct Admin {
 impl Admin {
     pub async fn start(listen: Option<SocketAddr>) -> Result<Self> {
         let opts = |name: &str, help: &str| Opts::new(format!("igra_relay_{name}"), help);
+        let registry = Registry::new();
+        let gauge = |name, help| register_int_gauge_with_registry!(opts(name, help), registry);
+        let gauges =
+            |name, help, label| register_int_gauge_vec_with_registry!(opts(name, help), &[label], registry);
+        let ended = opts("ended_total", "Messages that need the relay no more.");
         let admin = Self {
             troubles: BTreeMap::new(),
-            trouble: IntGaugeVec::new(opts("trouble", "1 while the relay has this trouble."), &["kind"])?,
-            messages: IntGaugeVec::new(
-                opts("messages", "Messages that are not final, by what they wait for."),
-                &["state"],
-            )?,
-            ended: IntCounterVec::new(
-                opts("ended_total", "Messages that need the relay no more."),
-                &["result"],
-            )?,
-            behind: IntGauge::with_opts(opts(
-                "blocks_behind",
-                "Blocks that are deep enough and not read yet.",
-            ))?,
-            oldest: IntGauge::with_opts(opts(
+            trouble: gauges("trouble", "1 while the relay has this trouble.", "kind")?,
+            messages: gauges("messages", "Messages that are not final, by what they wait for.", "state")?,
+            ended: register_int_counter_vec_with_registry!(ended, &["result"], registry)?,
+            behind: gauge("blocks_behind", "Blocks that are deep enough and not read yet.")?,
+            oldest: gauge(
                 "oldest_timestamp_seconds",
                 "When the oldest payable message that is not settled was found, or 0.",
-            ))?,
-            head: IntGauge::with_opts(opts(
+            )?,
+            head: gauge(
                 "head_timestamp_seconds",
                 "The time of the origin's newest block when another one last became deep enough, or 0.",
-            ))?,
+            )?,
         };
-        let registry = Registry::new();
-        registry.register(Box::new(admin.trouble.clone()))?;
-        registry.register(Box::new(admin.messages.clone()))?;
-        registry.register(Box::new(admin.ended.clone()))?;
-        registry.register(Box::new(admin.behind.clone()))?;
-        registry.register(Box::new(admin.oldest.clone()))?;
-        registry.register(Box::new(admin.head.clone()))?;
         if let Some(address) = listen {
             let listener =
                 TcpListener::bind(address).await.with_context(|| format!("could not listen at {address}"))?;
