@@ -32,7 +32,6 @@ use self::{
     checkpoints::Location,
     compare::Standing,
     deliver::Courier,
-    members::Question,
     origin::Origin,
     scan::Scanner,
     state::{Route, State, StateFile},
@@ -237,8 +236,7 @@ impl Running {
         let route = hyperlane::Route { origin, sender, destination };
         let from = self.state.uncompared.as_ref().map_or(u32::MAX, |nonces| nonces.start);
         let has_read_all = self.scanner.behind(&self.state) == 0;
-        let question = Question { route, from, wants_all: has_read_all };
-        let asked = members::ask(&mut self.courier.signers, &mut self.away, question).await;
+        let asked = members::ask(&mut self.courier.signers, &mut self.away, route, from, has_read_all).await;
         let members = self.courier.signers.len() + self.away.len();
         let may_lie = asked.iter().flat_map(|(taken, _)| taken).any(|taken| taken.liars_tolerated > 0);
         self.lacks_urls = may_lie && self.urls.distinct() < members;

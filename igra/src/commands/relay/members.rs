@@ -17,23 +17,18 @@ const PATIENCE: Duration = Duration::from_secs(5);
 /// No further page is asked for, because a node that is still syncing lacks all of the group's messages.
 const MAX_MESSAGES: usize = 5_000;
 
-/// The messages of a route from a nonce on.
-#[derive(Clone, Copy)]
-pub struct Question {
-    pub route: Route,
-    pub from: u32,
-    /// Otherwise one page is enough.
-    pub wants_all: bool,
-}
-
+/// Asks for the messages of a route from a nonce on. Without `wants_all`, one page is enough.
+///
 /// Only those that answer stay `present`, so that one which hangs gets no delivery. Returns also why one is `away`.
 pub async fn ask(
     present: &mut Vec<Signer>,
     away: &mut Vec<Signer>,
-    question: Question,
+    route: Route,
+    from: u32,
+    wants_all: bool,
 ) -> Result<(Vec<TakenMessages>, Option<anyhow::Error>)> {
     let mut all = Vec::from_iter(present.drain(..).chain(away.drain(..)));
-    let asked = join_all(all.iter_mut().map(|signer| ask_one(signer, question))).await;
+    let asked = join_all(all.iter_mut().map(|signer| ask_one(signer, route, from, wants_all))).await;
     let (mut answers, mut failure) = (Vec::new(), None);
     for (answer, signer) in asked.into_iter().zip(all) {
         if answer.is_ok() { &mut *present } else { &mut *away }.push(signer);
@@ -57,10 +52,7 @@ pub async fn ask(
         .context(too_few))
 }
 
-async fn ask_one(
-    signer: &mut Signer,
-    Question { route, from, wants_all }: Question,
-) -> Result<TakenMessages> {
+async fn ask_one(signer: &mut Signer, route: Route, from: u32, wants_all: bool) -> Result<TakenMessages> {
     let mut taken = page(signer, route, from).await?;
     let mut asked = from;
     // Two messages may have one nonce, so a page begins with the last nonce of the one before.
