@@ -101,7 +101,7 @@ impl Recover {
         check_quorum(&plan.group, &restored.members)?;
         self.check_policy(&cluster, &plan, &restored.members).await?;
         let needed = needed_but_suspended(&plan, &restored.members)?;
-        plan.show()?;
+        plan.show();
         if !needed.is_empty() {
             eprintln!(
                 "A quorum needs members that were suspended at the time of the backup: {}.",

@@ -118,42 +118,31 @@ impl Plan {
     }
 
     /// Shows what the person agrees to. The policy may have been tightened since the backup.
-    pub fn show(&self) -> Result<()> {
+    pub fn show(&self) {
         let (Saved { about, history, .. }, by) = (&self.saved, &self.made_by);
         let nodes = local_nodes(&self.group.spec).flat_map(|(_, nodes)| nodes.iter().map(String::as_str));
         let nodes = Vec::from_iter(std::collections::BTreeSet::from_iter(nodes)).join(", ");
-        let mut lines = vec![
-            format!(
-                "The backup of {} is from {}, made with the token {by:?}.",
-                about.address,
-                time(about.time)
-            ),
-            format!(
-                "It knows {} payments. The members will ask {nodes} for later ones.",
-                history.summary.events
-            ),
-        ];
-        lines.extend(
-            about.stops.iter().map(|stop| format!("{} has {}. That holds again.", stop.by, stop.ruling.says)),
-        );
-        lines.extend(
-            about.halts.iter().map(|(member, why)| format!("{member} was halted, and will not be: {why}")),
-        );
-        lines.extend(
-            history
-                .summary
-                .moved
-                .then(|| "The group has moved to its successor, and pays nothing.".to_owned()),
-        );
-        lines.extend(
-            about.before_move.then(|| "It is older than the move, so the members will be halted.".to_owned()),
-        );
-        lines.push("The policy:".to_owned());
-        lines
-            .extend(describe::limits(&self.rules).into_iter().map(|line| format!("  {}", line.trim_start())));
-        lines.iter().for_each(|line| eprintln!("{}", lines_as_text(&line.replace('\n', " "))));
+        let say = |line: &str| eprintln!("{}", lines_as_text(&line.replace('\n', " ")));
+        let (address, made, events) = (&about.address, time(about.time), history.summary.events);
+        say(&format!("The backup of {address} is from {made}, made with the token {by:?}."));
+        say(&format!("It knows {events} payments. The members will ask {nodes} for later ones."));
+        for stop in &about.stops {
+            say(&format!("{} has {}. That holds again.", stop.by, stop.ruling.says));
+        }
+        for (member, why) in &about.halts {
+            say(&format!("{member} was halted, and will not be: {why}"));
+        }
+        if history.summary.moved {
+            say("The group has moved to its successor, and pays nothing.");
+        }
+        if about.before_move {
+            say("It is older than the move, so the members will be halted.");
+        }
+        say("The policy:");
+        for line in describe::limits(&self.rules) {
+            say(&format!("  {}", line.trim_start()));
+        }
         self.signed.iter().for_each(show);
-        Ok(())
     }
 }
 
