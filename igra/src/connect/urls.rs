@@ -6,7 +6,7 @@ use anyhow::{Context, Result, ensure};
 use clap::Args;
 use futures::future::join_all;
 use igra_api::{
-    Client,
+    Client, Identity,
     client::{Token, Url},
     routes,
 };
@@ -72,19 +72,15 @@ impl UrlFlags {
         let token = self.token()?;
         let mut all = self.signers(&token).await;
         let mut identities = join_all(all.iter_mut().map(|signer| signer.call(routes::IDENTITY, &()))).await;
-        let Some((first, wallet)) = all.iter().zip(&identities).find_map(|(signer, identity)| {
-            identity
-                .as_ref()
-                .ok()
-                .map(|it| (signer.member.clone(), Wallet { network: it.network, group: it.group }))
-        }) else {
-            return Err(identities.pop().and_then(Result::err).context("there is no --url")?.context(
-                match token {
-                    Some(_) => "no --url answers",
-                    None => "no --url answers without a token (--access names a folder with one)",
-                },
-            ));
+        let answered = all.iter().zip(&identities).find_map(|(signer, it)| Some((signer, it.as_ref().ok()?)));
+        let Some((first, &Identity { network, group, .. })) = answered else {
+            let error = identities.pop().and_then(Result::err).context("there is no --url")?;
+            return Err(error.context(match token {
+                Some(_) => "no --url answers",
+                None => "no --url answers without a token (--access names a folder with one)",
+            }));
         };
+        let (first, wallet) = (first.member.clone(), Wallet { network, group });
         let (mut present, mut silent) = (Vec::new(), Vec::new());
         for (mut signer, identity) in all.into_iter().zip(identities) {
             match identity {

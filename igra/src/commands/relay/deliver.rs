@@ -246,12 +246,10 @@ impl Courier {
             }
             self.signers.rotate_left(1);
         }
-        match (refusal, failure) {
-            (Some(refused), _) => Ok(Err(refused)),
-            (None, failure) => {
-                Err(failure.context("there is no member")?.context("no member takes messages"))
-            }
+        if let Some(refused) = refusal {
+            return Ok(Err(refused));
         }
+        Err(failure.context("there is no member")?.context("no member takes messages"))
     }
 }
 
