@@ -191,14 +191,12 @@ fn check_address(text: &str, field: &str, network: Option<Network>, problems: &m
 
 fn source(at: usize, spec: &SourceSpec, problems: &mut Problems) -> Option<SourceRule> {
     let SourceSpec { name, deadline, max_waiting, api: _, hyperlane: _, layerzero: _ } = spec;
-    check_name(name, &format!("policy.spec.sources[{at}].name"), problems);
-    let kind =
-        source_kind(spec).map_err(|what| problems.policy(format!("policy.spec.sources[{at}]"), what)).ok()?;
-    let Some(deadline_seconds) = deadline.as_deref().map_or(Some(kind.default_deadline_seconds()), seconds)
-    else {
-        let what = "deadline is a duration, for example 30s, 90m, 24h or 1h30m";
-        problems.policy(format!("policy.spec.sources[{at}].deadline"), what);
-        return None;
+    let field = format!("policy.spec.sources[{at}]");
+    check_name(name, &format!("{field}.name"), problems);
+    let kind = source_kind(spec).map_err(|what| problems.policy(&field, what)).ok()?;
+    let deadline_seconds = match deadline {
+        Some(text) => duration(text, &field, "deadline", problems)?,
+        None => kind.default_deadline_seconds(),
     };
     Some(SourceRule {
         name: name.clone(),
@@ -240,17 +238,10 @@ fn fee(spec: FeeSpec, problems: &mut Problems) -> FeeRule {
     FeeRule {
         max_sompi_per_gram: max_sompi_per_gram.map(u64::from),
         max_sompi: max.and_then(|text| kas(&text, "policy.spec.fee.max", problems)),
-        replace_after_ms: replace_after.and_then(|text| milliseconds(&text, problems)),
+        replace_after_ms: replace_after.and_then(|text| {
+            duration(&text, "policy.spec.fee", "replaceAfter", problems)?.checked_mul(1_000)
+        }),
     }
-}
-
-fn milliseconds(text: &str, problems: &mut Problems) -> Option<u64> {
-    let seconds = seconds(text);
-    if seconds.is_none() {
-        let what = "replaceAfter is a duration, for example 30s, 90m, 24h or 1h30m";
-        problems.policy("policy.spec.fee.replaceAfter", what);
-    }
-    seconds?.checked_mul(1_000)
 }
 
 fn consolidate(spec: ConsolidateSpec, problems: &mut Problems) -> ConsolidateRule {
@@ -268,11 +259,7 @@ fn consolidate(spec: ConsolidateSpec, problems: &mut Problems) -> ConsolidateRul
 fn internal_fees(spec: &InternalFeesSpec, problems: &mut Problems) -> Option<InternalFees> {
     let InternalFeesSpec { max, window } = spec;
     let max_sompi = kas(max, "policy.spec.internalFees.max", problems);
-    let seconds = seconds(window);
-    if seconds.is_none() {
-        let what = "window is a duration, for example 30s, 90m, 24h or 1h30m";
-        problems.policy("policy.spec.internalFees.window", what);
-    }
+    let seconds = duration(window, "policy.spec.internalFees", "window", problems);
     Some(InternalFees { max_sompi: max_sompi?, seconds: seconds? })
 }
 
@@ -280,6 +267,15 @@ fn internal_fees(spec: &InternalFeesSpec, problems: &mut Problems) -> Option<Int
 fn batch(spec: BatchSpec) -> BatchRule {
     let BatchSpec { most, wait_ms } = spec;
     BatchRule { most, wait_ms: wait_ms.map(u64::from) }
+}
+
+fn duration(text: &str, parent: &str, name: &str, problems: &mut Problems) -> Option<u64> {
+    let seconds = seconds(text);
+    if seconds.is_none() {
+        let what = format!("{name} is a duration, for example 30s, 90m, 24h or 1h30m");
+        problems.policy(format!("{parent}.{name}"), what);
+    }
+    seconds
 }
 
 /// Reads a duration such as `1h30m`.
