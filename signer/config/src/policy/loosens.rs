@@ -44,29 +44,21 @@ impl PolicyFile {
         let is_lower = |new: Option<u64>, old: Option<u64>| {
             new == old || new.zip(old).is_some_and(|(new, old)| new < old)
         };
+        if !is_lower(fee.max_sompi.map(|max| max.0), old.fee.max_sompi.map(|max| max.0)) {
+            found.push("the fee of a transaction may be higher".to_owned());
+        }
+        if !is_lower(fee.max_sompi_per_gram, old.fee.max_sompi_per_gram) {
+            found.push("the fee for each gram may be higher".to_owned());
+        }
+        if consolidate.is_some() && *consolidate != old.consolidate {
+            found.push("coins are consolidated at other times, which costs fees".to_owned());
+        }
         let fees = internal_fees.as_ref().zip(old.internal_fees.as_ref());
-        let changes = [
-            (
-                !is_lower(fee.max_sompi.map(|max| max.0), old.fee.max_sompi.map(|max| max.0)),
-                "the fee of a transaction may be higher",
-            ),
-            (
-                !is_lower(fee.max_sompi_per_gram, old.fee.max_sompi_per_gram),
-                "the fee for each gram may be higher",
-            ),
-            (
-                consolidate.is_some() && *consolidate != old.consolidate,
-                "coins are consolidated at other times, which costs fees",
-            ),
-            (
-                *internal_fees != old.internal_fees
-                    && !fees.is_some_and(|(new, old)| {
-                        new.max_sompi <= old.max_sompi && new.seconds >= old.seconds
-                    }),
-                "the group's own transactions may cost more fees",
-            ),
-        ];
-        found.extend(changes.into_iter().filter(|(is_so, _)| *is_so).map(|(_, what)| what.to_owned()));
+        let is_tighter =
+            fees.is_some_and(|(new, old)| new.max_sompi <= old.max_sompi && new.seconds >= old.seconds);
+        if *internal_fees != old.internal_fees && !is_tighter {
+            found.push("the group's own transactions may cost more fees".to_owned());
+        }
         let moves = successor.iter().filter(|_| *successor != old.successor);
         found.extend(moves.map(|to| format!("all coins may move to {to}, once administrators confirm it")));
         found.extend(self.restrictions_loosen(old));
