@@ -25,7 +25,6 @@ const STORED: &str = "the policy in the store";
 #[derive(Clone)]
 pub(crate) struct Pinned {
     pin: Digest,
-    group: Group,
     setting: Setting,
     /// The member's public key, by which a policy names its nodes.
     member: String,
@@ -37,7 +36,6 @@ impl Pinned {
         let me = group.members().iter().find(|member| member.name == config.member);
         Self {
             pin,
-            group: group.clone(),
             setting: Setting::of(config, group),
             member: me.map(|me| me.key.to_string()).unwrap_or_default(),
             file: config.policy_file.with_file_name(SIGNED_POLICY_FILE),
@@ -74,8 +72,10 @@ impl Pinned {
         let Ok(signed) = SignedPolicy::parse(STORED.as_ref(), file.as_bytes()) else {
             return Default::default();
         };
-        let verifier =
-            signed.rules(STORED.as_ref()).ok().and_then(|rules| Verifier::new(&self.group, &rules).ok());
+        let verifier = signed
+            .rules(STORED.as_ref())
+            .ok()
+            .and_then(|rules| Verifier::new(&self.setting.group, &rules).ok());
         (verifier, self.signed(&signed, true).nodes)
     }
 
@@ -106,15 +106,12 @@ impl Pinned {
         last: Option<&PolicySignature>,
     ) -> Result<SignedPolicy, ConfigError> {
         if content.is_empty() {
-            return Err(problem(
-                file,
-                "",
-                "there is no signed policy, and this member's key is pinned to owners".to_owned(),
-            ));
+            let what = "there is no signed policy, and this member's key is pinned to owners";
+            return Err(problem(file, "", what.to_owned()));
         }
         let signed = SignedPolicy::parse(file, content)?;
         signed
-            .check_for(&self.group, self.pin)
+            .check_for(&self.setting.group, self.pin)
             .map_err(|problem| Problem { file: file.to_owned(), ..problem })?;
         let serial = signed.binding().serial;
         match last.filter(|last| last.hash != signed.hash() && last.serial >= serial) {
