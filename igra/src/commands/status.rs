@@ -55,12 +55,12 @@ struct Inside {
 }
 
 impl Status {
-    pub async fn run(self) -> Result<()> {
+    pub async fn run(mut self) -> Result<()> {
+        self.target.group = self.name.or(self.target.group);
         if self.target.urls.are_given() {
-            return direct::show(&self.target.urls, self.output).await;
+            return direct::show(&self.target, self.output).await;
         }
-        let (cluster, group) =
-            self.target.cluster.group(self.name.as_deref().or(self.target.group.as_deref())).await?;
+        let (cluster, group) = self.target.cluster.group(self.target.group.as_deref()).await?;
         let inside =
             async { look_inside(&mut ClusterGroup::of(cluster.clone(), group.clone())?.readers(&[])?).await }
                 .await;

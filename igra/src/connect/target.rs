@@ -84,12 +84,17 @@ impl Target {
         Ok(members)
     }
 
-    /// Those that do not answer come last.
-    async fn at_urls(&self) -> Result<Members> {
+    /// See [`UrlFlags::identify`]. Warns if a group is named too.
+    pub async fn identify(&self) -> Result<(Vec<Signer>, Vec<Signer>, Wallet)> {
         if self.group.is_some() {
             Progress::new().warn("the URLs decide which group this is, and not --group");
         }
-        let (mut signers, silent, wallet) = self.urls.identify().await?;
+        self.urls.identify().await
+    }
+
+    /// Those that do not answer come last.
+    async fn at_urls(&self) -> Result<Members> {
+        let (mut signers, silent, wallet) = self.identify().await?;
         let names = silent.iter().map(|signer| signer.member.clone()).collect();
         signers.extend(silent);
         Ok(Members {

@@ -6,10 +6,10 @@ use igra_config::text::visible;
 use serde_json::json;
 
 use super::{look_inside, print_holds, print_money, print_payments};
-use crate::{connect::UrlFlags, terminal::Output};
+use crate::{connect::Target, terminal::Output};
 
-pub(super) async fn show(urls: &UrlFlags, output: Output) -> Result<()> {
-    let (mut signers, _, wallet) = urls.identify().await?;
+pub(super) async fn show(target: &Target, output: Output) -> Result<()> {
+    let (mut signers, _, wallet) = target.identify().await?;
     let inside = look_inside(&mut signers).await?;
     let GroupAnswer {
         network, address, threshold, quorum, members, state: MemberState { member, .. }, ..

@@ -46,6 +46,10 @@ async fn every_command_works_through_one_load_balancer() {
     let audit = behind.run(&format!("igra audit --member beta --payment rent {all} 2>&1")).await;
     assert!(audit.contains("the log of beta") && audit.contains("25 KAS"), "{audit}");
     behind.run(&format!("igra status {all}; igra statement {all}; {pay}")).await;
+    for group in ["other", "--group other"] {
+        let status = behind.run(&format!("igra status {group} {all} 2>&1")).await;
+        assert!(status.contains("the URLs decide which group this is"), "{group}: {status}");
+    }
     assert_eq!(behind.world.coins_of_recipient().await.len(), 1);
     // The requester's signature is enough, and every member gets the command.
     behind
