@@ -18,7 +18,7 @@ use std::sync::LazyLock;
 use axum::{
     extract::State,
     http::{
-        HeaderName, StatusCode,
+        HeaderMap, HeaderName, StatusCode,
         header::{
             CACHE_CONTROL, CONTENT_SECURITY_POLICY, REFERRER_POLICY, WWW_AUTHENTICATE, X_CONTENT_TYPE_OPTIONS,
         },
@@ -38,7 +38,7 @@ use crate::{
     api::{
         Api, Identity,
         books::in_books,
-        server::auth::{MayLook, Refused},
+        server::auth::{Refused, admit_to_page},
     },
     books::{Books, Deposit},
     date::utc_now,
@@ -63,8 +63,8 @@ static ALLOWED: LazyLock<String> = LazyLock::new(|| {
 const REFRESH_SECONDS: u8 = 15;
 
 /// Answers with the page, or with another one that says why there is none.
-pub async fn show(allowed: Result<MayLook, Refused>, State(api): State<Api>) -> Response {
-    if let Err(refused) = allowed {
+pub async fn show(State(api): State<Api>, headers: HeaderMap) -> Response {
+    if let Err(refused) = admit_to_page(&api.access, &headers) {
         return refusal(&refused);
     }
     match look(&api).await {

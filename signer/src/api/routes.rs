@@ -1,6 +1,7 @@
 //! Gives each route of `igra-api` its handler.
 
 pub(crate) mod admin_commands;
+pub(crate) mod admitted;
 pub(crate) mod audit;
 pub(crate) mod backups;
 pub(crate) mod budgets;
@@ -24,6 +25,7 @@ use std::sync::LazyLock;
 
 use axum::{
     Json, Router,
+    extract::{Request, State},
     handler::Handler,
     middleware::from_fn,
     routing::{MethodFilter, on},
@@ -31,14 +33,20 @@ use axum::{
 use igra_api::routes::{self, Callers, Route};
 use serde_json::Value;
 
-use super::{Api, server::tls};
-use crate::api::page;
+use super::{
+    Api, page,
+    server::{
+        auth::{self, Refused},
+        tls,
+    },
+};
 
 static DOCUMENT: LazyLock<Value> = LazyLock::new(igra_api::document);
 
 pub fn router() -> Router<Api> {
     let all = [
-        serve(routes::PAGE, page::show),
+        // The page also accepts a password, and shows its refusals as pages.
+        serve_unguarded(routes::PAGE, page::show),
         serve(routes::SUBMIT, events::submit),
         serve(routes::SUBMIT_SIGNED, signed_requests::submit),
         serve(routes::SIGNED_STATE, signed_request_state::look),
@@ -81,7 +89,17 @@ pub fn router() -> Router<Api> {
     all.into_iter().fold(Router::new(), Router::merge)
 }
 
+/// The handler runs only for the callers that the route names.
 fn serve<In, Out, T: 'static>(route: Route<In, Out>, handler: impl Handler<T, Api>) -> Router<Api> {
+    let callers = route.callers;
+    serve_unguarded(route, move |State(api): State<Api>, mut request: Request| async move {
+        let caller = auth::admit(&api.access, request.headers(), callers)?;
+        request.extensions_mut().insert(caller);
+        Ok::<_, Refused>(handler.call(request, api).await)
+    })
+}
+
+fn serve_unguarded<In, Out, T: 'static>(route: Route<In, Out>, handler: impl Handler<T, Api>) -> Router<Api> {
     let is_open = route.callers == Callers::Everybody;
     let handler = on(MethodFilter::try_from(route.method).expect("it is GET or POST"), handler);
     Router::new()

@@ -1,21 +1,17 @@
 //! The routes for an administrator's orders: halt the signer or clear the halt, cancel an event, give up its missing
 //! coins, say that it was paid unseen, end a quarantine, end the wait for the predecessor.
 
-use axum::{
-    Json,
-    body::Bytes,
-    extract::{Path, State},
-};
+use axum::{Json, extract::Path};
 use igra_api::{AdminRequest, ClearHalt, ErrorCode, EventAnswer, GroupAnswer, HaltAnswer};
 use igra_core::{Ignored, Input};
 use igra_tx::EventKey;
 
+use super::admitted::Admitted;
 use crate::{
     api::{
         Api,
         error::ApiError,
         routes::events::{self, event_key},
-        server::auth::{MayAdmin, MayHalt},
     },
     handle::Priority,
 };
@@ -24,12 +20,8 @@ use crate::{
 const LONGEST_REASON: usize = 500;
 
 /// Halts this signer. The answer shows nothing more of the group, because the caller may not be allowed to see it.
-pub async fn halt(
-    caller: MayHalt,
-    State(api): State<Api>,
-    body: Bytes,
-) -> Result<Json<HaltAnswer>, ApiError> {
-    let reason = with_caller(caller.caller.as_deref(), &reason(&body)?)?;
+pub async fn halt(order: Admitted) -> Result<Json<HaltAnswer>, ApiError> {
+    let (api, reason) = (&order.api, reason_of(&order)?);
     match api.handle.order(Input::Halt { reason }).await? {
         // Giving the same order twice is not an error.
         Ok(()) | Err(Ignored::Stopped) => {}
@@ -41,85 +33,51 @@ pub async fn halt(
 }
 
 /// Asks the group never to pay an event. The event ends as expired, cancelled or void, or as paid if it is too late.
-pub async fn cancel(
-    caller: MayAdmin,
-    State(api): State<Api>,
-    Path(key): Path<String>,
-    body: Bytes,
-) -> Result<Json<EventAnswer>, ApiError> {
-    let (event, by) = order_for(&api, caller.caller.as_deref(), &key, &body).await?;
+pub async fn cancel(Path(key): Path<String>, order: Admitted) -> Result<Json<EventAnswer>, ApiError> {
+    let (event, by) = order_for(&order, &key).await?;
     tracing::warn!(%event, by, "an administrator cancels an event");
-    object(&api, event, Input::Cancel { event, by }).await
+    object(&order.api, event, Input::Cancel { event, by }).await
 }
 
 /// Cancels an event that may be unknown here. It is an order of its own, so that a mistyped key in a cancel is noticed.
-pub async fn forbid(
-    caller: MayAdmin,
-    State(api): State<Api>,
-    Path(key): Path<String>,
-    body: Bytes,
-) -> Result<Json<EventAnswer>, ApiError> {
-    let (event, by) = (event_key(&key, "key")?, with_caller(caller.caller.as_deref(), &reason(&body)?)?);
+pub async fn forbid(Path(key): Path<String>, order: Admitted) -> Result<Json<EventAnswer>, ApiError> {
+    let (event, by) = (event_key(&key, "key")?, reason_of(&order)?);
     tracing::warn!(%event, by, "an administrator forbids an event");
-    object(&api, event, Input::Forbid { event, by }).await
+    object(&order.api, event, Input::Forbid { event, by }).await
 }
 
 /// The administrator vouches that the missing coins of the event's transactions never come back.
-pub async fn coins_lost(
-    caller: MayAdmin,
-    State(api): State<Api>,
-    Path(key): Path<String>,
-    body: Bytes,
-) -> Result<Json<EventAnswer>, ApiError> {
-    let (event, reason) = order_for(&api, caller.caller.as_deref(), &key, &body).await?;
+pub async fn coins_lost(Path(key): Path<String>, order: Admitted) -> Result<Json<EventAnswer>, ApiError> {
+    let (event, reason) = order_for(&order, &key).await?;
     tracing::warn!(%event, reason, "an administrator gives up the missing coins of an event");
-    obey_for(&api, event, Input::CoinsLost { event, reason }).await
+    obey_for(&order.api, event, Input::CoinsLost { event, reason }).await
 }
 
 /// The administrator says that an event was paid while the signer's node showed nothing.
-pub async fn event_paid(
-    caller: MayAdmin,
-    State(api): State<Api>,
-    Path(key): Path<String>,
-    body: Bytes,
-) -> Result<Json<EventAnswer>, ApiError> {
-    let (event, reason) = order_for(&api, caller.caller.as_deref(), &key, &body).await?;
+pub async fn event_paid(Path(key): Path<String>, order: Admitted) -> Result<Json<EventAnswer>, ApiError> {
+    let (event, reason) = order_for(&order, &key).await?;
     tracing::warn!(%event, reason, "an administrator says that an event was paid unseen");
-    obey_for(&api, event, Input::EventPaid { event, reason }).await
+    obey_for(&order.api, event, Input::EventPaid { event, reason }).await
 }
 
 /// Clears a halt, because its cause is gone. The order has the text that the administrator read, so it does not clear
 /// anything that was added after that.
-pub async fn clear_halt(
-    caller: MayAdmin,
-    State(api): State<Api>,
-    body: Bytes,
-) -> Result<Json<GroupAnswer>, ApiError> {
+pub async fn clear_halt(Admitted { api, caller, body }: Admitted) -> Result<Json<GroupAnswer>, ApiError> {
     let ClearHalt { reason, halt: read, .. } = serde_json::from_slice(&body).map_err(|_| {
         reason_missing("the body is {\"reason\": \"…\", \"halt\": \"the halt's text\"} and nothing else")
     })?;
-    let reason = with_caller(caller.caller.as_deref(), &reason)?;
+    let reason = with_caller(caller.as_deref(), &reason)?;
     obey(&api, Input::ClearHalt { reason, read }).await
 }
 
 /// The administrator vouches that the signer's records are complete.
-pub async fn release_quarantine(
-    caller: MayAdmin,
-    State(api): State<Api>,
-    body: Bytes,
-) -> Result<Json<GroupAnswer>, ApiError> {
-    let reason = with_caller(caller.caller.as_deref(), &reason(&body)?)?;
-    obey(&api, Input::ReleaseQuarantine { reason }).await
+pub async fn release_quarantine(order: Admitted) -> Result<Json<GroupAnswer>, ApiError> {
+    obey(&order.api, Input::ReleaseQuarantine { reason: reason_of(&order)? }).await
 }
 
 /// The administrator vouches that the predecessor pays nothing more, and that this signer knows what it paid.
-pub async fn release_predecessor(
-    caller: MayAdmin,
-    State(api): State<Api>,
-    body: Bytes,
-) -> Result<Json<GroupAnswer>, ApiError> {
-    let reason = with_caller(caller.caller.as_deref(), &reason(&body)?)?;
-    obey(&api, Input::ReleasePredecessor { reason }).await
+pub async fn release_predecessor(order: Admitted) -> Result<Json<GroupAnswer>, ApiError> {
+    obey(&order.api, Input::ReleasePredecessor { reason: reason_of(&order)? }).await
 }
 
 pub(crate) async fn obey(api: &Api, input: Input) -> Result<Json<GroupAnswer>, ApiError> {
@@ -132,14 +90,8 @@ pub(crate) async fn group_after_order(api: &Api) -> Result<Json<GroupAnswer>, Ap
 }
 
 /// Reads an order about one event: the event, which has to be known here, and the reason.
-async fn order_for(
-    api: &Api,
-    caller: Option<&str>,
-    key: &str,
-    body: &[u8],
-) -> Result<(EventKey, String), ApiError> {
-    let event = event_key(key, "key")?;
-    let reason = with_caller(caller, &reason(body)?)?;
+async fn order_for(order: &Admitted, key: &str) -> Result<(EventKey, String), ApiError> {
+    let (api, event, reason) = (&order.api, event_key(key, "key")?, reason_of(order)?);
     api.handle.with_priority(Priority::Order).session(event).await?.ok_or_else(ApiError::unknown_event)?;
     Ok((event, reason))
 }
@@ -164,10 +116,10 @@ pub(crate) async fn refuse_if_moved(api: &Api) -> Result<(), ApiError> {
     }
 }
 
-fn reason(body: &[u8]) -> Result<String, ApiError> {
-    let order: AdminRequest = serde_json::from_slice(body)
+fn reason_of(order: &Admitted) -> Result<String, ApiError> {
+    let AdminRequest { reason, .. } = serde_json::from_slice(&order.body)
         .map_err(|_| reason_missing("the body is {\"reason\": \"…\"} and nothing else"))?;
-    Ok(order.reason)
+    with_caller(order.caller.as_deref(), &reason)
 }
 
 /// The reason, after the name of the caller who gives it.

@@ -10,12 +10,11 @@ use igra_core::UnixSeconds;
 use serde_json::{json, value::to_raw_value};
 
 use crate::{
-    api::{Api, error::ApiError, routes::events::event_key, server::auth::MayRead},
+    api::{Api, error::ApiError, routes::events::event_key},
     audit::{Found, Line, Search, in_words},
 };
 
 pub async fn list(
-    _: MayRead,
     State(api): State<Api>,
     query: Result<Query<AuditQuery>, QueryRejection>,
 ) -> Result<Json<AuditPage>, ApiError> {

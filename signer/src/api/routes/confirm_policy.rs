@@ -1,28 +1,21 @@
 //! The route with which an administrator confirms the policy that the owners signed.
 
-use axum::{Json, body::Bytes, extract::State};
+use axum::Json;
 use igra_api::{GroupAnswer, PolicyConfirmation};
 use igra_core::{Ignored, Input};
 
 use super::{
     admin_commands::{group_after_order, with_caller},
+    admitted::Admitted,
     history::read,
 };
-use crate::api::{
-    Api,
-    error::ApiError,
-    server::auth::{AT_THE_SOCKET, IsBeside},
-};
+use crate::api::error::ApiError;
 
 /// The administrator vouches that the owners have signed no later policy than this one.
-pub async fn confirm(
-    _: IsBeside,
-    State(api): State<Api>,
-    body: Bytes,
-) -> Result<Json<GroupAnswer>, ApiError> {
+pub async fn confirm(Admitted { api, caller, body }: Admitted) -> Result<Json<GroupAnswer>, ApiError> {
     let PolicyConfirmation { hash, end_delay, reason, .. } =
         read(&body, "{\"hash\": \"…\", \"reason\": \"…\"}")?;
-    let reason = with_caller(Some(AT_THE_SOCKET), &reason)?;
+    let reason = with_caller(caller.as_deref(), &reason)?;
     let input = Input::ConfirmPolicy { hash, ends_delay: end_delay, reason };
     let refusal = match api.handle.order(input).await? {
         // Giving the same order twice is not an error.

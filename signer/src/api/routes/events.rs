@@ -1,35 +1,23 @@
 //! The routes that submit and show events.
 
-use axum::{
-    Json,
-    body::Bytes,
-    extract::{Path, Query, State, rejection::QueryRejection},
-    response::{IntoResponse, Response},
-};
+use axum::{Json, extract::{Path, Query, State, rejection::QueryRejection}, response::{IntoResponse, Response}};
 use igra_api::{ErrorCode, EventAnswer, EventPage, EventQuery, RequestQuery};
 use igra_core::{SessionView, SourceName, VerifiedEvent};
 use igra_events::Submission;
 use igra_tx::EventKey;
 
-use crate::api::{
-    Api,
-    books::in_books,
-    error::ApiError,
-    server::auth::{MayRead, MaySubmit},
-};
+use super::admitted::Admitted;
+use crate::api::{Api, books::in_books, error::ApiError};
 
 const DEFAULT_PAGE: usize = 50;
+
 /// Takes an event. Sending the same one again is harmless, and returns its state.
-pub async fn submit(caller: MaySubmit, State(api): State<Api>, body: Bytes) -> Result<Response, ApiError> {
-    let (status, receipt) = api.take(Submission::parse(&body), caller.caller.as_deref()).await?;
+pub async fn submit(Admitted { api, caller, body }: Admitted) -> Result<Response, ApiError> {
+    let (status, receipt) = api.take(Submission::parse(&body), caller.as_deref()).await?;
     Ok((status, Json(receipt)).into_response())
 }
 
-pub async fn event(
-    _: MayRead,
-    State(api): State<Api>,
-    Path(key): Path<String>,
-) -> Result<Json<EventAnswer>, ApiError> {
+pub async fn event(State(api): State<Api>, Path(key): Path<String>) -> Result<Json<EventAnswer>, ApiError> {
     explained(&api, event_key(&key, "key")?).await
 }
 
@@ -41,7 +29,6 @@ pub(crate) async fn explained(api: &Api, event: EventKey) -> Result<Json<EventAn
 }
 
 pub async fn request(
-    _: MayRead,
     State(api): State<Api>,
     query: Result<Query<RequestQuery>, QueryRejection>,
 ) -> Result<Json<EventAnswer>, ApiError> {
@@ -83,7 +70,6 @@ pub(crate) async fn answers(api: &Api, mut sessions: Vec<SessionView>) -> Vec<Ev
 
 /// Events in order of their keys.
 pub async fn list(
-    _: MayRead,
     State(api): State<Api>,
     query: Result<Query<EventQuery>, QueryRejection>,
 ) -> Result<Json<EventPage>, ApiError> {

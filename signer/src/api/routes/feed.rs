@@ -13,7 +13,7 @@ use tokio::time::{Instant, timeout_at};
 
 use super::cursor;
 use crate::{
-    api::{Api, books::in_books, error::ApiError, server::auth::MayRead},
+    api::{Api, books::in_books, error::ApiError},
     books::{Books, Excerpt, Start, Wanted},
     date,
     handle::NoAnswer,
@@ -22,8 +22,8 @@ use crate::{
 const DEFAULT_PAGE: usize = 100;
 /// In seconds. It must stay below `REQUEST_TIMEOUT`, and the example clients ask for all of it.
 const LONGEST_WAIT: u64 = 8;
+
 pub async fn list(
-    _: MayRead,
     State(api): State<Api>,
     query: Result<Query<FeedQuery>, QueryRejection>,
 ) -> Result<Json<FeedPage>, ApiError> {

@@ -3,12 +3,12 @@
 use axum::{Json, extract::State};
 use igra_api::GroupAnswer;
 
-use crate::api::{Api, Identity, error::ApiError, server::auth::MayRead};
+use crate::api::{Api, Identity, error::ApiError};
 
-pub async fn group(_: MayRead, State(api): State<Api>) -> Result<Json<GroupAnswer>, ApiError> {
+pub async fn group(State(api): State<Api>) -> Result<Json<GroupAnswer>, ApiError> {
     Ok(Json(GroupAnswer::new(api.handle.group().await?, &api.identity)))
 }
 
-pub async fn identity(_: MayRead, State(api): State<Api>) -> Json<Identity> {
+pub async fn identity(State(api): State<Api>) -> Json<Identity> {
     Json((*api.identity).clone())
 }

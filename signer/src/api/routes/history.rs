@@ -3,11 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use axum::{
-    Json,
-    body::Bytes,
-    extract::{Query, State, rejection::QueryRejection},
-};
+use axum::{Json, extract::{Query, State, rejection::QueryRejection}};
 use igra_api::{
     GroupAnswer, HistoryComplete, HistoryPage, HistoryQuery, HistoryUpload, SuccessorConfirmation,
 };
@@ -15,6 +11,7 @@ use igra_core::{Input, SourceName};
 use igra_tx::{EventKey, Script};
 use serde::Deserialize;
 
+use super::admitted::Admitted;
 use crate::api::{
     Api,
     error::ApiError,
@@ -22,20 +19,18 @@ use crate::api::{
         admin_commands::{obey, with_caller},
         events::event_key,
     },
-    server::auth::{MayAdmin, MayRead},
 };
 
 /// The events of a page without `limit`. As many also fit into the body of one request.
 const USUAL_PAGE: usize = 100;
+
 /// Allows this member to move the group's coins to the address that the policy names as successor.
 pub async fn confirm_successor(
-    caller: MayAdmin,
-    State(api): State<Api>,
-    body: Bytes,
+    Admitted { api, caller, body }: Admitted,
 ) -> Result<Json<GroupAnswer>, ApiError> {
     let SuccessorConfirmation { address, reason, .. } =
         read(&body, "{\"address\": \"kaspa:…\", \"reason\": \"…\"}")?;
-    let reason = with_caller(caller.caller.as_deref(), &reason)?;
+    let reason = with_caller(caller.as_deref(), &reason)?;
     let successor = Script::of_address(api.identity.network, &address)
         .map_err(|error| ApiError::malformed(error.to_string()).with("field", "address"))?;
     tracing::warn!(address, reason, "an administrator confirms the successor");
@@ -44,7 +39,6 @@ pub async fn confirm_successor(
 
 /// Lists what ended or came to nothing in this group, in the order of the events' keys.
 pub async fn history(
-    _: MayRead,
     State(api): State<Api>,
     query: Result<Query<HistoryQuery>, QueryRejection>,
 ) -> Result<Json<HistoryPage>, ApiError> {
@@ -74,15 +68,11 @@ pub async fn history(
 }
 
 /// Takes a page of the history of the group's predecessor, or of this group.
-pub async fn take_history(
-    caller: MayAdmin,
-    State(api): State<Api>,
-    body: Bytes,
-) -> Result<Json<GroupAnswer>, ApiError> {
+pub async fn take_history(Admitted { api, caller, body }: Admitted) -> Result<Json<GroupAnswer>, ApiError> {
     let shape =
         "{\"events\": […], \"closed\": […], \"reason\": \"…\"}, with the lists of a page of /v1/history";
     let HistoryUpload { events: ended, closed, sources, moved, reason, .. } = read(&body, shape)?;
-    let reason = with_caller(caller.caller.as_deref(), &reason)?;
+    let reason = with_caller(caller.as_deref(), &reason)?;
     tracing::warn!(
         ended = ended.len(),
         closed = closed.len(),
@@ -108,14 +98,10 @@ pub async fn take_history(
 }
 
 /// The administrator vouches that the pages were the whole history.
-pub async fn know_history(
-    caller: MayAdmin,
-    State(api): State<Api>,
-    body: Bytes,
-) -> Result<Json<GroupAnswer>, ApiError> {
+pub async fn know_history(Admitted { api, caller, body }: Admitted) -> Result<Json<GroupAnswer>, ApiError> {
     let HistoryComplete { group, through, reason, .. } =
         read(&body, "{\"through\": DAA score, \"reason\": \"…\"}")?;
-    let reason = with_caller(caller.caller.as_deref(), &reason)?;
+    let reason = with_caller(caller.as_deref(), &reason)?;
     if group == Some(api.identity.group) {
         tracing::warn!(through, reason, "an administrator vouches for the group's history");
         return obey(&api, Input::HistoryKnown { through, reason }).await;

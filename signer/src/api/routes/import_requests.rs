@@ -7,16 +7,12 @@ use igra_events::event_key;
 
 use super::history::read;
 use crate::{
-    api::{Api, books::in_books, error::ApiError, server::auth::IsBeside},
+    api::{Api, books::in_books, error::ApiError},
     handle::NoAnswer,
 };
 
 /// Nothing is paid or refused because of an imported request, so its signatures are not checked.
-pub(crate) async fn import(
-    _: IsBeside,
-    State(api): State<Api>,
-    body: Bytes,
-) -> Result<Json<ImportReceipt>, ApiError> {
+pub(crate) async fn import(State(api): State<Api>, body: Bytes) -> Result<Json<ImportReceipt>, ApiError> {
     let RequestImport { requests, .. } = read(&body, "{\"requests\": [\"…\"]}")?;
     let decode = |text: &String| borsh::from_slice(&hex::decode(text).ok()?).ok();
     let events: Option<Vec<VerifiedEvent>> = requests.iter().map(decode).collect();

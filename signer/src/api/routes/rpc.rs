@@ -1,15 +1,15 @@
 //! Answers JSON-RPC 2.0, for relayers and for clients that send many payments at once.
 
 use axum::{
-    Json,
+    Extension, Json,
     body::{Body, to_bytes},
     extract::State,
-    http::StatusCode,
+    http::{HeaderMap, StatusCode},
     response::{IntoResponse, Response},
 };
 use futures::{StreamExt, stream};
 use igra_api::{
-    ErrorCode,
+    ErrorCode, routes,
     rpc::{self, ByEvent, ByMessage, ByMessageId, ByRoute, Delivered, TakenMessages, Validators},
 };
 use igra_core::{DenialCode, SessionState};
@@ -28,7 +28,7 @@ use crate::api::{
     Api, MAX_BATCH_BYTES,
     books::{caught_up, in_books},
     error::ApiError,
-    server::auth::{MayRead, MaySubmit, Refused},
+    server::auth,
 };
 
 /// Calls of one batch that are with the loop at the same time. They share a write to the disk, and leave room in the loop's
@@ -63,9 +63,9 @@ enum Outcome {
 }
 
 pub async fn serve(
-    submitter: MaySubmit,
-    reader: Result<MayRead, Refused>,
     State(api): State<Api>,
+    Extension(auth::Caller(name)): Extension<auth::Caller>,
+    headers: HeaderMap,
     body: Body,
 ) -> Result<Response, ApiError> {
     let body = to_bytes(body, MAX_BATCH_BYTES).await.map_err(|_| {
@@ -73,7 +73,7 @@ pub async fn serve(
         ApiError::new(StatusCode::PAYLOAD_TOO_LARGE, ErrorCode::BodyTooLarge, message)
             .with("allowedBytes", MAX_BATCH_BYTES)
     })?;
-    let caller = Caller { name: submitter.caller, may_read: reader.is_ok() };
+    let caller = Caller { name, may_read: auth::admit(&api.access, &headers, routes::EVENT.callers).is_ok() };
     let Calls { is_batch, calls } = Calls::parse(&body);
     let answers: Vec<_> = calls.into_iter().map(|call| answer(&api, &caller, call)).collect();
     let answers: Vec<_> = stream::iter(answers).buffered(CONCURRENT_CALLS).collect().await;

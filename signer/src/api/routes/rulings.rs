@@ -6,7 +6,7 @@ use igra_core::{Ignored, Input, MAX_REASON_BYTES, MAX_STOPS, Ruling, Says};
 
 use super::{admin_commands::refuse_if_moved, history::read};
 use crate::{
-    api::{Api, error::ApiError, server::auth::MayRead},
+    api::{Api, error::ApiError},
     date::utc_now,
 };
 
@@ -38,7 +38,7 @@ pub(crate) async fn take(State(api): State<Api>, body: Bytes) -> Result<Json<Rul
     }
 }
 
-pub(crate) async fn list(_: MayRead, State(api): State<Api>) -> Result<Json<Stops>, ApiError> {
+pub(crate) async fn list(State(api): State<Api>) -> Result<Json<Stops>, ApiError> {
     stops(&api).await.map(Json)
 }
 

@@ -3,9 +3,9 @@
 use axum::{Json, body::Bytes, extract::State, http::StatusCode};
 use igra_api::{Compaction, ErrorCode, StoreCopy};
 
-use crate::api::{Api, error::ApiError, server::auth::IsBeside};
+use crate::api::{Api, error::ApiError};
 
-pub async fn back_up(_: IsBeside, State(api): State<Api>, body: Bytes) -> Result<Json<StoreCopy>, ApiError> {
+pub async fn back_up(State(api): State<Api>, body: Bytes) -> Result<Json<StoreCopy>, ApiError> {
     let StoreCopy { folder, .. } = serde_json::from_slice(&body)
         .ok()
         .filter(|order: &StoreCopy| order.folder.is_absolute())
@@ -16,7 +16,7 @@ pub async fn back_up(_: IsBeside, State(api): State<Api>, body: Bytes) -> Result
     }
 }
 
-pub async fn compact(_: IsBeside, State(api): State<Api>) -> Result<Json<Compaction>, ApiError> {
+pub async fn compact(State(api): State<Api>) -> Result<Json<Compaction>, ApiError> {
     api.handle.compact().await?;
     Ok(Json(Compaction::new(true)))
 }

@@ -1,25 +1,21 @@
 //! The route with which an administrator says that ids were not paid in the history that this signer lacks.
 
-use axum::{Json, body::Bytes, extract::State};
+use axum::Json;
 use igra_api::{GroupAnswer, UnpaidIds};
 use igra_core::{Ignored, Input, SourceName};
 use igra_events::{VerifyCode, limits::ID_BYTES};
 
-use super::admin_commands::{group_after_order, nothing_to_do, with_caller};
-use crate::{
-    api::{Api, error::ApiError, server::auth::MayAdmin},
-    handle::Priority,
+use super::{
+    admin_commands::{group_after_order, nothing_to_do, with_caller},
+    admitted::Admitted,
 };
+use crate::{api::error::ApiError, handle::Priority};
 
 /// Takes the order. Giving it twice is not an error.
-pub async fn take(
-    caller: MayAdmin,
-    State(api): State<Api>,
-    body: Bytes,
-) -> Result<Json<GroupAnswer>, ApiError> {
+pub async fn take(Admitted { api, caller, body }: Admitted) -> Result<Json<GroupAnswer>, ApiError> {
     let UnpaidIds { reason, source, ids, .. } = serde_json::from_slice(&body)
         .map_err(|error| ApiError::malformed(error.to_string()).with("field", "body"))?;
-    let reason = with_caller(caller.caller.as_deref(), &reason)?;
+    let reason = with_caller(caller.as_deref(), &reason)?;
     if ids.is_empty() || !ids.iter().all(|id| is_id(id)) {
         let message =
             format!("name at least one id; each has 1 to {ID_BYTES} visible ASCII characters, no blanks");

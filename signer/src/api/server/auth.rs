@@ -1,22 +1,20 @@
 //! Decides whether a caller may do what it asks for, by its bearer token. Tokens are compared in constant time.
 
 use axum::{
-    extract::FromRequestParts,
     http::{
         HeaderMap, StatusCode,
         header::{AUTHORIZATION, WWW_AUTHENTICATE},
-        request::Parts,
     },
     response::{IntoResponse, Response},
 };
 use base64::{Engine, prelude::BASE64_STANDARD};
-use igra_api::ErrorCode;
+use igra_api::{ErrorCode, routes::Callers};
 use igra_config::{Role, TokenEntry, TokenHash, TokensFile};
 use subtle::ConstantTimeEq;
 use tokio::sync::watch;
 use zeroize::Zeroizing;
 
-use crate::api::{Api, error::ApiError};
+use crate::api::error::ApiError;
 
 /// The callers that an API accepts.
 #[derive(Clone)]
@@ -36,7 +34,7 @@ pub enum Access {
 }
 
 /// The name under which orders over the socket are recorded. `igra move` knows its own halt by it.
-pub(crate) const AT_THE_SOCKET: &str = "console";
+const AT_THE_SOCKET: &str = "console";
 
 /// The tokens that one member accepts, as hashes.
 pub struct Tokens(Vec<TokenEntry>);
@@ -61,91 +59,29 @@ impl Tokens {
     }
 }
 
-/// A caller who may send events.
-pub struct MaySubmit {
-    /// The name of the caller's token. `None` if no token is needed.
-    pub caller: Option<String>,
+/// The name of an admitted caller's token. `None` if no token is needed.
+#[derive(Clone)]
+pub struct Caller(pub Option<String>);
+
+/// Checks that a request comes from one of these callers.
+pub fn admit(access: &Access, headers: &HeaderMap, callers: Callers) -> Result<Caller, Refused> {
+    match (callers, access) {
+        (Callers::Everybody, _) => Ok(None),
+        (Callers::With(role), _) => admit_token(access, bearer(headers), role),
+        (Callers::AtTheSocket, Access::Socket) => Ok(Some(AT_THE_SOCKET.to_owned())),
+        _ => Err(Refused::Elsewhere),
+    }
+    .map(Caller)
 }
 
-/// A caller who may look.
-pub struct MayRead {
-    /// The name of the caller's token. `None` if no token is needed.
-    pub caller: Option<String>,
-}
-
-/// A caller who may see the group's page. The token comes as programs send it, or as a password from a browser.
+/// Checks that a caller may see the group's page. The token comes as programs send it, or as a password from a browser.
 ///
 /// Once somebody has typed a password, the browser adds it to every request to this address, even if another website
 /// causes the request. So a password counts only for this page, which takes no orders.
-pub struct MayLook;
-
-/// A caller who may halt this signer.
-pub struct MayHalt {
-    /// The name of the caller's token. `None` if no token is needed.
-    pub caller: Option<String>,
-}
-
-/// A caller who may give orders.
-pub struct MayAdmin {
-    /// The name of the caller's token. `None` if no token is needed.
-    pub caller: Option<String>,
-}
-
-/// A caller beside the signer, who can change its files anyway.
-pub struct IsBeside;
-
-impl FromRequestParts<Api> for IsBeside {
-    type Rejection = Refused;
-
-    async fn from_request_parts(_: &mut Parts, api: &Api) -> Result<Self, Refused> {
-        if matches!(api.access, Access::Socket) { Ok(Self) } else { Err(Refused::Elsewhere) }
-    }
-}
-
-impl FromRequestParts<Api> for MaySubmit {
-    type Rejection = Refused;
-
-    async fn from_request_parts(parts: &mut Parts, api: &Api) -> Result<Self, Refused> {
-        Ok(Self { caller: admit(api, &parts.headers, Role::Submit)? })
-    }
-}
-
-impl FromRequestParts<Api> for MayRead {
-    type Rejection = Refused;
-
-    async fn from_request_parts(parts: &mut Parts, api: &Api) -> Result<Self, Refused> {
-        Ok(Self { caller: admit(api, &parts.headers, Role::Read)? })
-    }
-}
-
-impl FromRequestParts<Api> for MayLook {
-    type Rejection = Refused;
-
-    async fn from_request_parts(parts: &mut Parts, api: &Api) -> Result<Self, Refused> {
-        let password = password(&parts.headers);
-        let token = password.as_ref().map(|password| password.as_slice());
-        admit_token(&api.access, token.or(bearer(&parts.headers)), Role::Read).map(|_| Self)
-    }
-}
-
-impl FromRequestParts<Api> for MayHalt {
-    type Rejection = Refused;
-
-    async fn from_request_parts(parts: &mut Parts, api: &Api) -> Result<Self, Refused> {
-        Ok(Self { caller: admit(api, &parts.headers, Role::Halt)? })
-    }
-}
-
-impl FromRequestParts<Api> for MayAdmin {
-    type Rejection = Refused;
-
-    async fn from_request_parts(parts: &mut Parts, api: &Api) -> Result<Self, Refused> {
-        Ok(Self { caller: admit(api, &parts.headers, Role::Admin)? })
-    }
-}
-
-fn admit(api: &Api, headers: &HeaderMap, role: Role) -> Result<Option<String>, Refused> {
-    admit_token(&api.access, bearer(headers), role)
+pub fn admit_to_page(access: &Access, headers: &HeaderMap) -> Result<(), Refused> {
+    let password = password(headers);
+    let token = password.as_ref().map(|password| password.as_slice());
+    admit_token(access, token.or(bearer(headers)), Role::Read).map(drop)
 }
 
 fn admit_token(access: &Access, token: Option<&[u8]>, role: Role) -> Result<Option<String>, Refused> {
@@ -200,32 +136,27 @@ pub enum Refused {
 
 impl IntoResponse for Refused {
     fn into_response(self) -> Response {
-        match self {
+        let error = match self {
             Self::Unknown => {
                 let message = "a bearer token of this signer is needed";
                 let error = ApiError::new(StatusCode::UNAUTHORIZED, ErrorCode::Unauthorized, message);
-                ([(WWW_AUTHENTICATE, "Bearer")], error).into_response()
+                return ([(WWW_AUTHENTICATE, "Bearer")], error).into_response();
             }
-            Self::Role(role) => ApiError::lacks_role(role).into_response(),
-            Self::Nobody => {
-                let message = "this signer has no tokens, so nobody may give it orders over the network: run igra-signer \
-                               beside the signer, or set api.auth to tokens";
-                ApiError::forbidden(message).into_response()
-            }
-            Self::Elsewhere => {
-                let message = "only igra-signer beside the signer may do this";
-                ApiError::forbidden(message).into_response()
-            }
-            Self::Owned => {
-                let message = "this member has owners, so it accepts no admin token. The policy's `administrators` can cancel \
-                               and resume with signed commands; other commands need igra-signer in the member's pod";
-                ApiError::forbidden(message).into_response()
-            }
+            Self::Role(role) => ApiError::lacks_role(role),
+            Self::Nobody => ApiError::forbidden(
+                "this signer has no tokens, so nobody may give it orders over the network: run igra-signer beside the \
+                 signer, or set api.auth to tokens",
+            ),
+            Self::Elsewhere => ApiError::forbidden("only igra-signer beside the signer may do this"),
+            Self::Owned => ApiError::forbidden(
+                "this member has owners, so it accepts no admin token. The policy's `administrators` can cancel and \
+                 resume with signed commands; other commands need igra-signer in the member's pod",
+            ),
             Self::Closed => {
                 let message = "the signer cannot read its tokens, so its API is closed; its /health says why";
                 ApiError::new(StatusCode::SERVICE_UNAVAILABLE, ErrorCode::TokensUnreadable, message)
-                    .into_response()
             }
-        }
+        };
+        error.into_response()
     }
 }

@@ -1,0 +1,24 @@
+//! A POST request whose caller the router has admitted.
+
+use axum::{
+    body::Bytes,
+    extract::{FromRequest, Request, rejection::BytesRejection},
+};
+
+use crate::api::{Api, server::auth::Caller};
+
+pub struct Admitted {
+    pub api: Api,
+    /// The name of the caller's token. `None` if no token is needed.
+    pub caller: Option<String>,
+    pub body: Bytes,
+}
+
+impl FromRequest<Api> for Admitted {
+    type Rejection = BytesRejection;
+
+    async fn from_request(mut request: Request, api: &Api) -> Result<Self, BytesRejection> {
+        let Caller(caller) = request.extensions_mut().remove().expect("the router has admitted the caller");
+        Ok(Self { api: api.clone(), caller, body: Bytes::from_request(request, api).await? })
+    }
+}
