@@ -7,9 +7,13 @@ use std::{
 };
 
 use anyhow::{Context, ensure};
-use clap::{Args, ValueEnum};
+use clap::{
+    Args,
+    builder::{PossibleValuesParser, TypedValueParser},
+};
 use igra_config::{Role, TokenEntry, TokenHash, TokensFile};
 use igra_keys::new_token;
+use strum::VariantNames;
 
 use crate::cli::{Output, connect::read_token};
 
@@ -32,8 +36,8 @@ pub struct NewToken {
     #[arg(long, value_name = "NAME")]
     name: String,
     /// Roles: what the token may do
-    #[arg(long, value_enum, value_name = "ROLE", value_delimiter = ',', required = true)]
-    role: Vec<MayDo>,
+    #[arg(long, value_parser = roles(), value_name = "ROLE", value_delimiter = ',', required = true)]
+    role: Vec<Role>,
     /// The only member that accepts it; a token of role admin needs one
     #[arg(long, value_name = "MEMBER", required_if_eq("role", "admin"))]
     member: Option<String>,
@@ -47,21 +51,12 @@ pub struct NewToken {
     output: Output,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-enum MayDo {
-    Submit,
-    Read,
-    Halt,
-    Admin,
-}
-
 impl NewToken {
     pub fn run(self) -> anyhow::Result<()> {
-        let Self { name, role, member, existing, add_to: file, output } = self;
+        let Self { name, role: roles, member, existing, add_to: file, output } = self;
         let token = if existing { read_token(Path::new("-"))? } else { new_token() };
         let least = TokensFile::LEAST_TOKEN_BYTES;
         ensure!(token.len() >= least, "a token has at least {least} characters");
-        let roles = role.into_iter().map(Role::from).collect();
         let entry =
             TokenEntry { name, member, hash: TokenHash::of(token.as_bytes()), roles, in_clear: false };
         if let Some(file) = &file {
@@ -82,6 +77,10 @@ impl NewToken {
     }
 }
 
+fn roles() -> impl TypedValueParser<Value = Role> {
+    PossibleValuesParser::new(Role::VARIANTS).try_map(|name| serde_json::from_value(name.into()))
+}
+
 /// Adds an entry at the end of a file. A file that signers would refuse is left as it was.
 fn add(entry: &TokenEntry, file: &Path) -> anyhow::Result<()> {
     let mut text = match fs::read_to_string(file) {
@@ -97,17 +96,6 @@ fn add(entry: &TokenEntry, file: &Path) -> anyhow::Result<()> {
     fs::write(&unfinished, text)
         .and_then(|()| fs::rename(&unfinished, file))
         .with_context(|| format!("could not write {}", file.display()))
-}
-
-impl From<MayDo> for Role {
-    fn from(role: MayDo) -> Self {
-        match role {
-            MayDo::Submit => Self::Submit,
-            MayDo::Read => Self::Read,
-            MayDo::Halt => Self::Halt,
-            MayDo::Admin => Self::Admin,
-        }
-    }
 }
 
 #[cfg(test)]
