@@ -1,13 +1,12 @@
 //! Collects the reasons against a resource, each with the field that it is about.
 
-use std::fmt;
-
 use igra_group::TransportId;
 
 use crate::Reason;
 
 /// One thing that is wrong with a group, and the field where it is.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{field}: {what}")]
 pub struct Problem {
     /// The path from the resource's root, for example `spec.members[1].publicKey`. A field of the GroupPolicy begins
     /// with `policy.spec`.
@@ -21,14 +20,6 @@ pub struct Problem {
 /// Collects all problems, so that a user sees them together.
 #[derive(Default)]
 pub struct Problems(pub Vec<Problem>);
-
-impl fmt::Display for Problem {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}", self.field, self.what)
-    }
-}
-
-impl std::error::Error for Problem {}
 
 impl Problems {
     /// Adds a problem of the SignerGroup.

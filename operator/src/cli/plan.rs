@@ -46,7 +46,7 @@ fn one(group: &SignerGroup, policies: &[GroupPolicy], signer_image: &str) -> any
     // It is not known here which images the operator in the cluster allows.
     let images = SignerImages::only(group.spec.image.as_deref().unwrap_or(signer_image));
     let valid = validate(group, policy, &images).map_err(|problems| {
-        let lines = problems.iter().map(|problem| format!("\n  {}: {}", problem.field, problem.what));
+        let lines = problems.iter().map(|problem| format!("\n  {problem}"));
         anyhow::anyhow!("SignerGroup {} is invalid:{}", group.name_any(), lines.collect::<String>())
     })?;
     let mut text = head(&valid);

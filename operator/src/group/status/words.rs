@@ -3,8 +3,7 @@
 use crate::group::{members::Line, validate::Problem};
 
 pub(crate) fn words(problems: &[Problem]) -> String {
-    let each = problems.iter().map(|problem| format!("{}: {}", problem.field, problem.what));
-    each.collect::<Vec<_>>().join("; ")
+    Vec::from_iter(problems.iter().map(Problem::to_string)).join("; ")
 }
 
 /// The names of these members, if there are any.
