@@ -27,8 +27,7 @@ impl<R: Rules> Facts<'_, R> {
     }
 
     pub(crate) fn waiting_after(&self, told: Option<EventKey>) -> BTreeSet<EventKey> {
-        let from = told.map_or(Bound::Unbounded, Bound::Excluded);
-        self.events.waiting.range((from, Bound::Unbounded)).take(MAX_DIGEST_ENTRIES).copied().collect()
+        self.events.waiting.range(keys_after(told)).take(MAX_DIGEST_ENTRIES).copied().collect()
     }
 
     /// Digests of only these events. A digest covers every event in its range, so each run of neighbours gets its own.
@@ -139,9 +138,8 @@ impl<R: Rules> Facts<'_, R> {
         }
         let mut digests = self.runs(&self.waiting_after(places.waiting), false);
         let told = digests.last().map(|digest| digest.to);
-        places.waiting = told.filter(|told| {
-            self.events.waiting.range((Bound::Excluded(*told), Bound::Unbounded)).next().is_some()
-        });
+        places.waiting =
+            told.filter(|told| self.events.waiting.range(keys_after(Some(*told))).next().is_some());
         if places.waiting.is_some() {
             return digests;
         }
@@ -156,13 +154,12 @@ impl<R: Rules> Facts<'_, R> {
     }
 
     fn session_after(&self, event: EventKey) -> Option<EventKey> {
-        self.open_keys((Bound::Excluded(event), Bound::Unbounded), 1).first().copied()
+        self.open_keys(keys_after(Some(event)), 1).first().copied()
     }
 
     /// Events of accepted transactions that are not settled. It continues where the last exchange ended.
     fn unsettled_next(&self, place: &mut Option<(u64, TransactionId)>) -> BTreeSet<EventKey> {
-        let mut rest =
-            self.chain.unsettled.range((place.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded));
+        let mut rest = self.chain.unsettled.range(keys_after(*place));
         let mut events = BTreeSet::new();
         let last = rest.by_ref().copied().find(|(_, id)| {
             let named = self.chain.accepted.get(id).map(events_of).unwrap_or_default();

@@ -1,6 +1,6 @@
 //! Keeps the progress of the regular exchange, in which members tell each other what they have.
 
-use std::{mem::take, ops::Bound};
+use std::mem::take;
 
 use crate::prelude::*;
 
@@ -54,9 +54,8 @@ impl CatchUp {
 
     /// The contradicted events to ask about now. The next exchange continues after them.
     pub(crate) fn next_contradicted(&mut self, all: &BTreeSet<EventKey>) -> Vec<EventKey> {
-        let after = self.contradicted.map_or(Bound::Unbounded, Bound::Excluded);
         let next: Vec<EventKey> =
-            all.range((after, Bound::Unbounded)).take(MAX_CONTRADICTIONS_ASKED).copied().collect();
+            all.range(keys_after(self.contradicted)).take(MAX_CONTRADICTIONS_ASKED).copied().collect();
         self.contradicted = next.last().copied().filter(|_| next.len() == MAX_CONTRADICTIONS_ASKED);
         next
     }

@@ -3,7 +3,7 @@
 //! A ruling is kept until its event has ended, also while no policy counts it. So a stop is in force again if a policy that
 //! lifted it is replaced.
 
-use std::{ops::Bound, sync::Arc};
+use std::sync::Arc;
 
 use igra_group::{Digest, GroupId};
 
@@ -82,8 +82,7 @@ impl Rulings {
 
     /// The next rulings on events, so that the regular exchanges send all of them in turn.
     pub(crate) fn next_to_send(&mut self, most: usize) -> Vec<RulingId> {
-        let after = self.last_sent.as_ref().map_or(Bound::Unbounded, Bound::Excluded);
-        let later = self.all.range((after, Bound::Unbounded)).map(|(id, _)| id);
+        let later = self.all.range(keys_after(self.last_sent.as_ref())).map(|(id, _)| id);
         let next: Vec<RulingId> = later.filter(|id| id.event.is_some()).take(most).cloned().collect();
         self.last_sent = next.last().filter(|_| next.len() == most).cloned();
         next
