@@ -9,21 +9,8 @@ use serde::{Deserialize, Serialize};
 pub const SOMPI_PER_KAS: u64 = 100_000_000;
 
 /// An amount in sompi. Displayed in KAS with up to eight decimals; written in files as integer sompi.
-#[derive(
-    Clone,
-    Copy,
-    Debug,
-    Default,
-    PartialEq,
-    Eq,
-    PartialOrd,
-    Ord,
-    Hash,
-    Serialize,
-    Deserialize,
-    BorshSerialize,
-    BorshDeserialize
-)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Serialize, Deserialize, BorshSerialize, BorshDeserialize)]
 #[serde(transparent)]
 pub struct Sompi(pub u64);
 

@@ -16,20 +16,8 @@ pub const MINIMUM_SOMPI_PER_GRAM: u64 = 100;
 
 /// The place where a coin was made. It is ordered by the bytes of the transaction id, then by index. Inputs are in this
 /// order.
-#[derive(
-    Clone,
-    Copy,
-    Debug,
-    PartialEq,
-    Eq,
-    PartialOrd,
-    Ord,
-    Hash,
-    Serialize,
-    Deserialize,
-    BorshSerialize,
-    BorshDeserialize
-)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Serialize, Deserialize, BorshSerialize, BorshDeserialize)]
 pub struct Outpoint {
     /// The transaction that made the coin.
     pub transaction: TransactionId,

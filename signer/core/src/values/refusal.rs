@@ -5,13 +5,8 @@ use strum::{IntoStaticStr, VariantNames};
 
 /// Why a proposal was refused. The code is sent to peers, so names and order must not change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[derive(
-    schemars::JsonSchema,
-    serde::Serialize,
-    serde::Deserialize,
-    borsh::BorshSerialize,
-    borsh::BorshDeserialize
-)]
+#[derive(schemars::JsonSchema, serde::Serialize, serde::Deserialize)]
+#[derive(borsh::BorshSerialize, borsh::BorshDeserialize)]
 #[serde(rename_all = "snake_case")]
 #[derive(IntoStaticStr, VariantNames)]
 #[strum(serialize_all = "snake_case")]

@@ -1,6 +1,10 @@
 //! The routes that submit and show events.
 
-use axum::{Json, extract::{Path, Query, State, rejection::QueryRejection}, response::{IntoResponse, Response}};
+use axum::{
+    Json,
+    extract::{Path, Query, State, rejection::QueryRejection},
+    response::{IntoResponse, Response},
+};
 use igra_api::{ErrorCode, EventAnswer, EventPage, EventQuery, RequestQuery};
 use igra_core::{SessionView, SourceName, VerifiedEvent};
 use igra_events::Submission;

@@ -3,7 +3,10 @@
 
 use std::collections::BTreeSet;
 
-use axum::{Json, extract::{Query, State, rejection::QueryRejection}};
+use axum::{
+    Json,
+    extract::{Query, State, rejection::QueryRejection},
+};
 use igra_api::{
     GroupAnswer, HistoryComplete, HistoryPage, HistoryQuery, HistoryUpload, SuccessorConfirmation,
 };
