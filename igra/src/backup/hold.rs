@@ -1,4 +1,5 @@
-//! The halts that keep members from paying until they know what was cancelled before a move or a recovery.
+//! The halts that keep members from paying until they know what was cancelled before a move or a recovery, and
+//! have the owners' newest policy.
 
 use anyhow::{Result, bail};
 use igra_api::{GroupAnswer, MemberState};
@@ -36,6 +37,7 @@ impl Hold {
         [Self::BeforeMove, Self::AfterRecovery].into_iter().find(|hold| hold.is_only_halt_of(view))
     }
 
+    /// A reason that names an [`AwaitedPolicy`] does not count as another halt.
     pub fn is_only_halt_of(self, view: &MemberState) -> bool {
         let others = reasons(view).filter(|reason| AwaitedPolicy::parse(reason).is_none());
         others.map(|reason| reason.strip_prefix(AT_THE_SOCKET)).eq([Some(self.reasons().0)])
@@ -45,10 +47,12 @@ impl Hold {
         member.run(&["halt", "--reason", self.reasons().0]).await
     }
 
+    /// Fails if the member lacks its policy, or has got another halt since the caller looked.
     pub async fn lift(self, member: &PodExec) -> Result<()> {
-        let mut view = member.status("halt").await?;
-        view.signed_policy = member.status("policy").await?.signed_policy;
-        AwaitedPolicy::check(&member.member, &view)?;
+        let view = AwaitedPolicy::check_at(member).await?;
+        if let Some(halt) = view.halt.as_ref().filter(|_| !self.is_only_halt_of(&view)) {
+            bail!("{} stays halted: {}", member.member, halt.text);
+        }
         member.run(&["halt", "clear", "--reason", self.reasons().1]).await
     }
 
@@ -89,14 +93,26 @@ impl AwaitedPolicy {
         member.run(&["halt", "--reason", &self.reason()]).await
     }
 
-    /// Fails if the member's halt names a policy that has not arrived.
+    /// Fails if the member's halt names a policy that has not arrived. Only the last one counts, so that another run of
+    /// `igra recover` can correct it.
     pub fn check(member: &str, view: &MemberState) -> Result<()> {
-        match reasons(view).filter_map(Self::parse).find(|it| !it.is_met_by(view.signed_policy.as_ref())) {
-            Some(awaited) => {
-                bail!("{member} waits for the owners' policy after a recovery: {}", awaited.reason())
-            }
-            None => Ok(()),
-        }
+        let last = reasons(view).filter_map(Self::parse).last();
+        let Some(awaited) = last.filter(|it| !it.is_met_by(view.signed_policy.as_ref())) else {
+            return Ok(());
+        };
+        bail!(
+            "{member} waits for the owners' policy after a recovery: {}. If they have signed a later one, run igra \
+             recover again with its hash in --await-policy",
+            awaited.reason()
+        )
+    }
+
+    /// The same in a pod. Returns the member's halt and policy.
+    pub async fn check_at(member: &PodExec) -> Result<MemberState> {
+        let signed_policy = member.status("policy").await?.signed_policy;
+        let mut view = member.status("halt").await?;
+        view.signed_policy = signed_policy;
+        Self::check(&member.member, &view).map(|()| view)
     }
 
     fn reason(self) -> String {
@@ -112,6 +128,7 @@ impl AwaitedPolicy {
     }
 }
 
+/// The core joins the reasons of a halt in this way, in every release.
 fn reasons(view: &MemberState) -> impl Iterator<Item = &str> {
     view.halt.iter().flat_map(|halt| halt.text.split("; "))
 }
@@ -142,6 +159,26 @@ mod tests {
         assert!(with("halt_cleared", "console: igra move"));
         assert!(!with("halt_cleared", "console: igra move, after a recovery"));
         assert!(!with("halt_cleared", "console: practice") && !with("ended_elsewhere", "console: igra move"));
+    }
+
+    #[test]
+    fn only_the_last_awaited_policy_keeps_a_member_halted() {
+        let [old, wrong, newest] = [1, 2, 3].map(|byte| Digest([byte; 32]));
+        let member = |awaited: &[AwaitedPolicy], hash: Digest| {
+            let hold = Hold::AfterRecovery.reasons().0.to_owned();
+            let reasons =
+                awaited.iter().map(|it| it.reason()).chain([hold]).map(|it| format!("console: {it}"));
+            view(json!({
+                "halt": {"cause": "administrator", "since": 1, "text": Vec::from_iter(reasons).join("; ")},
+                "signedPolicy": {"owners": old, "serial": 1, "hash": hash, "signedBy": [], "confirmed": true, "readable": true},
+            }))
+        };
+        let may_resume = |awaited: &[_], hash| AwaitedPolicy::check("alpha", &member(awaited, hash)).is_ok();
+        let corrected = [wrong, newest].map(AwaitedPolicy::Exactly);
+
+        assert_eq!([old, wrong, newest].map(|hash| may_resume(&corrected, hash)), [false, false, true]);
+        assert_eq!([old, newest].map(|hash| may_resume(&[AwaitedPolicy::After(old)], hash)), [false, true]);
+        assert_eq!(Hold::of(&member(&corrected, old)), Some(Hold::AfterRecovery));
     }
 
     #[test]

@@ -93,7 +93,13 @@ impl Recovery<'_> {
             );
             suspension.set(false).await?;
             match self.brief(&member).await {
-                Ok(()) => started.push(member),
+                Ok(()) => {
+                    // An earlier run may have named a policy, and the next members must not start without it.
+                    if self.awaited_policy().is_none() {
+                        AwaitedPolicy::check_at(&member).await?;
+                    }
+                    started.push(member);
+                }
                 Err(error) if exec::is_forbidden(&error) => return Err(error),
                 // It ran before this command, perhaps in a group that pays.
                 Err(error) if !local.suspend => {
@@ -225,10 +231,12 @@ impl Recovery<'_> {
     }
 
     /// A recovery with the earlier policy must not pay without what the newest one has tightened. That includes
-    /// members that stay halted for another reason, because nothing asks for the policy when that halt ends.
+    /// members that stay halted for another reason, because `igra-signer halt clear` does not ask for the policy.
     async fn await_newest_policy(&self, members: &[PodExec]) -> Result<()> {
         let Some(newest) = self.awaited_policy() else { return Ok(()) };
-        self.progress.warn("the owners have signed a newer policy: apply it now with kubectl apply");
+        if self.newest_policy != self.plan.signed.as_ref().map(|signed| signed.hash()) {
+            self.progress.warn("the owners have signed a newer policy: apply it now with kubectl apply");
+        }
         for member in members {
             let awaited = async || {
                 let policy = member.status("policy").await?.signed_policy;
@@ -244,7 +252,7 @@ impl Recovery<'_> {
         let hash = self.plan.signed.as_ref()?.hash();
         let is_replaced = || self.plan.saved.about.policies.iter().any(|it| it.baseline == Some(hash));
         match self.newest_policy {
-            Some(newest) => (newest != hash).then_some(AwaitedPolicy::Exactly(newest)),
+            Some(newest) => Some(AwaitedPolicy::Exactly(newest)),
             None => is_replaced().then_some(AwaitedPolicy::After(hash)),
         }
     }

@@ -12,6 +12,7 @@ use crate::{
         Api,
         error::ApiError,
         routes::events::{self, event_key},
+        server::auth::AT_THE_SOCKET,
     },
     handle::Priority,
 };
@@ -131,9 +132,11 @@ pub(crate) fn with_caller(caller: Option<&str>, reason: &str) -> Result<String, 
     if reason.chars().any(char::is_control) {
         return Err(reason_missing("a reason has no line breaks and no other control characters"));
     }
+    // In a halt with several reasons, this would look like a reason that was given at the socket.
+    let reason = reason.replace(&format!("; {AT_THE_SOCKET}: "), &format!(", {AT_THE_SOCKET}: "));
     Ok(match caller {
         Some(name) => format!("{name}: {reason}"),
-        None => reason.to_owned(),
+        None => reason,
     })
 }
 

@@ -1,4 +1,6 @@
 //! Decides whether a caller may do what it asks for, by its bearer token. Tokens are compared in constant time.
+//!
+//! The table in `igra_api::routes` says who may call each route.
 
 use axum::{
     http::{
@@ -34,7 +36,7 @@ pub enum Access {
 }
 
 /// The name under which orders over the socket are recorded. `igra move` knows its own halt by it.
-const AT_THE_SOCKET: &str = "console";
+pub(crate) const AT_THE_SOCKET: &str = "console";
 
 /// The tokens that one member accepts, as hashes.
 pub struct Tokens(Vec<TokenEntry>);

@@ -85,6 +85,11 @@ async fn halt_reaches_every_member_beside_a_faulty_backend_and_under_a_rate_limi
         behind.run(&format!("igra resume --reason over --yes --access anna {each}")).await;
     }
 
+    // A halt token cannot add a reason that only a recovery may give.
+    let forged = format!("drill; console: apply the owners' policy {}", "11".repeat(32));
+    behind.run(&format!("igra halt --reason \"{forged}\" --access pager {each}")).await;
+    behind.run(&format!("igra resume --reason over --yes --access anna {each}")).await;
+
     // This is what a load balancer with session affinity looks like.
     let told = behind
         .refused(&format!("igra halt --reason drill --access pager --url {}", behind.url("alpha")))
