@@ -123,8 +123,10 @@ struct Running {
     /// When it last looked for the members behind the URLs.
     searched: Instant,
     token: Option<Token>,
-    /// Whether several members were reached at one URL, although one of them may be dishonest.
-    lacks_urls: bool,
+    /// Whether a member has ever said that the group tolerates a dishonest one.
+    may_lie: bool,
+    /// Whether each URL was found to lead to a member of its own, since the last search.
+    has_separate_urls: bool,
     admin: Admin,
     /// Why the last try of a message has failed.
     undelivered: Option<String>,
@@ -167,7 +169,8 @@ impl Relay {
             urls: self.urls.clone(),
             searched: Instant::now(),
             token,
-            lacks_urls: false,
+            may_lie: false,
+            has_separate_urls: false,
             undelivered: None,
             doubt: None,
         })
@@ -175,16 +178,11 @@ impl Relay {
 }
 
 impl Running {
-    /// Ends only if the state cannot be written, or the URLs do not suit the group.
+    /// Ends only if the state cannot be written.
     async fn go_on(&mut self, poll: Duration) -> Result<()> {
         Progress::new().done(format!("reading the origin from block {}", self.state.next_block));
         loop {
             let has_more = self.round().await;
-            ensure!(
-                !self.lacks_urls,
-                "this group tolerates a dishonest member, which could pose as others behind a load balancer: give each \
-                 member a --url of its own"
-            );
             self.file.save(&self.state)?;
             self.admin.show(&self.state, &self.scanner);
             if !has_more {
@@ -197,9 +195,6 @@ impl Running {
     /// has the blocks that were read, and the messages that the group has.
     async fn round(&mut self) -> bool {
         let read = self.read().await;
-        if self.lacks_urls {
-            return false;
-        }
         let cause =
             |trouble| read.as_ref().err().filter(|(it, _)| *it == trouble).map(|(_, error)| in_words(error));
         self.admin.note(Trouble::Reorganisation, cause(Trouble::Reorganisation).or(self.doubt.clone()));
@@ -237,15 +232,17 @@ impl Running {
         let from = self.state.uncompared.as_ref().map_or(u32::MAX, |nonces| nonces.start);
         let has_read_all = self.scanner.behind(&self.state) == 0;
         let asked = members::ask(&mut self.courier.signers, &mut self.away, route, from, has_read_all).await;
-        let members = self.courier.signers.len() + self.away.len();
-        let may_lie = asked.iter().flat_map(|(taken, _)| taken).any(|taken| taken.liars_tolerated > 0);
-        self.lacks_urls = may_lie && self.urls.distinct() < members;
         // A load balancer may have other members by now.
         if asked.is_err() || self.searched.elapsed() > SEARCH_AGAIN && self.away.is_empty() {
-            self.searched = Instant::now();
+            (self.searched, self.has_separate_urls) = (Instant::now(), false);
             (self.courier.signers, self.away) = (self.urls.signers(&self.token).await, Vec::new());
         }
         let (taken, silent) = asked.map_err(|error| (Trouble::Members, error))?;
+        self.may_lie |= taken.iter().any(|taken| taken.liars_tolerated > 0);
+        if self.may_lie && !self.has_separate_urls {
+            self.urls.check_separate().await.map_err(|error| (Trouble::Members, error))?;
+            self.has_separate_urls = true;
+        }
         self.admin.note(Trouble::Member, silent.as_ref().map(in_words));
         compare::note(&taken, &self.courier.dismissed, &mut self.state);
         self.doubt = compare::doubt(&self.state).map(|doubt| doubt.to_string());

@@ -1,6 +1,6 @@
 //! Reaches members without Kubernetes: each at a URL of its own, or all behind one load balancer.
 
-use std::{collections::BTreeSet, path::PathBuf, str::FromStr};
+use std::{path::PathBuf, str::FromStr};
 
 use anyhow::{Context, Result, ensure};
 use clap::Args;
@@ -36,11 +36,6 @@ pub struct MemberUrl {
 impl UrlFlags {
     pub fn are_given(&self) -> bool {
         !self.url.is_empty()
-    }
-
-    /// The number of different URLs.
-    pub fn distinct(&self) -> usize {
-        BTreeSet::from_iter(self.url.iter().map(|it| it.url.to_string())).len()
     }
 
     pub fn access(&self) -> Option<Credentials> {
@@ -130,9 +125,10 @@ impl UrlFlags {
 
     /// Fails if one member could respond at two URLs, or in the name of others behind a load balancer.
     pub async fn check_separate(&self) -> Result<()> {
+        let why = "one member alone could lie, so each needs a --url of its own";
         for (place, MemberUrl { url, .. }) in self.url.iter().enumerate() {
-            ensure!(self.url[..place].iter().all(|it| it.url != *url), "{url} is given twice");
-            ensure!(Client::members_at(url).await.len() <= 1, "{url} leads to several members");
+            ensure!(self.url[..place].iter().all(|it| it.url != *url), "{why}: {url} is given twice");
+            ensure!(Client::members_at(url).await.len() <= 1, "{why}: {url} leads to several members");
         }
         Ok(())
     }

@@ -39,11 +39,7 @@ pub async fn void(payer: &mut Payer, target: &Target, old: &str, timeout: Durati
     );
     let witnesses = payer.witnesses().await;
     if witnesses > 1 {
-        target
-            .urls
-            .check_separate()
-            .await
-            .context("one member alone could lie, so each needs a --url of its own")?;
+        target.urls.check_separate().await?;
     }
     let needed = witnesses.max(payer.members / 2 + 1);
     ensure!(

@@ -31,15 +31,17 @@ async fn a_relayer_needs_a_url_for_each_member_if_one_may_lie() {
     origin.exit(world.recipient(), LEAST, false).await;
     origin.mine(DEPTH).await;
 
+    let beta = world.fleet.signers[1].api.url();
     for (name, urls) in [
+        ("mixed", format!("--url {url} --url {beta}")),
         ("one", format!("--url {url}")),
         ("named", format!("--url alpha={url} --url beta={url} --url gamma={url}")),
         ("repeated", format!("--url {url} --url {url}/")),
     ] {
-        let mut relay = Relay::start(&world, &origin, name, 0, &urls);
+        let relay = Relay::start(&world, &origin, name, 0, &urls);
 
-        relay.await_log(&world, "give each member a --url of its own").await;
-        assert!(!relay.process.wait().await.unwrap().success(), "{urls}");
+        relay.await_log(&world, "each needs a --url of its own").await;
+        relay.await_list(&world, |messages| messages.len() == 1, 0).await;
     }
 
     assert!(world.coins_of_recipient().await.is_empty());
