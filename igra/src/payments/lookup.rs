@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 use crate::{
     connect::Signer,
     payments::follow::{event_json, summary, view_of},
-    terminal::{Output, in_words},
+    terminal::{Output, Progress, in_words},
 };
 
 /// Which payment is meant.
@@ -68,11 +68,16 @@ impl Which {
             (None, None) => Err(unknown),
             (Some(source), as_key) => {
                 let key = event_key(network, source, &self.payment);
+                let advice = "If it is an event's key or a bridge's message, replace --source by --key";
                 ensure!(
-                    as_key.is_none(),
-                    "no member that answers knows it. If it is an event's key or a bridge's message, replace --source \
-                     by --key. If it is the id of a request, give its key instead: {key} --key"
+                    self.payment.parse::<EventKey>().is_err(),
+                    "no member that answers knows it. {advice}. If it is the id of a request, give its key instead: {key} --key"
                 );
+                // Some clients use the hashes of EVM transactions as ids.
+                if as_key.is_some() {
+                    Progress::new()
+                        .warn(format!("this is taken as the id of a request of {source}. {advice}"));
+                }
                 Ok(key)
             }
         }

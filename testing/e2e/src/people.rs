@@ -150,9 +150,12 @@ async fn cancel_takes_no_guess(stage: &Stage, known_id: &str) -> Result<()> {
     );
     refused(&mut cancel(&["e2e-other", "--source", "tresury-api"]), "has no source tresury-api").await?;
     let unknown = "5e".repeat(32);
-    for given in [&unknown, &format!("0x{unknown}")] {
+    let with_prefix = format!("0x{unknown}");
+    refused(&mut cancel(&[&unknown, "--source", "treasury-api"]), "give its key instead").await?;
+    let id = format!("0x{}", "6f".repeat(32));
+    ensure!(cancelled_key(&[&id, "--source", "treasury-api"]).await? != id[2..], "an id was taken for a key");
+    for given in [&unknown, &with_prefix] {
         refused(&mut cancel(&[given]), "Add --key").await?;
-        refused(&mut cancel(&[given, "--source", "treasury-api"]), "give its key instead").await?;
         ensure!(cancelled_key(&[given, "--key"]).await? == unknown, "another key was cancelled");
     }
     Ok(())
