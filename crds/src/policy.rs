@@ -92,7 +92,7 @@ pub struct GroupPolicySpec {
     /// of an earlier sweep. By default 10 KAS in 24 hours.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub internal_fees: Option<InternalFeesSpec>,
-    /// Held payments and stops.
+    /// Further rules on payments, and the people who may approve or stop them.
     #[serde(flatten)]
     pub restrictions: Restrictions,
     /// The same rules with the signatures of the group's owners, as `igra policy sign` writes them. A member whose key

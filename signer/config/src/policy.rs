@@ -59,7 +59,7 @@ pub struct PolicyFile {
     /// The limit on the fees of consolidations, and of sweeps of coins that a sweep already made.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub internal_fees: Option<InternalFees>,
-    /// Held payments and stops.
+    /// Further rules on payments, and the people who may approve or stop them.
     #[serde(skip_serializing_if = "Restrictions::is_empty")]
     pub restrictions: Restrictions,
 }

@@ -1,7 +1,6 @@
 //! The rules that have one form in a GroupPolicy, in a signer's file, in its core and in its store.
 //!
-//! `docs/architecture.md` has the steps for a new rule. It needs no new version of the records, because they store a list
-//! of [`Stored`].
+//! `docs/architecture.md` has the steps for a new rule. The records store a list of [`Stored`], so old ones stay readable.
 
 use std::{collections::BTreeSet, fmt, io};
 
@@ -13,9 +12,9 @@ use crate::{AmountError, Digest, Period, Sompi};
 
 const MAX_LINES: usize = 16;
 
-/// Rules that hold payments until people have answered, or until time has passed.
+/// Further rules on payments, and the people who may approve or stop them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(!deny_unknown_fields)]
 pub struct Restrictions {
     /// What larger payments need besides their source's proof. A payment must meet each line whose amount it exceeds.

@@ -47,7 +47,7 @@ pub struct VerifiedEvent {
     /// The latest time for a first approval. Without one, the policy's deadline counts from when the event was first
     /// seen.
     pub deadline: Option<UnixSeconds>,
-    /// The client's note for people. Nothing is decided by it.
+    /// A note for people: the client's, or the verifier's for a bridge's message.
     pub memo: String,
     /// The evidence, with which the other members verify the event themselves.
     pub evidence: Evidence,

@@ -67,7 +67,7 @@ pub struct Policy {
     pub exits: BTreeMap<SourceName, ExitRules>,
     /// More settings of sources. The verifier enforces them.
     pub settings: BTreeMap<SourceName, SourceSettings>,
-    /// Held payments and stops.
+    /// Further rules on payments, and the people who may approve or stop them.
     pub restrictions: Restrictions,
     /// The keys of the people that `restrictions` names.
     pub people: Vec<Approver>,
