@@ -87,7 +87,7 @@ impl Target {
     /// See [`UrlFlags::identify`]. Warns if a group is named too.
     pub async fn identify(&self) -> Result<(Vec<Signer>, Vec<Signer>, Wallet)> {
         if self.group.is_some() {
-            Progress::new().warn("the URLs decide which group this is, and not --group");
+            Progress::new().warn("the URLs decide which group this is, and not its name");
         }
         self.urls.identify().await
     }

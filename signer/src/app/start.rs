@@ -92,7 +92,7 @@ pub(crate) async fn start(config: Config) -> Result<Started, RunError> {
     // Reading a large store takes a while. The admin port shows meanwhile that the process is alive.
     let serving = Serving::start(&ready.config, health.clone(), metrics.clone())?;
     let (store, records) = open(&ready).await?;
-    start_edges(ready, (store, records), serving, health, metrics).await
+    assemble(ready, (store, records), serving, health, metrics).await
 }
 
 fn ready(config: Config) -> Result<Ready, RunError> {
@@ -130,7 +130,8 @@ async fn open(ready: &Ready) -> Result<(Store, Records), RunError> {
     opened.await.map_err(|_| StoreError::Interrupted)?
 }
 
-async fn start_edges(
+/// Starts the edges, restores the core, and takes its first turn.
+async fn assemble(
     ready: Ready,
     (store, records): (Store, Records),
     mut serving: Serving,

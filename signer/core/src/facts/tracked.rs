@@ -116,8 +116,8 @@ impl<'a, R: Rules> Facts<'a, R> {
         self.each(self.proposals.by_event.get(event).into_iter().flatten())
     }
 
-    /// Those of them that are live and that a member has approved.
-    pub(crate) fn engaged(&self, event: &EventKey) -> impl Iterator<Item = Tracked<'a>> + use<'a, '_, R> {
+    /// The live proposals that name an event and that a member has approved.
+    pub(crate) fn approved_for(&self, event: &EventKey) -> impl Iterator<Item = Tracked<'a>> + use<'a, '_, R> {
         self.naming(event).filter(Tracked::has_approvals)
     }
 

@@ -2,7 +2,7 @@
 //! change.
 
 use borsh::BorshDeserialize;
-use igra_group::GroupId;
+use igra_group::{GroupId, Sompi};
 use igra_tx::{
     EventKey, Outpoint, Partial, Proposal, ProposalId, ProposalKind, Script, TransactionId, payload::Link,
 };
@@ -81,7 +81,10 @@ impl Recorded for ChainRecord {
                 let link = link.map(|(kind, events)| Link { kind, events, tags: Default::default() });
                 (block, daa_score, spends, Vec::new(), link, true, is_final, Vec::new())
             }
-            2 | 3 => borsh::from_slice(bytes).ok()?,
+            2 | 3 => {
+                type Fields = (BlockId, u64, Vec<Outpoint>, Vec<(u32, Sompi)>, Option<Link>, bool, bool, Vec<u8>);
+                borsh::from_slice::<Fields>(bytes).ok()?
+            }
             _ => return borsh::from_slice(bytes).ok(),
         };
         let (by_predecessor, unseen) = (false, false);

@@ -1,4 +1,4 @@
-//! A POST request whose caller the router has admitted.
+//! A request with a body, whose caller `routes::serve` has admitted.
 
 use axum::{
     body::Bytes,

@@ -1,5 +1,7 @@
 //! Answers JSON-RPC 2.0, for relayers and for clients that send many payments at once.
 
+use igra_api::routes::Callers;
+use igra_config::Role;
 use axum::{
     Extension, Json,
     body::{Body, to_bytes},
@@ -73,7 +75,7 @@ pub async fn serve(
         ApiError::new(StatusCode::PAYLOAD_TOO_LARGE, ErrorCode::BodyTooLarge, message)
             .with("allowedBytes", MAX_BATCH_BYTES)
     })?;
-    let caller = Caller { name, may_read: auth::admit(&api.access, &headers, routes::EVENT.callers).is_ok() };
+    let caller = Caller { name, may_read: auth::admit(&api.access, &headers, Callers::With(Role::Read)).is_ok() };
     let Calls { is_batch, calls } = Calls::parse(&body);
     let answers: Vec<_> = calls.into_iter().map(|call| answer(&api, &caller, call)).collect();
     let answers: Vec<_> = stream::iter(answers).buffered(CONCURRENT_CALLS).collect().await;
@@ -127,7 +129,7 @@ async fn submit(
 
 async fn status(api: &Api, caller: &Caller, ByEvent { event, .. }: ByEvent) -> Result<Value, ApiError> {
     if !caller.may_read {
-        return Err(ApiError::lacks_role(igra_config::Role::Read));
+        return Err(ApiError::lacks_role(Role::Read));
     }
     let session = api.handle.session(event).await?.ok_or_else(ApiError::unknown_event)?;
     Ok(json!(answers(api, vec![session]).await[0]))

@@ -112,7 +112,7 @@ impl<R: Rules> Facts<'_, R> {
         let is_vouched = || self.readiness.has_had(InterventionKind::HistoryKnown);
         let hidden = self.gaps.list.untold().or_else(|| self.gaps.list.end().filter(|_| is_vouched()))?;
         let is_gone = |coin: &&Coin| coin.daa_score <= hidden && self.is_missing(&coin.outpoint);
-        let payments = self.engaged(event).filter(|tracked| tracked.is(ProposalKind::Pay));
+        let payments = self.approved_for(event).filter(|tracked| tracked.is(ProposalKind::Pay));
         let payments = payments.filter_map(|tracked| Some((tracked.assembled.is_some(), tracked.body()?)));
         let gone = payments.filter(|(_, body)| body.inputs.iter().any(|coin| is_gone(&coin)));
         let (_, body) = gone.max_by_key(|(is_signed, body)| (*is_signed, body.fee()))?;

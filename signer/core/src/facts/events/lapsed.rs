@@ -44,7 +44,7 @@ impl<R: Rules> Facts<'_, R> {
     fn awaits_only_void(&self, event: &EventKey) -> bool {
         self.events.waiting.contains(event)
             && self.may_lapse(event)
-            && !self.engaged(event).any(|tracked| tracked.is(ProposalKind::Pay))
+            && !self.approved_for(event).any(|tracked| tracked.is(ProposalKind::Pay))
     }
 
     /// A bridge's message has no second id, so only a cancel ends it. An event that may have been paid in a gap must

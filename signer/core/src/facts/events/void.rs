@@ -66,7 +66,7 @@ impl<R: Rules> Facts<'_, R> {
     /// because the policy of other members may differ. Any other event must have lapsed at a quorum.
     pub(crate) fn needs_void(&self, event: &EventKey) -> bool {
         // One approval is enough, because only a final transaction frees the member that gave it.
-        let is_held = self.engaged(event).next().is_some();
+        let is_held = self.approved_for(event).next().is_some();
         let pays_enough = |tracked: &Tracked| {
             tracked.assembled.is_none_or(|transaction| !self.is_underpriced(&transaction))
         };

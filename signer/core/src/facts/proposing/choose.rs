@@ -185,7 +185,7 @@ impl<R: Rules> Facts<'_, R> {
 
     /// The bodies of live approved proposals that name the event and for which `binds` returns true.
     fn live_approvals_of(&self, event: &EventKey, binds: impl Fn(&Tracked) -> bool) -> Vec<&Proposal> {
-        self.engaged(event).filter(binds).filter_map(|tracked| tracked.body()).collect()
+        self.approved_for(event).filter(binds).filter_map(|tracked| tracked.body()).collect()
     }
 }
 

@@ -15,7 +15,7 @@ impl<R: Rules> Facts<'_, R> {
     /// Version 0.1 accepts no change as an anchor.
     pub(crate) fn bound_to_spent_coins(&self, event: &EventKey) -> BTreeSet<MemberIndex> {
         let mut bound = BTreeSet::new();
-        for tracked in self.engaged(event) {
+        for tracked in self.approved_for(event) {
             let Some(lost) = tracked.body().filter(|body| self.has_lost_inputs(body)) else { continue };
             let has_anchor = self.winners_change(lost).next().is_some();
             let approvers = tracked.approvers().into_iter();

@@ -66,7 +66,7 @@ impl Window {
     }
 
     fn slide(&mut self, to: u64) {
-        // `WIDTH` sequences in a row cover the whole window.
+        // `WIDTH` consecutive sequence numbers cover the whole window.
         for passed in (self.highest + 1..=to).take(WIDTH as usize) {
             let (word, mask) = place(passed);
             self.seen[word] &= !mask;
