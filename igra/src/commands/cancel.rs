@@ -105,11 +105,13 @@ impl Cancel {
         let payment = Payment::ask(key, self.which.source.clone(), signers).await;
         payment.print(self.output);
         ensure_unpaid(&payment)?;
-        if !payment.events().any(|event| event.state == SessionState::Void) {
+        let is_void = payment.events().any(|event| event.state == SessionState::Void);
+        if !is_void {
             group.warn_of_others(&progress, "may still pay it");
             progress.warn("it is not void yet, and may still be paid. To send it under a new id, use igra pay --replaces");
         }
-        failures.check("did not cancel it")
+        failures.check("did not cancel it")?;
+        if is_void { Ok(()) } else { group.check_all_reached(&self.member) }
     }
 }
 

@@ -77,10 +77,6 @@ impl Resume {
         }
         group.warn_of_others(&progress, "may still be halted");
         failures.check("may still be halted")?;
-        ensure!(
-            group.others.is_empty() || !self.member.is_empty(),
-            "not all members were reached: give each one a --url, or name those that you mean with --member"
-        );
-        Ok(())
+        group.check_all_reached(&self.member)
     }
 }

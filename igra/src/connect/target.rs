@@ -117,6 +117,13 @@ impl Members {
         }
     }
 
+    /// Fails if a member has no URL, unless the user has named the members.
+    pub fn check_all_reached(&self, named: &[String]) -> Result<()> {
+        let advice = "give each one a --url, or name those that you mean with --member";
+        ensure!(self.others.is_empty() || !named.is_empty(), "not all members were reached: {advice}");
+        Ok(())
+    }
+
     fn in_cluster(signers: Vec<Signer>, group: ClusterGroup) -> Self {
         let (wallet, access) = (group.wallet, Some(group.access.clone()));
         Self { signers, wallet, access, in_cluster: Some(group), silent: Vec::new(), others: Vec::new() }

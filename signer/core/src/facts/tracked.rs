@@ -117,7 +117,10 @@ impl<'a, R: Rules> Facts<'a, R> {
     }
 
     /// The live proposals that name an event and that a member has approved.
-    pub(crate) fn approved_for(&self, event: &EventKey) -> impl Iterator<Item = Tracked<'a>> + use<'a, '_, R> {
+    pub(crate) fn approved_for(
+        &self,
+        event: &EventKey,
+    ) -> impl Iterator<Item = Tracked<'a>> + use<'a, '_, R> {
         self.naming(event).filter(Tracked::has_approvals)
     }
 

@@ -82,7 +82,8 @@ impl Recorded for ChainRecord {
                 (block, daa_score, spends, Vec::new(), link, true, is_final, Vec::new())
             }
             2 | 3 => {
-                type Fields = (BlockId, u64, Vec<Outpoint>, Vec<(u32, Sompi)>, Option<Link>, bool, bool, Vec<u8>);
+                type Fields =
+                    (BlockId, u64, Vec<Outpoint>, Vec<(u32, Sompi)>, Option<Link>, bool, bool, Vec<u8>);
                 borsh::from_slice::<Fields>(bytes).ok()?
             }
             _ => return borsh::from_slice(bytes).ok(),

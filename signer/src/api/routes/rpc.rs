@@ -1,7 +1,5 @@
 //! Answers JSON-RPC 2.0, for relayers and for clients that send many payments at once.
 
-use igra_api::routes::Callers;
-use igra_config::Role;
 use axum::{
     Extension, Json,
     body::{Body, to_bytes},
@@ -10,10 +8,12 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use futures::{StreamExt, stream};
+use igra_api::routes::Callers;
 use igra_api::{
     ErrorCode, routes,
     rpc::{self, ByEvent, ByMessage, ByMessageId, ByRoute, Delivered, TakenMessages, Validators},
 };
+use igra_config::Role;
 use igra_core::{DenialCode, SessionState};
 use igra_events::{
     Submission, VerifyError,
@@ -75,7 +75,8 @@ pub async fn serve(
         ApiError::new(StatusCode::PAYLOAD_TOO_LARGE, ErrorCode::BodyTooLarge, message)
             .with("allowedBytes", MAX_BATCH_BYTES)
     })?;
-    let caller = Caller { name, may_read: auth::admit(&api.access, &headers, Callers::With(Role::Read)).is_ok() };
+    let caller =
+        Caller { name, may_read: auth::admit(&api.access, &headers, Callers::With(Role::Read)).is_ok() };
     let Calls { is_batch, calls } = Calls::parse(&body);
     let answers: Vec<_> = calls.into_iter().map(|call| answer(&api, &caller, call)).collect();
     let answers: Vec<_> = stream::iter(answers).buffered(CONCURRENT_CALLS).collect().await;

@@ -51,6 +51,13 @@ async fn every_command_works_through_one_load_balancer() {
         assert!(status.contains("the URLs decide which group this is"), "{group}: {status}");
     }
     assert_eq!(behind.world.coins_of_recipient().await.len(), 1);
+    let alone = format!("--url {} --access anna", behind.url("alpha"));
+    let told = behind
+        .refused(&format!(
+            "igra cancel later --source devnet --reason mistake --yes --sign-with shop.pem {alone}"
+        ))
+        .await;
+    assert!(told.contains("not all members were reached"), "{told}");
     // The requester's signature is enough, and every member gets the command.
     behind
         .run(&format!("igra cancel later --source devnet --reason mistake --yes --sign-with shop.pem {all}"))

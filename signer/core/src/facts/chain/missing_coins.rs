@@ -9,7 +9,8 @@ impl<R: Rules> Facts<'_, R> {
     /// Coins that live approvals of an event need, but that this member's node does not show, and that no accepted
     /// transaction made or spent. Empty while the node is away or behind, because it may show them later.
     pub(crate) fn missing_coins(&self, event: &EventKey) -> BTreeSet<Outpoint> {
-        let bodies = self.approved_for(event).filter(|_| self.chain.synced).filter_map(|tracked| tracked.body());
+        let bodies =
+            self.approved_for(event).filter(|_| self.chain.synced).filter_map(|tracked| tracked.body());
         let mut open: Vec<Outpoint> = bodies.flat_map(Proposal::outpoints).collect();
         let (mut seen, mut missing) = (BTreeSet::new(), BTreeSet::new());
         while let Some(outpoint) = open.pop() {

@@ -179,7 +179,8 @@ impl<R: Rules> Facts<'_, R> {
     /// The event, and the undisputed ones that have exactly the same live approvals. A draft that members can approve for
     /// one of them can pay them all.
     pub(crate) fn batch_mates(&self, event: &EventKey) -> Vec<EventKey> {
-        let approved = |event: &EventKey| BTreeSet::from_iter(self.approved_for(event).map(|tracked| tracked.id));
+        let approved =
+            |event: &EventKey| BTreeSet::from_iter(self.approved_for(event).map(|tracked| tracked.id));
         let same = approved(event);
         let batch = same.first().and_then(|id| self.tracked(id)).filter(|_| self.is_undisputed(event));
         let is_mate = |other: &&EventKey| {
