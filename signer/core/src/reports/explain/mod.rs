@@ -293,8 +293,8 @@ impl Case<'_> {
         let next = match (quorum, self.event.approvals.is_empty()) {
             (..=1, _) => "so it ends when a transaction that voids it is final".to_owned(),
             (_, true) => format!(
-                "the other members can still pay it until {quorum} members in all have cancelled it, who then void it \
-                 with a transaction whose fee the wallet must pay"
+                "the other members can still pay it until {quorum} members in all have cancelled it, who void it a minute \
+                 later with a transaction whose fee the wallet must pay"
             ),
             (_, false) => format!(
                 "members had approved it before, so it ends when a transaction that voids it is final, for which {quorum} \
