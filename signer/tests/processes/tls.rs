@@ -73,6 +73,23 @@ fn config_validate_names_what_is_wrong_with_the_tls_files() {
         // That is the default of `openssl req -x509`.
         assert!(config.api.tls != Some(good.clone()) || told.contains("marked as a CA"), "{told}");
     }
+
+    for (names, is_nameless) in [("", true), (" -addext subjectAltName=DNS:treasury-api", false)] {
+        let request =
+            "req -x509 -key good.key -out good.crt -subj /CN=igra -addext basicConstraints=critical,CA:FALSE";
+        openssl(folder, &format!("{request}{names}"));
+        config.api.tls = Some(good.clone());
+        fs::write(folder.join("config.yaml"), config.to_yaml()).unwrap();
+
+        let done = signer(&["config", "validate", "--config"], Some(&folder.join("config.yaml")));
+
+        let told = String::from_utf8([done.stdout, done.stderr].concat()).unwrap();
+        assert_eq!(
+            (done.status.success(), told.contains("no subjectAltName")),
+            (true, is_nameless),
+            "{told}"
+        );
+    }
 }
 
 fn pair(folder: &Path, name: &str, key: &str) -> TlsConfig {

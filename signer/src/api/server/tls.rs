@@ -16,10 +16,10 @@ use axum::{
 };
 use igra_api::ErrorCode;
 use rustls::{
-    CertificateError::{ExpiredContext, NotValidYetContext},
+    CertificateError::{ExpiredContext, NotValidForNameContext, NotValidYetContext},
     Error::{InconsistentKeys, InvalidCertificate},
     RootCertStore, ServerConfig,
-    client::verify_server_cert_signed_by_trust_anchor,
+    client::{verify_server_cert_signed_by_trust_anchor, verify_server_name},
     crypto::ring,
     pki_types::{CertificateDer, PrivateKeyDer, UnixTime, pem::PemObject},
     server::ParsedCertificate,
@@ -57,7 +57,7 @@ pub(crate) struct Certificate {
 /// The texts never quote a file, which may hold any secret.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum CertificateError {
-    #[error("api.tls.certificateFile has no certificate in PEM")]
+    #[error("api.tls.certificateFile has no certificate in PEM, or a damaged one")]
     Certificate,
     #[error("api.tls.keyFile has no private key in PEM")]
     Key,
@@ -122,8 +122,17 @@ fn doubt_about(certificate: &CertificateDer<'_>) -> Option<&'static str> {
         error if error.to_string().contains("CaUsedAsEndEntity") => {
             Some("is marked as a CA: add to `openssl req`: -addext basicConstraints=critical,CA:FALSE")
         }
-        _ => None,
+        _ => lacks_names(certificate)?.then_some("has no subjectAltName: add one with the API's host name"),
     }
+}
+
+/// rustls shows the names of a certificate only in its refusal of another name.
+fn lacks_names(certificate: &CertificateDer<'_>) -> Option<bool> {
+    let refusal =
+        verify_server_name(&certificate.try_into().ok()?, &"igra.invalid".try_into().ok()?).err()?;
+    Some(
+        matches!(refusal, InvalidCertificate(NotValidForNameContext { presented, .. }) if presented.is_empty()),
+    )
 }
 
 fn refusal_at(time: UnixTime, certificate: &CertificateDer<'_>) -> Option<rustls::Error> {
