@@ -31,12 +31,13 @@ pub enum Likeness {
     Other,
 }
 
-/// Id, amount, recipient and memo in one line.
+/// Id, amount, recipient and memo in one line. The key stands for a request that the member has not seen.
 pub fn summary(event: &EventAnswer) -> String {
     let memo = event.memo.as_deref().filter(|memo| !memo.is_empty());
     let memo = memo.map(|memo| format!(" ({memo})")).unwrap_or_default();
     let id = event.id.as_deref().map(|id| format!("{id}: ")).unwrap_or_default();
-    let to = named(event.recipient.as_deref().unwrap_or("?"), event.recipient_name.as_deref());
+    let Some(recipient) = &event.recipient else { return visible(&format!("{id}event {}", event.event)) };
+    let to = named(recipient, event.recipient_name.as_deref());
     visible(&format!("{id}{} to {to}{memo}", event.amount_sompi.unwrap_or_default()))
 }
 

@@ -85,7 +85,7 @@ impl Which {
 
     /// A bridge shows the id of a message, which is its key, with 0x.
     fn as_key(&self) -> Option<EventKey> {
-        self.payment.trim_start_matches("0x").parse().ok()
+        self.payment.to_lowercase().trim_start_matches("0x").parse().ok()
     }
 
     /// Fails unless the members know exactly one such payment.
