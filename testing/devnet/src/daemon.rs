@@ -4,7 +4,7 @@ use std::{
     net::SocketAddr,
     path::{Path, PathBuf},
     sync::Arc,
-    thread::JoinHandle,
+    thread::{self, JoinHandle},
     time::{Duration, Instant},
 };
 
@@ -14,6 +14,7 @@ use kaspa_core::{core::Core, signals::Shutdown};
 use kaspa_rpc_core::api::rpc::RpcApi;
 use kaspad_lib::{args::Args, daemon::create_core_with_runtime};
 use serde_json::json;
+use tokio::{sync::oneshot, time::timeout};
 
 use crate::memory::Memory;
 
@@ -22,6 +23,9 @@ const OPEN_FILES: i32 = 256;
 
 /// How long a folder may stay locked after another node of this process has left it.
 const LOCKED_FOR: Duration = Duration::from_secs(10);
+
+/// A kaspad may never stop after one of its threads has panicked.
+const STOPS_WITHIN: Duration = Duration::from_secs(60);
 
 /// Sompi that each block brings: 10 000 KAS, so that one block funds a whole demonstration.
 pub(crate) const SUBSIDY: u64 = 10_000 * igra_group::SOMPI_PER_KAS;
@@ -75,11 +79,16 @@ impl Daemon {
     pub(crate) async fn stop(self) -> anyhow::Result<()> {
         let Self { core, rpc, workers } = self;
         drop(rpc);
-        let stopping = tokio::task::spawn_blocking(move || {
+        let (stopped, has_stopped) = oneshot::channel();
+        // A blocking task of tokio would keep its runtime from ending.
+        thread::spawn(move || {
             core.shutdown();
             core.join(workers);
+            drop(core);
+            stopped.send(())
         });
-        stopping.await.context("could not stop the kaspa node")
+        let ended = timeout(STOPS_WITHIN, has_stopped).await;
+        ended.context("the kaspa node does not stop")?.context("could not stop the kaspa node")
     }
 }
 

@@ -9,7 +9,10 @@ use axum::{
 };
 use futures::{StreamExt, stream};
 use igra_api::routes::Callers;
-use igra_api::{ErrorCode, rpc::{self, ByEvent, ByMessage, ByMessageId, ByRoute, Delivered, TakenMessages, Validators}};
+use igra_api::{
+    ErrorCode,
+    rpc::{self, ByEvent, ByMessage, ByMessageId, ByRoute, Delivered, TakenMessages, Validators},
+};
 use igra_config::Role;
 use igra_core::{DenialCode, SessionState};
 use igra_events::{
