@@ -1,7 +1,10 @@
 //! Runs a kaspad in this process. It keeps its data in a folder and is used by method calls.
 
 use std::{
+    env,
+    fs::{self, Permissions},
     net::SocketAddr,
+    os::unix::fs::PermissionsExt,
     path::{Path, PathBuf},
     sync::Arc,
     thread::{self, JoinHandle},
@@ -54,6 +57,9 @@ impl Daemon {
     /// Starts a node on simnet. It makes blocks at once, and looks for no other nodes.
     pub(crate) async fn start(options: &DaemonOptions) -> anyhow::Result<Self> {
         let args = arguments(options)?;
+        if options.memory.is_some() {
+            share_scratch_folder(&env::temp_dir())?;
+        }
         let deadline = Instant::now() + LOCKED_FOR;
         loop {
             let args = args.clone();
@@ -92,6 +98,18 @@ impl Daemon {
     }
 }
 
+/// kaspad prunes in one temporary folder for all users, and panics if it may not write there. So the folder gets the
+/// permissions of `/tmp`, and an ordinary user can run tests after root has.
+fn share_scratch_folder(temporary: &Path) -> anyhow::Result<()> {
+    let folder = temporary.join("rusty-kaspa");
+    if fs::create_dir(&folder).is_ok() {
+        fs::set_permissions(&folder, Permissions::from_mode(0o1777))?;
+    }
+    let advice =
+        || format!("kaspad cannot write to {}: remove it, or set TMPDIR to another folder", folder.display());
+    tempfile::tempdir_in(&folder).map(drop).with_context(advice)
+}
+
 fn open(args: &Args) -> Daemon {
     let (core, rpc) = create_core_with_runtime(&Default::default(), args, OPEN_FILES);
     let workers = core.start();
@@ -99,7 +117,7 @@ fn open(args: &Args) -> Daemon {
 }
 
 fn arguments(options: &DaemonOptions) -> anyhow::Result<Args> {
-    std::fs::create_dir_all(&options.data)
+    fs::create_dir_all(&options.data)
         .with_context(|| format!("could not make {}", options.data.display()))?;
     Ok(Args {
         simnet: true,
@@ -135,7 +153,7 @@ fn write_parameters(options: &DaemonOptions) -> anyhow::Result<PathBuf> {
     };
     parameters["pre_deflationary_phase_base_subsidy"] = SUBSIDY.into();
     let file = options.data.join("parameters.json");
-    std::fs::write(&file, parameters.to_string())
+    fs::write(&file, parameters.to_string())
         .with_context(|| format!("could not write {}", file.display()))?;
     Ok(file)
 }
@@ -145,4 +163,25 @@ fn text(path: &Path) -> anyhow::Result<&str> {
         bail!("kaspad cannot use the folder {}", path.display());
     };
     Ok(text)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_user_may_write_to_the_scratch_folder_and_an_unusable_one_is_named() {
+        let [new, taken] = [(); 2].map(|()| tempfile::tempdir().unwrap());
+        fs::write(taken.path().join("rusty-kaspa"), "").unwrap();
+
+        for _ in 0..2 {
+            share_scratch_folder(new.path()).unwrap();
+        }
+
+        assert_eq!(
+            fs::metadata(new.path().join("rusty-kaspa")).unwrap().permissions().mode() & 0o7777,
+            0o1777
+        );
+        assert!(share_scratch_folder(taken.path()).unwrap_err().to_string().contains("TMPDIR"));
+    }
 }
