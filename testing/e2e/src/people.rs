@@ -149,14 +149,15 @@ async fn cancel_takes_no_guess(stage: &Stage, known_id: &str) -> Result<()> {
         "a key was taken for an id"
     );
     refused(&mut cancel(&["e2e-other", "--source", "tresury-api"]), "has no source tresury-api").await?;
-    let unknown = "5e".repeat(32);
-    let with_prefix = format!("0x{unknown}");
-    refused(&mut cancel(&[&unknown, "--source", "treasury-api"]), "give its key instead").await?;
-    let id = format!("0x{}", "6f".repeat(32));
-    ensure!(cancelled_key(&[&id, "--source", "treasury-api"]).await? != id[2..], "an id was taken for a key");
-    for given in [&unknown, &with_prefix] {
+    let [plain, prefixed, id] = ["5e", "5f", "6f"].map(|byte| byte.repeat(32));
+    refused(&mut cancel(&[&plain, "--source", "treasury-api"]), "give its key instead").await?;
+    let of_request = cancelled_key(&[&format!("0x{id}"), "--source", "treasury-api"]).await?;
+    ensure!(of_request != id, "an id was taken for a key");
+    for (given, key) in [(&plain, &plain), (&format!("0x{prefixed}"), &prefixed)] {
         refused(&mut cancel(&[given]), "Add --key").await?;
-        ensure!(cancelled_key(&[given, "--key"]).await? == unknown, "another key was cancelled");
+        for _ in 0..2 {
+            ensure!(cancelled_key(&[given, "--key"]).await? == *key, "another key was cancelled");
+        }
     }
     Ok(())
 }
