@@ -187,7 +187,7 @@ async fn first_groups(places: &[Api<SignerGroup>], name: Option<&str>) -> Result
 fn listing_failed(error: kube::Error) -> anyhow::Error {
     match error {
         kube::Error::Api(status) if status.is_not_found() => anyhow!(
-            "this cluster does not know SignerGroups, so install the operator first: step 1 of docs/operations.md"
+            "this cluster does not know SignerGroups, so install the operator first: step 1 of docs/quick-start-cli.md"
         ),
         error => anyhow::Error::new(error).context("could not list the groups"),
     }

@@ -81,7 +81,7 @@ tests:
         summary: Payments of group desk are held
         description: >-
           The policy holds payments of treasury/desk. The oldest has waited for 1h 10m 0s. `igra held` says for what.
-        runbook: docs/runbook.md#payments-are-held-or-a-budget-is-nearly-used
+        runbook: docs/runbook.md#payments-are-held-or-a-spending-limit-is-nearly-reached
 
 # A volume fills.
 - interval: 1m
@@ -97,7 +97,7 @@ tests:
       exp_annotations:
         summary: Volume day of group desk is nearly used
         description: 95% of the volume day of treasury/desk is used. Payments that do not fit are held.
-        runbook: docs/runbook.md#payments-are-held-or-a-budget-is-nearly-used
+        runbook: docs/runbook.md#payments-are-held-or-a-spending-limit-is-nearly-reached
 
 # One signer is down, and then all are.
 - interval: 1m
@@ -115,7 +115,7 @@ tests:
         description: >-
           No signer of treasury/desk runs in this cluster. The group pays only if it has enough members in other
           clusters.
-        runbook: docs/runbook.md#no-signer-of-a-group-runs
+        runbook: docs/runbook.md#no-signer-is-running
 
 # All pods of a group wait for a machine, so Prometheus does not know them. Another group runs.
 - interval: 1m
@@ -133,7 +133,7 @@ tests:
         description: >-
           No signer of treasury/desk runs in this cluster. The group pays only if it has enough members in other
           clusters.
-        runbook: docs/runbook.md#no-signer-of-a-group-runs
+        runbook: docs/runbook.md#no-signer-is-running
 
 # A signer stops answering.
 - interval: 1m
@@ -299,7 +299,7 @@ tests:
         summary: Signer alpha of group desk waits for its owners' policy
         description: >-
           The signer alpha of treasury/desk signs nothing until an administrator confirms the policy, or until it can read it.
-        runbook: docs/runbook.md#a-member-waits-for-its-owners-policy
+        runbook: docs/runbook.md#a-member-waits-for-policy-confirmation
   - alertname: IgraOwnersLost
     eval_time: 17m
     exp_alerts:
@@ -372,7 +372,7 @@ tests:
         summary: Payments of group desk wait for bo
         description: >-
           Payments of treasury/desk need more approvals, and bo has not answered. Payments waiting: 2.
-        runbook: docs/runbook.md#payments-are-held-or-a-budget-is-nearly-used
+        runbook: docs/runbook.md#payments-are-held-or-a-spending-limit-is-nearly-reached
   - alertname: IgraGroupFrozen
     eval_time: 11m
     exp_alerts:
@@ -462,7 +462,7 @@ tests:
         summary: Signer alpha of group desk refuses its new policy file
         description: >-
           The signer alpha of treasury/desk cannot use its new policy file. It still uses the last good one.
-        runbook: docs/runbook.md#a-new-policy-is-refused
+        runbook: docs/runbook.md#a-policy-or-configuration-is-rejected
 
 # One member can no longer compare its books.
 - interval: 1m
@@ -478,7 +478,7 @@ tests:
       exp_annotations:
         summary: The feed of signer alpha of group desk stands still
         description: Clients of alpha of treasury/desk have got no news for two hours.
-        runbook: docs/runbook.md#the-feed-stands-still
+        runbook: docs/runbook.md#the-feed-does-not-advance
 
 # A certificate is not renewed.
 - interval: 1m
@@ -493,7 +493,7 @@ tests:
       exp_annotations:
         summary: The certificate of group desk ends
         description: The API of treasury/desk has a certificate that has ended, or ends within a week.
-        runbook: docs/runbook.md#the-certificate-ends
+        runbook: docs/runbook.md#the-tls-certificate-is-expiring
 
 # Memory fills. A signer without a limit has no such series.
 - interval: 1m
@@ -511,7 +511,7 @@ tests:
         summary: Signer alpha of group desk needs more memory
         description: >-
           The signer alpha of treasury/desk uses 85% of its memory limit. At the limit it is killed and restarted.
-        runbook: docs/runbook.md#memory-or-disk-run-out
+        runbook: docs/runbook.md#memory-or-disk-is-running-out
 
 # A volume fills.
 - interval: 1m
@@ -529,7 +529,7 @@ tests:
         description: >-
           Only 10% of the volume of the signer alpha of treasury/desk is free. With less than a
           tenth, the signer takes no new events.
-        runbook: docs/runbook.md#memory-or-disk-run-out
+        runbook: docs/runbook.md#memory-or-disk-is-running-out
 
 # A member shows a shorter audit log than before, ten minutes after the start. The signer that noticed it restarts soon
 # after.
@@ -548,7 +548,7 @@ tests:
         description: >-
           The audit log of a member of treasury/desk is shorter than before, or has other entries. The member was
           restored from a backup, or somebody changed the log.
-        runbook: docs/runbook.md#an-audit-log-lacks-entries
+        runbook: docs/runbook.md#an-audit-log-is-missing-entries
   - alertname: IgraAuditLogCut
     eval_time: 369m
     exp_alerts:
@@ -558,7 +558,7 @@ tests:
         description: >-
           The audit log of a member of treasury/desk is shorter than before, or has other entries. The member was
           restored from a backup, or somebody changed the log.
-        runbook: docs/runbook.md#an-audit-log-lacks-entries
+        runbook: docs/runbook.md#an-audit-log-is-missing-entries
 
 # The folder of the audit files fills.
 - interval: 1m
@@ -575,7 +575,7 @@ tests:
         description: >-
           The signer alpha of treasury/desk cannot write its audit log to its daily files or to standard output. The
           entries are safe in its store. Entries waiting: 5.
-        runbook: docs/runbook.md#memory-or-disk-run-out
+        runbook: docs/runbook.md#memory-or-disk-is-running-out
 
 # The operator refuses a change of one group.
 - interval: 1m
@@ -593,7 +593,7 @@ tests:
         description: >-
           The SignerGroup treasury/desk or its GroupPolicy is invalid. The signers still use the last good settings and
           rules.
-        runbook: docs/runbook.md#a-new-policy-is-refused
+        runbook: docs/runbook.md#a-policy-or-configuration-is-rejected
 
 # The operator's pod is gone, so Prometheus has no target for it any more.
 - interval: 1m
@@ -708,7 +708,7 @@ tests:
         summary: A relay of group exits has stopped at a reorganisation
         description: >-
           The origin of the messages for bridge/exits has undone blocks that the relay or a validator had relied on.
-        runbook: docs/runbook.md#a-relay-has-stopped
+        runbook: docs/runbook.md#a-relayer-has-stopped
 
 # Each of four relays has another reason, and a fifth has nothing to do.
 - interval: 1m
@@ -731,32 +731,32 @@ tests:
         description: >-
           A relay of bridge/cut is down or behind, cannot reach the origin, a validator or the group, or has a message that
           cannot be paid or has waited for half an hour.
-        runbook: docs/runbook.md#a-message-is-not-paid
+        runbook: docs/runbook.md#a-bridge-message-is-not-paid
     - exp_labels: {namespace: bridge, group: refused, severity: warning}
       exp_annotations:
         summary: Messages for group refused are not paid
         description: >-
           A relay of bridge/refused is down or behind, cannot reach the origin, a validator or the group, or has a message that
           cannot be paid or has waited for half an hour.
-        runbook: docs/runbook.md#a-message-is-not-paid
+        runbook: docs/runbook.md#a-bridge-message-is-not-paid
     - exp_labels: {namespace: bridge, group: slow, severity: warning}
       exp_annotations:
         summary: Messages for group slow are not paid
         description: >-
           A relay of bridge/slow is down or behind, cannot reach the origin, a validator or the group, or has a message that
           cannot be paid or has waited for half an hour.
-        runbook: docs/runbook.md#a-message-is-not-paid
+        runbook: docs/runbook.md#a-bridge-message-is-not-paid
     - exp_labels: {namespace: bridge, group: stale, severity: warning}
       exp_annotations:
         summary: Messages for group stale are not paid
         description: >-
           A relay of bridge/stale is down or behind, cannot reach the origin, a validator or the group, or has a message that
           cannot be paid or has waited for half an hour.
-        runbook: docs/runbook.md#a-message-is-not-paid
+        runbook: docs/runbook.md#a-bridge-message-is-not-paid
     - exp_labels: {namespace: bridge, group: down, severity: warning}
       exp_annotations:
         summary: Messages for group down are not paid
         description: >-
           A relay of bridge/down is down or behind, cannot reach the origin, a validator or the group, or has a message that
           cannot be paid or has waited for half an hour.
-        runbook: docs/runbook.md#a-message-is-not-paid
+        runbook: docs/runbook.md#a-bridge-message-is-not-paid

@@ -67,7 +67,7 @@ groups:
       description: >-
         The policy holds payments of {{ $labels.namespace }}/{{ $labels.group }}. The oldest has waited for
         {{ humanizeDuration $value }}. `igra held` says for what.
-      runbook: docs/runbook.md#payments-are-held-or-a-budget-is-nearly-used
+      runbook: docs/runbook.md#payments-are-held-or-a-spending-limit-is-nearly-reached
 
   - alert: IgraBudgetNearlyUsed
     expr: max by (namespace, group, rule) (igra_volume_used_sompi / igra_volume_limit_sompi) > 0.9
@@ -78,7 +78,7 @@ groups:
       description: >-
         {{ humanizePercentage $value }} of the volume {{ $labels.rule }} of {{ $labels.namespace }}/{{ $labels.group }}
         is used. Payments that do not fit are held.
-      runbook: docs/runbook.md#payments-are-held-or-a-budget-is-nearly-used
+      runbook: docs/runbook.md#payments-are-held-or-a-spending-limit-is-nearly-reached
 
 - name: igra-policy
   rules:
@@ -121,7 +121,7 @@ groups:
       description: >-
         Payments of {{ $labels.namespace }}/{{ $labels.group }} need more approvals, and {{ $labels.approver }} has not
         answered. Payments waiting: {{ $value }}.
-      runbook: docs/runbook.md#payments-are-held-or-a-budget-is-nearly-used
+      runbook: docs/runbook.md#payments-are-held-or-a-spending-limit-is-nearly-reached
 
   - alert: IgraGroupFrozen
     expr: max by (namespace, group) (igra_stops{kind="freeze"}) > 0
@@ -150,7 +150,7 @@ groups:
       description: >-
         No signer of {{ $labels.namespace }}/{{ $labels.group }} runs in this cluster. The group pays only if it has
         enough members in other clusters.
-      runbook: docs/runbook.md#no-signer-of-a-group-runs
+      runbook: docs/runbook.md#no-signer-is-running
 
   - alert: IgraSignerDown
     expr: up{job="igra-signer"} == 0
@@ -228,7 +228,7 @@ groups:
       description: >-
         The audit log of a member of {{ $labels.namespace }}/{{ $labels.group }} is shorter than before, or has other
         entries. The member was restored from a backup, or somebody changed the log.
-      runbook: docs/runbook.md#an-audit-log-lacks-entries
+      runbook: docs/runbook.md#an-audit-log-is-missing-entries
 
   - alert: IgraSignerHalted
     expr: igra_halted == 1
@@ -259,7 +259,7 @@ groups:
       description: >-
         The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} signs nothing until an administrator
         confirms the policy, or until it can read it.
-      runbook: docs/runbook.md#a-member-waits-for-its-owners-policy
+      runbook: docs/runbook.md#a-member-waits-for-policy-confirmation
   - alert: IgraOwnersLost
     expr: |
       min by (namespace, group, member) (igra_pinned) == 0
@@ -325,7 +325,7 @@ groups:
       description: >-
         The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} cannot use its new
         {{ $labels.file }} file. It still uses the last good one.
-      runbook: docs/runbook.md#a-new-policy-is-refused
+      runbook: docs/runbook.md#a-policy-or-configuration-is-rejected
 
   - alert: IgraFeedStandsStill
     expr: changes(igra_feed_through_timestamp_seconds[15m]) == 0
@@ -334,7 +334,7 @@ groups:
     annotations:
       summary: The feed of signer {{ $labels.member }} of group {{ $labels.group }} stands still
       description: Clients of {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} have got no news for two hours.
-      runbook: docs/runbook.md#the-feed-stands-still
+      runbook: docs/runbook.md#the-feed-does-not-advance
 
   - alert: IgraCertificateEnds
     expr: min by (namespace, group) (igra_certificate_end_timestamp_seconds) - time() < 7 * 86400
@@ -343,7 +343,7 @@ groups:
     annotations:
       summary: The certificate of group {{ $labels.group }} ends
       description: The API of {{ $labels.namespace }}/{{ $labels.group }} has a certificate that has ended, or ends within a week.
-      runbook: docs/runbook.md#the-certificate-ends
+      runbook: docs/runbook.md#the-tls-certificate-is-expiring
 
   # Signers never get settings or rules that the operator refuses, so they cannot report them.
   - alert: IgraGroupRefused
@@ -358,7 +358,7 @@ groups:
       description: >-
         The SignerGroup {{ $labels.namespace }}/{{ $labels.group }} or its GroupPolicy is invalid. The signers still use
         the last good settings and rules.
-      runbook: docs/runbook.md#a-new-policy-is-refused
+      runbook: docs/runbook.md#a-policy-or-configuration-is-rejected
 
   # Fires only if this Prometheus has known the operator within the last week.
   - alert: IgraOperatorDown
@@ -396,7 +396,7 @@ groups:
       description: >-
         The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} uses
         {{ humanizePercentage $value }} of its memory limit. At the limit it is killed and restarted.
-      runbook: docs/runbook.md#memory-or-disk-run-out
+      runbook: docs/runbook.md#memory-or-disk-is-running-out
 
   - alert: IgraTooManyUtxos
     expr: igra_node_utxos / igra_node_utxos_limit > 0.5
@@ -418,7 +418,7 @@ groups:
       description: >-
         Only {{ humanizePercentage $value }} of the volume of the signer {{ $labels.member }} of
         {{ $labels.namespace }}/{{ $labels.group }} is free. With less than a tenth, the signer takes no new events.
-      runbook: docs/runbook.md#memory-or-disk-run-out
+      runbook: docs/runbook.md#memory-or-disk-is-running-out
 
   - alert: IgraAuditFilesUnwritten
     expr: igra_audit_unwritten_entries > 0
@@ -429,7 +429,7 @@ groups:
       description: >-
         The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} cannot write its audit log to
         its daily files or to standard output. The entries are safe in its store. Entries waiting: {{ $value }}.
-      runbook: docs/runbook.md#memory-or-disk-run-out
+      runbook: docs/runbook.md#memory-or-disk-is-running-out
 
   # Half of what a Kaspa node remembers. The hour gives a new group time for its first backup.
   - alert: IgraBackupOld
@@ -453,7 +453,7 @@ groups:
       description: >-
         The origin of the messages for {{ $labels.namespace }}/{{ $labels.group }} has undone blocks that the relay or a
         validator had relied on.
-      runbook: docs/runbook.md#a-relay-has-stopped
+      runbook: docs/runbook.md#a-relayer-has-stopped
 
   - alert: IgraRelayStuck
     expr: |
@@ -472,4 +472,4 @@ groups:
       description: >-
         A relay of {{ $labels.namespace }}/{{ $labels.group }} is down or behind, cannot reach the origin, a validator or the
         group, or has a message that cannot be paid or has waited for half an hour.
-      runbook: docs/runbook.md#a-message-is-not-paid
+      runbook: docs/runbook.md#a-bridge-message-is-not-paid

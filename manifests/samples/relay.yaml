@@ -1,4 +1,4 @@
-# A relay for the group bridge. Replace the image and all arguments down to the URLs: docs/guides/bridge.md explains
+# A relay for the group bridge. Replace the image and all arguments down to the URLs: docs/guides/run-a-bridge.md explains
 # them. It needs a Secret with a token that may submit, and with the URL of a node of the origin:
 #
 #   kubectl create secret generic bridge-relay -n bridge --from-file api.token --from-literal ORIGIN_RPC=https://…

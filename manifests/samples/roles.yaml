@@ -1,4 +1,4 @@
-# The rights that people need for `igra`, in the namespace of a group (docs/guides/people.md). `igra-user` and
+# The rights that people need for `igra`, in the namespace of a group (docs/guides/grant-access.md). `igra-user` and
 # `igra-token-keeper` cannot read a member's keys.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

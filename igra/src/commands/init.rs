@@ -84,7 +84,7 @@ pub struct Init {
     /// Your name as an approver of payments [default: your login]
     #[arg(long, value_name = "NAME")]
     approver: Option<String>,
-    /// The people of whom several must sign each policy; see docs/guides/owners.md
+    /// The people of whom several must sign each policy; see docs/guides/require-signed-policies.md
     #[arg(long, value_name = "FILE")]
     owners: Option<PathBuf>,
     /// The GroupPolicy that they sign; it is written if it is not there [default: GROUP-policy.yaml]

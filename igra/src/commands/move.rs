@@ -269,7 +269,7 @@ impl Moving {
         let views = new.look_at_all().await?;
         if let Some(stuck) = views.iter().find(|it| is_stuck(it)) {
             bail!(
-                "{} cannot know all that the old group paid. See \"A move that needs help\" in docs/runbook.md",
+                "{} cannot know all that the old group paid. See \"A move does not finish\" in docs/runbook.md",
                 stuck.member
             );
         }
@@ -281,7 +281,7 @@ impl Moving {
             // Such a volume has missed no payment before its first start, however old the keys are.
             ensure!(
                 Hold::BeforeMove.was_lifted_at(view),
-                "{} may have missed payments of {}: see \"Everything was restored or lost\" in docs/runbook.md",
+                "{} may have missed payments of {}: see \"The payment history is lost\" in docs/runbook.md",
                 view.member,
                 new.name
             );

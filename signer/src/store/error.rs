@@ -7,7 +7,7 @@ use strum::IntoStaticStr;
 
 const LOST_VOLUME: &str = "Treat its volume as lost: keep a copy of the folder, and start the signer with the same keys on \
     an empty volume (in Kubernetes, delete the member's claim and then its pod). It pays again after a quarantine. See \
-    \"A store is damaged\" in the runbook";
+    \"A database is corrupt\" in the runbook";
 
 /// An error of the store.
 #[derive(Debug, thiserror::Error)]

@@ -1,4 +1,4 @@
-//! Follows `docs/operations.md` as a stranger would: outside of the clone, and with nothing but the packages.
+//! Follows `docs/quick-start-cli.md` as a stranger would: outside of the clone, and with nothing but the packages.
 
 use std::{
     env, fs,
@@ -34,7 +34,7 @@ pub async fn play(environment: Environment, packages: &Path, from_git: &Path) ->
     let shop = recipient::new_address();
     fs::write(stranger.home.join("passphrase"), "correct horse battery staple\n")?;
     fs::write(stranger.home.join("payouts.csv"), format!("id,address,amount\nrent,{shop},2\n"))?;
-    let page = fs::read_to_string(environment.chart.join("../../docs/operations.md"))?;
+    let page = fs::read_to_string(environment.chart.join("../../docs/quick-start-cli.md"))?;
     let registry = stranger.run("sed -n 's|.*--signer-image=\\(.*\\)/signer:.*|\\1|p' install.yaml").await?;
     let here = [
         ("REGISTRY", registry.trim().to_owned()),

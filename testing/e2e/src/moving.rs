@@ -1,4 +1,4 @@
-//! Replaces a member by the commands of `docs/guides/moving.md`.
+//! Replaces a member by the commands of `docs/guides/replace-a-member.md`.
 
 use std::fs;
 
@@ -7,7 +7,7 @@ use serde_json::json;
 
 use crate::{recipient, recovery::found, shell::Shell, stage::Stage, vault::Vault, wait::until};
 
-const GUIDE: &str = "guides/moving.md";
+const GUIDE: &str = "guides/replace-a-member.md";
 const LINES: u64 = 300;
 /// What the command prints in each of its phases.
 const PHASES: [&str; 5] = [

@@ -1,4 +1,4 @@
-//! Gives a funded group owners by the commands of `docs/guides/owners.md`, and lets an editor try to move its coins.
+//! Gives a funded group owners by the commands of `docs/guides/require-signed-policies.md`, and lets an editor try to move its coins.
 
 use std::fs;
 
@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::{fleet::condition_of, recipient, shell::Shell, stage::Stage, wait::until};
 
 const GROUP: &str = "bank";
-const GUIDE: &str = "guides/owners.md";
+const GUIDE: &str = "guides/require-signed-policies.md";
 
 pub async fn an_editor_moves_nothing(stage: &Stage) -> Result<String> {
     stage.with_more_blocks(play(stage)).await

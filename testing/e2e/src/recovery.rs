@@ -1,4 +1,4 @@
-//! Backs a group up and recovers it, by the commands of `docs/guides/backup.md`.
+//! Backs a group up and recovers it, by the commands of `docs/guides/back-up-and-recover.md`.
 
 use std::{fs, io::Write, path::Path, time::Instant};
 
@@ -14,7 +14,7 @@ use crate::{
 };
 
 const GROUP: &str = "till";
-const GUIDE: &str = "guides/backup.md";
+const GUIDE: &str = "guides/back-up-and-recover.md";
 /// In blocks, of which the node makes ten a second. A recovery must begin within that time after its backup.
 const MEMORY: u64 = 3_000;
 const RECOVER: &str = "set -a; . ./s3.env; igra recover till --from s3://backups/igra --yes";

@@ -290,7 +290,7 @@ async fn an_outage_restarts_nothing(stage: &mut Stage) -> Result<String> {
     Ok(format!("all live and none ready meanwhile ({reason}); no pod restarted"))
 }
 
-/// Follows `docs/guides/changes.md`.
+/// Follows `docs/guides/change-a-group.md`.
 async fn a_group_without_policy_stops(stage: &Stage) -> Result<String> {
     let in_group =
         async |arguments: &[&str]| stage.kubectl.run(&[arguments, &["--namespace", GROUP]].concat()).await;

@@ -1,4 +1,4 @@
-//! Pays under the sample policies, with the commands of `docs/guides/kaspawallet.md` and `docs/reference/sources.md`.
+//! Pays under the sample policies, with the commands of `docs/guides/import-a-kaspawallet.md` and `docs/reference/sources.md`.
 
 use std::fs;
 
@@ -33,7 +33,7 @@ async fn take_over_and_pay(stage: &Stage) -> Result<String> {
     let shell = Shell::new(stage, "vault")?;
     let address = shell.run("cat docs/examples/kaspawallet/address").await?;
     stage.node.fund(address.trim(), "1000").await?;
-    let told = shell.example("guides/kaspawallet.md", "On Kubernetes", "").await?;
+    let told = shell.example("guides/import-a-kaspawallet.md", "On Kubernetes", "").await?;
     ensure!(told.contains(&address), "{told}");
 
     a_treasury_pays_a_resource(&shell).await.context("treasury")?;

@@ -1,4 +1,4 @@
-//! A new group with owners that holds large payments, made by the commands of `docs/guides/owners.md`. The demo shows it.
+//! A new group with owners that holds large payments, made by the commands of `docs/guides/require-signed-policies.md`. The demo shows it.
 
 use std::fs;
 

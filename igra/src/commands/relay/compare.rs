@@ -34,7 +34,7 @@ pub enum Doubt {
     Gone(Vec<HexBytes<32>>),
     #[error(
         "one of the group's messages, {0}, is older than --from-block, so the relay cannot tell whether the origin has \
-         undone it. Begin a new --state before the group's first message. See \"A relay has stopped\" in docs/runbook.md"
+         undone it. Begin a new --state before the group's first message. See \"A relayer has stopped\" in docs/runbook.md"
     )]
     Skipped(HexBytes<32>),
 }

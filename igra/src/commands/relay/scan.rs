@@ -27,7 +27,7 @@ const MAX_UNTRIED: usize = 1_000;
 #[derive(Debug, thiserror::Error)]
 #[error(
     "block {0} is no longer the one that was read: the origin had a reorganisation below its finalized block or deeper than --depth, or this node is of \
-     another chain. Undone messages may have been delivered: see \"A relay has stopped\" in docs/runbook.md"
+     another chain. Undone messages may have been delivered: see \"A relayer has stopped\" in docs/runbook.md"
 )]
 pub struct Undone(u64);
 

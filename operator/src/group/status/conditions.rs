@@ -64,7 +64,7 @@ fn synced(sync: &Sync) -> Verdict {
             Reason::ClaimDeleted,
             format!(
                 "somebody has deleted the claims {claims}. Each store is lost when its pod ends, so the operator restarts \
-                 nobody: back the stores up now (runbook, \"A claim was deleted by mistake\")"
+                 nobody: back the stores up now (runbook, \"A PVC was deleted by mistake\")"
             ),
         ),
         Sync::Failed(what) => (ConditionStatus::False, Reason::ApplyFailed, what.clone()),

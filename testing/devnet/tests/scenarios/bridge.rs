@@ -1,4 +1,4 @@
-//! Tests a bridge from its origin to the coins, with relays that run by the words of `docs/guides/bridge.md`.
+//! Tests a bridge from its origin to the coins, with relays that run by the words of `docs/guides/run-a-bridge.md`.
 
 mod origin;
 mod proxies;
@@ -20,7 +20,7 @@ use tokio::process::Child;
 use self::origin::{DOMAIN, Origin, RECIPIENT};
 use crate::world::{FUNDS, Plan, World, commands};
 
-const GUIDE: &str = include_str!("../../../../docs/guides/bridge.md");
+const GUIDE: &str = include_str!("../../../../docs/guides/run-a-bridge.md");
 const DEPTH: u64 = 10;
 /// Each message has its own amount, by which its coin is found.
 const LEAST: u64 = 1_000_000_000;

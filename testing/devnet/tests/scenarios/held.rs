@@ -1,4 +1,4 @@
-//! Tests held payments and stops by the commands of `docs/guides/held.md`, with people who have only a key and a URL.
+//! Tests held payments and stops by the commands of `docs/guides/approve-and-veto-payments.md`, with people who have only a key and a URL.
 
 use std::{fs, net::SocketAddr, sync::Arc, time::UNIX_EPOCH};
 
@@ -19,7 +19,7 @@ use tokio_rustls::TlsAcceptor;
 
 use crate::world::{AMOUNT, FUNDS, Plan, World, commands};
 
-const GUIDE: &str = include_str!("../../../../docs/guides/held.md");
+const GUIDE: &str = include_str!("../../../../docs/guides/approve-and-veto-payments.md");
 const LARGE: Sompi = Sompi(80 * igra_group::SOMPI_PER_KAS);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -1,4 +1,4 @@
-//! Tests a group with owners, by the commands of `docs/guides/owners.md`. Somebody who may edit the members' files, and
+//! Tests a group with owners, by the commands of `docs/guides/require-signed-policies.md`. Somebody who may edit the members' files, and
 //! has the keys of one owner and of the approver, moves no coin that the owners did not allow.
 
 use std::{fs, path::PathBuf};
@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 use crate::world::{AMOUNT, FUNDS, Plan, World, commands};
 
-const GUIDE: &str = include_str!("../../../../docs/guides/owners.md");
+const GUIDE: &str = include_str!("../../../../docs/guides/require-signed-policies.md");
 const TOO_MUCH: Sompi = Sompi(4 * AMOUNT.0);
 const EVERYBODY: [usize; 3] = [0, 1, 2];
 

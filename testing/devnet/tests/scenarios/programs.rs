@@ -8,7 +8,7 @@ use tokio::process::Child;
 
 use crate::world::{FUNDS, Plan, World, commands};
 
-const GUIDE: &str = include_str!("../../../../docs/guides/programs.md");
+const GUIDE: &str = include_str!("../../../../docs/guides/connect-an-application.md");
 const VECTORS: &str = include_str!("../../../../docs/examples/clients/vectors.json");
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
