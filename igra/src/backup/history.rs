@@ -88,7 +88,10 @@ impl History {
         let lacks = group_view::history(&look().await?)?.lacks_through;
         let reaches = self.summary.through.is_some_and(|through| through >= lacks.unwrap_or(0));
         arguments.extend((!reaches).then_some("--incomplete"));
-        progress.doing(format!("giving {} the history of {} payments", member.member, self.summary.events));
+        progress.doing(format!(
+            "sending the payment history to {} ({} payments)",
+            member.member, self.summary.events
+        ));
         member.feed(&arguments, self.text()?).await?;
         look().await
     }
@@ -129,7 +132,7 @@ impl Writer {
     }
 }
 
-const NO_ROOM: &str = "could not write a temporary file: name a folder with room in TMPDIR";
+const NO_ROOM: &str = "could not write a temporary file: set TMPDIR to a directory with enough free space";
 
 pub fn temporary_file() -> Result<NamedTempFile> {
     NamedTempFile::with_prefix("igra-").context(NO_ROOM)

@@ -101,8 +101,8 @@ impl AwaitedPolicy {
             return Ok(());
         };
         bail!(
-            "{member} waits for the owners' policy after a recovery: {}. If they have signed a later one, run igra \
-             recover again with its hash in --await-policy",
+            "{member} waits for the owners' policy after a recovery: {}. If the owners have signed a newer \
+             policy, run igra recover again with its hash in --await-policy",
             awaited.reason()
         )
     }

@@ -23,7 +23,7 @@ const ONE_REQUEST: Duration = Duration::from_secs(300);
 /// Parts of an error, each with the setting that helps.
 const ADVICE: [(&str, &str); 2] = [
     ("Content-MD5", ". A bucket with Object Lock needs AWS_CHECKSUM_ALGORITHM=sha256"),
-    ("UnknownIssuer", ". Name the PEM file of a private CA in AWS_CA_BUNDLE"),
+    ("UnknownIssuer", ". Specify the PEM file of a private CA in AWS_CA_BUNDLE"),
 ];
 
 pub struct Place {
@@ -35,12 +35,12 @@ pub struct Place {
 pub fn bucket_of(text: &str) -> Result<Option<(&str, &str)>> {
     let Some(path) = text.strip_prefix("s3://") else {
         if text.contains("://") || text.to_lowercase().starts_with("s3:") {
-            bail!("{text} is neither a folder nor s3://BUCKET/PREFIX");
+            bail!("{text} is neither a directory nor s3://BUCKET/PREFIX");
         }
         return Ok(None);
     };
     let (bucket, prefix) = path.split_once('/').unwrap_or((path, ""));
-    ensure!(!bucket.is_empty(), "{text} names no bucket");
+    ensure!(!bucket.is_empty(), "{text} has no bucket name");
     Ok(Some((bucket, prefix)))
 }
 
@@ -52,7 +52,7 @@ impl Place {
             None => {
                 let folder =
                     LocalFileSystem::new_with_prefix(text).ok().filter(|_| fs::read_dir(text).is_ok());
-                let folder = folder.with_context(|| format!("{text} is no folder that can be read"))?;
+                let folder = folder.with_context(|| format!("{text} is not a readable directory"))?;
                 Arc::new(PrefixStore::new(folder.with_fsync(true).with_automatic_cleanup(true), group))
             }
             Some((bucket, prefix)) => {

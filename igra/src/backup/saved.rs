@@ -162,18 +162,19 @@ impl Saved {
                 wallet.zip(head["address"].as_str()).filter(|(ours, theirs)| ours != theirs)
             {
                 bail!(
-                    "{place}/{name} is a backup of the wallet {theirs}, and this group's is {ours}: name another place"
+                    "{place}/{name} is a backup of the wallet {theirs}, but this group's wallet is {ours}: \
+                     specify another backup location"
                 );
             }
-            bail!(damaged("no member of this group has sealed it as it is"));
+            bail!(damaged("it has no valid signature from a member of this group"));
         };
         ensure!(
             head["format"] == FORMAT,
-            "a later version of igra has made the backup {place}/{name}: upgrade this one"
+            "the backup {place}/{name} was created by a later version of igra: upgrade igra"
         );
         let Description { about, history, files } =
             serde_json::from_value(head).ok().ok_or_else(unreadable)?;
-        ensure!(about.name == name, damaged(&format!("it was made as {}", about.name)));
+        ensure!(about.name == name, damaged(&format!("it was created under the name {}", about.name)));
         let fetch = async |file: &str| -> Result<NamedTempFile> {
             let content = place.get(&format!("{name}/{file}")).await?;
             let content = content.ok_or_else(|| damaged(&format!("{file} is missing")))?;

@@ -113,7 +113,8 @@ async fn a_forged_a_renamed_a_foreign_and_a_later_backup_are_refused_with_their_
     let later = refusal(folder, &write(folder, 1, ADDRESS, saved::FORMAT + 1).await).await;
 
     assert!(
-        forged.is::<Damaged>() && forged.to_string().contains("no member of this group has sealed it"),
+        forged.is::<Damaged>()
+            && forged.to_string().contains("no valid signature from a member of this group"),
         "{forged}"
     );
     assert!(renamed.is::<Damaged>() && renamed.to_string().contains(&old), "{renamed}");

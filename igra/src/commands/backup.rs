@@ -28,22 +28,23 @@ pub const EXAMPLES: &str = "Examples:
   igra backup --to backups
   igra backup --to s3://BUCKET/igra --schedule @hourly
 
-A backup has the SignerGroup, its policy, what was paid and cancelled, the guardians' stops, and the audit logs. It has no key
-and no token. S3 takes its settings from the variables AWS_…, and a schedule takes them from a Secret.
+A backup contains the SignerGroup, its policy, the paid and cancelled requests, the guardians' vetoes and freezes, and
+the audit logs. It contains no keys or tokens. S3 settings come from the AWS_… environment variables, or from a Secret
+for scheduled backups.
 
-`igra recover` needs no help if a Kaspa node still remembers the time since the backup, which is about 30 hours.";
+`igra recover` needs no manual repair if the backup is within a Kaspa node's pruning window, which is about 30 hours.";
 
 #[derive(Args, Debug)]
 pub struct BackUp {
     #[command(flatten)]
     group: GroupName,
-    /// Where the backups go. The group gets a folder of its own there
+    /// The backup location. Each group gets its own subdirectory
     #[arg(long, value_name = "FOLDER|s3://BUCKET/PREFIX")]
     to: String,
-    /// How many backups stay. Each has the whole history, and audit logs are never deleted
+    /// How many backups to keep. Each contains the full payment history. Audit logs are never deleted
     #[arg(long, value_name = "NUMBER", default_value = "48")]
     keep: NonZeroUsize,
-    /// A file with a token of the role read [default: your own token]
+    /// A file with an API token that has the read role [default: your own token]
     #[arg(long, value_name = "FILE", conflicts_with = "schedule")]
     token_file: Option<PathBuf>,
     #[command(flatten)]
@@ -61,12 +62,16 @@ impl BackUp {
             return self.schedule.set_up(&cluster, &group, (&self.to, self.keep), self.output).await;
         }
         if place::bucket_of(&self.to)?.is_none() {
-            fs::create_dir_all(&self.to).with_context(|| format!("could not make the folder {}", self.to))?;
+            fs::create_dir_all(&self.to)
+                .with_context(|| format!("could not create the directory {}", self.to))?;
         }
         let place = Place::open(&self.to, &group.name_any())?;
         let valid = group.status.as_ref().and_then(|status| ConditionType::Valid.among(&status.conditions));
         if let Some(refused) = valid.filter(|valid| valid.status == "False") {
-            progress.warn(format!("a recovery needs other resources than these: {}", refused.message));
+            progress.warn(format!(
+                "the group's resources are invalid, so a recovery will need corrected ones: {}",
+                refused.message
+            ));
         }
         let (Saved { about, history, .. }, audit_entries) =
             self.save(&cluster, &group, &place, &progress).await?;
@@ -88,7 +93,8 @@ impl BackUp {
         place: &Place,
         progress: &Progress,
     ) -> Result<(Saved, u64)> {
-        let wallet = group_of(&group.spec).context("the SignerGroup is not valid: `igra status` says why")?;
+        let wallet =
+            group_of(&group.spec).context("the SignerGroup is not valid: run `igra status` for details")?;
         let mut signers = self.signers(cluster, group, &wallet)?;
         let manifest = resource::<SignerGroup>(cluster, &group.name_any()).await?;
         let policy = resource::<GroupPolicy>(cluster, &group.spec.policy_ref.name).await?;
@@ -123,25 +129,29 @@ impl BackUp {
         saved.write(place, async |hash| seals(&mut signers, hash).await).await?;
         let (name, summary) = (&saved.about.name, saved.history.summary);
         progress.done(format!(
-            "{place}/{name}: the resources, {} payments, and {} requests that were cancelled or came to nothing",
+            "saved {place}/{name}: the resources, {} payments, and {} requests that were cancelled, denied \
+             or expired",
             summary.events, summary.closed
         ));
         // The new backup has all that the old ones have.
         for old in names.iter().skip(self.keep.get() - 1) {
             if let Err(error) = saved::delete(place, old).await {
-                progress.warn(format!("old backups stay: {}", in_words(&error)));
+                progress.warn(format!("could not delete old backups: {}", in_words(&error)));
                 break;
             }
         }
         let logs =
             join_all(signers.iter_mut().map(|signer| audit::save(place, signer, name, progress))).await;
         let audit_entries = logs.into_iter().sum::<Result<u64>>().context("could not save all audit logs")?;
-        progress.done(format!("{audit_entries} new entries of the audit logs"));
+        progress.done(format!("saved {audit_entries} new audit log entries"));
 
         check_counts(&told, enough, progress)?;
         let noted =
             join_all(signers.iter_mut().map(async |it| it.call(routes::NOTE_BACKUP, &()).await)).await;
-        ensure!(noted.iter().any(Result::is_ok), "the backup is saved, but no member has heard of it");
+        ensure!(
+            noted.iter().any(Result::is_ok),
+            "the backup was saved, but could not be reported to any member"
+        );
         Ok((saved, audit_entries))
     }
 
@@ -175,7 +185,12 @@ async fn earlier(
             Ok(Some((saved, _))) => {
                 let theirs = &saved.about.members;
                 let is_ours = theirs.iter().any(|member| local.contains(member));
-                ensure!(is_ours, "the cluster of {} saves to {place}: name another place", theirs.join(", "));
+                ensure!(
+                    is_ours,
+                    "another cluster, which runs {}, already backs up to {place}: specify another backup \
+                     location",
+                    theirs.join(", ")
+                );
                 return Ok(Some(saved));
             }
             Ok(None) => {}
@@ -224,10 +239,7 @@ async fn seals(signers: &mut [Signer], hash: Digest) -> Result<BTreeMap<String, 
         ))
     };
     let seals = BTreeMap::from_iter(join_all(signers.iter_mut().map(seal)).await.into_iter().flatten());
-    ensure!(
-        !seals.is_empty(),
-        "no member has sealed the backup, so it does not count: run this command again"
-    );
+    ensure!(!seals.is_empty(), "no member signed the backup, so it cannot be used: run this command again");
     Ok(seals)
 }
 
@@ -235,7 +247,8 @@ async fn seals(signers: &mut [Signer], hash: Digest) -> Result<BTreeMap<String, 
 fn check_counts(told: &[Option<Incomplete>], enough: usize, progress: &Progress) -> Result<()> {
     ensure!(
         told.len() >= enough,
-        "the backup may lack cancelled requests, because fewer than {enough} members told theirs"
+        "the backup may lack cancelled requests, because fewer than {enough} members returned their \
+         payment history"
     );
     let one_knows_all = told.contains(&None);
     // A group that waits for its predecessor has paid nothing.
@@ -244,9 +257,13 @@ fn check_counts(told: &[Option<Incomplete>], enough: usize, progress: &Progress)
     }
     ensure!(
         told.contains(&Some(Incomplete::Released)),
-        "the backup may lack payments, because no member knows the whole history: see \"Backups are old\" in docs/runbook.md"
+        "the backup may lack payments, because no member has the full payment history: see \"Backups are \
+         old\" in docs/runbook.md"
     );
-    progress.warn("no member knows the whole history, so a recovery may need a release by hand");
+    progress.warn(
+        "no member has the full payment history, so you may have to release the members manually after a \
+         recovery",
+    );
     Ok(())
 }
 

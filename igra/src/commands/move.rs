@@ -34,9 +34,9 @@ pub const EXAMPLES: &str = "Examples:
   igra init treasury2 --succeeds treasury --threshold 2 --members alpha,beta,delta
   igra move treasury --to treasury2
 
-Nothing is paid from the start of the move until it is final, which takes an hour on the main network. Afterwards send open
-requests and lists to the new group, with the same ids. Run the command again after an interruption, and in each cluster that
-has members. You need the right to exec into their pods.";
+No payments are made from the start of the move until it is final, which takes an hour on mainnet. Afterwards, resend
+open requests and payment lists to the new group with the same ids. Run the command in each cluster that has members,
+and run it again if it is interrupted. You need permission to exec into the members' pods.";
 
 const REASON: &str = "igra move";
 
@@ -44,18 +44,19 @@ const REASON: &str = "igra move";
 pub struct Move {
     #[command(flatten)]
     group: GroupName,
-    /// The successor, which `igra init --succeeds` has made
+    /// The successor group, created with `igra init --succeeds`
     #[arg(long, value_name = "GROUP")]
     to: String,
-    /// The folder with the backups of the successor's keys
+    /// The directory with the successor's key backups
     #[arg(long, value_name = "FOLDER", default_value = "keys")]
     keys: PathBuf,
-    /// What `igra-signer successor history --incomplete` has printed at an old member in another cluster, after the move began
+    /// The output of `igra-signer successor history --incomplete` from an old member in another cluster,
+    /// taken after the move began
     #[arg(long, value_name = "FILE")]
     history: Vec<PathBuf>,
     #[command(flatten)]
     target: ClusterFlags,
-    /// Do not ask
+    /// Do not ask for confirmation
     #[arg(long)]
     yes: bool,
     /// How long to wait for each step
@@ -84,7 +85,7 @@ struct Moving {
 
 impl Move {
     pub async fn run(self) -> Result<()> {
-        let from = self.group.given().context("name the old group: igra move OLD --to NEW")?;
+        let from = self.group.given().context("specify the old group: igra move OLD --to NEW")?;
         self.history.iter().try_for_each(|file| open(file).map(drop))?;
         let (old, new) = (Side::find(&self.target, from).await?, Side::find(&self.target, &self.to).await?);
         let address = new.wallet.wallet().address().to_string();
@@ -110,12 +111,12 @@ impl Move {
             ),
             Output::Text => println!(
                 "
-{to} pays now, from {address}. The old wallet has {shown}.
+{to} now makes the payments, from {address}. The old wallet holds {shown}.
 
 Next:
-- Send open requests and lists to {to}, with the same ids. Commands need --group {to}.
-- Make a backup of it now, and switch on its schedule if you have not: see igra backup --help.
-- Keep {from} running as long as somebody may pay to its address. It moves those coins too."
+- Resend open requests and payment lists to {to} with the same ids. Pass --group {to} to commands.
+- Back up {to} now, and schedule its backups if you have not done so: see igra backup --help.
+- Keep {from} running as long as anyone may pay to its address. It forwards those deposits to {to}."
             ),
         }
         Ok(())
@@ -125,7 +126,7 @@ Next:
         match self.output {
             Output::Json => println!("{}", json!({"to": self.to, "policyFile": file})),
             Output::Text => println!(
-                "No coin has moved yet: the owners must name the successor in the old group's policy.
+                "No funds have moved yet: the owners must name the successor in the old group's policy.
 
 Next:
 1. Each owner: igra policy sign {file} --key KEY
@@ -147,7 +148,7 @@ impl Moving {
         if let Some(other) =
             before.iter().filter(|it| has_confirmed(it) && !names_it(it)).find_map(|it| it.successor.as_ref())
         {
-            bail!("{} moves to {} already", old.name, other.address);
+            bail!("{} is already moving to {}", old.name, other.address);
         }
         // An absent member keeps its halt on its disk, so only the beginning needs all of them.
         let has_begun = has_begun(before, old.enough());
@@ -161,12 +162,13 @@ impl Moving {
                 .iter()
                 .for_each(|it| progress.warn(it));
             let question =
-                format!("Move all coins of {0} to {address}? {0} then never pays again.", old.name);
+                format!("Move all funds of {0} to {address}? {0} will never make a payment again.", old.name);
             confirm::ask(&question, self.yes)?;
             if old.reached.policy().await?.spec.successor.as_ref() != Some(address) {
                 propose::patch(&old.reached, address).await?;
             }
-            old.wait(progress, self.timeout, "to get the policy that names the successor", names_it).await?;
+            old.wait(progress, self.timeout, "to receive the policy that names the successor", names_it)
+                .await?;
             progress.done(format!("the policy of {} names the successor", old.name));
         }
         let views = old.look().await;
@@ -178,7 +180,7 @@ impl Moving {
         }
         for view in views.iter().filter(|it| !has_confirmed(it)) {
             old.beside(view).run(&["successor", "confirm", "--reason", REASON, address]).await?;
-            progress.done(format!("the address is confirmed at {}", view.member));
+            progress.done(format!("the successor's address is confirmed at {}", view.member));
         }
         old.reached.warn_of_remote_members(progress, "needs this command there");
         // A member without its node does not see the move.
@@ -187,10 +189,10 @@ impl Moving {
         let moved = old.look().await.into_iter().filter(|it| it.has_moved()).count();
         ensure!(
             moved >= old.enough(),
-            "too few members of {0} take part in the move: `igra status {0}` says why",
+            "too few members of {0} are taking part in the move: run `igra status {0}` for details",
             old.name
         );
-        progress.done(format!("{} moves its coins, and takes no new requests", old.name));
+        progress.done(format!("{} is moving its funds and accepts no new requests", old.name));
         Ok(())
     }
 
@@ -201,8 +203,9 @@ impl Moving {
         let needed = history::members_to_ask(&old.wallet);
         ensure!(
             told.len() + files.len() >= needed,
-            "the new members stay halted until {needed} old ones have told what was cancelled. Start them, or give the files of \
-             those in other clusters with --history"
+            "the new members stay halted until {needed} old members have reported their cancelled \
+             requests. Start the old members, or pass the history files of members in other clusters with \
+             --history"
         );
         let stops = Vec::from_iter(old.look().await.into_iter().flat_map(|view| view.state.stops));
         let views = new.look().await;
@@ -223,13 +226,14 @@ impl Moving {
                 }
             }
             progress.done(format!(
-                "{} of {} has the history of {} payments",
+                "{} of {} has the payment history ({} payments)",
                 view.member, new.name, history.summary.events
             ));
         }
         if let Some(freeze) = stops.iter().find(|stop| stop.ruling.says.event().is_none()) {
             bail!(
-                "{} has frozen {}, so the move stands still. Run this command again when that is lifted",
+                "{} has frozen {}, so the move cannot continue. Run this command again when the freeze is \
+                 lifted",
                 freeze.by,
                 old.name
             );
@@ -244,7 +248,7 @@ impl Moving {
         }
         ensure!(
             views.len() == new.signers.len(),
-            "a member of {} is away: run this command again when it is back",
+            "a member of {} is unreachable: run this command again when it is back",
             new.name
         );
         Ok(())
@@ -263,13 +267,16 @@ impl Moving {
         })
         .await
         .inspect_err(|_| {
-            progress
-                .warn("if the old address has UTXOs left that are too small for their fee, send it 5 KAS");
+            progress.warn(
+                "if the remaining UTXOs at the old address are too small to cover their fee, send 5 KAS to \
+                 that address",
+            );
         })?;
         let views = new.look_at_all().await?;
         if let Some(stuck) = views.iter().find(|it| is_stuck(it)) {
             bail!(
-                "{} cannot know all that the old group paid. See \"A move does not finish\" in docs/runbook.md",
+                "{} cannot determine the old group's full payment history. See \"A move does not finish\" \
+                 in docs/runbook.md",
                 stuck.member
             );
         }
@@ -298,7 +305,7 @@ impl Side {
     async fn find(target: &ClusterFlags, name: &str) -> Result<Self> {
         let (cluster, group) = target.group(Some(name)).await?;
         let wallet = group_of(&group.spec)
-            .with_context(|| format!("{name} is not valid: `igra status {name}` says why"))?;
+            .with_context(|| format!("{name} is not valid: run `igra status {name}` for details"))?;
         let reached = ClusterGroup::of(cluster, group)?;
         Ok(Self { signers: reached.readers(&[])?, reached, wallet, name: name.to_owned() })
     }
@@ -320,7 +327,7 @@ impl Side {
     async fn look_at_all(&mut self) -> Result<Vec<GroupAnswer>> {
         let views = try_join_all(self.signers.iter_mut().map(group_view::of)).await;
         views.with_context(|| {
-            format!("a member of {} does not answer: run this command again when it does", self.name)
+            format!("a member of {} does not respond: run this command again when it does", self.name)
         })
     }
 
@@ -336,7 +343,7 @@ impl Side {
             let views = self.look().await;
             let late = Vec::from_iter(views.iter().filter(|it| !is_done(it)).map(|it| it.member.as_str()));
             Ok(match (views.is_empty(), late.is_empty()) {
-                (true, _) => Some(format!("a member of {} to answer", self.name)),
+                (true, _) => Some(format!("a member of {} to respond", self.name)),
                 (_, false) => Some(format!("{} of {} {what}", late.join(", "), self.name)),
                 (_, true) => None,
             })

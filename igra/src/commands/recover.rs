@@ -31,25 +31,26 @@ pub const EXAMPLES: &str = "Examples:
   igra recover treasury --from s3://BUCKET/igra --keys /media/safe/keys
   igra recover treasury --from backups --patch '{\"kaspaNode\": {\"endpoints\": [\"grpc://kaspad:16110\"]}}'
 
-Install the operator first, and make sure that the old members run nowhere. The command checks the backup before it changes
-anything. The members stay halted until you confirm that the cancels and stops since the backup were repeated. They then move
-all coins once to their own address, which takes an hour on the main network. Run the command again after an interruption.";
+Install the operator first, and make sure that the old members are not running anywhere. The command verifies the
+backup before it changes anything. The members stay halted until you confirm that every cancel, veto and freeze since
+the backup has been repeated. They then sweep all funds to the group's own address, which takes an hour on mainnet.
+If the command is interrupted, run it again.";
 
 #[derive(Args, Debug)]
 pub struct Recover {
     #[command(flatten)]
     group: GroupName,
-    /// The place that `igra backup` got as --to
+    /// The backup location, as passed to `igra backup --to`
     #[arg(long, value_name = "FOLDER|s3://BUCKET/PREFIX")]
     from: String,
-    /// The name of a backup there [default: the newest]
+    /// The name of the backup to recover from [default: the newest]
     #[arg(long, value_name = "NAME")]
     at: Option<String>,
-    /// The folder with the backups of the keys
+    /// The directory with the key backups
     #[arg(long, value_name = "FOLDER", default_value = "keys")]
     keys: PathBuf,
-    /// Instead of --keys, if the members' Secrets are in the cluster: your manifest of the SignerGroup. It only says
-    /// which members may have sealed the backup; the settings come from the backup and --patch
+    /// Your own SignerGroup manifest, instead of --keys if the members' Secrets are in the cluster. It only determines
+    /// which members may have signed the backup; the settings come from the backup and --patch
     #[arg(long, value_name = "FILE", conflicts_with = "keys")]
     config: Option<PathBuf>,
     #[command(flatten)]
@@ -57,18 +58,18 @@ pub struct Recover {
     /// A GroupPolicy that is newer than the one in the backup
     #[arg(long, value_name = "FILE")]
     policy: Option<PathBuf>,
-    /// Keep the members halted until you have applied the signed policy with this hash. Its timelock then starts again
+    /// Keep the members halted until you have applied the signed policy with this hash. Its timelock then restarts
     #[arg(long, value_name = "HASH", conflicts_with = "end_delay")]
     await_policy: Option<Digest>,
-    /// Allow at once what the policy loosens, although its timelock may still run
+    /// Apply the policy's looser rules immediately, even if its timelock is still running
     #[arg(long)]
     end_delay: bool,
-    /// A JSON merge patch for the SignerGroup's spec, if this cluster needs other settings
+    /// A JSON merge patch for the SignerGroup's spec, if this cluster needs different settings
     #[arg(long, value_name = "JSON", value_parser = object)]
     patch: Option<Value>,
     #[command(flatten)]
     target: ClusterFlags,
-    /// Do not ask. This also says that no cancel or stop has to be repeated
+    /// Do not ask for confirmation. This also confirms that no cancel, veto or freeze has to be repeated
     #[arg(long)]
     yes: bool,
     /// How long to wait for each step
@@ -88,7 +89,7 @@ impl Recover {
         let place = Place::open(&self.from, &name)?;
         progress.doing(format!("reading the backup from {place}"));
         let chosen = plan::choose(&place, self.at.as_deref(), &keys).await?;
-        progress.done(format!("the backup {} is undamaged, and a member has sealed it", chosen.0.about.name));
+        progress.done(format!("the backup {} is intact and has a valid signature", chosen.0.about.name));
         let cluster = self.target.connect(&name).await?;
         let mut plan = Plan::make(chosen, &cluster, self.patch.as_ref(), self.policy.as_deref()).await?;
         let owners = plan.signed.as_ref().map(|signed| signed.binding().owners);
@@ -112,14 +113,14 @@ impl Recover {
         }
         let question = match (owners, self.await_policy) {
             (Some(_), None) => QUESTION,
-            (Some(_), Some(_)) => "Was that the owners' policy before the one that you will apply?",
-            (None, _) => "Is that the policy that should count?",
+            (Some(_), Some(_)) => "Was this the owners' policy before the newer one that you will apply?",
+            (None, _) => "Is this the policy that the group should enforce?",
         };
         confirm::ask(question, self.yes)?;
         if !plan.saved.about.halts.is_empty() {
-            confirm::ask("Is the cause of each halt gone?", self.yes)?;
+            confirm::ask("Has the cause of each halt been fixed?", self.yes)?;
         }
-        confirm::ask("Are you sure that the old members run nowhere else?", self.yes)?;
+        confirm::ask("Are you sure that the old members are not running anywhere else?", self.yes)?;
 
         let (about, progress) = (&plan.saved.about, &Progress::new());
         let reason = format!("igra recover, from the backup {}", about.name);
@@ -148,25 +149,28 @@ impl Recover {
             ),
             Output::Text if about.before_move => println!(
                 "
-{name} runs again, but is halted: the backup is older than the move, and lacks what the predecessor has cancelled.
+{name} is running again, but is halted: the backup predates the move, so it lacks the predecessor's cancelled requests.
 
 Next:
 - Recover the predecessor if it is lost too, and run: igra move PREDECESSOR --to {name}
-- If it is gone for good, repeat each of its cancels and stops here, and run: igra resume --group {name}"
+- If it cannot be recovered, repeat its cancels, vetoes and freezes in {name}, and run: igra resume --group {name}"
             ),
             Output::Text if has_moved => {
                 println!(
-                    "\n{name} runs again. Run `igra move` again, so that it moves later deposits to its successor."
+                    "\n{name} is running again. Run `igra move` again, so that the group forwards later \
+                     deposits to its successor."
                 );
             }
             Output::Text => {
                 println!(
-                    "\nThe group {name} is back.\n\nNext:\n- Switch the backups on again: see igra backup --help."
+                    "\nThe group {name} is recovered.\n\nNext:\n- Schedule backups again: see igra backup \
+                     --help."
                 );
-                println!("- Send open requests again, with the same ids.");
+                println!("- Resend open requests with the same ids.");
                 if has_new_tokens {
                     println!(
-                        "- Only your own tokens work. Let people and programs in again: see igra token --help."
+                        "- Only your own tokens work. Grant people and applications access again: see igra \
+                         token --help."
                     );
                 }
             }
@@ -223,7 +227,7 @@ fn check_quorum(group: &SignerGroup, local: &[String]) -> Result<()> {
     let lacking = Vec::from_iter(lacking.map(|member| member.name.as_str()));
     ensure!(
         group.spec.members.len() - lacking.len() >= usize::from(quorum),
-        "a payment needs {quorum} members, and {} have no keys here or do not start",
+        "a payment needs {quorum} members, but these members have no keys here or do not start: {}",
         lacking.join(", ")
     );
     Ok(())

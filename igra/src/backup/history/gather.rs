@@ -63,7 +63,7 @@ pub async fn gather(
     while let Some(line) = take_first(&mut readings) {
         writer.write(&line)?;
         if readings.iter().any(Reading::needs_page) {
-            progress.doing(format!("reading the history: {} payments", writer.summary.events));
+            progress.doing(format!("reading the payment history: {} payments", writer.summary.events));
             read_on(&mut readings, progress).await?;
         }
     }
@@ -76,7 +76,11 @@ pub async fn gather(
 async fn read_on(readings: &mut [Reading<'_>], progress: &Progress) -> Result<()> {
     let read = async |reading: &mut Reading<'_>| match (reading.read_page().await, &reading.teller) {
         (Err(error), Teller::Member(signer)) => {
-            progress.warn(format!("going on without the history of {}: {}", signer.member, in_words(&error)));
+            progress.warn(format!(
+                "continuing without the payment history of {}: {}",
+                signer.member,
+                in_words(&error)
+            ));
             (reading.has_more, reading.first) = (false, None);
             Ok(())
         }
@@ -133,7 +137,7 @@ impl<'a> Reading<'a> {
                 let goes_on = page.next.is_none() || page.next == last;
                 ensure!(
                     goes_on && first.is_none_or(|key| Some(key) > self.after),
-                    "its pages are out of order"
+                    "the member returned pages out of order"
                 );
                 (self.lines, self.after, self.has_more) = (lines.into(), page.next, page.next.is_some());
                 let sources = page.sources.into_iter().map(|source| source.0).collect();
@@ -153,7 +157,7 @@ impl<'a> Reading<'a> {
                         }
                         Some(Line::Last { through, .. }) => (first.through, self.has_more) = (through, false),
                         Some(line) => self.lines.push_back(line),
-                        None => bail!("the earlier history has no end"),
+                        None => bail!("the payment history of the previous backup is truncated"),
                     }
                 }
             }

@@ -33,13 +33,13 @@ const LONGEST_RUN_SECONDS: u64 = 3 * 3_600;
 
 #[derive(Args, Debug)]
 pub struct Schedule {
-    /// Let a CronJob make the backups at these times, for example @hourly
+    /// Create a CronJob that runs backups on this schedule, for example @hourly
     #[arg(long, value_name = "CRON")]
     schedule: Option<String>,
-    /// The Secret with the variables AWS_… for the CronJob [default: GROUP-s3]
+    /// The Secret with the AWS_… environment variables for the CronJob [default: GROUP-s3]
     #[arg(long, value_name = "SECRET", requires = "schedule")]
     credentials: Option<String>,
-    /// Print the CronJob and its rights instead of making them. Its first lines say how to make its token
+    /// Print the CronJob and its RBAC resources instead of creating them. A comment explains how to create its token
     #[arg(long, requires = "schedule")]
     print: bool,
 }
@@ -58,7 +58,7 @@ impl Schedule {
     ) -> Result<()> {
         ensure!(
             bucket_of(to)?.is_some(),
-            "a schedule needs --to s3://BUCKET/PREFIX: a folder would be lost with its pod"
+            "a schedule needs --to s3://BUCKET/PREFIX: a local directory would be lost with the Job's pod"
         );
         let (name, namespace, progress) =
             (format!("{}-backup", group.name_any()), &cluster.namespace, Progress::new());
@@ -73,8 +73,9 @@ impl Schedule {
         if self.print {
             if group.spec.api.tokens_secret_ref.is_some() {
                 println!(
-                    "# The CronJob needs a token. Make it once:\n# igra token new {name} --role read --group {} -n {namespace} | \
-                     kubectl create secret generic {name} -n {namespace} --from-file {TOKEN}=/dev/stdin",
+                    "# The CronJob needs a token. Create it once:\n# igra token new {name} --role read \
+                     --group {} -n {namespace} | kubectl create secret generic {name} -n {namespace} \
+                     --from-file {TOKEN}=/dev/stdin",
                     group.name_any()
                 );
             }
@@ -85,8 +86,8 @@ impl Schedule {
         }
         ensure!(
             cluster.api::<Secret>().get_metadata_opt(&credentials).await?.is_some(),
-            "the Secret {credentials} is not there. Write the variables AWS_… into a file, and run: \
-             kubectl create secret generic {credentials} -n {namespace} --from-env-file FILE"
+            "the Secret {credentials} does not exist. Write the AWS_… environment variables to a file, and \
+             run: kubectl create secret generic {credentials} -n {namespace} --from-env-file FILE"
         );
         apply::<CronJob>(cluster, &cron, true).await?;
         give_token(cluster, group, &name).await?;
@@ -99,10 +100,10 @@ impl Schedule {
             apply::<CronJob>(cluster, &cron, false).await?;
         }
         let job = run_now(cluster, &name, &cron["spec"]["jobTemplate"]["spec"], &progress).await;
-        let job = if replaces { job.context("the earlier schedule stays") } else { job }?;
+        let job = if replaces { job.context("the existing schedule is unchanged") } else { job }?;
         progress.done(format!("a Job has saved a backup to {to}"));
         apply::<CronJob>(cluster, &cron, false).await?;
-        progress.done(format!("CronJob {name}, with a token that can only read"));
+        progress.done(format!("applied CronJob {name}, with a read-only token"));
         if output == Output::Json {
             println!("{}", json!({"namespace": namespace, "cronJob": name, "job": job}));
         }
@@ -174,7 +175,10 @@ async fn signer_pod(cluster: &Cluster, group: &SignerGroup) -> Result<PodSpec> {
             return Ok(pod.spec.unwrap_or_default());
         }
     }
-    bail!("the group has no pod here, whose image the CronJob could take: `igra status` says why")
+    bail!(
+        "the CronJob uses the image of a signer pod, but the group has no pod in this cluster: run `igra \
+         status` for details"
+    )
 }
 
 async fn apply<K: Resource<DynamicType = ()>>(
@@ -186,7 +190,7 @@ async fn apply<K: Resource<DynamicType = ()>>(
         (object["metadata"]["name"].as_str().unwrap_or_default(), PatchParams::apply("igra").force());
     let applied =
         cluster.untyped::<K>().patch(name, &PatchParams { dry_run, ..params }, &Patch::Apply(object)).await;
-    applied.map(drop).with_context(|| format!("could not make the {} {name}", K::kind(&())))
+    applied.map(drop).with_context(|| format!("could not apply the {} {name}", K::kind(&())))
 }
 
 /// The Secret comes first, so that a second run goes on with the same token.
@@ -203,8 +207,9 @@ async fn give_token(cluster: &Cluster, group: &SignerGroup, name: &str) -> Resul
         }
     };
     let token = secret.data.and_then(|mut files| files.remove(TOKEN));
-    let token =
-        Zeroizing::new(token.with_context(|| format!("the Secret {name} is there, and has no {TOKEN}"))?.0);
+    let token = Zeroizing::new(
+        token.with_context(|| format!("the Secret {name} exists, but has no key `{TOKEN}`"))?.0,
+    );
     let hash = TokenHash::of(token.trim_ascii());
     if tokens.file.entries()?.iter().any(|entry| entry.hash == hash) {
         return Ok(());
@@ -223,7 +228,7 @@ async fn run_now(cluster: &Cluster, name: &str, spec: &Value, progress: &Progres
     let other = async || {
         let running =
             jobs.list(&ListParams::default()).await?.into_iter().find(|job| is_ours(job) && runs(job));
-        Ok(running.map(|job| format!("the Job {} to end or to be deleted", job.name_any())))
+        Ok(running.map(|job| format!("the Job {} to finish or be deleted", job.name_any())))
     };
     progress.wait(FIRST_BACKUP, other).await?;
     let metadata =
@@ -231,7 +236,7 @@ async fn run_now(cluster: &Cluster, name: &str, spec: &Value, progress: &Progres
     let job = serde_json::from_value(json!({"metadata": metadata, "spec": spec}))?;
     let job = jobs.create(&PostParams::default(), &job).await?.name_any();
     let awaited = format!(
-        "the first backup, whose Job goes on by itself (kubectl describe job {job} -n {})",
+        "the first backup, whose Job keeps running without this command (kubectl describe job {job} -n {})",
         cluster.namespace
     );
     progress.wait(FIRST_BACKUP, async || Ok(runs(&jobs.get(&job).await?).then(|| awaited.clone()))).await?;

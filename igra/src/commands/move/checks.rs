@@ -21,20 +21,22 @@ pub fn successor((old, new): (&ClusterGroup, &ClusterGroup), wallet: &Group, key
     let (from, to) = (old.group.name_any(), new.group.name_any());
     ensure!(
         wallet.predecessor().is_some_and(|predecessor| predecessor.id() == old.wallet.group),
-        "{to} is not the successor of {from}: make one with igra init NAME --succeeds {from}"
+        "{to} is not the successor of {from}: create a successor with igra init NAME --succeeds {from}"
     );
     ensure!(
         !new.local().is_empty(),
-        "this cluster runs no member of {to}, so nothing here shows its address: see docs/guides/history.md"
+        "this cluster runs no member of {to}, so its address cannot be verified here: see \
+         docs/guides/replace-a-member.md"
     );
     for member in new.local() {
         let file = keys.join(format!("{}.yaml", secret_name(&to, member)));
         let backup =
-            Backup::read(&file).context("name the folder with the backups of the new keys with --keys")?;
+            Backup::read(&file).context("pass the directory with the successor's key backups as --keys")?;
         let address = wallet.wallet().address().to_string();
         ensure!(
             backup.wallet.is_some_and(|known| known.address == address),
-            "the cluster says that {to} has the address {address}, but {} does not: no coin moves",
+            "{to} has the address {address} in the cluster, but the key backup {} does not have that \
+             address: refusing to move funds",
             file.display()
         );
     }
@@ -54,11 +56,12 @@ pub fn can_begin((old, quorum): (&[GroupAnswer], u8), new: &[GroupAnswer]) -> Re
         troubles.join(", ").replace('_', " ")
     );
     if let Some(freeze) = old.iter().find_map(|it| it.freeze()) {
-        bail!("{} has frozen the old group: the policy must lift that first", freeze.by);
+        bail!("{} has frozen the old group: first lift the freeze in its policy", freeze.by);
     }
     ensure!(
         first.balance_sompi.0 != Sompi::ZERO,
-        "the old wallet is empty, and only a transaction ends its payments: send it a few KAS"
+        "the old wallet is empty, but the move needs a transaction to stop the old group's payments: send \
+         a few KAS to the old wallet"
     );
     for view in new {
         let MemberState { member, signed_policy, .. } = &view.state;
@@ -66,16 +69,16 @@ pub fn can_begin((old, quorum): (&[GroupAnswer], u8), new: &[GroupAnswer]) -> Re
         ensure!(view.node_synced, "the Kaspa node of the new member {member} is not synced");
         ensure!(
             owners.is_none() || signed_policy.is_some(),
-            "the old group has owners, and the new member {member} has none"
+            "the old group has owners, but the new member {member} has none"
         );
         ensure!(
             signed_policy.iter().all(|it| it.confirmed),
-            "first give the new member {member} igra policy confirm"
+            "the policy is not confirmed at the new member {member}: first run igra policy confirm"
         );
         let is_cut_off =
             |trouble: &Open<Trouble>| *trouble == Trouble::Away || *trouble == Trouble::OtherConfiguration;
         if let Some(peer) = view.members.iter().find(|it| it.trouble.as_ref().is_some_and(is_cut_off)) {
-            bail!("the new member {member} does not reach {}, or they have different settings", peer.name);
+            bail!("the new member {member} cannot reach {}, or their configurations differ", peer.name);
         }
     }
     Ok(())
@@ -87,11 +90,14 @@ pub fn timelock_has_ended(old: &[GroupAnswer]) -> Result<()> {
     let ends = waiting.filter_map(|it| Some((&it.state, it.signed_policy.as_ref()?.delayed_until?.0)));
     match ends.max_by_key(|(it, until)| (it.halt.is_some(), *until)) {
         Some((MemberState { member, halt: Some(_), .. }, _)) => bail!(
-            "the owners' delay holds the move, and does not end at {member} because that member is halted: resume or \
-             suspend it, and run this command again"
+            "the owners' timelock blocks the move, and does not end at {member} because that member is \
+             halted: resume or suspend it, and run this command again"
         ),
         Some((_, until)) => {
-            bail!("the owners' delay holds the move until {}: run this command again then", time(until))
+            bail!(
+                "the owners' timelock blocks the move until {}: run this command again after that time",
+                time(until)
+            )
         }
         None => Ok(()),
     }
@@ -116,13 +122,15 @@ pub async fn warnings(groups: (&ClusterGroup, &ClusterGroup), old: &[GroupAnswer
         |group: &ClusterGroup| group.group.spec.api.tls_secret_ref.clone().map(|secret| secret.name);
     if let Some(secret) = certificate(groups.1).filter(|it| Some(it) == certificate(groups.0).as_ref()) {
         warnings.push(format!(
-            "both groups use the certificate in the Secret {secret}: clients refuse it unless it names {}-api too",
+            "both groups use the certificate in the Secret {secret}: clients reject it unless it names \
+             {}-api too",
             groups.1.group.name_any()
         ));
     }
     if old.iter().all(|it| it.history().is_some_and(|history| history.incomplete.is_some())) {
         warnings.push(
-            "no old member here knows the whole history, so the new ones may need a release by hand"
+            "no old member in this cluster has the full payment history, so you may have to release the \
+             new members manually"
                 .to_owned(),
         );
     }

@@ -40,7 +40,7 @@ pub async fn draft(old: &ClusterGroup, address: &str, members: &[GroupAnswer]) -
         let is_ours = matches!(Document::read(&file)?, Document::Resource { rules, .. } if rules.successor.as_deref() == Some(address));
         ensure!(
             is_ours,
-            "{} is there, and does not name the successor {address}: move it away",
+            "{} already exists, but does not name the successor {address}: rename or remove the file",
             file.display()
         );
         return Ok(Some(file));
@@ -53,7 +53,8 @@ pub async fn draft(old: &ClusterGroup, address: &str, members: &[GroupAnswer]) -
             .iter()
             .filter_map(|it| it.signed_policy.as_ref())
             .all(|followed| followed.signature.hash == last.hash()),
-        "members follow another policy than the GroupPolicy: first apply the newest one that the owners signed"
+        "members enforce a policy that differs from the GroupPolicy: first apply the newest policy that \
+         the owners signed"
     );
     let mut draft = GroupPolicy::new(&policy.name_any(), policy.spec);
     (draft.metadata.namespace, draft.spec.successor) =

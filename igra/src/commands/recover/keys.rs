@@ -34,7 +34,8 @@ impl KeyBackups {
     pub fn described_by(manifest: &Path) -> Result<Self> {
         ensure!(
             !manifest.with_file_name("backup.json").exists(),
-            "{} is part of a backup, so it cannot show that the backup is genuine: give your own manifest with --config",
+            "{} is part of a backup, so it cannot prove that the backup is genuine: pass your own manifest \
+             with --config",
             manifest.display()
         );
         let described = Some(group_file::read(manifest)?.0);
@@ -42,7 +43,8 @@ impl KeyBackups {
     }
 
     pub fn find(folder: &Path, group: &str) -> Result<Self> {
-        let advice = "name the folder with the backups of the keys with --keys. If the Secrets are in the cluster, give your SignerGroup with --config instead";
+        let advice = "pass the directory with the key backups as --keys. If the Secrets are in the cluster, pass \
+             your SignerGroup manifest with --config instead";
         let files =
             folder.read_dir().with_context(|| format!("could not read {}: {advice}", folder.display()))?;
         let mut backups = Vec::new();
@@ -101,21 +103,24 @@ impl KeyBackups {
                 (None, None) => continue,
                 (Some(found), _) => {
                     let fits = found.public_key.as_ref().is_none_or(|key| *key == member.public_key);
-                    ensure!(fits, "the Secret {secret} is there, with other keys than those of {name}");
+                    ensure!(
+                        fits,
+                        "the Secret {secret} already exists, but its keys are not the keys of {name}"
+                    );
                     // The Secret of another program does not show its owners. The signer checks them at its start.
                     found.public_key.map_or(owners, |_| found.owners)
                 }
                 (None, Some(backup)) => {
-                    let shown = format!("the backup of {name} in {}", self.folder.display());
+                    let shown = format!("the key backup of {name} in {}", self.folder.display());
                     ensure!(
                         (&backup.public_key, &backup.transport_id)
                             == (&member.public_key, &member.transport_id),
-                        "{shown} has other keys than the group's member"
+                        "{shown} does not match that member's keys in the SignerGroup"
                     );
                     let opened = member::open(backup, passphrase).context(shown)?;
                     let password = member::password(cluster, local).await;
                     let password = password
-                        .with_context(|| format!("first make the Secret with a password for {name}"))?;
+                        .with_context(|| format!("first create the Secret with a password for {name}"))?;
                     restored.secrets.push(member::secret(
                         secret,
                         backup,
@@ -127,8 +132,8 @@ impl KeyBackups {
             };
             ensure!(
                 pin == owners,
-                "the keys of {name} and the policy have different owners. Take the newest backups of the keys, and give the \
-                 newest policy with --policy"
+                "the keys of {name} and the policy have different owners. Use the newest key backups, and \
+                 pass the newest policy with --policy"
             );
             restored.members.push(name.clone());
         }

@@ -39,16 +39,18 @@ pub async fn choose(place: &Place, named: Option<&str>, keys: &KeyBackups) -> Re
             (Ok(Some(found)), _) => return Ok(found),
             (Ok(None), _) => {}
             (Err(error), Some(older)) if error.is::<Damaged>() => {
-                bail!("{error}. For the one before it, add --at {older}")
+                bail!("{error}. To use the previous backup, add --at {older}")
             }
             (Err(error), _) => return Err(error),
         }
     }
     match named.zip(names.first()) {
         Some((named, newest)) => {
-            bail!("{place} has no finished backup {named}; its newest folder is {newest}")
+            bail!("{place} has no finished backup {named}; its newest directory is {newest}")
         }
-        None => bail!("{place} has no backup: give --from what `igra backup` got as --to"),
+        None => {
+            bail!("{place} has no backup: set --from to the location that you passed to `igra backup --to`")
+        }
     }
 }
 
@@ -91,8 +93,9 @@ impl Plan {
         if let Some((file, found)) = policy_file.zip(found.as_ref()) {
             ensure!(
                 found.spec == wanted.spec,
-                "another GroupPolicy {name} is there: leave out --policy if that one is newer, or run kubectl apply -f {}. \
-                 If Flux or Argo CD has created it, suspend them first",
+                "a different GroupPolicy {name} already exists: omit --policy if the existing policy is \
+                 newer, or run kubectl apply -f {}. If Flux or Argo CD created the GroupPolicy, suspend its \
+                 reconciliation first",
                 file.display()
             );
         }
@@ -100,7 +103,7 @@ impl Plan {
             (found.is_none().then(|| as_applied(policy)).transpose()?, found.unwrap_or(wanted));
         let (rules, signed) = (rules_of(&policy)?, signed_policy(&policy.spec).transpose()?);
         if let Some(signed) = &signed {
-            check_for(signed, &group).context("give the owners' newest policy with --policy")?;
+            check_for(signed, &group).context("pass the owners' newest policy with --policy")?;
         }
         Ok(Self { saved, made_by, group, signed, rules, new_group, new_policy })
     }
@@ -124,19 +127,19 @@ impl Plan {
         let nodes = Vec::from_iter(std::collections::BTreeSet::from_iter(nodes)).join(", ");
         let say = |line: &str| eprintln!("{}", lines_as_text(&line.replace('\n', " ")));
         let (address, made, events) = (&about.address, time(about.time), history.summary.events);
-        say(&format!("The backup of {address} is from {made}, made with the token {by:?}."));
-        say(&format!("It knows {events} payments. The members will ask {nodes} for later ones."));
+        say(&format!("The backup of {address} was created at {made} with the token {by:?}."));
+        say(&format!("It contains {events} payments. The members will query {nodes} for later payments."));
         for stop in &about.stops {
-            say(&format!("{} has {}. That holds again.", stop.by, stop.ruling.says));
+            say(&format!("{} has {}. This will be in force again.", stop.by, stop.ruling.says));
         }
         for (member, why) in &about.halts {
-            say(&format!("{member} was halted, and will not be: {why}"));
+            say(&format!("{member} was halted, and the recovery will not restore that halt: {why}"));
         }
         if history.summary.moved {
-            say("The group has moved to its successor, and pays nothing.");
+            say("The group has moved to its successor, and makes no payments.");
         }
         if about.before_move {
-            say("It is older than the move, so the members will be halted.");
+            say("The backup predates the move, so the members will be halted.");
         }
         say("The policy:");
         for line in describe::limits(&self.rules) {
@@ -149,7 +152,7 @@ impl Plan {
 /// Somebody may have edited a signed policy before the backup, and the person must not take that edit for the owners'.
 fn rules_of(policy: &GroupPolicy) -> Result<PolicyFile> {
     rules_as_signed(&policy.spec)
-        .map_err(|it| anyhow!("the GroupPolicy cannot be used: {it}. Give the right policy with --policy"))
+        .map_err(|it| anyhow!("the GroupPolicy cannot be used: {it}. Pass the correct policy with --policy"))
 }
 
 /// Fails if the group does not have all that the patch says.
@@ -163,8 +166,8 @@ fn check_patch(group: &SignerGroup, patch: &Value, namespace: &str) -> Result<()
     // Only a group that is there has a uid. A new one differs by the members that it suspends.
     ensure!(
         group.metadata.uid.is_none() || json!(wanted) == json!(group.spec),
-        "the group is there already, with other settings. First run: kubectl patch signergroup {} -n {namespace} --type merge \
-         --patch '{}'",
+        "the group already exists with different settings. First run: kubectl patch signergroup {} -n \
+         {namespace} --type merge --patch '{}'",
         group.name_any(),
         json!({"spec": patch})
     );
@@ -180,7 +183,9 @@ async fn check_alone(cluster: &Cluster, address: &str) -> Result<()> {
     let namespaces = all.into_iter().flatten().filter(has_wallet).filter_map(|it| it.namespace());
     match Vec::from_iter(namespaces).as_slice() {
         all @ [other, ..] if !all.contains(&cluster.namespace) => {
-            bail!("the group is in namespace {other} already: add --namespace {other}, or delete it there")
+            bail!(
+                "the group already exists in namespace {other}: add --namespace {other}, or delete it there"
+            )
         }
         _ => Ok(()),
     }

@@ -60,8 +60,10 @@ async fn collect(place: &Place, since: u64, progress: &Progress) -> Result<(Name
             let folder = format!("audit/{member}/{log}");
             for name in place.list(&folder).await?.1.iter().rev() {
                 progress.doing(format!("reading the audit log of {member}: {} requests", seen.len()));
-                let file =
-                    place.get(&format!("{folder}/{name}")).await.and_then(|file| file.context("it is gone"));
+                let file = place
+                    .get(&format!("{folder}/{name}"))
+                    .await
+                    .and_then(|file| file.context("the file no longer exists"));
                 match file.and_then(|file| copy_requests(&file, &mut seen, &mut lines)) {
                     Ok(latest) if latest < since => break,
                     Ok(_) => {}

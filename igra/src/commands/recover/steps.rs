@@ -48,7 +48,7 @@ impl Recovery<'_> {
             crate::keys::member::create(cluster, secret).await?;
         }
         self.progress.done(format!(
-            "the keys of {} in namespace {}",
+            "the keys of {} are in namespace {}",
             restored.members.join(", "),
             cluster.namespace
         ));
@@ -64,12 +64,12 @@ impl Recovery<'_> {
             let person = access.name().unwrap_or_else(|| person(None));
             let secret = Tokens::first(&tokens.name, person, &access, &administered)?;
             crate::keys::member::create(cluster, &secret).await?;
-            self.progress.done(format!("tokens for the API; yours are in {}", access.folder.display()));
+            self.progress.done(format!("created API tokens; yours are in {}", access.folder.display()));
             has_new_tokens = true;
         }
         create::<GroupPolicy>(cluster, new_policy.as_ref(), false).await?;
         create::<SignerGroup>(cluster, new_group.as_ref(), false).await?;
-        self.progress.done("the policy and the group");
+        self.progress.done("the GroupPolicy and the SignerGroup are in place");
         Ok(has_new_tokens)
     }
 
@@ -84,7 +84,7 @@ impl Recovery<'_> {
         for (name, local) in local {
             if !with_keys.contains(name) || local.suspend && !Mark::RECOVERING.has(group, name) {
                 self.progress
-                    .warn(format!("going on without {name}, which is suspended or has no keys here"));
+                    .warn(format!("continuing without {name}, which is suspended or has no keys here"));
                 continue;
             }
             let (member, suspension) = (
@@ -104,11 +104,11 @@ impl Recovery<'_> {
                 // It ran before this command, perhaps in a group that pays.
                 Err(error) if !local.suspend => {
                     return Err(error.context(format!(
-                        "could not tell {name} what was cancelled: repair it, or suspend it"
+                        "could not send the cancelled requests to {name}: repair or suspend that member"
                     )));
                 }
                 Err(error) => {
-                    self.progress.warn(format!("going on without {name}: {}", in_words(&error)));
+                    self.progress.warn(format!("continuing without {name}: {}", in_words(&error)));
                     suspension.set(true).await?;
                     let stops = async || Ok(member.is_ready().await?.map(|_| format!("{name} to stop")));
                     self.progress.wait(self.timeout, stops).await?;
@@ -150,13 +150,13 @@ impl Recovery<'_> {
         for StopView { ruling, by, .. } in &about.stops {
             match signer.call(routes::RULE, ruling).await {
                 Err(error) if error.downcast_ref().is_some_and(is_needless) => {
-                    self.progress.warn(format!("{name} does not need a stop of {by}: {error}"));
+                    self.progress.warn(format!("{name} does not need a veto or freeze by {by}: {error}"));
                 }
                 Err(error) => return Err(error),
                 Ok(_) => {}
             }
         }
-        self.progress.done(format!("{name} runs, and knows what was cancelled or stopped"));
+        self.progress.done(format!("{name} is running, and has the backup's cancels, vetoes and freezes"));
         Ok(())
     }
 
@@ -168,7 +168,7 @@ impl Recovery<'_> {
             has_moved |= view.has_moved();
             match group_view::history(&view)?.lacks_through {
                 Some(lacks) => unknown = unknown.max(Some((lacks, view.virtual_daa))),
-                None => self.progress.done(format!("{} knows all that the group has paid", member.member)),
+                None => self.progress.done(format!("{} has the group's full payment history", member.member)),
             }
             if let Some(signed) = signed {
                 let order = Order {
@@ -191,10 +191,11 @@ impl Recovery<'_> {
             .through
             .map_or(("its beginning".to_owned(), 0), |score| (format!("about {}", when(score)), score));
         Ok(Err(anyhow!(
-            "nothing shows what the group paid from {from} to about {} (DAA scores {through} to {lacks}): the backup ends \
-             before the Kaspa node's memory begins.\nThe members hold every request, unless members in other clusters know \
-             that time. If you have a later backup, run this command with it. Otherwise see \"Everything was restored or \
-             lost\" in docs/runbook.md",
+            "the group's payment history is missing from {from} to about {} (DAA scores {through} to \
+             {lacks}): the backup ends before the Kaspa node's pruning window begins.\nThe members hold \
+             every request, unless members in other clusters have the history of that period. If you have a \
+             later backup, run this command with it. Otherwise see \"The payment history is lost\" in \
+             docs/runbook.md",
             when(lacks)
         )))
     }
@@ -217,12 +218,16 @@ impl Recovery<'_> {
             None => format!("igra access --admin --group {name} | igra token add --admin --group {name} -"),
         };
         self.progress.warn(format!(
-            "repeat each cancel and each stop since {} now, before the group pays. For a cancel you need: {rights}",
+            "repeat every cancel, veto and freeze since {} now, before the group resumes payments. To \
+             cancel, you need: {rights}",
             time(self.plan.saved.about.cancels_until)
         ));
         if !held.is_empty() {
             let answer = self.progress.ask(|| confirm::ask("Have all of them been repeated?", yes));
-            answer.ok().context("the members stay halted: run this command again when they have been")?;
+            answer.ok().context(
+                "the members stay halted: repeat the cancels, vetoes and freezes, then run this command \
+                 again",
+            )?;
         }
         for member in held {
             Hold::AwaitsRepeatedCancels.lift(member).await?;
@@ -274,7 +279,7 @@ impl Recovery<'_> {
         };
         tokio::select! {
             ready = ready::wait(kind, self.cluster, &name, self.timeout, self.progress) => drop(ready?),
-            () = frozen => self.progress.warn("the group is frozen, and pays nothing until its policy lifts that"),
+            () = frozen => self.progress.warn("the group is frozen, and cannot pay until its policy lifts the freeze"),
         }
         Ok(())
     }
@@ -293,7 +298,7 @@ async fn create<K: Resource<DynamicType = ()>>(
     let Some(object) = object else { return Ok(()) };
     let params = apply::params(dry_run);
     let made = cluster.untyped::<K>().create(&params, &serde_json::from_value(object.clone())?).await;
-    made.map(drop).with_context(|| format!("could not make the {}", K::kind(&())))
+    made.map(drop).with_context(|| format!("could not create the {}", K::kind(&())))
 }
 
 /// The time of a DAA score, on the line through two known scores with their times.

@@ -26,8 +26,8 @@ impl Candidate {
     pub fn check_is_followed(&self, followed: &[Followed]) -> Result<()> {
         match followed.iter().find(|it| it.hash != self.hash).filter(|_| !self.is_named) {
             Some(other) => bail!(
-                "the GroupPolicy has the hash {}, but members followed the policy {} when the backup was made. Get the \
-                 newest policy from the owners, and give it with --policy",
+                "the GroupPolicy has the hash {}, but members enforced the policy {} when the backup was \
+                 created. Get the newest policy from the owners, and pass it with --policy",
                 self.hash,
                 other.hash
             ),
@@ -44,21 +44,26 @@ impl Candidate {
         let cause = if followed.is_empty() && !self.is_named {
             runs(saved_at.saturating_add(delay))?
         } else if same().any(is_kept_by_halt) {
-            "a halt has kept from ending. If no owner knows this policy, their keys are stolen: never apply it".to_owned()
+            "has not ended because of a halt. If no owner recognises this policy, their keys are stolen: \
+             never apply it"
+                .to_owned()
         } else if same().next().is_some() {
             runs(same().filter_map(|it| it.delayed_until).max()?)?
         } else if followed.iter().any(|it| it.baseline == Some(self.hash)) {
             return None;
         } else {
-            "is unknown to the backup, and may still run. If the owners applied it long enough ago, add --end-delay".to_owned()
+            "is not recorded in the backup and may still be running. If the owners applied the policy long \
+             enough ago, add --end-delay"
+                .to_owned()
         };
         let is_over = |it: &Followed| !is_kept_by_halt(it) && it.delayed_until.is_none_or(|end| end <= now);
         let earlier = followed.iter().find_map(|it| if is_over(it) { Some(it.hash) } else { it.baseline });
         let earlier = earlier.map_or("the policy before it".to_owned(), |hash| format!("the policy {hash}"));
         Some(format!(
-            "a recovery would end the timelock of this policy, which {cause}.\nTo keep the timelock, start from {earlier} \
-             (give it with --policy, unless the backup has it), add --await-policy {}, and apply the newest policy when the command \
-             asks for it: its timelock then starts again.\nOr add --end-delay to allow at once what it loosens",
+            "a recovery would end this policy's timelock, which {cause}.\nTo keep the timelock, start from \
+             {earlier} (pass it with --policy, unless it is in the backup), add --await-policy {}, and \
+             apply the newest policy when the command asks for it: its timelock then restarts.\nOr add \
+             --end-delay to apply the policy's looser rules immediately",
             self.hash
         ))
     }
