@@ -51,35 +51,36 @@ pub const EXAMPLES: &str = "Examples:
     --url http://alpha:8080 --url http://beta:8080 --url http://gamma:8080 --access relay
   igra relay --state relay.json --list
 
-It runs until it is stopped, and goes on from its state. Any number of relays may run, each with a state of its own.";
+The relayer runs until it is stopped, and resumes from its state file after a restart. You can run any number of
+relayers, each with its own state file.";
 
 #[derive(Args, Debug)]
 pub struct Relay {
-    /// The file with the last block that was read, and the messages that are not paid yet
+    /// The state file, which records the last block read and the messages that are not paid yet
     #[arg(long, value_name = "FILE")]
     state: PathBuf,
-    /// Only print the messages of that file, and why each one waits
+    /// Only print the messages in the state file, and why each is waiting
     #[arg(long)]
     list: bool,
     #[arg(long, value_enum, default_value_t, requires = "list")]
     output: Output,
     #[command(flatten)]
     reading: Option<Reading>,
-    /// Where a validator publishes: a folder, an HTTP URL, or s3://BUCKET/REGION/FOLDER. Repeat it for each validator
+    /// A validator's checkpoint location: a directory, an HTTP URL or s3://BUCKET/REGION/FOLDER. One per validator
     #[arg(long, value_name = "PLACE", required_unless_present = "list")]
     checkpoints: Vec<String>,
     #[command(flatten)]
     urls: UrlFlags,
-    /// The most calls a second to the EVM node
+    /// The maximum number of calls per second to the EVM node
     #[arg(long, value_name = "N", default_value = "5")]
     calls_per_second: NonZeroU32,
-    /// The most blocks in one call. The relay asks for fewer while the node refuses that
+    /// The maximum number of blocks per call. The relayer requests fewer if the EVM node rejects the range
     #[arg(long, value_name = "N", default_value = "2000")]
     max_blocks: NonZeroU32,
     /// How long to wait when there is nothing to do
     #[arg(long, value_name = "TIME", default_value = "2s")]
     poll: humantime::Duration,
-    /// Go on without the message with this id: one that is cancelled, can never be paid, or was undone by the origin
+    /// Skip the message with this id. It must be cancelled, permanently unpayable, or reverted on the origin chain
     #[arg(long, value_name = "ID")]
     dismiss: Vec<HexBytes<32>>,
     /// Serve /metrics at this address
@@ -102,10 +103,11 @@ struct Reading {
     /// The `destination` of the group's source
     #[arg(long, value_name = "DOMAIN", required = false, required_unless_present = "list")]
     destination: u32,
-    /// The first block to read, if there is no state yet
+    /// The first block to read, if the state file does not exist yet
     #[arg(long, value_name = "NUMBER", required = false, required_unless_present = "list")]
     from_block: u64,
-    /// How many blocks must follow a message. No reorganisation may ever go so deep [default: until its block is finalized]
+    /// How many blocks must follow a message before it is delivered. No reorganisation may ever be this deep
+    /// [default: until its block is finalized]
     #[arg(long, value_name = "BLOCKS")]
     depth: Option<u64>,
 }
@@ -150,8 +152,9 @@ impl Relay {
 
     async fn start(&self, reading: &Reading) -> Result<Running> {
         let Reading { mailbox, tree_hook, sender, destination, from_block, depth } = *reading;
-        ensure!(self.urls.are_given(), "name the API of each member with --url");
-        let url = std::env::var("ORIGIN_RPC").context("set ORIGIN_RPC to the URL of a node of the origin")?;
+        ensure!(self.urls.are_given(), "specify each member's API with --url");
+        let url =
+            std::env::var("ORIGIN_RPC").context("set ORIGIN_RPC to the URL of a node of the origin chain")?;
         let origin = Origin::new(&url, self.calls_per_second)?;
         let locations = self.checkpoints.iter().map(|place| Location::open(place)).collect::<Result<_>>()?;
         let token = self.urls.access().map(|access| access.token()).transpose()?;
@@ -180,7 +183,7 @@ impl Relay {
 impl Running {
     /// Ends only if the state cannot be written.
     async fn go_on(&mut self, poll: Duration) -> Result<()> {
-        Progress::new().done(format!("reading the origin from block {}", self.state.next_block));
+        Progress::new().done(format!("reading the origin chain from block {}", self.state.next_block));
         loop {
             let has_more = self.round().await;
             self.file.save(&self.state)?;
@@ -273,7 +276,10 @@ async fn look_for_flags<'a>(
     }
     let (full, empty): (Vec<_>, Vec<_>) = locations.iter().partition(|place| place.has_checkpoints());
     let empty = empty.first().filter(|_| !full.is_empty()).map(|place| {
-        format!("{place} shows no checkpoint, and would show no flag: check its address. A private bucket needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
+        format!(
+            "no checkpoint was found at {place}, so a reorg_flag.json there could be missed too: check the \
+             location. A private bucket needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
+        )
     });
     let flagged = state.flagged.first();
     admin.note(

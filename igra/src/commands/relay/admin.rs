@@ -63,25 +63,26 @@ impl Admin {
         let gauge = |name, help| register_int_gauge_with_registry!(opts(name, help), registry);
         let gauges =
             |name, help, label| register_int_gauge_vec_with_registry!(opts(name, help), &[label], registry);
-        let ended = opts("ended_total", "Messages that need the relay no more.");
+        let ended = opts("ended_total", "Messages that the relayer has finished processing, by result.");
         let admin = Self {
             troubles: BTreeMap::new(),
-            trouble: gauges("trouble", "1 while the relay has this trouble.", "kind")?,
+            trouble: gauges("trouble", "1 while the relayer has a problem of this kind.", "kind")?,
             messages: gauges("messages", "Messages that are not final, by what they wait for.", "state")?,
             ended: register_int_counter_vec_with_registry!(ended, &["result"], registry)?,
             behind: gauge("blocks_behind", "Blocks that are deep enough and not read yet.")?,
             oldest: gauge(
                 "oldest_timestamp_seconds",
-                "When the oldest payable message that is not settled was found, or 0.",
+                "When the relayer found the oldest payable message that is not settled, or 0.",
             )?,
             head: gauge(
                 "head_timestamp_seconds",
-                "The time of the origin's newest block when another one last became deep enough, or 0.",
+                "The timestamp of the origin chain's newest block when a block last reached the required \
+                 depth, or 0.",
             )?,
         };
         if let Some(address) = listen {
             let listener =
-                TcpListener::bind(address).await.with_context(|| format!("could not listen at {address}"))?;
+                TcpListener::bind(address).await.with_context(|| format!("could not listen on {address}"))?;
             let text =
                 async move || TextEncoder::new().encode_to_string(&registry.gather()).unwrap_or_default();
             tokio::spawn(axum::serve(listener, Router::new().route("/metrics", get(text))).into_future());
@@ -95,16 +96,16 @@ impl Admin {
             Some(cause) if self.troubles.get(&trouble) == Some(&cause) => {}
             Some(cause) => {
                 let result = match trouble {
-                    Trouble::Validator => "going on without a validator",
-                    Trouble::Member => "going on without a member",
-                    _ => "delivering nothing",
+                    Trouble::Validator => "continuing without a validator",
+                    Trouble::Member => "continuing without a member",
+                    _ => "deliveries are paused",
                 };
                 Progress::new().warn(format!("{result}: {cause}"));
                 self.troubles.insert(trouble, cause);
             }
             None => {
                 if let Some(cause) = self.troubles.remove(&trouble) {
-                    Progress::new().done(format!("this is over: {cause}"));
+                    Progress::new().done(format!("resolved: {cause}"));
                 }
             }
         }

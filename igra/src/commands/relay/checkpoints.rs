@@ -44,14 +44,15 @@ impl Location {
                 let mut parts = path.splitn(3, '/');
                 let (Some(bucket), Some(region)) = (parts.next(), parts.next()) else {
                     bail!(
-                        "{text} names no region: it is s3://BUCKET/REGION/FOLDER, as validators announce it"
+                        "{text} has no region: use the form s3://BUCKET/REGION/FOLDER, as validators \
+                         announce it"
                     );
                 };
                 let s3 = web::s3(bucket, PATIENCE, Duration::ZERO)?.with_region(region);
                 let s3 = s3.with_skip_signature(!web::has_s3_credentials()).build()?;
                 Files::S3(PrefixStore::new(s3, parts.next().unwrap_or_default()))
             }
-            Some(_) => bail!("{text} is neither a folder, nor an HTTP URL, nor s3://BUCKET/REGION/FOLDER"),
+            Some(_) => bail!("{text} is not a directory, an HTTP URL or s3://BUCKET/REGION/FOLDER"),
         };
         Ok(Self { shown, files, has_checkpoints: false.into() })
     }
@@ -74,7 +75,7 @@ impl Location {
                 self.has_checkpoints.store(true, Relaxed);
                 return SignedCheckpoint::parse(&json)
                     .map(Some)
-                    .with_context(|| format!("{self}/{name} is no checkpoint"));
+                    .with_context(|| format!("{self}/{name} is not a valid checkpoint"));
             }
         }
         Ok(None)
@@ -101,7 +102,7 @@ impl Location {
                     match answer.status() {
                         StatusCode::NOT_FOUND | StatusCode::FORBIDDEN => Ok(None),
                         StatusCode::OK => web::body(answer, MAX_BYTES).await.map(Some),
-                        status => Err(anyhow!("the server answers {status}")),
+                        status => Err(anyhow!("the server responded with {status}")),
                     }
                 }
                 Files::S3(bucket) => match bucket.get(&name.into()).await {
@@ -111,7 +112,10 @@ impl Location {
                     // The errors of the store have their causes in their text.
                     Err(error) => Err(anyhow!("{error}")),
                     Ok(file) => {
-                        ensure!(file.meta.size <= MAX_BYTES as u64, "it has more than {MAX_BYTES} bytes");
+                        ensure!(
+                            file.meta.size <= MAX_BYTES as u64,
+                            "the file is larger than {MAX_BYTES} bytes"
+                        );
                         Ok(Some(file.bytes().await?.into()))
                     }
                 },

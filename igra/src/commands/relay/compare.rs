@@ -27,14 +27,15 @@ pub enum Standing {
 pub enum Doubt {
     /// The origin has other messages with the nonces of these.
     #[error(
-        "the group has taken messages that the origin does not have, and may pay each again under a new id: {}. See \"A \
-         relay has stopped\" in docs/runbook.md",
+        "the group has accepted messages that the origin chain does not have, and may pay each again under \
+         a new id: {}. See \"A relayer has stopped\" in docs/runbook.md",
         Vec::from_iter(.0.iter().map(ToString::to_string)).join(", ")
     )]
     Gone(Vec<HexBytes<32>>),
     #[error(
-        "one of the group's messages, {0}, is older than --from-block, so the relay cannot tell whether the origin has \
-         undone it. Begin a new --state before the group's first message. See \"A relayer has stopped\" in docs/runbook.md"
+        "one of the group's messages, {0}, is older than --from-block, so the relayer cannot tell whether \
+         the origin chain has reverted it. Start with a new --state file and a --from-block before the \
+         group's first message. See \"A relayer has stopped\" in docs/runbook.md"
     )]
     Skipped(HexBytes<32>),
 }

@@ -249,7 +249,7 @@ impl Courier {
         if let Some(refused) = refusal {
             return Ok(Err(refused));
         }
-        Err(failure.context("there is no member")?.context("no member takes messages"))
+        Err(failure.context("no member is available")?.context("no member accepts messages"))
     }
 }
 

@@ -41,13 +41,17 @@ pub async fn ask(
     let too_few = match answers.iter().map(|taken| taken.members_needed).max() {
         Some(needed) if heard >= needed => return Ok((answers, failure)),
         Some(needed) => {
-            format!("only {heard} of the {needed} members that it needs say which messages they have")
+            format!(
+                "only {heard} of the {needed} members that the relayer needs reported their accepted messages"
+            )
         }
-        None => "no member says which messages it has".to_owned(),
+        None => "no member reported its accepted messages".to_owned(),
     };
     Err(failure
         .unwrap_or_else(|| {
-            anyhow!("give each member a --url of its own, or start more of those behind the load balancer")
+            anyhow!(
+                "pass a separate --url for each member, or start more of the members behind the load balancer"
+            )
         })
         .context(too_few))
 }
@@ -71,6 +75,6 @@ async fn ask_one(signer: &mut Signer, route: Route, from: u32, wants_all: bool) 
 async fn page(signer: &mut Signer, route: Route, from: u32) -> Result<TakenMessages> {
     let params = ByRoute::new(route, from);
     let answers = timeout(PATIENCE, signer.batch(&rpc::TAKEN, &[params])).await;
-    let answer = answers.with_context(|| format!("{} does not answer", signer.member))??.remove(0);
-    answer.with_context(|| format!("{} refuses", signer.member))
+    let answer = answers.with_context(|| format!("{} does not respond", signer.member))??.remove(0);
+    answer.with_context(|| format!("{} rejected the request", signer.member))
 }

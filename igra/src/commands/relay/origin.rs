@@ -33,12 +33,12 @@ pub struct Origin {
 
 /// The provider wants fewer calls. A smaller call would not help.
 #[derive(Debug, thiserror::Error)]
-#[error("the node of the origin asks for fewer calls (429): lower --calls-per-second")]
+#[error("the origin chain's node is rate-limiting calls (429): lower --calls-per-second")]
 pub struct TooOften;
 
 /// The node has understood a call, and does not answer it.
 #[derive(Debug, thiserror::Error)]
-#[error("the node refuses: {:.200}", visible(.0))]
+#[error("the origin chain's node rejected the call: {:.200}", visible(.0))]
 pub struct Declined(String);
 
 #[derive(Debug, Deserialize)]
@@ -97,7 +97,8 @@ impl Origin {
     pub async fn finalized(&mut self) -> Result<Block> {
         let block: Result<Option<Block>> =
             self.call("eth_getBlockByNumber", json!(["finalized", false])).await;
-        let advice = "could not get the origin's finalized block. If its node has none, give --depth";
+        let advice = "could not get the origin chain's finalized block. If its node does not report finalized \
+             blocks, pass --depth";
         block.context(advice)?.context(advice)
     }
 
@@ -105,7 +106,10 @@ impl Origin {
         let block: Option<Block> =
             self.call("eth_getBlockByNumber", json!([format!("{number:#x}"), false])).await?;
         block.with_context(|| {
-            format!("the node of the origin has no block {number}: it is behind, or of another chain")
+            format!(
+                "the origin chain's node has no block {number}: the node is behind, or belongs to another \
+                 chain"
+            )
         })
     }
 
@@ -116,12 +120,12 @@ impl Origin {
     pub async fn domain(&mut self, mailbox: HexBytes<20>) -> Result<u32> {
         let word =
             self.call::<Bytes>("eth_call", json!([{"to": mailbox, "data": LOCAL_DOMAIN}, "latest"])).await;
-        let word = word.context("could not ask --mailbox for its domain")?;
+        let word = word.context("could not query --mailbox for its domain")?;
         word.0
             .last_chunk()
             .copied()
             .map(u32::from_be_bytes)
-            .context("--mailbox is no Mailbox: it has no domain")
+            .context("--mailbox is not a Mailbox contract: it returned no domain")
     }
 
     /// How many messages a tree has after a block. Only an archive knows that of an old block.
@@ -155,7 +159,7 @@ impl Origin {
             Err(_) => self.pause(Duration::ZERO),
         }
         let result = result.with_context(|| format!("could not call {method}"))?;
-        serde_json::from_value(result).with_context(|| format!("could not read the answer to {method}"))
+        serde_json::from_value(result).with_context(|| format!("could not parse the response to {method}"))
     }
 
     async fn send(&mut self, call: Value) -> Result<Value> {
@@ -176,7 +180,9 @@ impl Origin {
         match serde_json::from_slice(&web::body(answer, MAX_ANSWER_BYTES).await?) {
             Ok(Answer { error: Some(Fault { message }), .. }) => bail!(Declined(message)),
             Ok(Answer { result, .. }) if status.is_success() => Ok(result),
-            Ok(_) | Err(_) => Err(anyhow!("the node answers {status}, without JSON-RPC")),
+            Ok(_) | Err(_) => {
+                Err(anyhow!("the origin chain's node responded with {status} and no JSON-RPC result"))
+            }
         }
     }
 

@@ -26,8 +26,9 @@ const MAX_UNTRIED: usize = 1_000;
 /// A block that was deep enough has left the chain.
 #[derive(Debug, thiserror::Error)]
 #[error(
-    "block {0} is no longer the one that was read: the origin had a reorganisation below its finalized block or deeper than --depth, or this node is of \
-     another chain. Undone messages may have been delivered: see \"A relayer has stopped\" in docs/runbook.md"
+    "block {0} has changed since it was read: the origin chain had a reorganisation below its finalized \
+     block or deeper than --depth, or the node belongs to another chain. Reverted messages may have been \
+     delivered: see \"A relayer has stopped\" in docs/runbook.md"
 )]
 pub struct Undone(u64);
 
@@ -78,7 +79,8 @@ impl Scanner {
         };
         if self.depth.is_none() && self.deep.is_none() && deep == Some(head.number) {
             Progress::new().warn(
-                "the origin's node calls its newest block finalized: if that can be undone, give --depth",
+                "the origin chain's node reports its newest block as finalized: if that block can be \
+                 reverted, pass --depth",
             );
         }
         if deep != self.deep || deep.is_none() {
@@ -152,7 +154,7 @@ impl Scanner {
         for (flag, address) in [("--mailbox", route.mailbox), ("--tree-hook", route.tree_hook)] {
             ensure!(
                 self.origin.has_contract(address).await?,
-                "the origin has no contract at {flag} {address}"
+                "the origin chain has no contract at {flag} {address}"
             );
         }
         Ok(*self.domain.insert(self.origin.domain(route.mailbox).await?))
@@ -175,7 +177,8 @@ fn take(logs: &[Log], tally: &Tally, state: &mut State) -> Result<()> {
     let sent = BTreeSet::from_iter(messages.iter().map(|(message, _, _)| message.id));
     if let Some(id) = indexes.keys().find(|id| !sent.contains(id)) {
         bail!(
-            "the tree has the message {id}, and --mailbox has not: it is another contract, or the node has left a log out"
+            "the tree contains the message {id}, but --mailbox has no log of it: --mailbox is the wrong \
+             contract, or the origin chain's node omitted a log"
         );
     }
     tally.rewind_at_hole(state, leaves.iter().copied())?;
@@ -228,7 +231,7 @@ mod tests {
 
         let error = take(&[serde_json::from_value(leaf).unwrap()], &Tally::new(0), &mut state).unwrap_err();
 
-        assert!(error.to_string().contains("--mailbox has not"), "{error}");
+        assert!(error.to_string().contains("--mailbox has no log of it"), "{error}");
         assert_eq!(state, frozen);
     }
 }

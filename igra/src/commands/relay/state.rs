@@ -105,8 +105,9 @@ impl StateFile {
     pub fn open(path: &Path, route: Route, next_block: u64) -> Result<(Self, State)> {
         let lock = path.with_added_extension("lock");
         let lock = File::create(&lock).with_context(|| format!("could not write {}", lock.display()))?;
-        lock.try_lock()
-            .map_err(|_| anyhow!("another relay uses {}: give each its own --state", path.display()))?;
+        lock.try_lock().map_err(|_| {
+            anyhow!("another relayer is using {}: each relayer needs its own --state file", path.display())
+        })?;
         let saved = read(path)?;
         let new = || State {
             format: FORMAT,
@@ -125,7 +126,7 @@ impl StateFile {
         let state = saved.clone().unwrap_or_else(new);
         ensure!(
             state.route == route,
-            "{} is for other messages, {}: name a new --state",
+            "{} belongs to a different route, {}: specify a new --state file",
             path.display(),
             json!(state.route)
         );
@@ -152,8 +153,8 @@ impl StateFile {
 
 /// `igra relay --list`.
 pub fn print(path: &Path, output: Output) -> Result<()> {
-    let state =
-        read(path)?.with_context(|| format!("{} is not there: has the relay run yet?", path.display()))?;
+    let state = read(path)?
+        .with_context(|| format!("{} does not exist: has the relayer run yet?", path.display()))?;
     let gone = state.has_searched.then_some(&state.unfound);
     if output == Output::Json {
         println!("{}", json!({"nextBlock": state.next_block, "messages": state.messages, "gone": gone}));
@@ -165,8 +166,10 @@ pub fn print(path: &Path, output: Output) -> Result<()> {
         state.messages.len()
     );
     match gone {
-        Some(gone) => println!("Messages of the group that are gone from the origin: {}", gone.len()),
-        None => println!("The relay has not compared the group's messages with the whole origin."),
+        Some(gone) => {
+            println!("Messages that the group accepted but the origin chain no longer has: {}", gone.len())
+        }
+        None => println!("The relayer has not compared the group's messages with the whole origin chain."),
     }
     for Numbered { nonce, id } in gone.into_iter().flatten() {
         println!("  {id} with the nonce {nonce}");
@@ -188,7 +191,8 @@ fn read(path: &Path) -> Result<Option<State>> {
     let state = serde_json::from_slice(&text).ok().filter(|state: &State| state.format == FORMAT);
     state.map(Some).with_context(|| {
         format!(
-            "{} is no state of a relay of this version. Move it away, and the relay begins at --from-block",
+            "{} is not a valid state file for this version of the relayer. Rename or remove it to start \
+             again at --from-block",
             path.display()
         )
     })
@@ -223,10 +227,10 @@ mod tests {
 
         assert_eq!(json!(state), FROZEN.parse::<serde_json::Value>().unwrap());
         let refusal = |route| StateFile::open(&path, route, 0).err().unwrap().to_string();
-        assert!(refusal(route).contains("another relay"));
+        assert!(refusal(route).contains("another relayer"));
         drop(file);
-        assert!(refusal(Route { destination: 9, ..route }).contains("is for other messages"));
+        assert!(refusal(Route { destination: 9, ..route }).contains("belongs to a different route"));
         fs::write(&path, &FROZEN[..99]).unwrap();
-        assert!(refusal(route).contains("Move it away"));
+        assert!(refusal(route).contains("Rename or remove it"));
     }
 }

@@ -47,8 +47,9 @@ impl Tally {
         match counted {
             Ok(messages) => self.first = Some(Count { messages, block }),
             Err(error) if error.is::<Declined>() => Progress::new().warn(format!(
-                "it is taken on trust that the node has the logs from block {block} on. If it has not, the messages before \
-                 its first one are missed: let ORIGIN_RPC name an archive. {}",
+                "cannot verify that the origin chain's node has all logs from block {block} on. If it does \
+                 not, the relayer misses the messages before the node's first log: set ORIGIN_RPC to an \
+                 archive node. {}",
                 in_words(&error)
             )),
             Err(error) => return Err(error),
@@ -92,7 +93,7 @@ impl Tally {
         state.next_block =
             self.known(state).map_or(state.next_block, |kept| kept.block.min(state.next_block));
         bail!(
-            "the node has left out message number {} of the tree: reading again from block {}",
+            "the origin chain's node has left out message number {} of the tree: reading again from block {}",
             known.messages,
             state.next_block
         )
