@@ -51,13 +51,17 @@ impl RequestSource {
                 return Err(VerifyError::at(VerifyCode::UnknownApprover, "approvals", message));
             };
             if !key.verifies(hash, &approval.signature) {
-                let message = format!("the signature of {:?} is not for this request", approval.approver);
+                let message =
+                    format!("the signature of {:?} is not valid for this request", approval.approver);
                 return Err(VerifyError::at(VerifyCode::InvalidSignature, "approvals", message));
             }
         }
         if signed.approvals.len() < self.needed && !self.trust_ingress {
-            let message =
-                format!("{} of the {} approvals that this source needs", signed.approvals.len(), self.needed);
+            let message = format!(
+                "the request has only {} of the {} approvals that this source needs",
+                signed.approvals.len(),
+                self.needed
+            );
             return Err(VerifyError::at(VerifyCode::TooFewApprovals, "approvals", message));
         }
         Ok(())

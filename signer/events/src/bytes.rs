@@ -13,7 +13,7 @@ impl TryFrom<String> for Bytes {
     type Error = &'static str;
 
     fn try_from(text: String) -> Result<Self, Self::Error> {
-        hex::decode(text.strip_prefix("0x").unwrap_or(&text)).map(Self).map_err(|_| "not bytes in hex")
+        hex::decode(text.strip_prefix("0x").unwrap_or(&text)).map(Self).map_err(|_| "not a valid hex string")
     }
 }
 

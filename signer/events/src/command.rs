@@ -12,31 +12,31 @@ use crate::request::encoded;
 
 const COMMAND_TAG: &str = "igra.dev 2026 command v1";
 
-/// What a member is told to do. The order of the variants is signed, so a new one goes last.
+/// An admin command for a member. The signature covers a variant's position, so new variants are added last.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[non_exhaustive]
 pub enum Command {
     /// Never pay this request, even if it has not arrived yet.
     Cancel {
-        /// The key of the request's event.
+        /// The request's event key.
         event: EventKey,
         /// 1 to 500 bytes without control characters, kept forever.
         reason: String,
-        /// The source and the id that give this key. With them, a requester can cancel at a member that has not
-        /// accepted the request.
+        /// The source and the id from which the event key is derived. With them, a requester can cancel at a member
+        /// that has not accepted the request.
         request: Option<(String, String)>,
     },
     /// Clear the halt.
     Resume {
-        /// The halt's present text. A halt with any other text stays.
+        /// The current text of the halt. A halt with any other text is not cleared.
         halt: String,
         /// 1 to 500 bytes without control characters, kept forever.
         reason: String,
     },
 }
 
-/// A value that a member hands out to be signed with a command.
+/// A value that a member issues, to be signed together with a command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Challenge {
@@ -51,11 +51,11 @@ pub struct Challenge {
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[non_exhaustive]
 pub struct SignedCommand {
-    /// The person's key, as the policy has it under `approvers`.
+    /// The person's public key, as listed in the policy under `approvers`.
     pub public_key: String,
     /// The response of the member to `POST /v1/commands/challenge`.
     pub challenge: Challenge,
-    /// What the member is told to do.
+    /// The command for the member.
     pub command: Command,
     /// The signature of [`Command::hash`], in hex.
     #[serde(with = "hex")]

@@ -137,5 +137,5 @@ impl VerifyError {
 
 /// A policy whose approvers cannot be used.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("the public key of approver {0} is not a key of its scheme")]
+#[error("the public key of approver {0} is not a valid key for its signature scheme")]
 pub struct VerifierError(pub(crate) String);

@@ -42,7 +42,7 @@ pub(crate) fn count_signers(
         let invalid = || {
             VerifyError::new(
                 VerifyCode::InvalidSignature,
-                "a signature is not r, a low s, and a v of 27 or 28",
+                "a signature is invalid: it must consist of r, a low s, and a v of 27 or 28",
             )
         };
         let signer = recover(&digest, signature).ok_or_else(invalid)?;

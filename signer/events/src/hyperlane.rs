@@ -29,7 +29,7 @@ const VERSION: u8 = 3;
 pub struct Delivery {
     /// The whole Hyperlane message of version 3, with its header and its body.
     pub message: Bytes,
-    /// The metadata of a multisig ISM, of the message-id kind or of the merkle-root kind.
+    /// The metadata of a message-id or merkle-root multisig ISM.
     pub metadata: Bytes,
 }
 

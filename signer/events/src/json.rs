@@ -8,12 +8,12 @@ use serde_json::{Value, error::Category};
 
 use crate::{Approval, Request, SignedRequest, VerifyCode, VerifyError, limits, request::check_size};
 
-/// A request as clients write it.
+/// A payment request, as clients send it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(title = "PaymentRequest")]
 pub struct RequestJson {
-    /// Needed to sign the request, because approvers sign for one network and group. If it is there, it is checked.
+    /// Needed to sign the request, because approvers sign for one network and group. It is checked if present.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub network: Option<String>,
     /// The group id in hex. It is needed and checked like `network`.
@@ -21,12 +21,12 @@ pub struct RequestJson {
     pub group: Option<String>,
     /// The name of a source in the policy, 1 to 64 bytes.
     pub source: String,
-    /// The client's own id, 1 to 128 visible ASCII characters without blanks. A request that is repeated with the same
+    /// The client's own id, 1 to 128 visible ASCII characters without spaces. A request that is repeated with the same
     /// source and id is paid only once.
     pub id: String,
     /// The Kaspa address to pay, in lower case. It must be an address of the group's network.
     pub recipient: String,
-    /// An integer, or the same in quotes for programs whose numbers have only 53 bits.
+    /// The amount in sompi: an integer, or a decimal string for clients whose numbers have only 53 bits.
     #[schemars(extend("type" = ["integer", "string"]))]
     pub amount_sompi: Value,
     /// In UTC seconds since 1970. After it, no member gives its first approval. The source's deadline applies if it is
@@ -42,13 +42,13 @@ pub struct RequestJson {
     pub approvals: Vec<ApprovalJson>,
 }
 
-/// One approver's signature of a request, as `igra-signer approve` makes it.
+/// One approver's signature of a request, as `igra-signer approve` creates it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ApprovalJson {
     /// The approver's name in the policy.
     pub approver: String,
-    /// 128 digits of hex.
+    /// 128 hex digits.
     pub signature: String,
 }
 
@@ -61,7 +61,10 @@ pub fn parse_object<T: DeserializeOwned>(body: &[u8]) -> Result<T, VerifyError> 
     let body = text.as_bytes();
     // serde would also read a list of the fields' values.
     if body.trim_ascii_start().starts_with(b"[") {
-        return Err(VerifyError::new(VerifyCode::MalformedRequest, "a request is an object, not a list"));
+        return Err(VerifyError::new(
+            VerifyCode::MalformedRequest,
+            "a request must be a JSON object, not an array",
+        ));
     }
     let mut reader = serde_json::Deserializer::from_slice(body);
     let request = serde_path_to_error::deserialize(&mut reader).map_err(|error| {
@@ -84,7 +87,7 @@ impl RequestJson {
             VerifyError::at(
                 VerifyCode::MalformedRequest,
                 field,
-                format!("missing field `{field}`, which is signed as well"),
+                format!("missing field `{field}`, which the signature must cover"),
             )
         };
         let network = self.network.as_deref().ok_or_else(|| missing("network"))?;
@@ -93,7 +96,7 @@ impl RequestJson {
             .map_err(|error| VerifyError::at(VerifyCode::WrongNetwork, "network", error.to_string()))?;
         let group = self.group.as_deref().ok_or_else(|| missing("group"))?;
         let group = group.parse::<GroupId>().map_err(|_| {
-            VerifyError::at(VerifyCode::WrongGroup, "group", "a group id has 64 digits of hex")
+            VerifyError::at(VerifyCode::WrongGroup, "group", "a group id must be 64 hex digits")
         })?;
         Ok((network, group))
     }
@@ -103,7 +106,7 @@ impl RequestJson {
         self.check_addressee(network, group)?;
         let request = self.request()?;
         if self.approvals.len() > limits::APPROVALS {
-            let message = format!("at most {} approvals are taken", limits::APPROVALS);
+            let message = format!("a request can have at most {} approvals", limits::APPROVALS);
             return Err(VerifyError::at(VerifyCode::MalformedRequest, "approvals", message));
         }
         let approvals = self.approvals.iter().enumerate().map(|(at, approval)| approval.read(at));
@@ -134,7 +137,7 @@ impl RequestJson {
             return Err(VerifyError::at(VerifyCode::WrongNetwork, "network", message));
         }
         if self.group.as_deref().is_some_and(|id| id != group.to_string()) {
-            let message = format!("the request is for another group; this one is {group}");
+            let message = format!("the request is for another group; this group is {group}");
             return Err(VerifyError::at(VerifyCode::WrongGroup, "group", message));
         }
         Ok(())
@@ -166,7 +169,7 @@ impl ApprovalJson {
         let mut signature = [0; 64];
         hex::decode_to_slice(&self.signature, &mut signature).map_err(|_| {
             let field = format!("approvals.{at}.signature");
-            VerifyError::at(VerifyCode::InvalidSignature, field, "a signature has 128 digits of hex")
+            VerifyError::at(VerifyCode::InvalidSignature, field, "a signature must be 128 hex digits")
         })?;
         Ok(Approval { approver: self.approver.clone(), signature })
     }
@@ -185,7 +188,8 @@ fn amount(value: &Value) -> Result<Sompi, VerifyError> {
         Value::Null | Value::Bool(_) | Value::Array(_) | Value::Object(_) => None,
     };
     let invalid = || {
-        let message = "not an integer of sompi from 1 to 18446744073709551615, plain or in quotes";
+        let message =
+            "the amount must be an integer from 1 to 18446744073709551615 sompi, as a number or a string";
         VerifyError::at(VerifyCode::AmountInvalid, "amountSompi", message)
     };
     sompi.map(Sompi).ok_or_else(invalid)

@@ -28,9 +28,9 @@ const HEADER_BYTES: usize = 81;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Delivery {
-    /// Header, guid and message, as the origin's event `PacketSent` has them.
+    /// The header, guid and message, as in the `PacketSent` event on the origin chain.
     pub packet: Bytes,
-    /// The statements of the verifiers, in any order. Only the first one of each verifier counts.
+    /// The verifiers' attestations, in any order. Only the first attestation of each verifier counts.
     pub attestations: Vec<Attestation>,
 }
 
@@ -40,9 +40,9 @@ pub struct Delivery {
 pub struct Attestation {
     /// The verifier's name in the policy.
     pub verifier: String,
-    /// The blocks of the origin that it has waited for.
+    /// The number of blocks on the origin chain that the verifier has waited for.
     pub confirmations: u64,
-    /// It must be delivered before this time, in UTC seconds since 1970.
+    /// The attestation must be delivered before this time, in UTC seconds since 1970.
     pub expiration: u64,
     /// 65 bytes for each signer.
     pub signatures: Bytes,
@@ -88,7 +88,7 @@ impl<'a> Packet<'a> {
             })
         };
         let packet = fields().filter(|packet| packet.guid.0 == keccak(&[&packet.header[1..]]));
-        let message = "not a LayerZero packet of version 1 whose guid fits its header";
+        let message = "not a LayerZero packet of version 1 whose guid matches its header";
         packet.ok_or_else(|| VerifyError::at(VerifyCode::MalformedMessage, "packet", message))
     }
 
@@ -148,7 +148,8 @@ impl<'a> Packet<'a> {
             return Ok(false);
         };
         let signatures = evm::signatures(&attestation.signatures.0).ok_or_else(|| {
-            let message = format!("an attestation has up to {MAX_VALIDATORS} signatures of 65 bytes");
+            let message =
+                format!("an attestation must have at most {MAX_VALIDATORS} signatures of 65 bytes each");
             VerifyError::at(VerifyCode::MalformedMessage, "attestations", message)
         })?;
         let signed =

@@ -36,7 +36,7 @@ pub const MAX_LINES: usize = 1 << 20;
 /// The size of the largest file.
 pub const MAX_BYTES: usize = 256 << 20;
 
-const HEAD: &str = "a line above the payments names the columns: id,address,amount,memo";
+const HEAD: &str = "the list needs a header line above the payments, such as id,address,amount,memo";
 
 /// What the user says about a list.
 #[derive(Clone, Debug, Default)]
@@ -72,35 +72,39 @@ pub struct Line {
 pub enum ListError {
     /// The file begins like a ZIP archive, an old Excel workbook or UTF-32 text.
     #[error(
-        "it is a workbook of an unknown kind or with a password, or another file that is not text: save it as \"CSV UTF-8\""
+        "the file is an unsupported or password-protected workbook, or is not a text file: save it as \
+         \"CSV UTF-8\""
     )]
     Encoding,
     /// No column has the addresses, or none has the amounts. The value is `address` or `amount`.
-    #[error("it has no column {0:?}; {HEAD}")]
+    #[error("the file has no column {0:?}; {HEAD}")]
     MissingColumn(&'static str),
     /// Two columns have the same meaning. The value is the name of the second one.
-    #[error("the column {0:?} says the same as another one: remove or rename the one that does not count")]
+    #[error(
+        "the column {0:?} has the same meaning as another column: remove or rename the column that should \
+         not be used"
+    )]
     StrangeColumn(String),
     /// The CSV reader could not read a row.
     #[error(transparent)]
     Csv(#[from] csv::Error),
     /// The file has no row with content.
-    #[error("it is empty")]
+    #[error("the file is empty")]
     Empty,
     /// The file exceeds [`MAX_LINES`] or [`MAX_BYTES`].
-    #[error("a list has at most {MAX_LINES} lines and {} MiB: split it", MAX_BYTES >> 20)]
+    #[error("a list can have at most {MAX_LINES} lines and {} MiB: split it", MAX_BYTES >> 20)]
     TooLong,
     /// The list has no column of ids, and [`Options::name`] is not set.
     #[error(
-        "it has no column \"id\", and only an id keeps a payment from being paid twice. Add that column, or give the \
-         list a name under which it is paid once, for example --name prizes-may"
+        "the file has no column \"id\", and only an id prevents a duplicate payment. Add that column, or \
+         give the list a unique name from which the ids are derived, for example --name prizes-may"
     )]
     NoIds,
     /// The list has a column of ids, and [`Options::name`] is set too.
-    #[error("it has ids of its own, so leave --name out")]
+    #[error("the list has its own ids, so omit --name")]
     NeedlessName,
     /// The line with this number has an address, but comes before the names of the columns. It may be a payment.
-    #[error("line {0} has an address, but is above the names of the columns: move it or remove it")]
+    #[error("line {0} has an address, but is above the header: move or remove the line")]
     AboveHead(usize),
 }
 
@@ -141,7 +145,7 @@ pub fn read_with(
         (_, _) => {}
     }
     if titles > 0 {
-        notes.push(format!("the text above the names of the columns is ignored, up to line {titles}"));
+        notes.push(format!("the text above the header is ignored, up to line {titles}"));
     }
     let ignored = extras.iter().filter(|extra| extra.is_ignored()).map(|extra| extra.name.clone()).collect();
     let (marks, doubtful, addresses) = Default::default();
@@ -192,10 +196,10 @@ impl Reader<'_> {
         let request = Request { source: self.source.to_owned(), id, recipient, amount, deadline: None, memo };
         request.check_all_but_recipient().map_err(|error| match error.field.as_deref() {
             Some("id") if request.id.is_empty() => {
-                "the id is missing. If no line has one, add --name NAME".to_owned()
+                "the id is missing. If no line has an id, add --name NAME".to_owned()
             }
-            Some("id") => format!("{} is not an id: {error}", quoted(&request.id)),
-            Some("memo") => format!("{} is not a memo: {error}", quoted(&request.memo)),
+            Some("id") => format!("{} is not a valid id: {error}", quoted(&request.id)),
+            Some("memo") => format!("{} is not a valid memo: {error}", quoted(&request.memo)),
             _ => error.message,
         })?;
         Ok(request)
@@ -213,14 +217,13 @@ impl Reader<'_> {
         }
         let count = row.fields().count();
         if row.fields().skip(width).any(|field| !field.is_empty()) {
-            return Err(
-                "it has more fields than there are named columns: is there a comma in an amount or a memo?"
-                    .to_owned(),
-            );
+            return Err("the line has more fields than the header: is there a comma in an amount or a memo?"
+                .to_owned());
         }
         if row.is_unfinished && count == amount + 1 && count < width {
             return Err(
-                "the file ends in this amount, so it may be cut off. If it is complete, add a line end"
+                "the file ends at this amount, so it may be truncated. If the file is complete, add a \
+                 final newline"
                     .to_owned(),
             );
         }

@@ -124,7 +124,7 @@ pub(crate) fn script_of(network: Network, address: &str) -> Result<Script, Verif
 fn check_source(source: &str) -> Result<(), VerifyError> {
     if source.is_empty() || source.len() > limits::SOURCE_BYTES || source.chars().any(char::is_control) {
         let message =
-            format!("a source has from 1 to {} bytes, none of them control characters", limits::SOURCE_BYTES);
+            format!("a source name must have 1 to {} bytes and no control characters", limits::SOURCE_BYTES);
         return Err(VerifyError::at(VerifyCode::UnknownSource, "source", message));
     }
     Ok(())
@@ -133,7 +133,8 @@ fn check_source(source: &str) -> Result<(), VerifyError> {
 fn check_id(id: &str) -> Result<(), VerifyError> {
     let visible = id.bytes().all(|byte| byte.is_ascii_graphic());
     if id.is_empty() || id.len() > limits::ID_BYTES || !visible {
-        let message = format!("an id has from 1 to {} visible ASCII characters, no blanks", limits::ID_BYTES);
+        let message =
+            format!("an id must have 1 to {} visible ASCII characters and no spaces", limits::ID_BYTES);
         return Err(VerifyError::at(VerifyCode::InvalidId, "id", message));
     }
     Ok(())
@@ -141,7 +142,8 @@ fn check_id(id: &str) -> Result<(), VerifyError> {
 
 fn check_memo(memo: &str) -> Result<(), VerifyError> {
     if memo.len() > limits::MEMO_BYTES || memo.chars().any(char::is_control) {
-        let message = format!("a memo has at most {} bytes and no control characters", limits::MEMO_BYTES);
+        let message =
+            format!("a memo must have at most {} bytes and no control characters", limits::MEMO_BYTES);
         return Err(VerifyError::at(VerifyCode::InvalidMemo, "memo", message));
     }
     Ok(())
@@ -167,7 +169,7 @@ impl SignedRequest {
         };
         let in_order = signed.approvals.is_sorted_by(|a, b| a.approver < b.approver);
         if !in_order || signed.approvals.len() > limits::APPROVALS {
-            return Err(malformed("approvals out of order, twice by one approver, or too many"));
+            return Err(malformed("the approvals are out of order, repeat an approver, or exceed the limit"));
         }
         Ok(signed)
     }

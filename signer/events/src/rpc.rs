@@ -34,10 +34,12 @@ pub enum Fault {
     #[error("the body is not JSON")]
     NotJson,
     /// The batch is empty, or has more calls than [`limits::MAX_SUBMISSIONS`].
-    #[error("a batch has from 1 to {} calls", limits::MAX_SUBMISSIONS)]
+    #[error("a batch must have 1 to {} calls", limits::MAX_SUBMISSIONS)]
     BatchSize,
     /// The value is JSON, but not a call of version 2.0, or its id is an object, a list or a boolean.
-    #[error("a call is an object with \"jsonrpc\": \"2.0\", a method, and a text or a number as its id")]
+    #[error(
+        "a call must be an object with \"jsonrpc\": \"2.0\", a method, and a string or a number as its id"
+    )]
     NotACall,
 }
 

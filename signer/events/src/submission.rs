@@ -12,7 +12,7 @@ use crate::{
     request::{check_size, encoded},
 };
 
-/// A request, or the message of a bridge with its proof.
+/// A payment request, or a bridge message with its proof.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Submission {
@@ -40,7 +40,7 @@ pub enum FileError {
         column: usize,
     },
     /// The file's list has this many submissions: none, or more than [`limits::MAX_SUBMISSIONS`].
-    #[error("a file has from 1 to {most} requests, not {0}", most = limits::MAX_SUBMISSIONS)]
+    #[error("a file must have 1 to {most} requests, not {0}", most = limits::MAX_SUBMISSIONS)]
     Count(usize),
 }
 
@@ -80,7 +80,7 @@ impl Submission {
     /// Reads only what [`Self::into_evidence`] wrote.
     pub fn from_evidence(bytes: &[u8]) -> Result<Self, VerifyError> {
         check_size(bytes)?;
-        let malformed = |_| VerifyError::new(VerifyCode::MalformedEvidence, "not the message of a bridge");
+        let malformed = |_| VerifyError::new(VerifyCode::MalformedEvidence, "not a bridge message");
         match bytes.strip_prefix(Evidence::OF_BRIDGE) {
             Some(rest) => borsh::from_slice(rest).map(OfBridge::submission).map_err(malformed),
             None => SignedRequest::decode(bytes).map(|signed| Self::Request(signed.into())),

@@ -33,7 +33,7 @@ pub fn warp(body: &[u8], decimals: u8) -> Result<Transfer, VerifyError> {
         (body.array(), body.array().map(u128::from_be_bytes), body.array())
     else {
         return Err(undecodable(
-            "a warp body has a key of 32 bytes, and then an amount of 32 bytes below 2^128",
+            "a warp body must have a 32-byte key, followed by a 32-byte amount below 2^128",
         ));
     };
     Ok(Transfer { recipient: to_key(key)?, amount: scaled(u128::from_be_bytes(units), decimals)? })
@@ -43,7 +43,7 @@ pub fn warp(body: &[u8], decimals: u8) -> Result<Transfer, VerifyError> {
 pub fn oft(body: &[u8], decimals: u8) -> Result<Transfer, VerifyError> {
     let mut body = Reader { rest: body };
     let (Some(key), Some(units), []) = (body.array(), body.u64(), body.rest) else {
-        return Err(undecodable("a token message has 40 bytes: Kaspa cannot make a composed call"));
+        return Err(undecodable("a token message must have 40 bytes: Kaspa cannot make a composed call"));
     };
     Ok(Transfer { recipient: to_key(key)?, amount: scaled(units.into(), decimals)? })
 }
@@ -52,7 +52,7 @@ pub fn oft(body: &[u8], decimals: u8) -> Result<Transfer, VerifyError> {
 pub fn igra_v1(body: &[u8], recipient_field: &[u8; 32], network: Network) -> Result<Transfer, VerifyError> {
     let (sompi, address) = body
         .split_first_chunk()
-        .ok_or_else(|| undecodable("an igra-v1 body begins with 8 bytes of amount"))?;
+        .ok_or_else(|| undecodable("an igra-v1 body must begin with an 8-byte amount"))?;
     if keccak(&[b"igra:v1:", address]) != *recipient_field {
         return Err(undecodable("the message's recipient is not the hash of the address in its body"));
     }
@@ -83,7 +83,7 @@ fn to_key(key: [u8; 32]) -> Result<Script, VerifyError> {
 }
 
 fn to_address(text: &[u8], network: Network) -> Result<Script, VerifyError> {
-    let text = str::from_utf8(text).map_err(|_| undecodable("the address is not a text"))?;
+    let text = str::from_utf8(text).map_err(|_| undecodable("the address is not valid UTF-8"))?;
     script_of(network, text)
 }
 
@@ -95,7 +95,9 @@ fn scaled(units: u128, decimals: u8) -> Result<Sompi, VerifyError> {
     };
     let sompi = sompi.and_then(|sompi| sompi.try_into().ok()).map(Sompi);
     sompi.ok_or_else(|| {
-        undecodable(format!("{units} with {decimals} decimals is no whole number of sompi, or too large"))
+        undecodable(format!(
+            "{units} with {decimals} decimals is not a whole number of sompi, or is too large"
+        ))
     })
 }
 

@@ -58,7 +58,7 @@ impl Verifier {
     pub fn verify(&self, evidence: &Evidence) -> Result<ProvenEvent, VerifyError> {
         let event = self.prove(evidence.bytes.clone())?;
         if event.source != evidence.source {
-            let message = "the evidence came under the name of another source";
+            let message = "the evidence was sent under the name of a different source";
             return Err(VerifyError::new(VerifyCode::UnknownSource, message));
         }
         Ok(event)
@@ -82,7 +82,7 @@ impl Verifier {
     /// counts, because it also knows the people of the baseline.
     pub fn check_ruling(&self, ruling: &Ruling) -> Result<(), VerifyError> {
         let Some(person) = self.approver(&ruling.public_key) else { return Ok(()) };
-        let message = "the signature is not for this content and this group";
+        let message = "the signature is not valid for this content and this group";
         let refusal = || VerifyError::at(VerifyCode::InvalidSignature, "signature", message);
         ruling.is_signed_by(person, self.group).then_some(()).ok_or_else(refusal)
     }

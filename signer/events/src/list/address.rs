@@ -26,10 +26,10 @@ pub fn address(text: &str, network: Network) -> Result<String, String> {
         Some(Err(error @ AddressError::OtherNetwork { .. })) => return Err(error.to_string()),
         _ if plain.is_empty() => return Err("the address is missing".to_owned()),
         _ if is_before('?') => {
-            "is a payment link: remove the \"?\" and all after it, such as ?amount=".to_owned()
+            "is a payment link: remove the \"?\" and everything after it, such as ?amount=".to_owned()
         }
         _ if is_before('.') => {
-            "ends with the name of a mining worker: remove the dot and all after it".to_owned()
+            "ends with the name of a mining worker: remove the dot and everything after it".to_owned()
         }
         _ if is_valid(&(prefix() + &plain)) => format!("lacks its prefix: write \"{}\" before it", prefix()),
         _ => match plain
@@ -39,8 +39,8 @@ pub fn address(text: &str, network: Network) -> Result<String, String> {
             Some(true) => {
                 "has a wrong checksum, so a character is wrong or missing: copy the address again".to_owned()
             }
-            Some(false) => "has characters that no address has".to_owned(),
-            None => format!("is not a kaspa address; one on {network} begins with \"{}\"", prefix()),
+            Some(false) => "has characters that are not allowed in an address".to_owned(),
+            None => format!("is not a kaspa address; an address on {network} begins with \"{}\"", prefix()),
         },
     };
     Err(format!("{} {what}", quoted(text)))

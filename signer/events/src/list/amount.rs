@@ -95,7 +95,10 @@ impl FromStr for DecimalMark {
     type Err = &'static str;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
-        [Self::Point, Self::Comma].into_iter().find(|mark| mark.name() == text).ok_or("it is point or comma")
+        [Self::Point, Self::Comma]
+            .into_iter()
+            .find(|mark| mark.name() == text)
+            .ok_or("expected point or comma")
     }
 }
 

@@ -67,7 +67,7 @@ impl Footer {
         let is_total = !is_count && !number.is_empty() && row.fields().any(is_label);
         if (is_total || (text == amount && self.count > 1)) && self.is_sum(number) {
             let label = text.replacen(number, "", 1);
-            return left_out(&label, "the total of the others, and is not paid".to_owned());
+            return left_out(&label, "the total of the other lines, and is not paid".to_owned());
         }
         if let Some(sum) = self.sum.filter(|_| is_total) {
             return Err(format!("the total is {}, but the lines add up to {sum}", quoted(number)));
@@ -81,7 +81,7 @@ impl Footer {
             return Ok(None);
         }
         let remark = if is_count { text.replacen(number, "", 1) } else { text.clone() };
-        left_out(&remark, format!("a footer, and is left out: {}", quoted(&text)))
+        left_out(&remark, format!("a footer, and is ignored: {}", quoted(&text)))
     }
 
     fn is_sum(&self, text: &str) -> bool {

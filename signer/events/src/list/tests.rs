@@ -68,7 +68,7 @@ fn a_wrong_line_is_refused_with_its_cause() {
         ("a,@,0,", "the amount is 0"),
         ("a,@", "the amount is missing"),
         ("a,,1,", "the address is missing"),
-        ("x 7,@,1,", "\"x 7\" is not an id"),
+        ("x 7,@,1,", "\"x 7\" is not a valid id"),
         ("a,@?amount=2,2,", "payment link"),
         ("a,@.rig1,2,", "mining worker"),
         (&format!("a,{mistyped},2,"), "wrong checksum"),
@@ -439,7 +439,7 @@ fn a_file_that_is_no_list_is_refused_with_its_cause() {
         ("PK\u{3}\u{4}", "workbook"),
         ("address,sompi\n@,5\n", "no column \"amount\""),
         ("id,address,Amount ($)\na,@,5\n", "no column \"amount\""),
-        ("id,address,amount,KAS\na,@,5,50\n", "\"KAS\" says the same"),
+        ("id,address,amount,KAS\na,@,5,50\n", "\"KAS\" has the same meaning"),
         ("a,@,5\nid,address,amount\n", "line 1 has an address"),
         (&too_long, "at most 1048576 lines"),
     ] {

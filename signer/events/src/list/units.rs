@@ -138,7 +138,8 @@ pub(super) fn check_text(text: &str) -> Result<(), String> {
 
 fn doubt(subject: &str, word: &str) -> String {
     format!(
-        "{subject} may name another unit than KAS, because {} is not known to be harmless. {SAY_KAS}",
+        "{subject} may name another unit instead of KAS, because {} could be a currency, a token or a \
+         multiplier. {SAY_KAS}",
         quoted(word)
     )
 }
