@@ -1,53 +1,59 @@
 image:
-  # The operator's image. A name under igra.dev/ is never pulled: see Images.
+  # The operator's image. Images under igra.dev/ are never pulled: see Images in the chart's README.
   repository: igra.dev/operator
-  # By default the chart's appVersion.
+  # The tag of the operator's image. Defaults to the chart's appVersion.
   tag: ""
-  # Always, IfNotPresent or Never.
+  # The pull policy of the operator's image: Always, IfNotPresent or Never.
   pullPolicy: IfNotPresent
-# For the operator's image. Groups name their own in spec.pod.imagePullSecrets.
+# Pull secrets for the operator's image. A SignerGroup sets its own in spec.pod.imagePullSecrets.
 imagePullSecrets: []
 
-# The signers' image, for groups that do not name one in spec.image.
+# The default signer image, for SignerGroups that do not set spec.image.
 signerImage: igra.dev/signer:0.2.0
-# Other images that groups may name in spec.image. Signers get the members' keys, so the operator runs no other image.
+# Additional images that a SignerGroup may set in spec.image. A signer can read its member's keys, so the operator
+# rejects any other image.
 signerImages: []
 
-# The operator manages only these namespaces, and gets rights only there. They must exist. Empty means all.
+# Restricts the operator and its permissions to these namespaces, which must exist. Empty means all namespaces.
 watchNamespaces: []
-# One replica is the leader, and the others stand by.
+# The number of operator replicas. One is elected leader, and the others stand by.
 replicas: 2
 
 crds:
-  # Installs and upgrades the definitions of our three custom resources. Only one release of a cluster may do that.
+  # Installs and upgrades Igra's three CRDs. Enable this in only one Helm release per cluster.
   enabled: true
-  # Keeps the definitions and the deletion guards when the chart is uninstalled. With false, that deletes every group.
+  # Keeps the CRDs, and the admission policies against deletion and rollback, when the chart is uninstalled. If false,
+  # uninstalling the chart deletes every SignerGroup.
   keep: true
 
 admission:
-  # Deleting a group, its keys, its namespace or the definitions needs the annotation igra.dev/confirm-delete.
+  # Installs admission policies that require the annotation igra.dev/confirm-delete before a SignerGroup, its key
+  # Secrets, its namespace, or the SignerGroup or GroupPolicy CRD can be deleted.
   deletionGuards: true
-  # The operator's account may write only its own objects, and only pods that run a listed image with the usual volumes.
+  # Installs admission policies that restrict the operator's service account. It can then write only objects that belong
+  # to a SignerGroup, and only pods that run an allowed signer image with the standard volumes.
   operatorBounds: true
 
 networkPolicy:
-  # The operator may connect only to signers' pods, for their health and for PaymentRequests, and on any host to the
-  # ports of DNS and of the API server.
+  # Installs a NetworkPolicy for the operator. It allows egress only to signer pods, for health checks and
+  # PaymentRequests, and to the DNS and API server ports of any host.
   enabled: true
-  # The ports on which the API server itself listens: kubectl get endpointslice kubernetes -n default.
+  # The ports on which the Kubernetes API server itself listens. To find them, run kubectl get endpointslice kubernetes
+  # -n default.
   apiServerPorts: [443, 6443, 8443, 16443]
 
-# json or text.
+# The operator's log format: json or text.
 logFormat: json
-# A level, or a filter, for example info,igra_operator=debug.
+# The operator's log level, or a filter such as info,igra_operator=debug.
 logLevel: info
 
 resources:
-  # For each replica.
+  # The resource requests of each operator replica.
   requests: {cpu: 20m, memory: 32Mi}
-  # The need grows with the number of groups and pods: see docs/performance.md.
+  # The resource limits of each operator replica. Memory use grows with the number of groups and pods: see
+  # docs/performance.md.
   limits: {memory: 128Mi}
-# The operator runs only on machines with these labels.
+# Schedules the operator only on Kubernetes nodes with these labels.
 nodeSelector: {}
 # The tolerations of the operator's pods.
 tolerations: []
@@ -55,14 +61,17 @@ tolerations: []
 priorityClassName: ""
 # The affinity of the operator's pods.
 affinity: {}
-# By default the replicas avoid each other's machine. An entry without labelSelector gets that of the operator's pods.
+# The topology spread constraints of the operator's pods. By default, the replicas prefer different Kubernetes nodes. A
+# constraint without labelSelector selects the operator's pods.
 topologySpreadConstraints: []
-# Settings for the operator's pods, on top of those that the level restricted asks for. The image's user is 65532.
+# The security context of the operator's pods, merged over defaults that meet the restricted Pod Security Standard. The
+# image runs as user 65532.
 securityContext: {}
-# The same for the operator's container, whose file system is read-only.
+# The security context of the operator's container, merged over defaults that meet the restricted Pod Security Standard
+# and make the root file system read-only.
 containerSecurityContext: {}
 
-# Labels for the chart's objects, except the definitions.
+# Labels for all of the chart's objects except the CRDs.
 commonLabels: {}
 # Labels for the operator's pods.
 podLabels: {}
@@ -72,29 +81,30 @@ podAnnotations: {}
 deploymentAnnotations: {}
 
 serviceMonitor:
-  # Scrapes the operator, and the signers of all managed groups. Needs the Prometheus operator.
+  # Creates ServiceMonitors for the operator and for the signers of all managed groups. Requires the Prometheus
+  # operator.
   enabled: false
-  # The labels by which your Prometheus selects it.
+  # The labels by which your Prometheus selects the ServiceMonitors.
   labels: {}
-  # The time between two scrapes.
+  # The scrape interval.
   interval: 30s
 
 podMonitor:
-  # Scrapes the signers by their pods, and then serviceMonitor does not. Needs the Prometheus operator.
+  # Scrapes the signers with a PodMonitor instead of a ServiceMonitor. Requires the Prometheus operator.
   enabled: false
-  # The labels by which your Prometheus selects it.
+  # The labels by which your Prometheus selects the PodMonitor.
   labels: {}
-  # The time between two scrapes.
+  # The scrape interval.
   interval: 30s
 
 prometheusRule:
-  # Alerts for signers. Needs the Prometheus operator.
+  # Creates a PrometheusRule with Igra's alerts. Requires the Prometheus operator.
   enabled: false
-  # The labels by which your Prometheus selects it.
+  # The labels by which your Prometheus selects the PrometheusRule.
   labels: {}
 
 dashboards:
-  # A ConfigMap with dashboards for Grafana.
+  # Creates a ConfigMap with the Grafana dashboards.
   enabled: false
-  # The sidecar of Grafana's chart finds it by this label.
+  # The labels by which the dashboard sidecar of the Grafana chart finds the ConfigMap.
   labels: {grafana_dashboard: "1"}

@@ -1,2 +1,2 @@
-# Gives the operator rights only in the namespace treasury, which must exist.
+# Restricts the operator and its permissions to the namespace treasury, which must exist.
 watchNamespaces: [treasury]

@@ -1,4 +1,4 @@
-# Adds metrics, alerts and dashboards to the defaults. Needs the Prometheus operator.
+# Adds metrics scraping, alerts and dashboards to the defaults. Requires the Prometheus operator.
 serviceMonitor: {enabled: true}
 podMonitor: {enabled: true}
 prometheusRule: {enabled: true}

@@ -1,4 +1,4 @@
-# For a laptop: one replica, a log for people, and groups that can be deleted without a confirmation.
+# For trying Igra on a laptop: one replica, plain-text logs, and groups that can be deleted without confirmation.
 replicas: 1
 logFormat: text
 admission: {deletionGuards: false}

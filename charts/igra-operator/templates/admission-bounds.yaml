@@ -19,7 +19,7 @@ spec:
   - {name: pod, expression: dyn(object.spec.template.spec)}
   - {name: signer, expression: "variables.pod.containers[0]"}
   validations:
-  - message: a member has one pod with one container
+  - message: a member may have only one pod, with one container
     expression: >-
       object.spec.replicas <= 1 && size(variables.pod.containers) == 1 && !has(variables.pod.initContainers)
   - message: the image must be signerImage or one of signerImages in the values of the operator's chart
@@ -31,12 +31,12 @@ spec:
       variables.signer.?args.orValue([]) == ['run', '--config', '/etc/igra/config/config.yaml'] &&
       !variables.signer.?startupProbe.?exec.hasValue() && !variables.signer.?livenessProbe.?exec.hasValue() &&
       !variables.signer.?readinessProbe.?exec.hasValue()
-  - message: the container may have no other variables than the signer's, and none from a Secret
+  - message: the container may have no other environment variables than the signer's own, and none from a Secret
     expression: >-
       !has(variables.signer.envFrom) && variables.signer.?env.orValue([]).all(e,
       e.name in ['IGRA_LOG_SETTINGS_FILE', 'IGRA_VOLUME_ID'] &&
       (!has(e.valueFrom) || has(e.valueFrom.configMapKeyRef)))
-  - message: the pod may have no other volumes than its settings, its keys, its tokens, its certificate and its own claim
+  - message: the pod may have no other volumes than its configuration, keys, tokens, TLS certificate and own PVC
     expression: >-
       !has(object.spec.volumeClaimTemplates) && variables.pod.?volumes.orValue([]).all(v,
       v.name == 'config' ? has(v.projected) && v.projected.sources.all(s, has(s.configMap)) :
@@ -50,10 +50,10 @@ spec:
       variables.signer.terminationMessagePath == '/dev/termination-log' &&
       variables.signer.?volumeMounts.orValue([]).all(m, !has(m.subPath) && !has(m.subPathExpr) &&
       m.mountPath == (m.name == 'data' ? '/var/lib/igra' : '/etc/igra/' + m.name))
-  - message: the pod may not look names up in another way, because owners name the Kaspa nodes
+  - message: the pod may not change DNS resolution, because the owners identify Kaspa nodes by host name
     expression: >-
       !has(variables.pod.hostAliases) && !has(variables.pod.dnsConfig) && variables.pod.dnsPolicy == 'ClusterFirst'
-  - message: the pod may have no privileges, no token and no access to its machine
+  - message: the pod may have no privileges, no service account token and no access to its Kubernetes node
     expression: >-
       !variables.pod.?automountServiceAccountToken.orValue(true) &&
       variables.pod.?serviceAccountName.orValue('') == object.metadata.name &&
@@ -91,11 +91,11 @@ spec:
   - name: by-the-operator
     expression: request.userInfo.username == '{{ $account }}'
   validations:
-  - message: the operator may not give a claim an owner, because the claim would be deleted with it
+  - message: the operator may not change the owner references of a PVC, because a PVC is deleted with its owner
     expression: >-
       object.metadata.?ownerReferences.orValue([]) ==
       (oldObject == null ? [] : oldObject.metadata.?ownerReferences.orValue([]))
-  - message: the operator may not choose the content of a volume
+  - message: the operator may not set the dataSource, dataSourceRef or volumeName of a PVC
     expression: >-
       oldObject == null ? !has(object.spec.dataSource) && !has(object.spec.dataSourceRef) && !has(object.spec.volumeName) :
       object.spec.?volumeName == oldObject.spec.?volumeName

@@ -14,8 +14,8 @@ spec:
   - expression: oldObject.{{ $confirmation }} == oldObject.metadata.name
     reason: Forbidden
     messageExpression: >-
-      ('this would stop the signers of the group; its keys and volumes would stay. To confirm, first run: ' +
-      'kubectl annotate signergroup %s -n %s --overwrite igra.dev/confirm-delete=%s')
+      ('deleting this SignerGroup would stop its signers; its key Secrets and PVCs would be kept. ' +
+      'To confirm, first run: kubectl annotate signergroup %s -n %s --overwrite igra.dev/confirm-delete=%s')
       .format([oldObject.metadata.name, request.namespace, oldObject.metadata.name])
 
 {{- $groups := "{selector: {}, parameterNotFoundAction: Allow}" }}
@@ -33,8 +33,8 @@ spec:
       oldObject.{{ $confirmation }} == oldObject.metadata.name
     reason: Forbidden
     messageExpression: >-
-      ('this would destroy the keys and volumes of SignerGroup %s (balance: %s). Without backups of the keys, ' +
-      'its coins would be lost. To confirm, first run: ' +
+      ('deleting this namespace would destroy the keys and PVCs of SignerGroup %s (balance: %s). ' +
+      'Without key backups, its funds would be lost. To confirm, first run: ' +
       'kubectl annotate signergroup %s -n %s --overwrite igra.dev/confirm-delete=%s && ' +
       'kubectl annotate namespace %s --overwrite igra.dev/confirm-delete=%s')
       .format([params.metadata.name, params.?status.?balance.orValue('unknown'), params.metadata.name,
@@ -53,7 +53,8 @@ spec:
   - expression: oldObject.{{ $confirmation }} == oldObject.metadata.name
     reason: Forbidden
     messageExpression: >-
-      ('this would destroy the keys and volumes of signers. Without backups of the keys, their coins would be lost. ' +
+      ('deleting this namespace would destroy the keys and PVCs of Igra signers. ' +
+      'Without key backups, the funds of their group would be lost. ' +
       'To confirm, first run: kubectl annotate namespace %s --overwrite igra.dev/confirm-delete=%s')
       .format([oldObject.metadata.name, oldObject.metadata.name])
 
@@ -71,8 +72,8 @@ spec:
       namespaceObject.status.phase == 'Terminating'
     reason: Forbidden
     messageExpression: >-
-      ('this Secret has the keys of a member, and only a backup can bring them back. To confirm, first run: ' +
-      'kubectl annotate secret %s -n %s --overwrite igra.dev/confirm-delete=%s')
+      ('this Secret holds the keys of a member, which can only be restored from a key backup. ' +
+      'To confirm, first run: kubectl annotate secret %s -n %s --overwrite igra.dev/confirm-delete=%s')
       .format([oldObject.metadata.name, request.namespace, oldObject.metadata.name])
 
 {{- if $keep }}
@@ -89,7 +90,7 @@ spec:
   - expression: oldObject.{{ $confirmation }} == oldObject.metadata.name
     reason: Forbidden
     messageExpression: >-
-      ('this would delete all objects of this kind in all namespaces. To confirm, first run: ' +
+      ('deleting this CRD would delete all objects of its kind in all namespaces. To confirm, first run: ' +
       'kubectl annotate crd %s --overwrite igra.dev/confirm-delete=%s')
       .format([oldObject.metadata.name, oldObject.metadata.name])
 {{- end }}

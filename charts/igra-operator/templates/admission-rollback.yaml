@@ -7,7 +7,7 @@ Both signs are inside lists that an update replaces as a whole. A label would su
 {{- if or .Values.crds.enabled .Values.admission.deletionGuards .Values.admission.operatorBounds }}
 {{- $keep := .Values.crds.keep }}
 {{- $release := printf "%s.%s" (include "igra-operator.name" .) .Release.Namespace }}
-{{- $way := "Read \"Go back\" in docs/guides/upgrade.md. To accept the loss, first run: kubectl delete validatingadmissionpolicybinding" }}
+{{- $way := "Before you roll back, read docs/guides/upgrade.md. To accept this risk, first run: kubectl delete validatingadmissionpolicybinding" }}
 {{- include "igra-operator.admission" (dict "root" . "name" "older-definition" "keep" $keep) }}
 spec:
   matchConstraints:
@@ -27,8 +27,8 @@ spec:
   - expression: variables.fields[1] >= variables.fields[0]
     reason: Forbidden
     message: >-
-      this definition is older than the installed one, so the API server would erase the fields that it lacks, limits
-      among them. {{ $way }} older-definition.{{ $release }}
+      this CRD is older than the installed one, so the API server would erase the fields that it does not define,
+      including policy limits. {{ $way }} older-definition.{{ $release }}
 
 {{- include "igra-operator.admission" (dict "root" . "name" "older-operator" "keep" $keep) }}
 spec:
@@ -51,6 +51,6 @@ spec:
   - expression: object.spec.template.spec.containers.exists(it, '--refuse-unknown-fields' in it.?args.orValue([]))
     reason: Forbidden
     message: >-
-      this older operator ignores the fields of a policy that it does not know, so limits would stop working.
+      this older operator ignores GroupPolicy fields that it does not know, so their limits would not be enforced.
       {{ $way }} older-operator.{{ $release }}
 {{- end }}
