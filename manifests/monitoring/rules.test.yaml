@@ -19,8 +19,8 @@ tests:
       exp_annotations:
         summary: Group desk cannot pay
         description: >-
-          Too few members of treasury/desk can approve payments. The others are down, halted, quarantined, or without a
-          synced Kaspa node.
+          Too few members of treasury/desk can approve payments to reach the quorum. The other members are down, halted,
+          quarantined, or without a synced Kaspa node.
         runbook: docs/runbook.md#a-group-cannot-pay
 
 # A member is cut off from the others, and they pay.
@@ -47,8 +47,8 @@ tests:
       exp_annotations:
         summary: Payments of group desk are stuck
         description: >-
-          The group treasury/desk should be able to pay, but no transaction was accepted within ten minutes. Payments
-          waiting: 3.
+          The policy and the funds of treasury/desk allow these payments, but no transaction for them was accepted
+          within ten minutes. Payments waiting: 3.
         runbook: docs/runbook.md#payments-are-stuck
 
 # Payments wait for coins.
@@ -62,9 +62,9 @@ tests:
     exp_alerts:
     - exp_labels: {namespace: treasury, group: desk, severity: warning}
       exp_annotations:
-        summary: Group desk has too few coins
+        summary: Group desk has insufficient funds
         description: >-
-          The group treasury/desk has payments that need more money than it has. Payments waiting: 1.
+          The group treasury/desk does not have enough spendable funds for its payments. Payments waiting: 1.
         runbook: docs/runbook.md#funds-are-missing
 
 # The oldest held payment came at the start.
@@ -80,7 +80,8 @@ tests:
       exp_annotations:
         summary: Payments of group desk are held
         description: >-
-          The policy holds payments of treasury/desk. The oldest has waited for 1h 10m 0s. `igra held` says for what.
+          The group treasury/desk is holding payments, and the oldest has waited for 1h 10m 0s. Run `igra held` to see
+          why.
         runbook: docs/runbook.md#payments-are-held-or-a-spending-limit-is-nearly-reached
 
 # A volume fills.
@@ -95,8 +96,9 @@ tests:
     exp_alerts:
     - exp_labels: {namespace: treasury, group: desk, rule: day, severity: warning}
       exp_annotations:
-        summary: Volume day of group desk is nearly used
-        description: 95% of the volume day of treasury/desk is used. Payments that do not fit are held.
+        summary: Spending limit day of group desk is nearly reached
+        description: >-
+          The group treasury/desk has used 95% of its spending limit day. Payments that would exceed the limit are held.
         runbook: docs/runbook.md#payments-are-held-or-a-spending-limit-is-nearly-reached
 
 # One signer is down, and then all are.
@@ -111,10 +113,10 @@ tests:
     exp_alerts:
     - exp_labels: {namespace: treasury, group: desk, severity: critical}
       exp_annotations:
-        summary: No signer of group desk runs
+        summary: No signer of group desk is running
         description: >-
-          No signer of treasury/desk runs in this cluster. The group pays only if it has enough members in other
-          clusters.
+          No signer of treasury/desk is running in this cluster. The group can pay only if it has enough members in
+          other clusters.
         runbook: docs/runbook.md#no-signer-is-running
 
 # All pods of a group wait for a machine, so Prometheus does not know them. Another group runs.
@@ -129,10 +131,10 @@ tests:
     exp_alerts:
     - exp_labels: {namespace: treasury, group: desk, severity: critical}
       exp_annotations:
-        summary: No signer of group desk runs
+        summary: No signer of group desk is running
         description: >-
-          No signer of treasury/desk runs in this cluster. The group pays only if it has enough members in other
-          clusters.
+          No signer of treasury/desk is running in this cluster. The group can pay only if it has enough members in
+          other clusters.
         runbook: docs/runbook.md#no-signer-is-running
 
 # A signer stops answering.
@@ -147,7 +149,8 @@ tests:
     - exp_labels: {namespace: treasury, group: desk, member: alpha, job: igra-signer, severity: warning}
       exp_annotations:
         summary: Signer alpha of group desk is down
-        description: The signer alpha of treasury/desk does not answer Prometheus.
+        description: >-
+          Prometheus cannot scrape the signer alpha of treasury/desk.
         runbook: docs/runbook.md#a-signer-is-down
 
 # Both others lose gamma. Prometheus does not know its signer, because the pod has no machine or runs in another
@@ -166,7 +169,8 @@ tests:
     - exp_labels: {namespace: treasury, group: desk, exported_member: gamma, severity: warning}
       exp_annotations:
         summary: Member gamma of group desk cannot be reached
-        description: The other signers of treasury/desk do not reach the member gamma.
+        description: >-
+          The other signers of treasury/desk cannot reach the member gamma.
         runbook: docs/runbook.md#a-member-cannot-be-reached
 
 # Both others and Prometheus lose gamma. One alert is enough.
@@ -191,10 +195,10 @@ tests:
     exp_alerts:
     - exp_labels: {namespace: treasury, group: desk, exported_member: gamma, severity: warning}
       exp_annotations:
-        summary: Member gamma of group desk approves nothing
+        summary: Member gamma of group desk is not approving payments
         description: >-
-          The last approval by the member gamma of treasury/desk came 1h 10m 0s ago, and others have approved payments
-          since.
+          The member gamma of treasury/desk last approved a transaction 1h 10m 0s ago, although other members have
+          approved transactions since.
         runbook: docs/runbook.md#a-member-approves-nothing
 
 # No member approves anything, because there are no payments.
@@ -216,8 +220,9 @@ tests:
     exp_alerts:
     - exp_labels: {namespace: treasury, group: desk, exported_member: gamma, in: policy, severity: warning}
       exp_annotations:
-        summary: Member gamma of group desk has another policy
-        description: The member gamma of treasury/desk has another policy than the other members.
+        summary: Member gamma of group desk has a different policy
+        description: >-
+          The policy of the member gamma of treasury/desk differs from that of the other members.
         runbook: docs/runbook.md#a-members-policy-differs
 
 # There is a new proof against gamma, ten minutes after the start. Six hours later it is not news any more.
@@ -232,20 +237,20 @@ tests:
     exp_alerts:
     - exp_labels: {namespace: treasury, group: desk, exported_member: gamma, severity: critical}
       exp_annotations:
-        summary: Member gamma of group desk gave contradicting promises
+        summary: Member gamma of group desk signed conflicting approvals
         description: >-
-          There is proof that the member gamma of treasury/desk used the same promise number for two proposals. Somebody
-          else has its key, or two copies of the signer run.
+          There is proof that the member gamma of treasury/desk approved two different proposals under the same sequence
+          number. Either someone else has its key, or two copies of its signer are running.
         runbook: docs/runbook.md#a-member-contradicts-itself
   - alertname: IgraEquivocation
     eval_time: 369m
     exp_alerts:
     - exp_labels: {namespace: treasury, group: desk, exported_member: gamma, severity: critical}
       exp_annotations:
-        summary: Member gamma of group desk gave contradicting promises
+        summary: Member gamma of group desk signed conflicting approvals
         description: >-
-          There is proof that the member gamma of treasury/desk used the same promise number for two proposals. Somebody
-          else has its key, or two copies of the signer run.
+          There is proof that the member gamma of treasury/desk approved two different proposals under the same sequence
+          number. Either someone else has its key, or two copies of its signer are running.
         runbook: docs/runbook.md#a-member-contradicts-itself
 
 # An administrator halts a signer.
@@ -261,8 +266,8 @@ tests:
       exp_annotations:
         summary: Signer alpha of group desk is halted
         description: >-
-          An alarm or an administrator has halted the signer alpha of treasury/desk. It signs nothing until an
-          administrator clears the halt.
+          The signer alpha of treasury/desk was halted by an administrator or by a failed safety check. It signs nothing
+          until an administrator resumes it.
         runbook: docs/runbook.md#a-signer-is-halted
 
 # A quarantine began at the start.
@@ -276,9 +281,10 @@ tests:
     exp_alerts:
     - exp_labels: {namespace: treasury, group: desk, member: alpha, severity: warning}
       exp_annotations:
-        summary: Signer alpha of group desk stays in quarantine
+        summary: Signer alpha of group desk is still in quarantine
         description: >-
-          The signer alpha of treasury/desk has been in quarantine for 3h 10m 0s. Normally that takes one to two hours.
+          The signer alpha of treasury/desk has been in quarantine for 3h 10m 0s. A quarantine normally lasts one to two
+          hours.
         runbook: docs/runbook.md#a-member-is-quarantined
 
 # Alpha gets owners and waits for their policy. Beta comes back in another pod, with a key from before its pin.
@@ -296,17 +302,20 @@ tests:
     exp_alerts:
     - exp_labels: {namespace: treasury, group: desk, member: alpha, severity: warning}
       exp_annotations:
-        summary: Signer alpha of group desk waits for its owners' policy
+        summary: Signer alpha of group desk is waiting for policy confirmation
         description: >-
-          The signer alpha of treasury/desk signs nothing until an administrator confirms the policy, or until it can read it.
+          The signer alpha of treasury/desk signs nothing, because no administrator has confirmed the owners' policy, or
+          because the signer cannot read that policy.
         runbook: docs/runbook.md#a-member-waits-for-policy-confirmation
   - alertname: IgraOwnersLost
     eval_time: 17m
     exp_alerts:
     - exp_labels: {namespace: treasury, group: desk, member: beta, severity: critical}
       exp_annotations:
-        summary: Signer beta of group desk has no owners any more
-        description: The signer beta of treasury/desk runs with a key that is not pinned, so it follows whoever may edit its policy.
+        summary: Signer beta of group desk has lost its owners
+        description: >-
+          The signer beta of treasury/desk is running with a key that is not pinned to owners. Anyone who can edit its
+          policy can change the rules without the owners' signatures.
         runbook: docs/runbook.md#a-member-has-lost-its-owners
 
 # Desk's policy is changed and changed back between two scrapes. Till's changes while its signer restarts. Safe has owners,
@@ -330,15 +339,15 @@ tests:
       exp_annotations:
         summary: The policy of group desk was changed
         description: >-
-          Within the last hour, signers of treasury/desk took a policy that no owners signed. The group's Events say what
-          it loosens.
+          Within the last hour, signers of treasury/desk that have no owners loaded a different policy. The
+          SignerGroup's Events show which rules it loosens.
         runbook: docs/runbook.md#a-policy-was-changed
     - exp_labels: {namespace: treasury, group: till, severity: warning}
       exp_annotations:
         summary: The policy of group till was changed
         description: >-
-          Within the last hour, signers of treasury/till took a policy that no owners signed. The group's Events say what
-          it loosens.
+          Within the last hour, signers of treasury/till that have no owners loaded a different policy. The
+          SignerGroup's Events show which rules it loosens.
         runbook: docs/runbook.md#a-policy-was-changed
   - {alertname: IgraPolicyChanged, eval_time: 80m, exp_alerts: []}
 
@@ -359,19 +368,19 @@ tests:
     exp_alerts:
     - exp_labels: {namespace: treasury, group: desk, severity: warning}
       exp_annotations:
-        summary: A new policy of group desk is in its delay
+        summary: The timelock on a new policy of group desk is running
         description: >-
-          What the newest policy of treasury/desk loosens is allowed from 1970-01-02 00:10:00 +0000 UTC on. If its owners
-          do not know it, halt the group before then.
+          Any looser rules in the newest policy of treasury/desk take effect at 1970-01-02 00:10:00 +0000 UTC. If the
+          owners do not recognise this policy, halt the group before then.
         runbook: docs/runbook.md#a-policy-was-changed
   - alertname: IgraApproverAwaited
     eval_time: 13m
     exp_alerts:
     - exp_labels: {namespace: treasury, group: desk, approver: bo, severity: warning}
       exp_annotations:
-        summary: Payments of group desk wait for bo
+        summary: Payments of group desk are waiting for approver bo
         description: >-
-          Payments of treasury/desk need more approvals, and bo has not answered. Payments waiting: 2.
+          Payments of treasury/desk need more approvals, and bo has not approved them yet. Payments waiting: 2.
         runbook: docs/runbook.md#payments-are-held-or-a-spending-limit-is-nearly-reached
   - alertname: IgraGroupFrozen
     eval_time: 11m
@@ -379,7 +388,8 @@ tests:
     - exp_labels: {namespace: treasury, group: desk, severity: critical}
       exp_annotations:
         summary: Group desk is frozen
-        description: A guardian has frozen treasury/desk. It pays nothing until a new policy lifts the stop.
+        description: >-
+          A guardian has frozen treasury/desk. The group makes no payments until a new policy lifts the freeze.
         runbook: docs/runbook.md#a-guardian-has-frozen-the-group
 
 # A Kaspa node is not synced any more.
@@ -394,7 +404,8 @@ tests:
     - exp_labels: {namespace: treasury, group: desk, member: alpha, severity: warning}
       exp_annotations:
         summary: Signer alpha of group desk has no working Kaspa node
-        description: The Kaspa node of the signer alpha of treasury/desk is down, not synced, or shows no new blocks.
+        description: >-
+          The Kaspa node of the signer alpha of treasury/desk is down, is not synced, or reports no new blocks.
         runbook: docs/runbook.md#a-kaspa-node-is-down-or-not-synced
 
 # A Kaspa node says that it is synced, and shows no block after the tenth minute.
@@ -410,7 +421,8 @@ tests:
     - exp_labels: {namespace: treasury, group: desk, member: alpha, severity: warning}
       exp_annotations:
         summary: Signer alpha of group desk has no working Kaspa node
-        description: The Kaspa node of the signer alpha of treasury/desk is down, not synced, or shows no new blocks.
+        description: >-
+          The Kaspa node of the signer alpha of treasury/desk is down, is not synced, or reports no new blocks.
         runbook: docs/runbook.md#a-kaspa-node-is-down-or-not-synced
 
 # A clock is right, and then it is set to a wrong time. The signer needs five minutes to be sure.
@@ -426,8 +438,8 @@ tests:
       exp_annotations:
         summary: The clock of signer alpha of group desk is wrong
         description: >-
-          The clock of the machine that runs the signer alpha of treasury/desk differs from the Kaspa chain by 10m 0s.
-          Deadlines and volumes depend on it.
+          The system clock of the signer alpha of treasury/desk differs from the Kaspa chain's time by 10m 0s. Deadlines
+          and spending limits depend on this clock.
         runbook: docs/runbook.md#a-clock-is-wrong
 
 # Strangers send dust.
@@ -442,10 +454,10 @@ tests:
     exp_alerts:
     - exp_labels: {namespace: treasury, group: desk, member: alpha, severity: warning}
       exp_annotations:
-        summary: The wallet of group desk has very many UTXOs
+        summary: The wallet of group desk has too many UTXOs
         description: >-
-          The wallet of treasury/desk has 60% of the UTXOs that fit into the memory of signer alpha. Beyond that
-          limit the signer approves nothing.
+          The wallet of treasury/desk has 60% of the UTXOs that the signer alpha can hold in memory. Above that limit,
+          the signer approves no payments.
         runbook: docs/runbook.md#the-wallet-has-too-many-utxos
 
 # A change of the policy has a mistake.
@@ -459,9 +471,9 @@ tests:
     exp_alerts:
     - exp_labels: {namespace: treasury, group: desk, member: alpha, file: policy, severity: warning}
       exp_annotations:
-        summary: Signer alpha of group desk refuses its new policy file
+        summary: Signer alpha of group desk rejected its new policy file
         description: >-
-          The signer alpha of treasury/desk cannot use its new policy file. It still uses the last good one.
+          The signer alpha of treasury/desk cannot load its new policy file, and keeps using the last valid version.
         runbook: docs/runbook.md#a-policy-or-configuration-is-rejected
 
 # One member can no longer compare its books.
@@ -476,8 +488,10 @@ tests:
     exp_alerts:
     - exp_labels: {namespace: treasury, group: desk, member: alpha, severity: warning}
       exp_annotations:
-        summary: The feed of signer alpha of group desk stands still
-        description: Clients of alpha of treasury/desk have got no news for two hours.
+        summary: The feed of signer alpha of group desk is not advancing
+        description: >-
+          The feed of the signer alpha of treasury/desk has not advanced for two hours, so applications that read it
+          receive no updates.
         runbook: docs/runbook.md#the-feed-does-not-advance
 
 # A certificate is not renewed.
@@ -491,8 +505,9 @@ tests:
     exp_alerts:
     - exp_labels: {namespace: treasury, group: desk, severity: warning}
       exp_annotations:
-        summary: The certificate of group desk ends
-        description: The API of treasury/desk has a certificate that has ended, or ends within a week.
+        summary: The TLS certificate of group desk is expiring
+        description: >-
+          The TLS certificate for the API of treasury/desk has expired or expires within a week.
         runbook: docs/runbook.md#the-tls-certificate-is-expiring
 
 # Memory fills. A signer without a limit has no such series.
@@ -525,10 +540,10 @@ tests:
     exp_alerts:
     - exp_labels: {namespace: treasury, group: desk, member: alpha, severity: warning}
       exp_annotations:
-        summary: The volume of signer alpha of group desk is nearly full
+        summary: The data volume of signer alpha of group desk is nearly full
         description: >-
-          Only 10% of the volume of the signer alpha of treasury/desk is free. With less than a
-          tenth, the signer takes no new events.
+          Only 10% of the data volume of the signer alpha of treasury/desk is free. Below about 10%, the signer accepts
+          no new payment requests.
         runbook: docs/runbook.md#memory-or-disk-is-running-out
 
 # A member shows a shorter audit log than before, ten minutes after the start. The signer that noticed it restarts soon
@@ -544,20 +559,20 @@ tests:
     exp_alerts:
     - exp_labels: {namespace: treasury, group: desk, severity: critical}
       exp_annotations:
-        summary: An audit log of group desk lacks entries
+        summary: An audit log of group desk is missing entries
         description: >-
-          The audit log of a member of treasury/desk is shorter than before, or has other entries. The member was
-          restored from a backup, or somebody changed the log.
+          The audit log of a member of treasury/desk is shorter than before, or its entries have changed. Either the
+          member was restored from a backup, or someone modified the log.
         runbook: docs/runbook.md#an-audit-log-is-missing-entries
   - alertname: IgraAuditLogCut
     eval_time: 369m
     exp_alerts:
     - exp_labels: {namespace: treasury, group: desk, severity: critical}
       exp_annotations:
-        summary: An audit log of group desk lacks entries
+        summary: An audit log of group desk is missing entries
         description: >-
-          The audit log of a member of treasury/desk is shorter than before, or has other entries. The member was
-          restored from a backup, or somebody changed the log.
+          The audit log of a member of treasury/desk is shorter than before, or its entries have changed. Either the
+          member was restored from a backup, or someone modified the log.
         runbook: docs/runbook.md#an-audit-log-is-missing-entries
 
 # The folder of the audit files fills.
@@ -573,8 +588,8 @@ tests:
       exp_annotations:
         summary: Signer alpha of group desk cannot copy its audit log
         description: >-
-          The signer alpha of treasury/desk cannot write its audit log to its daily files or to standard output. The
-          entries are safe in its store. Entries waiting: 5.
+          The signer alpha of treasury/desk cannot write its audit log to the daily files or to standard output. The
+          entries are safe in its database. Entries waiting: 5.
         runbook: docs/runbook.md#memory-or-disk-is-running-out
 
 # The operator refuses a change of one group.
@@ -589,10 +604,10 @@ tests:
     exp_alerts:
     - exp_labels: {namespace: treasury, group: desk, severity: warning}
       exp_annotations:
-        summary: The operator refuses group desk or its policy
+        summary: The operator rejected group desk or its policy
         description: >-
-          The SignerGroup treasury/desk or its GroupPolicy is invalid. The signers still use the last good settings and
-          rules.
+          The SignerGroup treasury/desk or its GroupPolicy is invalid. The signers keep using the last valid
+          configuration and policy.
         runbook: docs/runbook.md#a-policy-or-configuration-is-rejected
 
 # The operator's pod is gone, so Prometheus has no target for it any more.
@@ -608,8 +623,8 @@ tests:
       exp_annotations:
         summary: The Igra operator is down
         description: >-
-          Changes of SignerGroups and GroupPolicies have no effect until the operator runs again. Signers continue to pay
-          by the rules that they have.
+          Changes to SignerGroups and GroupPolicies have no effect until the operator is running again. Signers continue
+          to pay under their current policy.
         runbook: docs/runbook.md#the-operator-is-down
 
 # All payments of the desk take between 30 s and a minute. The shop is quick, except for twenty that were held.
@@ -628,8 +643,9 @@ tests:
     exp_alerts:
     - exp_labels: {namespace: treasury, group: desk, severity: warning}
       exp_annotations:
-        summary: Group desk pays slowly
-        description: Half of the payments of treasury/desk take more than 45s from the request to the Kaspa node.
+        summary: Payments of group desk are slow
+        description: >-
+          The median time from a payment request to the submission of its transaction is 45s in group treasury/desk.
         runbook: docs/runbook.md#a-group-is-slow
 
 # Alpha cannot write its audit files, and its node misses calls. Beta had a burst of errors, and its node is down.
@@ -648,13 +664,15 @@ tests:
     exp_alerts:
     - exp_labels: {namespace: treasury, group: desk, member: alpha, kind: audit, severity: warning}
       exp_annotations:
-        summary: Signer alpha of group desk has many errors
-        description: The signer alpha of treasury/desk has 3 errors of the kind audit a minute.
+        summary: Signer alpha of group desk has a high error rate
+        description: >-
+          The signer alpha of treasury/desk reports 3 errors of kind audit per minute.
         runbook: docs/runbook.md#a-signer-has-many-errors
     - exp_labels: {namespace: treasury, group: desk, member: alpha, kind: node, severity: warning}
       exp_annotations:
-        summary: Signer alpha of group desk has many errors
-        description: The signer alpha of treasury/desk has 6 errors of the kind node a minute.
+        summary: Signer alpha of group desk has a high error rate
+        description: >-
+          The signer alpha of treasury/desk reports 6 errors of kind node per minute.
         runbook: docs/runbook.md#a-signer-has-many-errors
 
 # The operator's rights in a namespace are gone.
@@ -668,10 +686,10 @@ tests:
     exp_alerts:
     - exp_labels: {severity: warning}
       exp_annotations:
-        summary: The Igra operator cannot see all groups
+        summary: The Igra operator cannot watch all groups
         description: >-
-          It has lost its rights in a namespace, or the namespace was deleted. Changes of groups and policies there have
-          no effect.
+          The operator has lost its permissions in a namespace, or the namespace was deleted. Changes to SignerGroups
+          and GroupPolicies in that namespace have no effect.
         runbook: docs/runbook.md#the-operator-is-down
 
 # Desk was never backed up. Of the members of till, only beta has heard of the backup in the tenth hour.
@@ -689,8 +707,8 @@ tests:
       exp_annotations:
         summary: Group desk has no recent backup
         description: >-
-          No backup of treasury/desk was saved for 15 hours. If the cluster is lost, a person may have to find out what the
-          group paid.
+          No backup of treasury/desk has been saved in the last 15 hours. If the cluster is lost, you may have to
+          reconstruct the group's payment history by hand.
         runbook: docs/runbook.md#backups-are-old
 
 # A validator publishes its flag.
@@ -705,9 +723,10 @@ tests:
     exp_alerts:
     - exp_labels: {namespace: bridge, group: exits, severity: critical}
       exp_annotations:
-        summary: A relay of group exits has stopped at a reorganisation
+        summary: A relayer of group exits has stopped after a chain reorganisation
         description: >-
-          The origin of the messages for bridge/exits has undone blocks that the relay or a validator had relied on.
+          A reorganisation of the origin chain of bridge/exits has reverted blocks that the relayer or a validator
+          relied on.
         runbook: docs/runbook.md#a-relayer-has-stopped
 
 # Each of four relays has another reason, and a fifth has nothing to do.
@@ -727,36 +746,36 @@ tests:
     exp_alerts:
     - exp_labels: {namespace: bridge, group: cut, severity: warning}
       exp_annotations:
-        summary: Messages for group cut are not paid
+        summary: Bridge messages for group cut are not being paid
         description: >-
-          A relay of bridge/cut is down or behind, cannot reach the origin, a validator or the group, or has a message that
-          cannot be paid or has waited for half an hour.
+          A relayer of bridge/cut is down or lagging, cannot reach the origin chain, a validator or the group, or has a
+          message that is unpayable or has waited for more than 30 minutes.
         runbook: docs/runbook.md#a-bridge-message-is-not-paid
     - exp_labels: {namespace: bridge, group: refused, severity: warning}
       exp_annotations:
-        summary: Messages for group refused are not paid
+        summary: Bridge messages for group refused are not being paid
         description: >-
-          A relay of bridge/refused is down or behind, cannot reach the origin, a validator or the group, or has a message that
-          cannot be paid or has waited for half an hour.
+          A relayer of bridge/refused is down or lagging, cannot reach the origin chain, a validator or the group, or
+          has a message that is unpayable or has waited for more than 30 minutes.
         runbook: docs/runbook.md#a-bridge-message-is-not-paid
     - exp_labels: {namespace: bridge, group: slow, severity: warning}
       exp_annotations:
-        summary: Messages for group slow are not paid
+        summary: Bridge messages for group slow are not being paid
         description: >-
-          A relay of bridge/slow is down or behind, cannot reach the origin, a validator or the group, or has a message that
-          cannot be paid or has waited for half an hour.
+          A relayer of bridge/slow is down or lagging, cannot reach the origin chain, a validator or the group, or has a
+          message that is unpayable or has waited for more than 30 minutes.
         runbook: docs/runbook.md#a-bridge-message-is-not-paid
     - exp_labels: {namespace: bridge, group: stale, severity: warning}
       exp_annotations:
-        summary: Messages for group stale are not paid
+        summary: Bridge messages for group stale are not being paid
         description: >-
-          A relay of bridge/stale is down or behind, cannot reach the origin, a validator or the group, or has a message that
-          cannot be paid or has waited for half an hour.
+          A relayer of bridge/stale is down or lagging, cannot reach the origin chain, a validator or the group, or has
+          a message that is unpayable or has waited for more than 30 minutes.
         runbook: docs/runbook.md#a-bridge-message-is-not-paid
     - exp_labels: {namespace: bridge, group: down, severity: warning}
       exp_annotations:
-        summary: Messages for group down are not paid
+        summary: Bridge messages for group down are not being paid
         description: >-
-          A relay of bridge/down is down or behind, cannot reach the origin, a validator or the group, or has a message that
-          cannot be paid or has waited for half an hour.
+          A relayer of bridge/down is down or lagging, cannot reach the origin chain, a validator or the group, or has a
+          message that is unpayable or has waited for more than 30 minutes.
         runbook: docs/runbook.md#a-bridge-message-is-not-paid
