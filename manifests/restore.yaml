@@ -1,4 +1,5 @@
-# A pod that mounts a member's volume while its signer is stopped. Use it to copy a backup there (docs/runbook.md).
+# A pod that mounts a member's PVC while its signer is stopped, so that you can copy a backup onto the PVC. See "Restore
+# a member from a backup" in docs/runbook.md.
 apiVersion: v1
 kind: Pod
 metadata:
@@ -9,14 +10,14 @@ spec:
   automountServiceAccountToken: false
   securityContext:
     runAsNonRoot: true
-    # These three must be those of the signer. On OpenShift, remove them.
+    # These three ids must match the signer's. On OpenShift, remove them.
     runAsUser: 65532
     runAsGroup: 65532
     fsGroup: 65532
     seccompProfile: {type: RuntimeDefault}
   containers:
   - name: restore
-    # Any image that has tar. One under igra.dev/ must never be pulled, because that domain is not ours.
+    # Any image that contains tar. Never pull an image under igra.dev/: the project does not own that domain.
     image: igra.dev/signer:0.2.0
     imagePullPolicy: Never
     command: [sleep, 1h]

@@ -1,5 +1,5 @@
-# Runs a whole group on this machine: a Kaspa test network, three signers of a 2-of-3 wallet, a client that asks for
-# payments, Prometheus and Grafana.
+# Runs a complete group on this machine: a Kaspa node on simnet, the three signers of a 2-of-3 wallet, a client that
+# requests payments, Prometheus and Grafana.
 #
 #   docker compose --file manifests/dev/compose.yaml up --build
 #
@@ -9,19 +9,19 @@
 #   http://localhost:9090   Prometheus, with the alerts
 #   http://localhost:8080   the API of the first signer
 #
-# With `stop beta` instead of `up --build`, one member stops. The other two still pay, and an alert fires after some
-# minutes. A change of policy.yaml takes effect within seconds. `down --volumes` removes everything.
+# To stop one member, run the same command with `stop beta` instead of `up --build`. The other two members keep paying,
+# and an alert fires after a few minutes. Changes to policy.yaml take effect within seconds. `down --volumes` removes
+# everything.
 #
-# This is for development only: the coins are worth nothing, and anyone who reaches a signer's port can ask for
-# payments.
+# For development only: the funds are worthless, and anyone who can reach a signer's port can request payments.
 name: igra-dev
 
 x-build: &build
   context: ../..
-  # With the same programs, both images share one compilation.
+  # Both images build the same programs, so they share one compilation.
   args: {PROGRAMS: igra-signer igra-devnet}
 
-# One service builds each image. None is pulled, because that domain is not ours.
+# Each image is built by one service. Neither is pulled, because the project does not own the domain igra.dev.
 x-devnet: &devnet
   image: igra.dev/devnet:dev
   pull_policy: never
@@ -49,7 +49,7 @@ services:
     command: [node, "--rpc-listen=0.0.0.0:16510", "--control=0.0.0.0:16511", "--data=/chain"]
     volumes: ["chain:/chain"]
 
-  # Makes the members' keys and configurations once, and then ends.
+  # Creates the members' keys and configuration files on the first start, then exits.
   keys:
     <<: *devnet
     command: [prepare, "--folder=/group", "--kaspa-node=grpc://kaspad:16510", alpha, beta, gamma]
@@ -68,7 +68,7 @@ services:
     <<: *signer
     command: [run, "--config=/group/gamma/config.yaml"]
 
-  # Gives the group coins, and asks for a payment every few seconds.
+  # Funds the group, then requests a payment every few seconds.
   client:
     <<: *devnet
     command:

@@ -1,4 +1,5 @@
-# For compose.yaml. In a cluster, use ../monitoring/prometheus.yaml, which finds the signers and sets the same labels.
+# The Prometheus configuration for compose.yaml. In a cluster, use ../monitoring/prometheus.yaml, which discovers the
+# signers and sets the same labels.
 global:
   scrape_interval: 5s
   evaluation_interval: 5s

@@ -1,5 +1,5 @@
-# A 2-of-3 group on simnet. All its members run in this cluster. The keys are only examples. `igra init` makes
-# such a group with new keys.
+# A 2-of-3 group on simnet whose members all run in this cluster. The keys are only examples. `igra init` creates such a
+# group with new keys.
 apiVersion: igra.dev/v1alpha1
 kind: SignerGroup
 metadata:
@@ -29,7 +29,7 @@ spec:
   storage:
     size: 1Gi
   api:
-    # A Secret with the key tokens.yaml. `igra init` makes it, and `igra token` changes it.
+    # A Secret with the API tokens in tokens.yaml. `igra init` creates the Secret, and `igra token` edits it.
     tokensSecretRef: {name: treasury-tokens}
-  # These short depths are for tests on simnet. Remove them on other networks.
+  # These low depths are for tests on simnet. Remove them on other networks.
   depths: {coin: 10, deposit: 20, settled: 20, final: 200}

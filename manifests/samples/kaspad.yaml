@@ -3,8 +3,9 @@
 # For mainnet:
 # - Remove the arguments --testnet and --netsuffix, and change the port to 16110 everywhere.
 # - Request at least cpu: "8" and memory: 16Gi.
-# - Request storage: 2Ti. rusty-kaspa asks for at least 640 GB, but this node keeps seven days of blocks, which take
-#   1.6 TB if they are full. Set the size before you apply this file: a StatefulSet's volumeClaimTemplates cannot change.
+# - Request storage: 2Ti. rusty-kaspa requires at least 640 GB, but this Kaspa node keeps seven days of blocks, which
+#   need 1.6 TB if the blocks are full. Set the size before you apply this file: a StatefulSet's volumeClaimTemplates
+#   are immutable.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -47,11 +48,11 @@ spec:
         args:
         - --testnet
         - --netsuffix=10
-        # Signers ask for the coins of their address.
+        # Signers need this index to look up the UTXOs of the group's address.
         - --utxoindex
-        # By default the node listens only on loopback. If IPv6 is the first family of the cluster, write [::]:16210.
+        # By default kaspad listens only on loopback. If the cluster's primary IP family is IPv6, use [::]:16210.
         - --rpclisten=0.0.0.0:16210
-        # A signer that was away for up to a week can then read what it has missed. By default that is 30 hours.
+        # Lets a signer catch up after up to a week of downtime. By default kaspad prunes blocks after 30 hours.
         - --retention-period-days=7
         - --appdir=/data
         - --nologfiles

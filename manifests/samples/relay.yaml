@@ -1,5 +1,6 @@
-# A relay for the group bridge. Replace the image and all arguments down to the URLs: docs/guides/run-a-bridge.md explains
-# them. It needs a Secret with a token that may submit, and with the URL of a node of the origin:
+# A relayer for the group named bridge. Replace the image, and the arguments from --mailbox to the last --url, which
+# docs/guides/run-a-bridge.md explains. The relayer needs a Secret with an API token that may submit payments, and with
+# the RPC URL of a node of the origin chain:
 #
 #   kubectl create secret generic bridge-relay -n bridge --from-file api.token --from-literal ORIGIN_RPC=https://…
 apiVersion: apps/v1
@@ -22,7 +23,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
       - name: relay
-        # The signer's image has the command.
+        # The signer image includes the igra CLI.
         image: igra.dev/signer:0.2.0
         imagePullPolicy: Never
         command: [igra, relay]
@@ -45,7 +46,8 @@ spec:
         - name: ORIGIN_RPC
           valueFrom:
             secretKeyRef: {name: bridge-relay, key: ORIGIN_RPC}
-        # For a group with TLS from your own authority, add ca.crt to the Secret. It must hold the public authorities too.
+        # If the group's TLS certificate is from a private CA, add ca.crt to the Secret and uncomment the next line.
+        # ca.crt must also contain the public CAs.
         # - {name: SSL_CERT_FILE, value: /etc/igra/ca.crt}
         ports:
         - {name: metrics, containerPort: 9090}
@@ -71,7 +73,7 @@ spec:
       resources:
         requests: {storage: 1Gi}
 ---
-# Leave this out if you have no Prometheus operator. The alerts need the labels namespace and group.
+# Remove this PodMonitor if you do not run the Prometheus operator. The alerts need the labels namespace and group.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata: {name: bridge-relay, namespace: bridge}

@@ -1,5 +1,5 @@
-# The rights that people need for `igra`, in the namespace of a group (docs/guides/grant-access.md). `igra-user` and
-# `igra-token-keeper` cannot read a member's keys.
+# Roles with the permissions that people need to use the `igra` CLI. Apply them in the group's namespace, as
+# docs/guides/grant-access.md describes. `igra-user` and `igra-token-keeper` cannot read the members' keys.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -22,7 +22,7 @@ rules:
   verbs: [list]
 - apiGroups: [""]
   resources: [secrets]
-  # GROUP-tokens: change it for a group with another name.
+  # The Secret is named GROUP-tokens. Change this if your group is not named treasury.
   resourceNames: [treasury-tokens]
   verbs: [get, update]
 ---
@@ -44,7 +44,7 @@ rules:
   resources: [pods/exec]
   verbs: [get, create]
 ---
-# One for each person who holds the keys of one member. It cannot read the other members' keys.
+# Create one such Role for each person who holds a member's keys. It cannot read the other members' keys.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -58,6 +58,6 @@ rules:
   verbs: [create]
 - apiGroups: [""]
   resources: [secrets]
-  # GROUP-MEMBER
+  # The member's key Secret is named GROUP-MEMBER.
   resourceNames: [treasury-alpha]
   verbs: [get]

@@ -1,12 +1,14 @@
-# A bridge that pays withdrawals from the Igra L2. Two of its three validators decide who is paid. The contracts and the
-# validators are those of docs/examples: replace all of them, and read about firstNonce in docs/reference/sources.md.
+# A bridge that pays exits (withdrawals) from the Igra L2. Two of its three validators must sign each bridge message.
+# The contract and validator addresses come from docs/examples: replace all of them. Before you set firstNonce, read
+# docs/reference/sources.md.
 apiVersion: igra.dev/v1alpha1
 kind: GroupPolicy
 metadata:
   name: bridge
 spec:
-  # The contract on the other chain should have the same bounds. It has burned the coins before the group sees a message.
-  # Keep max well below the volume: smaller exits pass one that waits for room.
+  # The contract on the origin chain should enforce the same minimum and maximum, because it burns the funds before the
+  # group sees the message. Keep max well below the spending limit: smaller exits overtake a large exit that is held by
+  # the limit.
   amount: {min: "10", max: "100000"}
   volumes:
   - {name: day, window: {seconds: 86400}, limit: "1000000", scope: group}
@@ -29,7 +31,7 @@ spec:
       - "0x183Bd8BA84B65d80Cdc2d07116FA8ddC427d7F3F"
       threshold: 2
       decoder: igra-exit
-      # Mainnet has "97b1" and "97b10000". Ask the L2's operators for the lane of their testnet.
+      # On mainnet, use "97b1" and "97b10000". For a testnet, ask the operators of the L2 for its lane (subnetwork).
       exit: {idPrefix: "97b4", lane: "97b40000", waitMs: 2000}
-  # Each deposit is a coin, and one transaction spends at most 64.
+  # Each deposit adds a UTXO, and a transaction spends at most 64 UTXOs, so the group consolidates them.
   consolidate: {coins: 200, maxSompiPerGram: 100}

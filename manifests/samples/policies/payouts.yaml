@@ -1,5 +1,6 @@
-# A payout service. It cannot list its recipients, and signs with a key of its own. A thief who has that key and a token
-# gets the volume of one day, each day, until somebody halts the group. Replace the key and the address with your own.
+# A payout service whose recipients are not known in advance. The service signs its requests with its own approver key.
+# A thief who has that key and an API token can steal up to the daily spending limit, every day, until someone halts the
+# group. Replace the key and the address with your own.
 apiVersion: igra.dev/v1alpha1
 kind: GroupPolicy
 metadata:

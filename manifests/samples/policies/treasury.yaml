@@ -1,5 +1,5 @@
-# A treasury of three people. It pays a few known addresses, and two people sign each payment. Replace the keys and the
-# address with your own.
+# A treasury run by three people. It pays only a few known addresses, and two of the three must sign each payment
+# request. Replace the keys and the address with your own.
 apiVersion: igra.dev/v1alpha1
 kind: GroupPolicy
 metadata:
@@ -18,5 +18,5 @@ spec:
   sources:
   - name: desk
     deadline: 72h
-    # withoutToken lets payments come as PaymentRequests, for example from Git.
+    # withoutToken lets you submit payments as PaymentRequest resources, for example from Git.
     api: {approvers: [anna, bo, cy], approvals: 2, withoutToken: true}
