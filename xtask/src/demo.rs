@@ -27,7 +27,7 @@ const KIND: &str = "igra-demo";
 const PAYMENT: [&str; 2] = ["igra-signer", "igra-devnet"];
 const CLUSTER: [&str; 3] = ["igra", "igra-operator", "igra-e2e"];
 
-/// Show how a group on a cluster pays an event on a real Kaspa node.
+/// Run a signer group on a cluster, and pay a request through a real Kaspa node on simnet.
 #[derive(Args, Debug)]
 pub struct Demo {
     /// Which cluster to use [default: own, or none if this machine cannot run it].
@@ -36,7 +36,7 @@ pub struct Demo {
     /// Leave everything running at the end.
     #[arg(long)]
     keep: bool,
-    /// Only end a demo that was started with --keep.
+    /// Only stop a demo that was started with --keep.
     #[arg(long, conflicts_with = "keep")]
     down: bool,
     /// The operator's image, in a registry from which your cluster can pull it (--cluster current).
@@ -73,7 +73,7 @@ impl Demo {
         if self.cluster.is_none()
             && let Some(why) = cluster::obstacle()
         {
-            say(format!("showing the group without a cluster, which cannot run here: {why}"));
+            say(format!("running the demo without a cluster, because a cluster cannot run here: {why}"));
             return self.without_cluster(places);
         }
         match self.place() {
@@ -101,7 +101,7 @@ impl Demo {
         if !setup::has_kubernetes(places) {
             // At the first start, show a payment as early as possible, because the cluster needs some minutes more.
             pay_without_cluster(places, false)?;
-            say("this payment was made without a cluster; the same follows on a cluster");
+            say("this payment was made without a cluster; next, the demo runs on a cluster");
         }
         workspace::build(places, &CLUSTER, "1 minute")?;
         let tools = setup::provide_kubernetes(places, Scope::Cluster)?;
@@ -112,7 +112,7 @@ impl Demo {
         let done = scenarios::run_on(places, &tools, &cluster, &stage, &self.arguments());
         if done.is_ok() && self.keep {
             cluster.keep();
-            say("kept. End it with: cargo xtask demo --down");
+            say("the cluster is still running. To stop it, run: cargo xtask demo --down");
             println!("\n    export KUBECONFIG={}", cluster.kubeconfig().display());
         }
         done
@@ -128,8 +128,8 @@ impl Demo {
         )?;
         let stage = Stage {
             kubeconfig,
-            operator_image: self.operator_image.clone().context("--operator-image is needed")?,
-            signer_image: self.signer_image.clone().context("--signer-image is needed")?,
+            operator_image: self.operator_image.clone().context("--operator-image is required")?,
+            signer_image: self.signer_image.clone().context("--signer-image is required")?,
             host_address: self.host_ip.clone().map_or_else(own_address, Ok)?,
             folder: places::made(places.run("current"))?,
             second_kubeconfig: None,
@@ -137,7 +137,10 @@ impl Demo {
             prometheus_operator: None,
             s3_server: None,
         };
-        say(format!("pods must reach this machine at {} (--host-ip changes that)", stage.host_address));
+        say(format!(
+            "pods must reach this machine at {} (use --host-ip to set another address)",
+            stage.host_address
+        ));
         scenarios::run(places, &tools, &stage, &self.arguments())
     }
 
@@ -171,9 +174,9 @@ impl Demo {
             Where::Own => cluster::down_whoever_uses_it(places, RUN),
             Where::Kind => delete_kind(),
             Where::Current => {
-                bail!("on your own cluster, end the demo with helm uninstall and kubectl delete")
+                bail!("on your own cluster, remove the demo with helm uninstall and kubectl delete")
             }
-            Where::None => bail!("a demo without a cluster ends when you press Ctrl-C"),
+            Where::None => bail!("to stop a demo without a cluster, press Ctrl-C in its terminal"),
         }
     }
 
@@ -242,7 +245,7 @@ fn kind_gateway() -> Result<String> {
     let format = "{{range .IPAM.Config}}{{.Gateway}} {{end}}";
     let gateways = output(&mut command("docker", &["network", "inspect", "kind", "--format", format]))?;
     let gateway = gateways.split_whitespace().find(|address| address.contains('.'));
-    gateway.map(str::to_string).context("kind's network has no IPv4 gateway: give --host-ip")
+    gateway.map(str::to_string).context("kind's network has no IPv4 gateway: pass --host-ip")
 }
 
 fn current_kubeconfig() -> Result<PathBuf> {
@@ -253,7 +256,7 @@ fn current_kubeconfig() -> Result<PathBuf> {
     let file = PathBuf::from(home).join(".kube/config");
     if !file.exists() {
         bail!(
-            "--cluster current needs a kubeconfig: KUBECONFIG is not set and {} is not there",
+            "--cluster current needs a kubeconfig: KUBECONFIG is not set and {} does not exist",
             file.display()
         );
     }
@@ -264,6 +267,6 @@ fn current_kubeconfig() -> Result<PathBuf> {
 fn own_address() -> Result<String> {
     let socket = UdpSocket::bind("0.0.0.0:0")?;
     // This address is reserved for documentation. Any address behind the default route would do.
-    socket.connect("192.0.2.1:9").context("this machine has no address of its own: give --host-ip")?;
+    socket.connect("192.0.2.1:9").context("this machine has no address of its own: pass --host-ip")?;
     Ok(socket.local_addr()?.ip().to_string())
 }

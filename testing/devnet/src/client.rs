@@ -76,8 +76,8 @@ impl Customer {
         let id = format!("client-{}", since_1970.as_millis());
         let body = ApiClient::request(&self.options.source, &id, &self.options.recipient, AMOUNT);
         let receipt = answer(self.http.post(format!("{signer}/v1/events")).json(&body)).await?;
-        ensure!(receipt["event"].is_string(), "{signer} took no request: {receipt}");
-        Ok(format!("asks for {AMOUNT} every {} s", self.options.every.as_secs()))
+        ensure!(receipt["event"].is_string(), "{signer} rejected the payment request: {receipt}");
+        Ok(format!("requesting a payment of {AMOUNT} every {} s", self.options.every.as_secs()))
     }
 
     /// A member is quarantined if it starts with an empty store while the chain shows coins of the group. So all
@@ -86,18 +86,18 @@ impl Customer {
         for signer in &self.options.signers {
             let group = self.group(signer).await?;
             let ready = group["nodeSynced"] == true && group["quarantine"].is_null();
-            ensure!(ready, "the group gets coins when {signer} is ready");
+            ensure!(ready, "waiting for {signer} to be ready before funding the group");
         }
         let gift = json!({ "address": group["address"], "amountKas": GIFT_KAS });
         let given = answer(self.http.post(format!("{}/fund", self.options.faucet)).json(&gift)).await?;
-        ensure!(given["transaction"].is_string(), "the faucet gave nothing: {given}");
-        Ok(format!("gave the group {GIFT_KAS} KAS"))
+        ensure!(given["transaction"].is_string(), "the faucet sent no funds: {given}");
+        Ok(format!("funded the group with {GIFT_KAS} KAS"))
     }
 
     async fn group(&self, signer: &str) -> anyhow::Result<Value> {
         answer(self.http.get(format!("{signer}/v1/group")))
             .await
-            .with_context(|| format!("waits for {signer}"))
+            .with_context(|| format!("waiting for {signer}"))
     }
 }
 

@@ -21,7 +21,7 @@ use tokio::{
     time::sleep,
 };
 
-/// A Kaspa network for development on one machine: simnet, worthless coins, no cluster.
+/// A Kaspa network for development on one machine: simnet, test funds, no cluster.
 #[derive(Parser)]
 #[command(version)]
 struct Cli {
@@ -33,7 +33,7 @@ struct Cli {
 enum Command {
     /// Runs only a Kaspa node on simnet, with a miner, a faucet and reorganisations on request.
     Node(NodeCommand),
-    /// Starts three signers and a node, pays one event and shows each step.
+    /// Starts three signers and a Kaspa node, pays one request and shows each step.
     Up(UpCommand),
     /// Runs a node and a funded group with the production profile, and prints how to pay.
     Production {
@@ -88,13 +88,13 @@ struct NodeCommand {
 
 #[derive(Args)]
 struct UpCommand {
-    /// Stays up after the payment and prints how to send an event.
+    /// Keeps running after the payment, and prints how to request another.
     #[arg(long)]
     keep: bool,
     /// The igra-signer to run; by default the one beside this program.
     #[arg(long)]
     signer_bin: Option<PathBuf>,
-    /// Folder for keys, configurations, logs and data; by default one that is removed at the end.
+    /// Directory for keys, configuration files, logs and data; by default a temporary directory.
     #[arg(long)]
     folder: Option<PathBuf>,
 }

@@ -39,7 +39,7 @@ pub async fn run(options: UpOptions, stop: impl Future<Output = ()>) -> anyhow::
     let signer_bin = signer_binary(options.signer_bin.clone())?;
     let node =
         Node::start(NodeOptions { block_interval: Some(BLOCK_INTERVAL), ..NodeOptions::default() }).await?;
-    progress.say(format!("a Kaspa node on simnet is up at {}", node.rpc_url()));
+    progress.say(format!("Kaspa node started on simnet at {}", node.rpc_url()));
     let mut fleet = None;
     let shown = tokio::select! {
         shown = show(&options, signer_bin, &node, &mut fleet, progress) => shown,
@@ -68,23 +68,23 @@ async fn show(
     let recipient = fresh_address();
     let fleet = started.insert(Fleet::start(fleet_options(options, signer_bin, node, &recipient)).await?);
     progress.say(format!(
-        "three signers started, any two of them can pay; files in {}",
+        "started the three signers of a 2-of-3 group; their files are in {}",
         fleet.folder().display()
     ));
     progress.say(format!("the group's address is {}", fleet.address()));
     fleet.await_ready(READY_WITHIN).await?;
     progress.say("all signers are ready");
     let first = fleet.signers[0].api.clone();
-    progress.say(format!("see the group on one page at {}/", first.url()));
+    progress.say(format!("the group's status page is at {}/", first.url()));
     let funding = node.fund(&fleet.address(), FUNDS).await?;
     fleet.await_coins(1, READY_WITHIN).await?;
-    progress.say(format!("the group was given {FUNDS} by transaction {funding}"));
+    progress.say(format!("funded the group with {FUNDS} in transaction {funding}"));
     let transaction = pay(&first, &recipient, progress).await?;
     let coins = node.utxos(&recipient).await?;
     let coin = coins
         .iter()
         .find(|coin| coin.transaction == transaction)
-        .context("the node shows no coin at the recipient")?;
+        .context("the Kaspa node shows no UTXO for the recipient")?;
     progress.say(format!("{recipient} holds {}", Sompi(coin.amount_sompi)));
     if let Seen::Accepted(accepted) = node.transaction(&transaction).await? {
         progress.say(format!("transaction {transaction} was accepted by block {}", accepted.block));
@@ -119,10 +119,10 @@ async fn pay(signer: &ApiClient, recipient: &str, progress: Progress) -> anyhow:
     let body = ApiClient::request(Fleet::SOURCE, "first-payment", recipient, AMOUNT);
     let receipt = signer.post_event(&body).await?;
     if !receipt.status.is_success() {
-        bail!("the event was not taken: {} {}", receipt.status, receipt.body);
+        bail!("the payment request was rejected: {} {}", receipt.status, receipt.body);
     }
-    let event = text(&receipt.body, "event").context("the receipt names no event")?;
-    progress.say(format!("asked to pay {AMOUNT}: event {event}"));
+    let event = text(&receipt.body, "event").context("the response has no event key")?;
+    progress.say(format!("requested a payment of {AMOUNT}, event key {event}"));
     let deadline = Instant::now() + PAID_WITHIN;
     let mut last = String::new();
     loop {
@@ -133,10 +133,11 @@ async fn pay(signer: &ApiClient, recipient: &str, progress: Progress) -> anyhow:
             last.clone_from(&state);
         }
         if state == "paid" {
-            return text(&view, "transaction").context("a paid event has a transaction");
+            return text(&view, "transaction")
+                .context("the request is paid, but the response names no transaction");
         }
         if Instant::now() > deadline {
-            bail!("the event was not paid in time: {view}");
+            bail!("the request was not paid in time: {view}");
         }
         sleep(Duration::from_millis(5)).await;
     }
@@ -149,7 +150,7 @@ fn how_to_send(fleet: &Fleet, recipient: &str) -> String {
     let (url, policy) =
         (fleet.signers[0].api.url(), fleet.signers[0].config_file.with_file_name("policy.yaml"));
     format!(
-        "staying up until Ctrl-C. Try these in another terminal:\n\n  \
+        "running until you press Ctrl-C. Try these commands in another terminal:\n\n  \
          {igra} pay {recipient} 12.5 --url {url} --policy {}\n  \
          {igra} status --url {url}\n  \
          {igra} statement --url {url}\n  \

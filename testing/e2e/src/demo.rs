@@ -37,7 +37,7 @@ pub async fn play(environment: Environment, keep: bool, clean_up: bool) -> Resul
         kubectl.remove_group(VAULT, VAULT).await?;
         kubectl.remove_operator(OPERATOR_NAMESPACE).await?;
         kubectl.remove_namespaces(&[GROUP, VAULT, OPERATOR_NAMESPACE]).await?;
-        println!("removed everything except the two CRDs and the deletion guards, which the chart keeps");
+        println!("removed everything except the CRDs and admission policies that the chart keeps");
     }
     played
 }
@@ -49,21 +49,27 @@ async fn story(environment: Environment, keep: bool) -> Result<()> {
     let ask = Ask { id: "invoice-0001", recipient: &recipient, sompi: PAYMENT.0 };
 
     let (key, transaction) = progress.step(&format!("igra pay: {PAYMENT}"), pay(&stage, &ask)).await?;
-    progress.step("the recipient's coin is on the node", coin(&stage, &transaction)).await?;
-    progress.step("the same event again: same answer, no second payment", again(&stage, &ask, &key)).await?;
+    progress.step("the Kaspa node shows the recipient's UTXO", coin(&stage, &transaction)).await?;
+    progress.step("repeating the request does not pay twice", again(&stage, &ask, &key)).await?;
     let other = Ask { sompi: PAYMENT.0 + 1, ..ask.clone() };
     progress
-        .step("the same id with another amount is refused", refused(&stage, &other, StatusCode::CONFLICT))
+        .step(
+            "the same id with a different amount is rejected",
+            refused(&stage, &other, StatusCode::CONFLICT),
+        )
         .await?;
     let large = Ask { id: "invoice-0002", sompi: 90_000_000_000_000, ..ask.clone() };
     progress
-        .step("over the limit is refused", refused(&stage, &large, StatusCode::UNPROCESSABLE_ENTITY))
+        .step(
+            "a payment above the maximum is rejected",
+            refused(&stage, &large, StatusCode::UNPROCESSABLE_ENTITY),
+        )
         .await?;
     with_owners(&stage, &progress).await?;
 
     show(&stage, &transaction, &key).await?;
     if keep {
-        println!("\nIt stays up until Ctrl-C, or `cargo xtask demo --down` from elsewhere.");
+        println!("\nTo stop the demo, press Ctrl-C, or run `cargo xtask demo --down` in another terminal.");
         tokio::signal::ctrl_c().await?;
         stage.node.halt().await?;
     }
@@ -71,12 +77,13 @@ async fn story(environment: Environment, keep: bool) -> Result<()> {
 }
 
 async fn with_owners(stage: &Stage, progress: &Progress) -> Result<()> {
-    let vault = progress.step("igra init --owners: a second group, vault", Vault::found(stage)).await?;
+    let vault =
+        progress.step("igra init --owners creates a second group, vault", Vault::found(stage)).await?;
     let patch = async { Ok(((), vault.refuses_patch("kubectl").await?)) };
-    progress.step("a kubectl patch that allows another address is refused", patch).await?;
+    progress.step("a kubectl patch that allows another address is rejected", patch).await?;
     let event = progress.step("igra pay: 80 KAS to landlord is held", vault.holds_payment()).await?;
     let yes = async { Ok(((), vault.pays_after_yes(&event).await?)) };
-    progress.step("igra approve: bo says yes, and it is paid", yes).await
+    progress.step("igra approve: bo approves, and the group pays", yes).await
 }
 
 async fn pay(stage: &Stage, ask: &Ask<'_>) -> Result<((String, String), String)> {
@@ -87,14 +94,14 @@ async fn pay(stage: &Stage, ask: &Ask<'_>) -> Result<((String, String), String)>
     let paid: Value = serde_json::from_str(&told)?;
     let text = |field: &str| paid[field].as_str().unwrap_or_default().to_owned();
     let transaction = text("transaction");
-    ensure!(!transaction.is_empty(), "a settled event without a transaction: {paid}");
+    ensure!(!transaction.is_empty(), "the settled payment has no transaction: {paid}");
     let found = format!("{}, transaction {transaction}", text("state"));
     Ok(((text("event"), transaction), found))
 }
 
 async fn coin(stage: &Stage, transaction: &str) -> Result<((), String)> {
     let sompi = stage.paid_coin(transaction).await?;
-    ensure!(sompi == PAYMENT.0, "the coin holds {sompi} sompi, not {}", PAYMENT.0);
+    ensure!(sompi == PAYMENT.0, "the UTXO holds {sompi} sompi, not {}", PAYMENT.0);
     Ok(((), Sompi(sompi).to_string()))
 }
 
@@ -104,7 +111,7 @@ async fn again(stage: &Stage, ask: &Ask<'_>, key: &str) -> Result<((), String)> 
 
 async fn refused(stage: &Stage, ask: &Ask<'_>, wanted: StatusCode) -> Result<((), String)> {
     let (status, answer) = stage.api.send(ask).await?;
-    ensure!(status == wanted, "the API answered {status}: {answer}");
+    ensure!(status == wanted, "the API responded with {status}: {answer}");
     Ok(((), format!("{} {}", status.as_u16(), why(&answer))))
 }
 
@@ -126,10 +133,10 @@ fn why(answer: &Value) -> String {
 async fn show(stage: &Stage, transaction: &str, key: &str) -> Result<()> {
     let status = process::output(igra(&stage.environment, GROUP).args(["status", GROUP])).await?;
     let pods = stage.kubectl.run(&["get", "pods", "--namespace", GROUP]).await?;
-    println!("\ntransaction  {transaction}\nevent        {key}\n");
+    println!("\ntransaction  {transaction}\nevent key    {key}\n");
     println!("$ igra status {GROUP}\n{status}\n$ kubectl get pods --namespace {GROUP}\n{pods}");
     let (kubeconfig, token) = (stage.environment.kubeconfig.display(), stage.fleet.token()?);
-    println!("Look further while it is kept up (cargo xtask demo --keep):");
+    println!("With cargo xtask demo --keep, the cluster stays up and you can try these commands:");
     println!("  export KUBECONFIG={kubeconfig}");
     println!("  export IGRA_HOME={}", stage.fleet.access.parent().unwrap_or(&stage.fleet.access).display());
     let folder = |program: &Path| program.parent().unwrap_or(program).display().to_string();
@@ -143,10 +150,10 @@ async fn show(stage: &Stage, transaction: &str, key: &str) -> Result<()> {
     println!("  kubectl logs deployment/igra-operator --namespace {OPERATOR_NAMESPACE}");
     println!("  kubectl port-forward --namespace {GROUP} service/{GROUP}-api 8080 &");
     println!(
-        "  open http://localhost:8080/ in a browser: the group on one page (any name, password {token})"
+        "  open http://localhost:8080/ in a browser for the status page (any user name, password {token})"
     );
     let signer = format!("kubectl exec --namespace {GROUP} {} -- igra-signer", stage.fleet.pod("alpha"));
-    println!("\nWhat happened, why a payment is where it is, and dashboards for the Grafana of a cluster:");
+    println!("\nRead the audit log, inspect a payment, and install the Grafana dashboards:");
     println!("  {signer} audit --since 1h");
     println!("  {signer} debug inspect-request {key}");
     println!(

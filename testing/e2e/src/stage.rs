@@ -39,7 +39,7 @@ impl Stage {
     pub async fn set(environment: Environment, progress: &Progress) -> Result<Self> {
         let kubectl = Kubectl::new(&environment);
         let node = progress
-            .step("Kaspa node on simnet", async {
+            .step("Kaspa node started on simnet", async {
                 let node = Node::start(&environment).await?;
                 let endpoint = node.endpoint();
                 Ok((node, endpoint))
@@ -47,19 +47,19 @@ impl Stage {
             .await?;
         let install =
             async { kubectl.install_operator(OPERATOR_NAMESPACE).await.map(|()| ((), String::new())) };
-        progress.step("operator installed by helm", install).await?;
+        progress.step("operator installed with Helm", install).await?;
         let recipient = recipient::new_address();
         let fleet = progress.step("igra init", apply(&environment, &kubectl, &node, &recipient)).await?;
-        let address = progress.step("the group knows its address", know_address(&fleet)).await?;
+        let address = progress.step("the group's status shows its address", know_address(&fleet)).await?;
         progress
-            .step("group Ready", async {
+            .step("group is Ready", async {
                 let status = fleet.condition("Ready", "True", 180).await?;
                 Ok(((), format!("{} members ready", status["readyMembers"].as_str().unwrap_or("?"))))
             })
             .await?;
         // The coins must come after the members have started. A new member that finds coins of its group on the chain
         // assumes that it has lost its records.
-        progress.step("funded", fund(&node, &address)).await?;
+        progress.step("group funded", fund(&node, &address)).await?;
         let forward = Forward::open(&kubectl, GROUP, &format!("service/{GROUP}-api"), 8080).await?;
         let api = Api::new(forward, fleet.token()?)?;
         Ok(Self { environment, kubectl, node, fleet, address, recipient, api })
@@ -102,7 +102,7 @@ impl Stage {
 
     /// Waits until the recipient has a coin of this transaction. Returns its amount in sompi.
     pub async fn paid_coin(&self, transaction: &str) -> Result<u64> {
-        until("the recipient's coin on the node", 60, async || {
+        until("the recipient's UTXO on the Kaspa node", 60, async || {
             let coins = self.node.coins(&self.recipient).await?;
             let found = coins.iter().find(|(id, _)| id == transaction).map(|(_, sompi)| *sompi);
             Ok(found.ok_or_else(|| format!("the recipient holds {coins:?}")))
@@ -121,7 +121,7 @@ async fn apply(
     let wish = Wish { namespace: GROUP, name: GROUP, node: &endpoint, recipient, members: &MEMBERS };
     Ok((
         Fleet::apply(environment, kubectl, &wish).await?,
-        format!("keys, tokens, policy and a 2-of-3 group in namespace {GROUP}"),
+        format!("created keys, tokens, a policy and a 2-of-3 group in namespace {GROUP}"),
     ))
 }
 
@@ -145,5 +145,5 @@ async fn fund(node: &Node, address: &str) -> Result<((), String)> {
     }
     // A deposit can be spent when it is deep enough. The samples need a depth of 20.
     node.mine(150).await?;
-    Ok(((), format!("{} coins of 1000 KAS", FUNDS.len())))
+    Ok(((), format!("{} UTXOs of 1000 KAS", FUNDS.len())))
 }

@@ -52,7 +52,7 @@ impl<'a> Vault<'a> {
         fleet.condition("OwnersRequired", "True", 60).await?;
         stage.node.fund(&fleet.address()?, "500").await?;
         stage.node.mine(150).await?;
-        let found = "2 of 3 owners signed its policy, with a delay of 24h".to_owned();
+        let found = "2 of 3 owners signed its policy, with a 24h timelock".to_owned();
         Ok((Self { shell, fleet, landlord, thief: recipient::new_address() }, found))
     }
 
@@ -91,7 +91,7 @@ impl<'a> Vault<'a> {
         self.shell.has_coins(&self.landlord, 0).await?;
         Ok((
             held["event"].as_str().context("an event has a key")?.to_owned(),
-            "it needs 1 of bo, cy".to_owned(),
+            "it needs one more approval, from bo or cy".to_owned(),
         ))
     }
 
