@@ -36,7 +36,7 @@ pub(crate) use {
     moving::tests::{print_history, read_cancelled},
 };
 
-/// A member of a Kaspa threshold-signing group.
+/// Runs and administers the signer of one member of a Kaspa multisig group.
 #[derive(Debug, Parser)]
 #[command(name = "igra-signer", version = igra_version::VERSION, arg_required_else_help = true)]
 struct Cli {
@@ -49,70 +49,70 @@ enum Command {
     /// Runs the signer until SIGTERM or Ctrl-C.
     #[command(after_help = run::EXAMPLES)]
     Run(run::Run),
-    /// Makes a signing key and a transport key, and prints the member's entry for the group.
+    /// Creates a signing key and a transport key, and prints the member entry for the group.
     #[command(after_help = keygen::EXAMPLES)]
     Keygen(keygen::Keygen),
-    /// Makes a token for the API. Prints the token once, and its entry for tokens.yaml.
+    /// Creates an API token. Prints the token once, and its entry for tokens.yaml.
     #[command(after_help = token::EXAMPLES)]
     Token(token::NewToken),
     /// Checks or prints configuration files.
     #[command(subcommand)]
     Config(config::ConfigCommand),
-    /// Prints the description of the API that every signer serves as openapi.json.
+    /// Prints the OpenAPI description that every signer serves as openapi.json.
     #[command(after_help = OPENAPI_EXAMPLES)]
     Openapi,
     /// Signs a payment request as one of the policy's approvers.
     #[command(after_help = approve::EXAMPLES)]
     Approve(approve::Approve),
-    /// Shows how much of each volume of the policy is used, and when there is room again.
+    /// Shows how much of each spending limit is used, and when more becomes available.
     #[command(after_help = budgets::BUDGET_EXAMPLES)]
     Budget(orders::Status),
-    /// Says what would happen to a payment request now, and changes nothing.
+    /// Shows what would happen to a payment request now, without changing anything.
     #[command(after_help = budgets::SIMULATE_EXAMPLES)]
     Simulate(budgets::Simulate),
-    /// Shows the audit log, which has every fact about money, and checks that nothing is missing.
+    /// Shows the audit log, which records everything that concerns funds, or verifies its integrity.
     #[command(after_help = audit::EXAMPLES)]
     Audit(audit::Audit),
-    /// Asks the signer that runs here never to pay an event.
+    /// Tells the local signer never to pay a request.
     #[command(after_help = orders::CANCEL_EXAMPLES)]
     Cancel(orders::ForEvent),
-    /// Cancels an event, also one that the signer has refused or has not got yet.
+    /// Cancels a request, even if the signer has refused it or has not received it yet.
     #[command(after_help = orders::FORBID_EXAMPLES)]
     Forbid(orders::ForEvent),
-    /// Gives up coins that vanished from the chain, so that an event that needs them can be paid with other coins.
+    /// Declares vanished UTXOs lost, so that a request that depends on them can be paid from other UTXOs.
     #[command(after_help = orders::LOST_EXAMPLES)]
     Lost(orders::ForEvent),
-    /// Says that an event was paid while no member's Kaspa node showed it, so that it is not paid again.
+    /// Marks a request as paid although no member's Kaspa node showed the payment, so that it is not paid again.
     #[command(after_help = orders::PAID_EXAMPLES)]
     Paid(orders::ForEvent),
-    /// Lets requests go on that are held because the signer lacks a part of the group's history.
+    /// Releases requests that are held because the signer lacks part of the group's payment history.
     #[command(after_help = unpaid::EXAMPLES)]
     Unpaid(unpaid::Unpaid),
-    /// Halts the signer that runs here, or all members of its group, at once; shows or clears a halt.
+    /// Halts the local signer or all members of its group immediately, or shows or clears a halt.
     #[command(after_help = halt::EXAMPLES)]
     Halt(halt::Halt),
-    /// Shows payments, promises and records, also while the signer runs; copies or compacts its store.
+    /// Inspects payments and signing records, even while the signer runs, or backs up or compacts its database.
     #[command(subcommand, after_help = debug::EXAMPLES)]
     Debug(debug::Debug),
     /// Tests what a signer needs before it goes live: its Kaspa nodes, its disk and its peers.
     #[command(subcommand, after_help = test::EXAMPLES)]
     Test(test::Test),
-    /// Shows or ends the quarantine of the signer that runs here.
+    /// Shows or ends the quarantine of the local signer.
     #[command(subcommand, after_help = orders::QUARANTINE_EXAMPLES)]
     Quarantine(orders::Quarantine),
-    /// Pins the member's key to owners, so that it follows only policies that they signed.
+    /// Pins the member's key to a set of owners, so that the member accepts only policies that they signed.
     #[command(after_help = owners::PIN_EXAMPLES)]
     Pin(owners::Pin),
-    /// Shows or confirms the policy of the member's owners.
+    /// Shows or confirms the policy that the member's owners signed.
     #[command(subcommand, after_help = owners::POLICY_EXAMPLES)]
     Policy(owners::Policy),
-    /// Shows or confirms the address to which the group's coins may move.
+    /// Shows or confirms the address to which the group's funds may move, or exports the payment history.
     #[command(subcommand, after_help = moving::SUCCESSOR_EXAMPLES)]
     Successor(moving::Successor),
-    /// Shows or ends the wait of the signer that runs here for the coins of the group before it.
+    /// Shows or ends the local signer's wait for the predecessor's funds, or imports a payment history.
     #[command(subcommand, after_help = moving::PREDECESSOR_EXAMPLES)]
     Predecessor(moving::Predecessor),
-    /// Prints a script with which a shell completes these commands.
+    /// Prints a shell completion script.
     #[command(after_help = COMPLETIONS_EXAMPLES)]
     Completions { shell: Shell },
 }
@@ -128,10 +128,10 @@ const COMPLETIONS_EXAMPLES: &str = "Examples:
 /// How data is printed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
 enum Output {
-    /// For people.
+    /// Human-readable text.
     #[default]
     Text,
-    /// For programs.
+    /// Machine-readable JSON.
     Json,
 }
 

@@ -20,14 +20,14 @@ A request:
   {\"network\": \"testnet-10\", \"group\": \"<group id>\", \"source\": \"desk\", \"id\": \"invoice-42\",
    \"recipient\": \"kaspatest:…\", \"amountSompi\": \"150000000\", \"memo\": \"rent\"}
 
-`igra-signer keygen --member anna --network mainnet --out anna` makes suitable keys. For schnorr use anna/signing.key, and put
-its `publicKey` into the policy. For ed25519 use anna/transport.key and its `transportId`.
+`igra-signer keygen --member anna --network mainnet --out anna` creates suitable keys. For schnorr, use
+anna/signing.key and put its `publicKey` in the policy. For ed25519, use anna/transport.key and its `transportId`.
 
-`GET /v1/identity` of a signer shows the network and the group id. Send the signed request to `POST /v1/events`.";
+`GET /v1/identity` on any signer returns the network and the group id. Send the signed request to `POST /v1/events`.";
 
 #[derive(Debug, Args)]
 pub struct Approve {
-    /// The approver's key: a file of 64 digits of hex
+    /// The approver's private key: a file with 64 hex digits
     #[arg(long, value_name = "FILE")]
     key: PathBuf,
     /// The approver's name in the policy
@@ -35,10 +35,10 @@ pub struct Approve {
     approver: String,
     #[arg(long, value_enum, default_value_t)]
     scheme: Scheme,
-    /// Writes the signature into the file instead of printing the signed request
+    /// Write the signature into the request file instead of printing the signed request
     #[arg(long)]
     in_place: bool,
-    /// The request, in JSON
+    /// The JSON file with the payment request
     #[arg(value_name = "REQUEST")]
     request: PathBuf,
 }
@@ -80,7 +80,7 @@ fn sign(request: &mut RequestJson, approver: &str, key: &ApproverKey) -> anyhow:
     let asked = request.request()?;
     asked.check(network)?;
     let again = request.approvals.iter().any(|approval| approval.approver == approver);
-    ensure!(!again, "{approver} has signed it already");
+    ensure!(!again, "{approver} has already signed this request");
     let signature = hex::encode(key.sign(&asked.hash(network, group)));
     request.approvals.push(ApprovalJson { approver: approver.to_owned(), signature });
     Ok(format!("{} {}: {} to {} on {network}", asked.source, asked.id, asked.amount, asked.recipient))

@@ -25,25 +25,26 @@ pub const EXAMPLES: &str = "Examples:
   igra-signer audit --verify
   kubectl exec treasury-alpha-0 -- igra-signer audit --output json > audit-alpha.jsonl
 
-The command reads the store, and may run beside the signer. `--verify` names each entry that was changed, removed or moved, and
-prints the newest entry. Compare that one with `members[].audit` in `GET /v1/group` of another member: somebody who can write to
-this disk can cut off the end of the log without a trace.";
+The command reads the database, and is safe to run while the signer runs. `--verify` reports each entry that was
+changed, removed or reordered, and prints the newest entry. Compare that entry with `members[].audit` in another
+member's `GET /v1/group`, because anyone who can write to this disk can truncate the log without leaving a trace on
+it.";
 
 #[derive(Debug, Args)]
 pub struct Audit {
-    /// The config.yaml of the signer whose store is read
+    /// The config.yaml of the signer whose database to read
     #[arg(long, value_name = "FILE", default_value = CONFIG_FILE)]
     config: PathBuf,
-    /// Read the daily files in this folder instead; that works on any machine
+    /// Read the daily audit files in this directory instead of the database; this works on any machine
     #[arg(long, value_name = "DIR", conflicts_with = "config")]
     files: Option<PathBuf>,
-    /// Show only what was written within this time: 15m, 1h, 7days
+    /// Show only entries newer than this duration, such as 15m, 1h or 7days
     #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration)]
     since: Option<Duration>,
-    /// Show only what concerns this event: 64 digits of hex
+    /// Show only entries about the request with this event key (64 hex digits)
     #[arg(long, value_name = "KEY")]
     event: Option<EventKey>,
-    /// Look for entries that were changed, removed or swapped, and for a log that was cut short
+    /// Check for entries that were changed, removed or reordered, and for a truncated log
     #[arg(long, conflicts_with_all = ["since", "event"])]
     verify: bool,
     /// With json, one object per line
@@ -116,8 +117,8 @@ impl Audit {
         }
         match flaws.len() {
             0 => Ok(()),
-            1 => bail!("the audit log has a flaw"),
-            flaws => bail!("the audit log has {flaws} flaws"),
+            1 => bail!("the audit log has an integrity error"),
+            flaws => bail!("the audit log has {flaws} integrity errors"),
         }
     }
 }
@@ -137,7 +138,7 @@ fn verify_store(store: &StoreReader) -> anyhow::Result<Verified> {
     let mut check = AuditCheck::from_the_first();
     for found in stored(store, 0) {
         let last = check.newest().number;
-        let (place, value) = found.with_context(|| format!("the store is damaged after entry {last}"))?;
+        let (place, value) = found.with_context(|| format!("the database is damaged after entry {last}"))?;
         check.take(place, &value);
     }
     let newest = check.newest();

@@ -21,8 +21,9 @@ pub const SIMULATE_EXAMPLES: &str = "Examples:
   igra-signer simulate signed.json
   igra-signer simulate --api treasury.example.org:8080 --token-file desk.token signed.json
 
-The request has the form that `POST /v1/events` takes, with its approvals. The signer keeps nothing of it. `result` says whether
-the payment would be allowed, until when it would be held, or what stands against it.";
+The request has the same format as the body of `POST /v1/events`, including the approvers' signatures. The signer
+does not store it. `result` shows whether the payment would be allowed, until when it would be held, or what
+prevents it.";
 
 #[derive(Debug, Args)]
 pub struct Simulate {
@@ -30,7 +31,7 @@ pub struct Simulate {
     target: Target,
     #[arg(long, value_enum, default_value_t)]
     output: Output,
-    /// The request, in JSON
+    /// The JSON file with the payment request
     #[arg(value_name = "REQUEST")]
     request: PathBuf,
 }

@@ -30,7 +30,7 @@ pub enum ConfigCommand {
     /// Checks config.yaml and the policy, tokens and TLS files that it names.
     #[command(after_help = EXAMPLES)]
     Validate(Files),
-    /// Prints the configuration in effect: defaults, file and environment together. It holds no secrets.
+    /// Prints the effective configuration, merged from defaults, file and environment. It contains no secrets.
     #[command(after_help = EXAMPLES)]
     Show(Files),
 }

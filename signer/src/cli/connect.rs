@@ -26,10 +26,10 @@ const TLS_PROBES: usize = 5;
 /// Which signer a command calls.
 #[derive(Debug, Args)]
 pub struct Target {
-    /// The config.yaml of the signer that runs here, which is asked over the socket in its data folder
+    /// The config.yaml of the local signer, which is reached through the socket in its data directory
     #[arg(long, value_name = "FILE", default_value = CONFIG_FILE)]
     config: PathBuf,
-    /// Ask the signer whose API is at this URL or HOST:PORT; --config is then not read
+    /// Connect to the signer API at this URL or HOST:PORT instead; --config is then ignored
     #[arg(long, visible_alias = "url", value_name = "URL")]
     api: Option<Address>,
     /// The token for that API: a file, or - for standard input
@@ -85,7 +85,8 @@ impl Address {
                 let has_tls = requires_tls(address).await?.or(own_certificate.as_ref().map(|_| true));
                 let has_tls = has_tls.with_context(|| {
                     format!(
-                        "{address} is too busy to say whether it needs TLS: give its http:// or https:// URL"
+                        "could not detect whether {address} requires TLS, because it is too busy: specify \
+                         its http:// or https:// URL"
                     )
                 })?;
                 format!("{}://{address}", if has_tls { "https" } else { "http" }).parse()?
@@ -108,7 +109,7 @@ async fn requires_tls(address: &HostPort) -> anyhow::Result<Option<bool>> {
             Err(Error::Refused(refusal)) if refusal.is(ErrorCode::Unauthorized) => return Ok(Some(false)),
             // The rate limit comes before the check for TLS.
             Err(Error::Refused(_)) => sleep(Duration::from_millis(300)).await,
-            Err(error) => return Err(error).with_context(|| format!("no signer answers at {address}")),
+            Err(error) => return Err(error).with_context(|| format!("no signer responds at {address}")),
         }
     }
     Ok(None)
@@ -144,7 +145,7 @@ impl Signer {
     ) -> anyhow::Result<Out> {
         self.client.call(route, request).await.map_err(|error| match error {
             Error::Refused(refusal) => Refused(refusal).into(),
-            other => anyhow::Error::new(other).context(format!("no signer answers at {}", self.place)),
+            other => anyhow::Error::new(other).context(format!("no signer responds at {}", self.place)),
         })
     }
 

@@ -28,35 +28,36 @@ pub const EXAMPLES: &str = "Examples:
 
 In a cluster: kubectl exec treasury-alpha-0 -- igra-signer debug inspect-request 4f0c
 
-All of these may run beside the signer. If it does not answer, they use its store alone.";
+All of these commands are safe to run while the signer runs. If the signer does not respond, they use only its
+database.";
 
 #[derive(Debug, Subcommand)]
 pub enum Debug {
-    /// Shows one payment, and explains what it waits for and what would help.
+    /// Shows one payment, and explains what it is waiting for and what you can do.
     #[command(after_help = EXAMPLES)]
     InspectRequest(inspect::Inspect),
-    /// Lists the payments that wait, the oldest first, or those in one state.
+    /// Lists the waiting payments, oldest first, or the payments in a given state.
     #[command(after_help = EXAMPLES)]
     ListSessions(sessions::Sessions),
-    /// Lists what this member approved and signed, newest first, and what became of it.
+    /// Lists the transactions that this member approved and signed, newest first, with their outcomes.
     #[command(after_help = EXAMPLES)]
     ListSignatures(signatures::Signatures),
     /// Shows how much the group paid on each day.
     #[command(after_help = EXAMPLES)]
     ShowVolume(volume::ShowVolume),
-    /// Checks the store for faults. Fails if it finds any.
+    /// Checks the database for errors. Fails if it finds any.
     #[command(after_help = EXAMPLES)]
     VerifyDatabase(verify::Verify),
-    /// Prints all that is known about one payment as JSON, so that somebody else can look at it. It contains no keys.
+    /// Exports everything known about one payment as JSON, for analysis by someone else. It contains no private keys.
     #[command(after_help = EXAMPLES)]
     ExportRequest(export::Export),
-    /// Runs an exported payment through a fresh core with the same rules, and prints each step. No money moves.
+    /// Replays an exported payment in a simulation with the same rules, and prints each step. No funds move.
     #[command(after_help = EXAMPLES)]
     ReplayRequest(replay::Replay),
-    /// Copies the store into a new folder. A signer that starts on the copy is quarantined.
+    /// Copies the database into a new directory. A signer that starts from the copy is quarantined.
     #[command(after_help = EXAMPLES)]
     Backup(copy::Backup),
-    /// Rewrites the store's files, so that deleted records take no more room.
+    /// Compacts the database, which frees the disk space of deleted records.
     #[command(after_help = EXAMPLES)]
     Compact(place::Place),
 }

@@ -24,14 +24,17 @@ pub const EXAMPLES: &str = "Examples:
   igra-signer halt status
   igra-signer halt clear --reason \"anna: the desk has a new key\"
 
-A halted member approves and signs nothing, even after a restart, until its administrator clears the halt. Payments that
-were signed before the halt may still go through. `clear` clears only the reasons that it prints. If another one is added at
-that moment, it refuses.
+A halted member approves and signs nothing, even after a restart, until its administrator clears the halt. Payments
+that were signed before the halt may still go through. `clear` clears only the halt reasons that it prints, and
+fails if another reason is added while it runs.
 
---all asks every member in the configuration, and says which ones halted. It fails if one did not. The other members need a
-token of role halt, which can do nothing else. They are asked at their gossip address and this signer's API port, or at --at.
-A member that requires TLS gets TLS. It needs the same certificate as this signer, or one that is valid for that address: from a
-public CA, or from the CA in SSL_CERT_FILE or in a ca.crt beside this signer's certificate.";
+--all halts every member in the configuration and reports which members halted. It fails if any member did not halt.
+The other members require a token with the role halt, which permits nothing else. They are contacted at their gossip
+address on this signer's API port, or at the address given with --at.
+
+TLS is used for members that require it. Such a member must present either the same certificate as this signer, or a
+certificate that is valid for its address. The issuer must then be a public CA, the CA in SSL_CERT_FILE, or the CA
+in a ca.crt next to this signer's certificate.";
 
 const FIELDS: [&str; 3] = ["stopped", "halt", "interventions"];
 
@@ -40,16 +43,16 @@ const FIELDS: [&str; 3] = ["stopped", "halt", "interventions"];
 pub struct Halt {
     #[command(subcommand)]
     later: Option<Later>,
-    /// The config.yaml of the signer that runs here
+    /// The config.yaml of the local signer
     #[arg(long, value_name = "FILE", default_value = CONFIG_FILE)]
     config: PathBuf,
-    /// The reason, for people who look at this later; it is kept forever
+    /// The reason, which is recorded permanently for later review
     #[arg(long, value_name = "TEXT", required = true)]
     reason: Option<String>,
     /// Halt the other members of the group as well
     #[arg(long)]
     all: bool,
-    /// A token of role halt for the other members: a file, or - for standard input
+    /// A token with the role halt for the other members: a file, or - for standard input
     #[arg(long, value_name = "FILE", requires = "all")]
     token_file: Option<PathBuf>,
     /// The URL or HOST:PORT of a member's API, if it is not at the member's gossip address and this signer's API port
@@ -64,7 +67,7 @@ enum Later {
     /// Shows whether the signer is halted, since when and why.
     #[command(after_help = EXAMPLES)]
     Status(Status),
-    /// Clears the halt, because its cause is gone. The signer approves and signs again.
+    /// Clears the halt, so that the signer approves and signs again. Fix the cause first.
     #[command(after_help = EXAMPLES)]
     Clear(Order),
 }
@@ -119,8 +122,8 @@ impl Halt {
         match report.not_halted.len() {
             0 => Ok(()),
             failed => bail!(
-                "{failed} of {} members did not halt: run `igra-signer halt` beside the signer of each of them, or suspend the \
-                 group",
+                "{failed} of {} members did not halt: run `igra-signer halt` on the host or in the pod of \
+                 each of them, or suspend the group",
                 config.members.len()
             ),
         }
@@ -151,11 +154,14 @@ impl Halt {
             };
             match halted.await {
                 Ok(answer) if answer.member == member.name => return Ok(()),
-                Ok(answer) => failed = Some(anyhow::anyhow!("{:?} answers there instead", answer.member)),
+                Ok(answer) => {
+                    failed =
+                        Some(anyhow::anyhow!("member {:?} responded at that address instead", answer.member))
+                }
                 Err(error) => failed = Some(error),
             }
         }
-        Err(failed.context("the configuration has no address of it")?)
+        Err(failed.context("the configuration has no address for this member")?)
     }
 }
 
@@ -164,7 +170,7 @@ async fn clear(Order { target, why }: &Order) -> anyhow::Result<()> {
     let mut signer = target.connect().await?;
     let text = signer.group().await?.typed.state.halt.map(|halt| halt.text);
     if let Some(text) = &text {
-        eprintln!("the halt to clear: {}", visible(text));
+        eprintln!("clearing the halt: {}", visible(text));
     }
     let group = signer.call(routes::CLEAR_HALT.verbatim(), &ClearHalt::new(why.reason.clone(), text)).await?;
     show(&part(&group.json, &FIELDS), why.output)

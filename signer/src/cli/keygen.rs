@@ -16,8 +16,9 @@ pub const EXAMPLES: &str = "Examples:
   igra-signer keygen --member alpha --network simnet --out keys/alpha --output json | jq -r .publicKey
   igra-signer keygen --member alpha --network mainnet --from-kaspawallet keys.json --path m/0/0/1 --first-start TIME
 
-The keys go to two files, and the member's entry for the group to stdout. Copy the files to a safe place offline.
-For a group on Kubernetes, `igra init` and `igra join` make keys, backups and Secrets in one step.";
+The keys are written to two files, and the member entry is printed to stdout. Copy the files to safe offline
+storage.
+For a group on Kubernetes, `igra init` and `igra join` create the keys, key backups and Secrets in one step.";
 
 #[derive(Debug, Args)]
 #[command(group(ArgGroup::new("existing").arg("from_kaspawallet").requires("network")))]
@@ -28,7 +29,7 @@ pub struct Keygen {
     /// The only Kaspa network that the key signs for: mainnet, testnet-10, devnet or simnet. Leaving it out is deprecated
     #[arg(long, value_name = "NETWORK")]
     network: Option<Network>,
-    /// Folder for the key files; files that exist are never overwritten
+    /// The directory for the key files; existing files are never overwritten
     #[arg(long, value_name = "DIR", default_value = ".")]
     out: PathBuf,
     /// Encrypt the signing key with the password in this file
@@ -39,7 +40,7 @@ pub struct Keygen {
     /// Only print the wallet's address and public keys, which needs no password
     #[arg(long, requires = "from_kaspawallet")]
     public_only: bool,
-    /// How the member's entry is printed
+    /// The output format of the member entry
     #[arg(long, value_enum, default_value_t)]
     output: Output,
     #[command(flatten)]
@@ -151,7 +152,7 @@ fn member_name(text: &str) -> Result<String, String> {
         && text.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit());
     match fits {
         true => Ok(text.to_owned()),
-        false => Err("a member's name has from 1 to 15 lower-case letters and digits".to_owned()),
+        false => Err("a member name must have 1 to 15 lower-case letters and digits".to_owned()),
     }
 }
 

@@ -23,12 +23,13 @@ pub const SUCCESSOR_EXAMPLES: &str = "Examples:
   igra-signer successor confirm --reason \"new keys after the office moved\" kaspa:pq…
   igra-signer successor history > paid.jsonl
 
-A policy that names a successor does not move any coin by itself. Each member's administrator asks the members of the new group
-for the address, over another channel than the policy came by, and confirms it at their own signer. The coins move when enough
-members have confirmed.
+Naming a successor in the policy does not move any funds by itself. Each member's administrator obtains the address
+from the members of the new group, over a different channel from the one that delivered the policy, and confirms it
+on their own signer. The funds move when enough members have confirmed.
 
-A member stops paying when it approves a migration, and resumes only if another transaction has made that migration impossible.
-To withdraw the confirmation, remove the successor from the policy. If the policy names it again, confirm it again.";
+A member stops paying when it approves a transaction that moves funds to the successor. It resumes only if another
+transaction has made that transaction impossible. To withdraw the confirmation, remove the successor from the
+policy. If the policy names the successor again later, you must confirm it again.";
 
 pub const PREDECESSOR_EXAMPLES: &str = "Examples:
   igra-signer predecessor status
@@ -37,54 +38,56 @@ pub const PREDECESSOR_EXAMPLES: &str = "Examples:
   igra-signer predecessor requests audit.jsonl
   igra-signer predecessor release --reason \"the ledger of what the old group paid was compared by hand\"
 
-A signer whose group has a predecessor approves and signs nothing until the predecessor's coins have moved here. If it waits for
-`history`, its Kaspa node does not remember everything that the old group paid. `igra-signer successor history` prints that at
-any member of the old group, and `predecessor history` reads it here.
+A signer whose group has a predecessor approves and signs nothing until the predecessor's funds have moved to its
+group. If it is waiting for `history`, its Kaspa node has pruned some of the old group's payments. Export the
+payment history from any member of the old group with `igra-signer successor history`, and import it here with
+`predecessor history`.
 
-If all members of a group get new volumes, none of them can tell the others what the group paid. Print the history before you
-give up the old volumes, and read it with `predecessor history` at each member.
+If all members of a group get new data volumes, no member can supply the payment history to the others. Export the
+history before you discard the old volumes, and import it on each member with `predecessor history`.
 
-The same file lists the cancelled and expired requests that are not void yet. A member with a new volume does not know them, and
-the other members do not tell it. `predecessor cancelled` reads only these, at any time.
+The same file lists the cancelled and expired requests that are not void yet. A member with a new data volume does
+not know these requests, and does not learn them from the other members. `predecessor cancelled` imports only these
+requests, and works at any time.
 
-`complete` is for a time in which the group paid nothing, although no node shows that: it was new, or all members stood still.
-If it did pay, these requests are paid again.
+Use `complete` if the group paid nothing during a period that no Kaspa node shows, because the group was new or all
+members were down. If the group did pay during that period, those requests can be paid again.
 
-Release only if the predecessor pays nothing more. Otherwise both groups may pay one event. Without the predecessor's history this
-signer then holds every request: see `igra-signer unpaid`. If you find a member of the old group later, its history can still be
-read here.";
+Use `release` only if the predecessor will make no more payments. Otherwise both groups may pay the same request.
+Without the predecessor's payment history, this signer then holds every request: see `igra-signer unpaid`. You can
+still import the history later, if you find a member of the old group.";
 
 #[derive(Debug, Subcommand)]
 pub enum Successor {
     /// Shows which address the policy names as successor, and whether this member's administrator confirmed it.
     #[command(after_help = SUCCESSOR_EXAMPLES)]
     Status(Status),
-    /// Allows this member to move the group's coins to the successor's address.
+    /// Allows this member to move the group's funds to the successor's address.
     #[command(after_help = SUCCESSOR_EXAMPLES)]
     Confirm(Confirm),
-    /// Prints everything that ended or was cancelled in this group, for signers that begin with an empty volume.
+    /// Exports the group's finished and cancelled requests, for signers that start with an empty data volume.
     #[command(after_help = SUCCESSOR_EXAMPLES)]
     History(Export),
 }
 
 #[derive(Debug, Subcommand)]
 pub enum Predecessor {
-    /// Shows whether the signer still waits for another group's coins, and what is missing.
+    /// Shows whether the signer is still waiting for the predecessor's funds, and what is missing.
     #[command(after_help = PREDECESSOR_EXAMPLES)]
     Status(Status),
-    /// Reads the output of `igra-signer successor history` from a member of the old group, or of this one.
+    /// Imports the output of `igra-signer successor history` from a member of the old group or of this group.
     #[command(after_help = PREDECESSOR_EXAMPLES)]
     History(ImportAll),
-    /// Reads only the requests in that output that were cancelled or ran out of time. This works at any time.
+    /// Imports only the cancelled and expired requests from a history file. This works at any time.
     #[command(after_help = PREDECESSOR_EXAMPLES)]
     Cancelled(Import),
-    /// Reads the payment requests in an audit log, so that the feed shows their source, id and memo.
+    /// Imports the payment requests from an audit log, so that the feed shows their source, id and memo.
     #[command(after_help = PREDECESSOR_EXAMPLES)]
     Requests(Requests),
-    /// Says that the group paid nothing that this signer does not know, so that its history counts as complete.
+    /// Declares the payment history complete: the group made no payments that this signer does not know.
     #[command(after_help = PREDECESSOR_EXAMPLES)]
     Complete(Order),
-    /// Ends the wait on the administrator's word.
+    /// Ends the wait for the predecessor manually, overriding the signer's own checks.
     #[command(after_help = PREDECESSOR_EXAMPLES)]
     Release(Order),
 }
@@ -93,7 +96,7 @@ pub enum Predecessor {
 pub struct Confirm {
     #[command(flatten)]
     order: Order,
-    /// The successor's address, as the new group's members told it
+    /// The successor's address, obtained from the members of the new group
     #[arg(value_name = "ADDRESS")]
     address: String,
 }
@@ -102,7 +105,7 @@ pub struct Confirm {
 pub struct Export {
     #[command(flatten)]
     target: Target,
-    /// Print what this signer knows, even if that is not everything
+    /// Export this signer's payment history even if it is incomplete
     #[arg(long)]
     incomplete: bool,
 }
@@ -120,7 +123,7 @@ pub struct Import {
 pub struct ImportAll {
     #[command(flatten)]
     import: Import,
-    /// Take the events, but do not tell the signer that they are all
+    /// Import the entries, but do not mark the payment history as complete
     #[arg(long)]
     incomplete: bool,
 }
@@ -129,7 +132,7 @@ pub struct ImportAll {
 pub struct Requests {
     #[command(flatten)]
     target: Target,
-    /// An audit log with one JSON entry a line, or - for standard input
+    /// An audit log with one JSON entry per line, or - for standard input
     #[arg(value_name = "FILE")]
     file: PathBuf,
 }
@@ -180,14 +183,14 @@ impl Predecessor {
             Self::Release(order) => return order.give(routes::RELEASE_PREDECESSOR, &fields).await,
             Self::Requests(Requests { target, file }) => {
                 let count = super::requests::import(&mut target.connect().await?, open(&file)?).await?;
-                eprintln!("{count} requests taken");
+                eprintln!("{count} requests imported");
                 return Ok(());
             }
             Self::Complete(Order { target, why }) => {
                 let mut signer = target.connect().await?;
                 let group = signer.group().await?.typed;
                 let waits = group.predecessor.is_some() && group.succeeded().is_none();
-                ensure!(!waits, "this signer still waits for the coins of its predecessor");
+                ensure!(!waits, "this signer is still waiting for its predecessor's funds");
                 let through = group.history().and_then(|history| history.lacks_through).unwrap_or(0);
                 vouch(&mut signer, group.group, Some(through), why.reason).await?;
                 (signer, why.output)
@@ -221,8 +224,9 @@ async fn vouch(
     reason: String,
 ) -> anyhow::Result<()> {
     let through = through.context(
-        "the signer has these events now, but it still waits, because others are missing. Find out which ones. Then \
-         `predecessor release` or `quarantine release` ends the wait on your word",
+        "the signer has imported these requests, but is still waiting because the history is incomplete. \
+         Find out which payments are missing. Then end the wait manually with `predecessor release` or \
+         `quarantine release`",
     )?;
     let is_synced = signer.group().await?.typed.node_synced;
     let misses_none = |Refused(refusal): &Refused| refusal.is_because(&Ignored::NothingToClear);
@@ -241,8 +245,8 @@ async fn export(signer: &mut Signer, may_lack: bool, out: &mut impl Write) -> an
     if through.is_none() && !may_lack {
         let why = page.incomplete.map_or("", why_incomplete);
         bail!(
-            "this signer does not know everything that the group paid{why}. Ask another member. If none knows everything, \
-             --incomplete prints what this one knows"
+            "this signer's payment history is incomplete{why}. Try another member. If no member has the \
+             complete history, pass --incomplete to export what this signer has"
         );
     }
     let (mut events, mut closed) = (0, 0);
@@ -259,29 +263,33 @@ async fn export(signer: &mut Signer, may_lack: bool, out: &mut impl Write) -> an
             signer.call(routes::HISTORY, &HistoryQuery::new(Some(next.to_string()), None, amounts)).await?;
     }
     write_line(out, &Line::Last { through, events, closed })?;
-    eprintln!("{events} events, {}; {closed} that were cancelled or came to nothing", reach(through));
+    eprintln!("{events} finished requests, {}; {closed} cancelled, expired or denied", reach(through));
     Ok(())
 }
 
 fn why_incomplete(incomplete: Incomplete) -> &'static str {
     match incomplete {
         Incomplete::Gap => {
-            ": its Kaspa node does not show a part of the chain, and the other members have not filled this gap yet"
+            ": its Kaspa node does not show part of the chain, and the other members have not filled this \
+             gap yet"
         }
         Incomplete::Released => {
-            ": an administrator released it, from quarantine or from the wait for the group's predecessor, before it \
-             learned what its Kaspa node does not show"
+            ": an administrator released it from quarantine, or from waiting for the predecessor, before it \
+             had learned the payments that its Kaspa node does not show"
         }
-        Incomplete::Waits => ": it has not seen yet that the coins of the group's predecessor moved",
-        Incomplete::KeyDate => ": other members say that the group paid before the date of its key",
+        Incomplete::Waits => ": it has not yet seen the predecessor's funds move",
+        Incomplete::KeyDate => {
+            ": other members report that the group paid before the date in its key file (`born`)"
+        }
         Incomplete::Assumed => {
-            ": its volume was new, and its Kaspa node showed neither a coin of the group nor the whole chain"
+            ": its data volume was new, and its Kaspa node showed neither a UTXO of the group nor the whole \
+             chain"
         }
     }
 }
 
 fn reach(through: Option<u64>) -> String {
-    through.map_or("and others are missing".to_owned(), |through| format!("up to DAA score {through}"))
+    through.map_or("with others missing".to_owned(), |through| format!("up to DAA score {through}"))
 }
 
 fn write_line(out: &mut impl Write, line: &Line) -> anyhow::Result<()> {
@@ -302,7 +310,7 @@ async fn import(
         let line = line.with_context(|| format!("could not read {shown}"))?;
         let number = index + 1;
         serde_json::from_str::<Line>(&line)
-            .with_context(|| format!("line {number} of {shown} is not part of a history"))
+            .with_context(|| format!("line {number} of {shown} is not a valid line of a history file"))
     });
     let Some(Line::First { history_of, sources, moved }) = lines.next().transpose()? else {
         bail!("{shown} is not the output of `igra-signer successor history`");
@@ -325,27 +333,31 @@ async fn import(
                 waiting.send(signer, reason).await?;
                 ensure!(
                     waiting.counts == (events, closed),
-                    "{shown} has {:?} events of {:?}: print it again",
+                    "{shown} has {:?} finished and closed requests, but its last line says {:?}: export it \
+                     again",
                     waiting.counts,
                     (events, closed)
                 );
                 match wanted {
                     Wanted::All => {
-                        eprintln!("{events} events taken, {}; {closed} closed ones", reach(through))
+                        eprintln!(
+                            "{events} finished requests imported, {}; {closed} cancelled, expired or denied",
+                            reach(through)
+                        )
                     }
                     Wanted::Closed => {
-                        eprintln!("{closed} events taken that were cancelled or came to nothing")
+                        eprintln!("{closed} cancelled, expired or denied requests imported")
                     }
                 }
                 return Ok((history_of, through));
             }
-            Line::First { .. } => bail!("{shown} holds two histories"),
+            Line::First { .. } => bail!("{shown} contains two histories"),
         }
         if waiting.events.len() == AT_ONCE || waiting.closed.len() == CLOSED_AT_ONCE {
             waiting.send(signer, reason).await?;
         }
     }
-    bail!("the end of {shown} is missing, and perhaps events as well: print it again")
+    bail!("{shown} is truncated, so requests may be missing: export it again")
 }
 
 fn open(file: &Path) -> anyhow::Result<Box<dyn BufRead>> {
@@ -363,7 +375,8 @@ fn is_own(group: &GroupAnswer, history_of: GroupId) -> anyhow::Result<bool> {
     }
     let Some(predecessor) = group.predecessor.as_ref().map(|predecessor| predecessor.group) else {
         bail!(
-            "this is the history of group {history_of}, but the signer's group is another one and has no predecessor"
+            "this is the history of group {history_of}, but the signer belongs to a different group, which \
+             has no predecessor"
         );
     };
     ensure!(

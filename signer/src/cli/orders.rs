@@ -18,53 +18,65 @@ pub const CANCEL_EXAMPLES: &str = "Examples:
   igra-signer cancel --reason \"sent twice by mistake\" 4f0c…
   kubectl exec treasury-alpha-0 -- igra-signer cancel --reason \"sent twice by mistake\" 4f0c…
 
-Each member's administrator speaks for that member alone: the others can still pay the event. So give this order at q members.
-The group then voids it with a transaction. Use a new id only when its state is `void`.";
+This command affects one member only, and the other members can still pay the request. Run it on a quorum of
+members. The group then voids the request with a transaction. Do not request the payment again under a new id until
+the state is `void`.";
 
 pub const FORBID_EXAMPLES: &str = "Examples:
   igra-signer forbid --reason \"anna: paid by hand as refund-7\" 4f0c…
 
-A refused request or message keeps its valid signatures, and a later policy may allow it. Give this order at each member, and
-wait until the event is `void` before you pay it in another way. The key is `details.event` of the refusal, or a Hyperlane message
-id without 0x. The signer cannot notice a wrong key, so send the event again: the response must be `cancelled` or `void`.";
+The signatures of a refused request or bridge message stay valid, so a later policy could allow the payment. Run
+this command on each member, and wait until the state is `void` before you make the payment in another way.
+
+The event key is `details.event` in the API's refusal, or a Hyperlane message id without 0x. The signer cannot
+detect a wrong key, so check by sending the request again: the response must be `cancelled` or `void`.";
 
 pub const LOST_EXAMPLES: &str = "Examples:
   igra-signer lost --reason \"the exchange spent its deposit again; block 8d21… shows it\" 4f0c…
   kubectl exec treasury-alpha-0 -- igra-signer lost --reason \"the exchange spent its deposit again\" 4f0c…
 
-`missingCoins` of the event lists the coins that its transactions spend and that this signer's node does not show. Such a coin
-may be gone for good: the transaction that made it was undone, and its sender spent the money otherwise. Then the event can be
-neither paid nor voided. Give this order at q members, and the event is paid with other coins.
-If the missing coins come back after that, the event may be paid twice. Check the chain first, also with other nodes. The signer
-refuses the order until the coins have been missing for the group's final depth, which is about an hour on the main network.";
+The request's `missingCoins` lists the UTXOs that its transactions spend but that this signer's Kaspa node does not
+show. Such a UTXO may be gone permanently, if the transaction that created it was reverted and its sender spent the
+funds elsewhere. The request can then be neither paid nor voided. Run this command on a quorum of members, and the
+group pays the request from other UTXOs.
+
+If the missing UTXOs reappear afterwards, the request may be paid twice. Check the chain first, on other Kaspa nodes
+too. The signer refuses the command until the UTXOs have been missing for the group's `final` depth, which is about
+an hour on mainnet.";
 
 pub const PAID_EXAMPLES: &str = "Examples:
   igra-signer paid --reason \"anna: transaction 8d21… is in the explorer\" 4f0c…
   kubectl exec treasury-alpha-0 -- igra-signer paid --reason \"anna: transaction 8d21… is in the explorer\" 4f0c…
 
-If all members stand still for longer than Kaspa nodes remember, nobody sees how the last payments ended. Most of them show in
-the group's coins. `igra-signer debug inspect-request` names the transaction of one that does not. Look for that transaction in
-a block explorer that keeps all history. If it is there, give this order at each member. The event then counts as paid. If you
-are wrong, the payment is never made.";
+If all members are down for longer than the pruning window of their Kaspa nodes, no member sees the outcome of the
+last payments. Most outcomes can be inferred from the group's UTXOs. For any other payment,
+`igra-signer debug inspect-request` shows the transaction id. Look it up in a block explorer that keeps the full
+history.
+
+If the transaction is there, run this command on each member. The request then counts as paid. If you are wrong, the
+payment is never made.";
 
 pub const QUARANTINE_EXAMPLES: &str = "Examples:
   igra-signer quarantine status
-  igra-signer quarantine release --reason \"the volume is whole: its name alone was changed\"
+  igra-signer quarantine release --reason \"the data volume is intact and was only renamed\"
 
-A quarantine ends by itself when the group has moved its coins. Release it only if all members wait for `history`, or if no
-promise was forgotten. Otherwise the group may pay twice.
+A quarantine ends automatically when the group has swept its UTXOs. Release it only if all members are waiting for
+`history`, or if the signer has lost no signing records. Otherwise the group may pay a request twice.
 
-A signer that is released without its history holds every request, because it may have been paid. `igra-signer unpaid` lets
-requests go on.";
+A signer that is released without its payment history holds every request, because the request may already have been
+paid. `igra-signer unpaid` releases held requests.";
 
-const WAITS_FOR_HISTORY: &str = "This signer needs the history: what its group paid before the time that its Kaspa node remembers. Other members tell it, unless
-they wait for it too. If they do:
-- `igra-signer predecessor history` reads a file that `igra-signer successor history` printed at a member earlier.
-- Without such a file, give `igra-signer quarantine release` at each member. The signers then hold every request, until you name
-  the ids that were not paid with `igra-signer unpaid`.";
+const WAITS_FOR_HISTORY: &str = "\
+This signer needs the group's payment history from before the pruning window of its Kaspa node. The other members
+supply it, unless they are waiting for it too. In that case:
+- If you have a file that `igra-signer successor history` exported from a member earlier, import it with
+  `igra-signer predecessor history`.
+- Otherwise, run `igra-signer quarantine release` on each member. The signers then hold every request until you list
+  the unpaid ids with `igra-signer unpaid`.";
 
-const LACKS_HISTORY: &str = "This signer lacks a part of its group's history. So it holds each request that may have been paid, and that is every request
-until you say otherwise. At each member:
+const LACKS_HISTORY: &str = "\
+This signer lacks part of its group's payment history. Any request may already have been paid, so the signer holds
+every request until you declare it unpaid. Run one of these commands on each member:
   igra-signer unpaid --reason TEXT --source NAME 'PREFIX*'    for ids that are new
   igra-signer unpaid --reason TEXT '*'                        for a wallet that never paid";
 
@@ -73,17 +85,17 @@ until you say otherwise. At each member:
 pub struct ForEvent {
     #[command(flatten)]
     order: Order,
-    /// The event's key: 64 digits of hex
+    /// The request's event key (64 hex digits)
     #[arg(value_name = "EVENT")]
     event: EventKey,
 }
 
 #[derive(Debug, Subcommand)]
 pub enum Quarantine {
-    /// Shows whether the signer is quarantined, why, and how far the recovery sweep is.
+    /// Shows whether the signer is quarantined, why, and the progress of the recovery sweep.
     #[command(after_help = QUARANTINE_EXAMPLES)]
     Status(Status),
-    /// Ends the quarantine on the administrator's word.
+    /// Ends the quarantine manually, overriding the signer's own checks.
     #[command(after_help = QUARANTINE_EXAMPLES)]
     Release(Order),
 }
@@ -107,7 +119,7 @@ pub struct Order {
 /// The reason of an order. It is kept and shown forever.
 #[derive(Debug, Args)]
 pub struct Why {
-    /// The reason, for people who look at this later; it is kept forever
+    /// The reason, which is recorded permanently for later review
     #[arg(long, value_name = "TEXT")]
     pub reason: String,
     #[arg(long, value_enum, default_value_t)]

@@ -21,16 +21,18 @@ use crate::{
 pub const PIN_EXAMPLES: &str = "Examples:
   igra-signer pin --config config.yaml 6f3a…
 
-Put the owners' signed-policy.yaml beside the member's policy.yaml first. The hash is that of the owners, which `igra policy sign`
-prints. Then restart the member, and confirm the policy. To change the owners, pin again.
+First put the owners' signed-policy.yaml next to the member's policy.yaml. The argument is the hash of the owners,
+which `igra policy sign` prints. After pinning, restart the member and confirm the policy. To change the owners, pin
+again.
 Delete or pin every other copy of the key that could be given to a signer.";
 
 pub const POLICY_EXAMPLES: &str = "Examples:
   igra-signer policy status
   igra-signer policy confirm --reason \"anna read the hash to me\" 9c1d…
 
-A member with owners signs nothing after a new store, a quarantine or a change of owners, until its policy is confirmed. Take
-the hash from the owners, and not from this member: somebody may have shown it an old policy.";
+After a new database, a quarantine or a change of owners, a member with owners signs nothing until its policy is
+confirmed. Get the hash from the owners, not from this member, because someone may have given the member an old
+policy.";
 
 #[derive(Debug, Args)]
 pub struct Pin {
@@ -39,7 +41,7 @@ pub struct Pin {
     config: PathBuf,
     #[arg(long, value_enum, default_value_t)]
     output: Output,
-    /// The hash of the owners, as they told it to you
+    /// The hash of the owners, obtained from the owners themselves
     #[arg(value_name = "OWNERS")]
     owners: Digest,
 }
@@ -49,7 +51,7 @@ pub enum Policy {
     /// Shows which signed policy the member has, and whether it is confirmed.
     #[command(after_help = POLICY_EXAMPLES)]
     Status(Status),
-    /// Says that this is the newest policy of the owners, so that the member signs under it.
+    /// Confirms that this is the owners' newest policy, so that the member signs under it.
     #[command(after_help = POLICY_EXAMPLES)]
     Confirm(Confirm),
 }
@@ -58,7 +60,7 @@ pub enum Policy {
 pub struct Confirm {
     #[command(flatten)]
     order: Order,
-    /// Allow at once what the policy loosens, although its delay has not ended
+    /// End the policy's timelock early, so that its looser rules take effect immediately
     #[arg(long)]
     end_delay: bool,
     /// The hash of the policy, which `igra policy sign` prints

@@ -15,8 +15,8 @@ pub const EXAMPLES: &str = "Examples:
   igra-signer run
   IGRA_LOG_FORMAT=text IGRA_LOG__LEVEL=debug igra-signer run --config config.yaml
 
-Exit codes: 0 after SIGTERM or Ctrl-C; 78 if the configuration, the policy or a key must be corrected; 74 if the disk failed;
-70 if a part of the signer broke; 69 if it could not open a port.";
+Exit codes: 0 after SIGTERM or Ctrl-C; 78 if the configuration, the policy or a key must be corrected; 74 if the
+disk failed; 70 after an internal error; 69 if a port could not be opened.";
 
 #[derive(Debug, Args)]
 pub struct Run {

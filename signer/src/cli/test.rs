@@ -23,23 +23,21 @@ pub const EXAMPLES: &str = "Examples:
   igra-signer test disk --max-ms 50
   igra-signer test peers --config config.yaml
 
-Each line says what was found and, if it is not good, what to do. With `warn` a signer pays. With `fail` it would not pay, or not
-reliably, and the exit code is 1.
+Each line shows the result of one check and, if there is a problem, how to fix it. With `warn`, the signer can still
+pay. With `fail`, it would not pay, or not reliably, and the exit code is 1.
 
-`peers` connects to the other members in the name of this one. If a signer runs here, it asks that signer instead. Members whose
-signers do not run yet cannot be reached: test again when all are up.";
+`peers` connects to the other members as this member. If the local signer is running, `peers` queries that signer
+instead. Members whose signers are not running yet are unreachable, so test again when all signers are up.";
 
 #[derive(Debug, Subcommand)]
 pub enum Test {
-    /// Calls each Kaspa node of the configuration as a signer does, and checks its network, index, sync, version and
-    /// speed.
+    /// Checks the network, UTXO index, sync state, version and latency of each configured Kaspa node.
     #[command(after_help = EXAMPLES)]
     Kaspad(Trial),
-    /// Writes to the data folder as a signer does, and checks how much room is left there.
+    /// Measures synced writes to the data directory, and checks its free space.
     #[command(after_help = EXAMPLES)]
     Disk(Trial),
-    /// Connects to the other members, and checks who reaches whom, how fast, and whether all have the same version and
-    /// rules.
+    /// Checks connectivity and latency to the other members, and whether all have the same version and rules.
     #[command(after_help = EXAMPLES)]
     Peers(Trial),
 }
@@ -49,7 +47,7 @@ pub struct Trial {
     /// The signer's config.yaml
     #[arg(long, value_name = "FILE", default_value = CONFIG_FILE)]
     config: PathBuf,
-    /// How long a call, a write or a packet may take at most
+    /// The highest acceptable latency of a Kaspa node call, a disk write or a round trip to a peer
     #[arg(long, value_name = "MS")]
     max_ms: Option<u64>,
     #[arg(long, value_enum, default_value_t)]
@@ -131,12 +129,12 @@ impl Finding {
             return Self::pass(of, check, format!("{took_ms:.1} ms"));
         }
         let status = if took <= max * SLOW { CheckStatus::Warn } else { CheckStatus::Fail };
-        Self::new(of, check, status, format!("{took_ms:.1} ms, and at most {max_ms} ms are good: {remedy}"))
+        Self::new(of, check, status, format!("{took_ms:.1} ms, above the limit of {max_ms} ms: {remedy}"))
     }
 }
 
 fn table(findings: &[Finding]) -> Table {
-    let mut table = Table::new(["OF", "CHECK", "STATUS", "FOUND"]);
+    let mut table = Table::new(["TARGET", "CHECK", "STATUS", "RESULT"]);
     for Finding { of, check, status, message } in findings {
         let status = Open::Known(*status).to_string();
         table.row([of.clone(), (*check).to_owned(), status, message.clone()]);

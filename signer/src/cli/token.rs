@@ -23,22 +23,23 @@ pub const EXAMPLES: &str = "Examples:
   igra-signer token --name anna --role admin --member alpha --add-to tokens.yaml
   igra-signer token --name desk --role submit,read --existing < desk.token
 
-The token is shown once, on stderr, and kept nowhere: give it to the person or program that needs it. Its entry has only its
-hash, so every member's pod may read the file. --add-to makes the file if it is not there, and changes nothing if the name is
-taken or the file has another fault. Without it, the entry is printed.
+The token is shown once, on stderr, and is not stored: give it to the person or application that needs it. Its entry
+contains only the token's hash, so every member's pod may read the file. --add-to creates the file if it does not
+exist, and changes nothing if the name is taken or the file has any other error. Without --add-to, the entry is
+printed.
 
-submit may send events, read may look, halt may halt any member and do nothing else, admin may do everything at one member.
-Commands beside a signer need no token.";
+Roles: submit may send payment requests, read has read-only access, halt may halt any member and do nothing else,
+and admin may do everything on one member. Commands that use the local signer's socket need no token.";
 
 #[derive(Debug, Args)]
 pub struct NewToken {
-    /// The name of its user, for logs and for the record of what administrators did
+    /// The name of the token's user, shown in logs and in the record of admin commands
     #[arg(long, value_name = "NAME")]
     name: String,
     /// Roles: what the token may do
     #[arg(long, value_parser = roles(), value_name = "ROLE", value_delimiter = ',', required = true)]
     role: Vec<Role>,
-    /// The only member that accepts it; a token of role admin needs one
+    /// The only member that accepts the token; required for the role admin
     #[arg(long, value_name = "MEMBER", required_if_eq("role", "admin"))]
     member: Option<String>,
     /// Read an existing token from standard input, and print its entry with the hash
@@ -56,7 +57,7 @@ impl NewToken {
         let Self { name, role: roles, member, existing, add_to: file, output } = self;
         let token = if existing { read_token(Path::new("-"))? } else { new_token() };
         let least = TokensFile::LEAST_TOKEN_BYTES;
-        ensure!(token.len() >= least, "a token has at least {least} characters");
+        ensure!(token.len() >= least, "a token must have at least {least} characters");
         let entry =
             TokenEntry { name, member, hash: TokenHash::of(token.as_bytes()), roles, in_clear: false };
         if let Some(file) = &file {

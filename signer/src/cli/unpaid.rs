@@ -12,11 +12,11 @@ const IDS_A_CALL: usize = 100;
 pub const EXAMPLES: &str = "Examples:
   igra-signer unpaid --reason \"anna: not in the explorer\" --source desk invoice-17 invoice-19
   igra-signer unpaid --reason \"anna: we use this prefix from today on\" --source desk '2027-*'
-  igra-signer unpaid --reason \"anna: no coin ever left this wallet\" '*'
+  igra-signer unpaid --reason \"anna: no funds ever left this wallet\" '*'
 
-A signer without its history cannot tell a new request from one that the group has paid. So it holds them all.
-Give this order at each member. It counts for requests that wait, and for those that come later. If you name an id that was
-paid, it is paid again.";
+A signer without its payment history cannot tell a new request from one that the group has already paid, so it holds
+all requests. Run this command on each member to declare ids unpaid. It applies to waiting requests and to requests
+that arrive later. If you list an id that was paid, that request is paid again.";
 
 #[derive(Debug, Args)]
 pub struct Unpaid {
@@ -25,7 +25,7 @@ pub struct Unpaid {
     /// The source of the ids [default: every source]
     #[arg(long, value_name = "NAME")]
     source: Option<String>,
-    /// The id of a request, the beginning of ids followed by *, or an event's key
+    /// A request id, an id prefix followed by *, or an event key
     #[arg(value_name = "ID", required = true)]
     ids: Vec<String>,
 }

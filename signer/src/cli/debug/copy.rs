@@ -20,8 +20,8 @@ use crate::{
 pub struct Backup {
     #[command(flatten)]
     place: Place,
-    /// A new folder, with a path that the signer can reach
-    #[arg(value_name = "FOLDER")]
+    /// A directory that does not exist yet, at a path that the signer can access
+    #[arg(value_name = "DIR")]
     folder: PathBuf,
 }
 
@@ -41,7 +41,7 @@ impl Backup {
 pub fn compact(place: &Place) -> anyhow::Result<()> {
     let member = place.member()?;
     if by_signer(&member, routes::COMPACT_STORE, &())? {
-        println!("the signer compacts its store, and its log says when that is done");
+        println!("the signer is compacting its database, and logs a message when it is done");
         return Ok(());
     }
     let store = open(&member)?;
@@ -61,9 +61,8 @@ fn by_signer<In: Serialize>(
     match call_now(&socket, route, order) {
         Ok(_) => Ok(true),
         Err(error) => match error.downcast_ref::<Refused>() {
-            Some(Refused(refusal)) if refusal.is(ErrorCode::Late) => {
-                Err(error.context("the signer is still working on it, and its log says when it is done"))
-            }
+            Some(Refused(refusal)) if refusal.is(ErrorCode::Late) => Err(error
+                .context("the signer is still working on the command, and logs a message when it is done")),
             Some(_) => Err(error),
             // If one runs that does not answer, opening its store fails and says so.
             None => Ok(false),
@@ -75,6 +74,6 @@ fn open(member: &Member) -> anyhow::Result<Store> {
     let identity = Identity::of(&member.group, member.me, member.config.volume_id.clone())
         .context("the group does not have this member")?;
     let folder = &member.folder;
-    anyhow::ensure!(folder.join("CURRENT").exists(), "there is no store in {}", folder.display());
+    anyhow::ensure!(folder.join("CURRENT").exists(), "there is no database in {}", folder.display());
     Ok(Store::open(folder, &identity)?)
 }

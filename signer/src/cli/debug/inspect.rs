@@ -24,13 +24,13 @@ use crate::{
 /// Which event is meant.
 #[derive(Debug, Args)]
 pub struct Which {
-    /// The event's key, or the first digits of it
+    /// The request's event key, or a prefix of it
     #[arg(value_name = "EVENT", required_unless_present = "id", conflicts_with_all = ["id", "source"])]
     event: Option<String>,
-    /// The source that the request names
+    /// The source of the request
     #[arg(long, value_name = "NAME", requires = "id")]
     source: Option<String>,
-    /// The id that the request has there
+    /// The id of the request within its source
     #[arg(long, value_name = "ID", requires = "source")]
     id: Option<String>,
 }
@@ -55,8 +55,8 @@ impl Which {
         };
         views.event(&key)?.with_context(|| {
             format!(
-                "{} does not know event {key}: check that source and id are exactly those of the request, and ask the member to \
-                 which it was sent",
+                "{} does not know the request with event key {key}: check that the source and id match the \
+                 request exactly, and query the member that received it",
                 member.config.member
             )
         })
@@ -73,7 +73,7 @@ impl Inspect {
         let name = &member.config.member;
         let mut text = facts(&event);
         if !records.promises.is_empty() {
-            text += &format!("\nPromises of {name}:\n{}", promises(&records.promises));
+            text += &format!("\nSigning records of {name}:\n{}", promises(&records.promises));
         }
         if !checks.is_empty() {
             text += &format!("\nHealth checks of {name} that do not pass:\n{}", health(&checks));
@@ -88,7 +88,7 @@ impl Inspect {
 fn facts(event: &EventAnswer) -> String {
     let refusals = event.refusals.iter().map(|refusal| format!("{} ({})", refusal.member, refusal.code));
     list(&[
-        ("event", event.event.to_string()),
+        ("event key", event.event.to_string()),
         ("state", event.state_name()),
         ("amount", or_empty(event.amount_sompi)),
         ("recipient", or_empty(event.recipient.as_ref())),
@@ -101,14 +101,14 @@ fn facts(event: &EventAnswer) -> String {
         ("approved by", event.approvals.join(", ")),
         ("signed by", event.partials.join(", ")),
         ("refused by", Vec::from_iter(refusals).join(", ")),
-        ("missing coins", event.missing_coins.join(", ")),
+        ("missing UTXOs", event.missing_coins.join(", ")),
         ("maybe paid by", or_empty(event.maybe_paid_by)),
     ])
 }
 
 /// One line for each promise.
 pub fn promises(promises: &[PromiseView]) -> Table {
-    let mut table = Table::new(["NUMBER", "TIME", "DOES", "AMOUNT", "SIGNED", "OUTCOME", "TRANSACTION"]);
+    let mut table = Table::new(["NUMBER", "TIME", "KIND", "AMOUNT", "SIGNED", "OUTCOME", "TRANSACTION"]);
     for promise in promises {
         table.row([
             promise.promise.to_string(),
@@ -128,7 +128,7 @@ fn outcome(outcome: &Outcome) -> String {
         Outcome::Open => "open".to_owned(),
         Outcome::Accepted { daa_score } => format!("accepted at {daa_score}"),
         Outcome::Final { daa_score } => format!("final at {daa_score}"),
-        Outcome::Dead { by } => format!("dead by {}", short(&by.to_string())),
+        Outcome::Dead { by } => format!("invalidated by {}", short(&by.to_string())),
     }
 }
 

@@ -14,11 +14,11 @@ use crate::{
 
 #[derive(Debug, Args)]
 pub struct Place {
-    /// The config.yaml of the signer that runs or ran here
+    /// The config.yaml of the local signer, which need not be running
     #[arg(long, value_name = "FILE", default_value = CONFIG_FILE)]
     config: PathBuf,
-    /// Look at this copy of its store, for example a backup, and not at the signer
-    #[arg(long, value_name = "FOLDER")]
+    /// Use this copy of the database, such as a backup, instead of the signer
+    #[arg(long, value_name = "DIR")]
     store: Option<PathBuf>,
 }
 
@@ -55,7 +55,8 @@ impl Member {
         let found = store.identity();
         anyhow::ensure!(
             found.group == self.group.id(),
-            "the store in {} is of group {}, and the configuration is of group {}: use the config.yaml that belongs to the store",
+            "the database in {} belongs to group {}, but the configuration is for group {}: use the \
+             config.yaml that belongs to the database",
             self.folder.display(),
             found.group,
             self.group.id()

@@ -52,7 +52,7 @@ impl Rehearsal {
         let members = vec![Member { name: "rehearsal".to_owned(), key: key.public_key(), transport }];
         let group =
             Group::new(network, SignatureScheme::Schnorr, 1, None, members, like.depths(), like.dust())
-                .context("could not make a group of one member")?;
+                .context("could not create a one-member group for the replay")?;
         let now = Now { monotonic: Millis(0), utc: now };
         let timing = Timing {
             view_timeout: Millis(1_000),

@@ -23,10 +23,10 @@ pub struct Replay {
     /// The output of `export-request`, or - for standard input
     #[arg(value_name = "FILE")]
     file: PathBuf,
-    /// When the event comes in, in UTC seconds since 1970 [default: when the file was written]
+    /// When the request arrives, as a Unix timestamp in seconds [default: when the file was exported]
     #[arg(long, value_name = "SECONDS")]
     at: Option<u64>,
-    /// How much the group has, in KAS [default: as the file says, or enough]
+    /// The group's balance in KAS [default: the balance in the file, or else enough for the payment]
     #[arg(long, value_name = "KAS", value_parser = Sompi::from_kas)]
     funds: Option<Sompi>,
     #[arg(long, value_enum, default_value_t)]
@@ -62,8 +62,8 @@ impl Replay {
     fn replay(&self, exported: Exported) -> anyhow::Result<()> {
         let Some(request) = exported.request.clone() else {
             bail!(
-                "the request itself is not in the file, because the event had ended when it was written: `igra-signer audit` \
-                 still has it"
+                "the file does not contain the request itself, because the payment had already finished \
+                 when it was exported: `igra-signer audit` still shows the request"
             );
         };
         let group = exported.config.group()?;

@@ -24,7 +24,7 @@ const ENDED: [&str; 4] = ["denied", "expired", "paid", "void"];
 pub struct Sessions {
     #[command(flatten)]
     place: Place,
-    /// Only events in this state [default: all that have no accepted transaction and have not ended]
+    /// Only payments in this state [default: all unfinished payments without an accepted transaction]
     #[arg(long, value_name = "STATE", value_parser = PossibleValuesParser::new(states()))]
     state: Option<String>,
     /// List at most this many
@@ -103,7 +103,7 @@ impl Listed {
 
 fn table(events: &[EventAnswer]) -> Table {
     let mut table =
-        Table::new(["EVENT", "STATE", "AMOUNT", "SOURCE", "ID", "FIRST SEEN", "APPROVALS", "WHY NOT"]);
+        Table::new(["EVENT", "STATE", "AMOUNT", "SOURCE", "ID", "FIRST SEEN", "APPROVALS", "REASON"]);
     for event in events {
         let denied = event.denial.as_ref().map(|denial| denial.code.to_string());
         table.row([

@@ -10,10 +10,10 @@ use crate::cli::Output;
 pub struct Signatures {
     #[command(flatten)]
     place: Place,
-    /// Only those for this event: its key, or the first digits of the key
+    /// Only signing records for the request with this event key, or key prefix
     #[arg(long, value_name = "EVENT", conflicts_with_all = ["before", "limit"])]
     event: Option<String>,
-    /// Only those with a lower promise number
+    /// Only signing records with a lower number than this
     #[arg(long, value_name = "NUMBER")]
     before: Option<u64>,
     /// List at most this many

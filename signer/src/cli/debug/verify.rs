@@ -18,8 +18,9 @@ use crate::{
     store::{StoreError, StoreReader},
 };
 
-const WHAT_TO_DO: &str = "do not use this store any more. Give the member a new volume: it is quarantined, learns from the others \
-                          what was paid, and pays again once the group has moved its coins";
+const WHAT_TO_DO: &str = "\
+    stop using this database, and give the member a new data volume. The member is then quarantined, gets \
+    the payment history from the other members, and pays again once the group has swept its UTXOs";
 
 #[derive(Debug, Args)]
 pub struct Verify {
@@ -53,7 +54,7 @@ impl Verify {
         self.output.say(&json!({"rows": counts, "faults": faults}), text)?;
         match faults.len() {
             0 => Ok(()),
-            found => bail!("{found} faults: {WHAT_TO_DO}"),
+            found => bail!("{found} errors found: {WHAT_TO_DO}"),
         }
     }
 }
@@ -72,7 +73,7 @@ fn count(store: &StoreReader, family: Family) -> Result<u64, Fault> {
 }
 
 fn records(rows: &[(Family, u64)]) -> Table {
-    let mut table = Table::new(["RECORDS OF", "COUNT"]);
+    let mut table = Table::new(["RECORD TYPE", "COUNT"]);
     for (family, count) in rows.iter().filter(|(_, count)| *count > 0) {
         table.row([family.name().to_owned(), count.to_string()]);
     }
@@ -81,9 +82,9 @@ fn records(rows: &[(Family, u64)]) -> Table {
 
 fn table(faults: &[Fault]) -> String {
     if faults.is_empty() {
-        return "\nNo fault was found.\n".to_owned();
+        return "\nNo errors were found.\n".to_owned();
     }
-    let mut table = Table::new(["RECORD OF", "KEY", "FAULT"]);
+    let mut table = Table::new(["RECORD TYPE", "KEY", "ERROR"]);
     for Fault { family, key, text } in faults {
         table.row([(*family).to_owned(), short(key), text.clone()]);
     }

@@ -31,7 +31,7 @@ impl Views {
         if let Some(socket) = member.signer() {
             match call_now(&socket, routes::IDENTITY, &()) {
                 Ok(_) => return Ok(Self::Signer(socket)),
-                Err(error) => eprintln!("{error:#}: showing what the store says"),
+                Err(error) => eprintln!("{error:#}: reading the database instead"),
             }
         }
         let coordinator =
@@ -90,16 +90,16 @@ impl Views {
         let is_hex = digits.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'));
         ensure!(
             is_hex && (LEAST_DIGITS..64).contains(&digits.len()),
-            "{digits:?} is not an event key: give its 64 digits of hex, or the first {LEAST_DIGITS} or more, or --source and --id \
-             of the request"
+            "{digits:?} is not an event key: specify all 64 hex digits, at least the first {LEAST_DIGITS}, \
+             or the request's --source and --id"
         );
         let found = self.events(before(digits), false)?;
         let keys = found.iter().map(|event| event.event);
         let mut fitting = keys.take_while(|key| key.to_string().starts_with(digits));
         match (fitting.next(), fitting.next()) {
             (Some(key), None) => Ok(key),
-            (Some(_), Some(_)) => bail!("more than one event begins with {digits}: give more of its digits"),
-            (None, _) => bail!("no known event begins with {digits}"),
+            (Some(_), Some(_)) => bail!("more than one event key begins with {digits}: specify more digits"),
+            (None, _) => bail!("no known event key begins with {digits}"),
         }
     }
 }

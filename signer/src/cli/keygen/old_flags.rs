@@ -12,7 +12,7 @@ use super::{Entry, Keygen, Output};
 
 #[derive(Debug, Args)]
 pub struct AsSecret {
-    /// Where the keys go
+    /// How the keys are written
     #[arg(long, value_enum, default_value_t, help_heading = "Deprecated")]
     format: Format,
     /// The Secret's name [default: igra-NAME]
@@ -28,7 +28,7 @@ enum Format {
     /// Two files that only their owner may read
     #[default]
     Files,
-    /// An immutable Kubernetes Secret on stdout. The member's entry then goes to stderr
+    /// An immutable Kubernetes Secret on stdout. The member entry then goes to stderr
     Secret,
 }
 
@@ -49,7 +49,8 @@ pub(super) fn warn(keygen: &Keygen) {
     }
     if keygen.secret.is_wanted() {
         eprintln!(
-            "# warning: --format secret is deprecated, and makes no backup of the keys. `igra join` makes both."
+            "# warning: --format secret is deprecated, and creates no key backup. `igra join` creates both \
+             the Secret and a backup."
         );
     }
 }
@@ -67,7 +68,8 @@ impl AsSecret {
     ) -> anyhow::Result<()> {
         ensure!(
             !stdout().is_terminal(),
-            "the Secret has the keys, so it is not shown on a terminal: add `| kubectl create -f -`"
+            "the Secret contains private keys, so it is not printed to a terminal: add \
+             `| kubectl create -f -`"
         );
         let mut out = stdout().lock();
         let written =
@@ -108,8 +110,7 @@ fn object_name(text: &str) -> Result<String, &'static str> {
         && text.trim_matches(['-', '.']) == text;
     match fits {
         true => Ok(text.to_owned()),
-        false => {
-            Err("a name in Kubernetes has lower-case letters and digits, with dashes or dots between them")
-        }
+        false => Err("a Kubernetes name must consist of lower-case letters and digits, with dashes or dots \
+                      between them"),
     }
 }

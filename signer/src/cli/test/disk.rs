@@ -28,17 +28,17 @@ pub fn test(candidate: &Candidate) -> Vec<Finding> {
             Finding::timed(&of, "write", took, max, remedy)
         }
         Err(error) => {
-            let text = format!("{error}: make the folder, and let the user that runs the signer write to it");
+            let text = format!("{error}: create the directory, and make it writable for the signer's user");
             Finding::fail(&of, "write", text)
         }
     }];
     findings.extend(Room::of(dir).ok().map(|room| match room {
         room if room.is_short() => {
-            let text = format!("{room}: make room, because the signer takes no new events");
+            let text = format!("{room}: free some space, because the signer accepts no new payment requests");
             Finding::fail(&of, "room", text)
         }
         room if room.free < ENOUGH => {
-            let text = format!("{room}: 5 GiB are good, because the records of payments are kept forever");
+            let text = format!("{room}: 5 GiB are recommended, because payment records are kept forever");
             Finding::warn(&of, "room", text)
         }
         room => Finding::pass(&of, "room", room.to_string()),

@@ -27,7 +27,8 @@ pub fn test(candidate: &Candidate) -> anyhow::Result<Vec<Finding>> {
         Err(error @ NodeError::TooManyUtxos { .. }) => vec![Finding::fail(url, "coins", error.to_string())],
         Err(error) => {
             let text = format!(
-                "{}: check that kaspad runs there with --rpclisten, and that the network lets this machine through",
+                "{}: check that kaspad runs there with --rpclisten, and that the network allows connections \
+                 from this machine",
                 in_one_line(&error)
             );
             vec![Finding::fail(url, "answers", text)]
@@ -49,18 +50,18 @@ fn look(candidate: &Candidate, url: &str, trial: &Trial) -> Vec<Finding> {
             "network",
             trial.network == wanted.as_str(),
             trial.network.clone(),
-            &format!("this group is on {wanted}, so name a node of that network"),
+            &format!("this group is on {wanted}, so use a Kaspa node on that network"),
         ),
         either(
             "index",
             trial.utxo_index,
-            if trial.utxo_index { "has an index of coins" } else { "has no index of coins" }.to_owned(),
+            if trial.utxo_index { "has a UTXO index" } else { "has no UTXO index" }.to_owned(),
             "start kaspad with --utxoindex",
         ),
         either(
             "sync",
             trial.synced,
-            if trial.synced { "follows its network" } else { "is behind its network" }.to_owned(),
+            if trial.synced { "is synced" } else { "is not synced" }.to_owned(),
             "wait until it has caught up, which takes hours for a new node",
         ),
         Finding::timed(
@@ -68,14 +69,14 @@ fn look(candidate: &Candidate, url: &str, trial: &Trial) -> Vec<Finding> {
             "call",
             trial.latency,
             max,
-            "move the node closer, or to a machine that has less to do",
+            "move the Kaspa node closer, or to a less loaded machine",
         ),
     ];
     if let Some((count, took)) = trial.coins {
-        let remedy =
-            "let the group combine its coins (`consolidate` in its policy), or give the node a faster disk";
+        let remedy = "consolidate the group's UTXOs (`consolidate` in its policy), or give the Kaspa node a faster \
+             disk";
         let mut coins = Finding::timed(url, "coins", took, max * COINS, remedy);
-        coins.message = format!("{count} coins in {}", coins.message);
+        coins.message = format!("{count} UTXOs in {}", coins.message);
         findings.push(coins);
     }
     findings.extend(clock(wanted, url, trial));
@@ -95,7 +96,10 @@ fn clock(network: Network, url: &str, trial: &Trial) -> Option<Finding> {
         false => Finding::warn(
             url,
             "clock",
-            format!("{text}: set this machine's clock by NTP, because deadlines and volumes depend on it"),
+            format!(
+                "{text}: synchronise this machine's clock with NTP, because deadlines and spending limits \
+                 depend on it"
+            ),
         ),
     })
 }

@@ -22,7 +22,7 @@ const MAX: Duration = Duration::from_millis(300);
 
 pub fn test(candidate: &Candidate) -> anyhow::Result<Vec<Finding>> {
     if let Ok(group) = call_now(&socket::path(&candidate.config.data_dir), routes::GROUP, &()) {
-        eprintln!("a signer runs here, so it was asked");
+        eprintln!("the local signer is running, so these results come from it");
         return Ok(as_told(&group));
     }
     let Candidate { config, group, me, .. } = candidate;
@@ -63,7 +63,7 @@ fn look(
     let name = candidate.group.member(member).map_or("?", |member| &member.name);
     let Meeting { is_found, reaches_us, reached_in, hello } = meeting;
     if !is_found && !reaches_us {
-        let text = "no IP address was found for it: check its `addresses` in `members`, and DNS";
+        let text = "no IP address was found for this peer: check its `addresses` in `members`, and DNS";
         return vec![Finding::fail(name, "reached", text)];
     }
     let mut findings = vec![match reached_in {
@@ -72,15 +72,18 @@ fn look(
             Finding::timed(name, "reached", *took, candidate.max.unwrap_or(MAX), remedy)
         }
         None if *reaches_us => {
-            let text = "it reaches this member, but this one does not reach it: payments go on, but open UDP to its gossip port";
+            let text = "the peer reaches this member, but this member does not reach the peer: payments still \
+                 work, but allow UDP to the peer's gossip port";
             Finding::warn(name, "reached", text)
         }
         None => return vec![unreachable(name)],
     }];
     if !reaches_us {
         let port = candidate.config.gossip.listen.port();
-        let text =
-            format!("it does not reach this member: payments go on, but open UDP port {port} here for it");
+        let text = format!(
+            "the peer does not reach this member: payments still work, but open UDP port {port} here \
+                 for the peer"
+        );
         findings.push(Finding::warn(name, "reaches us", text));
     }
     match hello {
@@ -90,7 +93,7 @@ fn look(
             policy(name, *theirs == own_policy),
         ]),
         None => {
-            let text = "it said nothing: it may still be starting, and its log says more";
+            let text = "the peer sent no handshake: it may still be starting, so check its log";
             findings.push(Finding::warn(name, "version", text));
         }
     }
@@ -98,7 +101,7 @@ fn look(
 }
 
 fn unreachable(name: &str) -> Finding {
-    let text = "cannot be reached: start its signer, and let UDP through to its gossip port";
+    let text = "cannot be reached: start its signer, and allow UDP to its gossip port";
     Finding::fail(name, "reached", text)
 }
 
@@ -108,19 +111,20 @@ fn version(name: &str, theirs: &str) -> Finding {
         return Finding::pass(name, "version", theirs);
     }
     let text = format!(
-        "{theirs}, and this program is {own}: members work together only with the next older and newer version, so bring all \
-         to one"
+        "{theirs}, but this signer is {own}: only adjacent versions work together, so run the same version \
+         on all members"
     );
     Finding::warn(name, "version", text)
 }
 
 fn configuration(name: &str, same: bool) -> Finding {
     match same {
-        true => Finding::pass(name, "group", "has the same configuration of the group"),
+        true => Finding::pass(name, "group", "has the same group configuration"),
         false => Finding::fail(
             name,
             "group",
-            "has another quorum, other depths or other members, so approvals do not count together: make them the same",
+            "has a different quorum, depths or members, so its approvals and this member's do not count \
+             together: use the same group configuration on all members",
         ),
     }
 }
@@ -131,7 +135,8 @@ fn policy(name: &str, same: bool) -> Finding {
         false => Finding::warn(
             name,
             "policy",
-            "has other rules, and approves only what those allow: give all members one policy",
+            "has different rules, and approves only the payments that they allow: give all members the same \
+             policy",
         ),
     }
 }
