@@ -34,7 +34,7 @@ async fn run_with(
         let mut started = start::start(config.clone()).await?;
         if let Some(log) = log {
             let metrics = started.signer.metrics.clone();
-            started.tasks.spawn("the watch over the configuration", log::watch(log, config, metrics));
+            started.tasks.spawn("the configuration watcher", log::watch(log, config, metrics));
         }
         Embedded(started).run(stop).await
     };

@@ -31,13 +31,13 @@ pub enum RunError {
     #[error(transparent)]
     Key(#[from] KeyError),
     /// The policy file cannot be used at the start. A bad file later on leaves the old policy in force.
-    #[error("the policy cannot be taken")]
+    #[error("the policy cannot be loaded")]
     Policy(#[from] PolicyError),
     /// The store could not be opened, or failed while the signer ran.
     #[error(transparent)]
     Store(#[from] StoreError),
     /// The store opened, but the core could not load its records.
-    #[error("the store's records cannot be read")]
+    #[error("the records in the database cannot be read")]
     Records(#[source] RecordError),
     /// The endpoint for peers could not be started.
     #[error(transparent)]
@@ -51,7 +51,7 @@ pub enum RunError {
         source: std::io::Error,
     },
     /// The signer has no permission to make the socket for commands in its data folder.
-    #[error("this user may not write to the data folder {}: check the pod's user and fsGroup", folder.display())]
+    #[error("this user may not write to the data directory {}: check the pod's user and fsGroup", folder.display())]
     DataFolder {
         /// The configured data folder.
         folder: PathBuf,
@@ -59,7 +59,8 @@ pub enum RunError {
         source: std::io::Error,
     },
     /// A member with owners has no socket for commands.
-    #[error("could not open the socket {}, over which a member with owners takes its orders: move dataDir", socket.display())]
+    #[error("could not open the socket {}, which a member with owners needs for admin commands: set dataDir to \
+         another directory", socket.display())]
     Socket {
         /// The path of the socket.
         socket: PathBuf,
@@ -67,10 +68,10 @@ pub enum RunError {
         source: std::io::Error,
     },
     /// A panic, or an end that nobody asked for.
-    #[error("{0} ended by itself")]
+    #[error("{0} exited unexpectedly")]
     Ended(&'static str),
     /// A metric could not be registered. That is a fault of the program.
-    #[error("two metrics have one name")]
+    #[error("could not register a metric, which is a bug")]
     Metrics(#[from] prometheus::Error),
 }
 
@@ -98,8 +99,8 @@ pub enum PolicyError {
     },
     /// On testnet, a source pays without approvals while the API needs no token.
     #[error(
-        "{}, key sources: {name} has trustIngress, and api.auth is none, so anybody who reaches the port could pay: use \
-         tokens, or name approvers",
+        "{}, key sources: {name} has trustIngress and api.auth is none, so anyone who can reach the API \
+         could request payments: use tokens, or list approvers",
         file.display()
     )]
     OpenDoor {
@@ -110,7 +111,8 @@ pub enum PolicyError {
     },
     /// On mainnet, a source pays without approvals. That is refused even if the API needs tokens.
     #[error(
-        "{}, key sources: {name} has trustIngress, which is for tests and not for mainnet: name approvers",
+        "{}, key sources: {name} has trustIngress, which is for tests and not for mainnet: list approvers \
+         instead",
         file.display()
     )]
     MainnetIngress {
@@ -121,11 +123,15 @@ pub enum PolicyError {
     },
     /// The store has had owners, and the key is not pinned to any.
     #[error(
-        "this member's store has had owners, and its key is not pinned: give it the key file that has the line `owners`"
+        "this member's database has held a policy signed by owners, but its key is not pinned: use the key \
+         file that has the `owners` line"
     )]
     Unpinned,
     /// The owners' policy names none of the member's Kaspa nodes.
-    #[error("no node of kaspaNode.endpoints is among those that the owners allow this member: {allowed:?}")]
+    #[error(
+        "kaspaNode.endpoints has none of the Kaspa nodes that the owners' policy allows for this member: \
+         {allowed:?}"
+    )]
     NoNode {
         /// The nodes that the policy names for this member.
         allowed: BTreeSet<String>,

@@ -41,7 +41,7 @@ pub enum LogError {
     #[error("could not start the log")]
     Start(#[source] TryInitError),
     /// The subscriber that holds the filter was dropped, or its lock is poisoned.
-    #[error("the log cannot change any more")]
+    #[error("the log settings cannot be changed any more")]
     Gone(#[source] reload::Error),
 }
 

@@ -74,7 +74,8 @@ fn judge(memory: Option<Memory>) -> (CheckStatus, String) {
         return (CheckStatus::Pass, format!("{used_mib} of {limit_mib} MiB"));
     }
     let text = format!(
-        "{used_mib} of {limit_mib} MiB: at the limit, the signer is killed and started again. Raise the memory limit"
+        "{used_mib} of {limit_mib} MiB: at the limit, the signer is killed and restarted. Raise the memory \
+         limit"
     );
     (CheckStatus::Warn, text)
 }

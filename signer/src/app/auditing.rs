@@ -51,7 +51,8 @@ pub(crate) async fn keep_copies(
             tracing::info!("the copies of the audit log can be written again");
         }
         let last = copies.next() - 1;
-        concern.set(Some((CheckStatus::Pass, format!("the copies are complete up to entry {last}"))));
+        concern
+            .set(Some((CheckStatus::Pass, format!("the audit log copies are complete up to entry {last}"))));
         sleep(GATHER).await;
         if missing > 0 {
             continue;

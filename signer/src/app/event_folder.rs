@@ -16,14 +16,14 @@ const WHILE_FILES_WAIT: Duration = Duration::from_secs(5);
 pub(crate) async fn watch(mut folder: Folder, concern: Concern) {
     loop {
         let trouble = match folder.look().await {
-            Ok(waiting) => waiting
-                .first()
-                .map(|first| format!("files that wait: {}; the first is {first}", waiting.len())),
+            Ok(waiting) => {
+                waiting.first().map(|first| format!("files waiting: {}; the first is {first}", waiting.len()))
+            }
             Err(error) => Some(format!("could not use events.folder: {error}")),
         };
         let (verdict, pause) = match trouble {
             Some(trouble) => ((CheckStatus::Warn, trouble), WHILE_FILES_WAIT),
-            None => ((CheckStatus::Pass, "no file waits".to_owned()), EVERY),
+            None => ((CheckStatus::Pass, "no files are waiting".to_owned()), EVERY),
         };
         if verdict.0 == CheckStatus::Warn && concern.get().as_ref() != Some(&verdict) {
             tracing::warn!(trouble = verdict.1, "the folder of events needs a look");

@@ -31,7 +31,7 @@ pub fn run_process(config: Config, log: WatchedLog) -> ExitCode {
         Ok(Err(error)) => report(&error),
         // A panic has been printed where it happened.
         Err(_) => {
-            let error = RunError::Ended("the loop");
+            let error = RunError::Ended("the main loop");
             last_error::remember(&data_dir, error.kind());
             report(&error)
         }

@@ -56,7 +56,7 @@ impl Serving {
         let mut serving = Self { stop: watch::channel(()).0, servers: Tasks::default() };
         let listener = listen(config.admin.listen)?;
         let admin = serve_admin(listener, health, metrics, serving.told_to_stop());
-        serving.servers.spawn("the server of health and metrics", admin);
+        serving.servers.spawn("the health and metrics server", admin);
         Ok(serving)
     }
 
@@ -76,7 +76,7 @@ impl Serving {
         match socket::listen(&config.data_dir) {
             Ok(listener) => {
                 let commands = api.clone().serve_socket(listener, self.told_to_stop());
-                self.servers.spawn("the server of the commands", commands);
+                self.servers.spawn("the admin command socket server", commands);
             }
             // A member that cannot write here must not pass for healthy, or a wrong user would reach all members.
             Err(source) if Errno::from_io_error(&source) == Some(Errno::ACCESS) => {

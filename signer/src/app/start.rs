@@ -176,7 +176,7 @@ async fn assemble(
         witness(books.clone()),
     );
     let (submitting, work_off) = submitting(chain.submitter(), senders.outcomes);
-    tasks.spawn("the queue of transactions to submit", work_off);
+    tasks.spawn("the transaction submission queue", work_off);
 
     let settings = Settings { drop_gossip: gossip_is_dropped(), ..Settings::of(&config, &group, me) };
     let secret = transport_key.for_endpoint();
@@ -189,29 +189,28 @@ async fn assemble(
         None => policy::unsigned(policy_file.file(), Setting::of(&config, &group)),
     };
     let watched = policy::watch(policy_file, reader, senders.rules, checks.policy.clone(), metrics.clone());
-    tasks.spawn("the watch over the policy", watched);
+    tasks.spawn("the policy watcher", watched);
     let resources = resources::watch(config.data_dir.clone(), metrics.process.clone(), disk.clone());
-    tasks.spawn("the watch over memory and disk", resources);
+    tasks.spawn("the memory and disk monitor", resources);
     let (audited, newest_entry) = watch::channel(0);
     if let Some(copies) = Copies::of(&config, &store) {
         let writing = keep_copies(copies, newest_entry, checks.audit.clone(), metrics.clone());
-        tasks.spawn("the writer of the audit log's copies", writing);
+        tasks.spawn("the audit log writer", writing);
     }
     let (bookkeeping, keeping) = Bookkeeping::new(books, disk.clone(), metrics.clone());
-    tasks.spawn("the keeper of the books", keeping);
+    tasks.spawn("the ledger writer", keeping);
     let access = access(&config, &mut tasks, checks.tokens.clone(), &metrics);
     let access = if rules.signed.is_some() { Access::WithoutOrders(Box::new(access)) } else { access };
     let (newest, newest_rules) = watch::channel(rules.clone());
     let api = serving::api(&config, (&group, me), handle.clone(), &metrics, newest_rules, access)?;
     if let Some(events) = &config.events {
         let folder = Folder::new(events.folder.clone(), api.clone());
-        tasks
-            .spawn("the watch over the folder of events", event_folder::watch(folder, checks.folder.clone()));
+        tasks.spawn("the events.folder watcher", event_folder::watch(folder, checks.folder.clone()));
     }
     let tls = config.api.tls.as_ref().map(|files| {
         let watch = CertificateWatch::open(files, checks.certificate.clone(), metrics.clone());
         let newest = watch.newest();
-        tasks.spawn("the watch over the certificate", watch.run());
+        tasks.spawn("the certificate watcher", watch.run());
         newest
     });
     serving.open_api(&config, api, tls)?;
@@ -267,7 +266,7 @@ fn access(config: &Config, tasks: &mut Tasks, concern: Concern, metrics: &Metric
     };
     let watch = TokensWatch::open(file, &config.member, concern, metrics.clone());
     let newest = watch.newest();
-    tasks.spawn("the watch over the tokens", watch.run());
+    tasks.spawn("the tokens file watcher", watch.run());
     Access::Tokens(newest)
 }
 
@@ -323,7 +322,7 @@ impl Started {
         let Self { signer, arrivals, chain, serving, tasks, handle: _, gossip: _ } = self;
         let broken = tokio::select! {
             ended = signer.turn_until(stop, arrivals) => return Ok(ended?),
-            () = chain.ended() => "the watch over the kaspa node",
+            () = chain.ended() => "the Kaspa node watcher",
             name = serving.ended() => name,
             name = tasks.ended() => name,
         };

@@ -314,7 +314,7 @@ async fn a_server_that_breaks_ends_the_signer() {
     let error = ended.expect("it ends").unwrap_err();
     assert_eq!(
         (error.exit_code(), error.to_string().as_str()),
-        (EXIT_SOFTWARE, "what broke ended by itself")
+        (EXIT_SOFTWARE, "what broke exited unexpectedly")
     );
     started.shutdown().await;
 }

@@ -54,7 +54,7 @@ pub enum FilesError {
         source: io::Error,
     },
     /// Today's file could not be made or opened.
-    #[error("could not make an audit file in {}", dir.display())]
+    #[error("could not create an audit file in {}", dir.display())]
     Open {
         /// The folder of the daily files.
         dir: PathBuf,
@@ -78,7 +78,7 @@ pub enum FilesError {
         source: io::Error,
     },
     /// Only the reserve of the volume is free, so the lines wait in the store.
-    #[error("{room} on the volume of {}: the rest is kept for other things than audit files", dir.display())]
+    #[error("{room} on the disk of {}: the remaining space is reserved, so no audit files are written", dir.display())]
     Room {
         /// The folder of the daily files.
         dir: PathBuf,

@@ -29,7 +29,7 @@ pub enum StdoutError {
     #[error("could not write the audit log to standard output")]
     Write(#[source] io::Error),
     /// The lines are written, but the store did not record that. A restart may repeat them.
-    #[error("could not record how far the audit log is on standard output")]
+    #[error("could not record which audit entries have been written to standard output")]
     Mark(#[source] StoreError),
 }
 

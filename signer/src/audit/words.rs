@@ -45,15 +45,19 @@ fn told(fact: &AuditFact<'_>, members: &[String]) -> String {
                 Some(Verdict::Hold { denial, .. }) => format!("; held: {}", because(denial)),
                 Some(Verdict::Deny { denial }) => format!("; denied: {}", because(denial)),
             };
-            format!("event {} from {handle}: {}{verdict}", event.payment.event, asked(event))
+            format!("request {} from {handle}: {}{verdict}", event.payment.event, asked(event))
         }
         AuditFact::Refused { event, denial } => {
-            format!("refused event {}: {}; {}", event.payment.event, asked(event), because(denial))
+            format!("refused request {}: {}; {}", event.payment.event, asked(event), because(denial))
         }
         AuditFact::Approved { kind, events, proposal, promise, signed } => {
             let signed = if *signed { "approved and signed" } else { "approved" };
             let kind = purpose(Some(*kind));
-            format!("{signed} proposal {} as promise {promise}: {kind}{}", short(proposal), list(events))
+            format!(
+                "{signed} proposal {} (signing record {promise}): {kind}{}",
+                short(proposal),
+                list(events)
+            )
         }
         AuditFact::Signed { proposal } => format!("signed proposal {}", short(proposal)),
         AuditFact::Assembled { events, transaction, .. } => {
@@ -63,14 +67,16 @@ fn told(fact: &AuditFact<'_>, members: &[String]) -> String {
             format!("transaction {transaction} accepted at DAA score {daa_score}{}", list(events))
         }
         AuditFact::TakenBack { events, transaction } => {
-            format!("transaction {transaction} taken back by a reorganisation{}", list(events))
+            format!("transaction {transaction} reverted by a reorganisation{}", list(events))
         }
         AuditFact::Final { kind, events, transaction } => {
             format!("transaction {transaction} final: {}{}", purpose(*kind), list(events))
         }
-        AuditFact::Closed { event, denial } => format!("event {event} came to nothing: {}", because(denial)),
+        AuditFact::Closed { event, denial } => {
+            format!("request {event} closed without payment: {}", because(denial))
+        }
         AuditFact::Deposited { transaction, amount } => format!("{amount} received in {transaction}"),
-        AuditFact::Cancelled { event, by } => format!("event {event} cancelled by {by}"),
+        AuditFact::Cancelled { event, by } => format!("request {event} cancelled by {by}"),
         AuditFact::Halted { halt } => format!("halted ({}): {}", halt.cause.as_str(), halt.text),
         AuditFact::Intervened { intervention: done } => {
             format!("an administrator intervened ({:?}): {}; about: {}", done.kind, done.reason, done.about)
@@ -82,26 +88,30 @@ fn told(fact: &AuditFact<'_>, members: &[String]) -> String {
             format!("policy {policy} of owners {owners} signed by {}", signature.signed_by.join(", "))
         }
         AuditFact::BaselineMoved { hash } => {
-            format!("policy {} is the baseline: what it loosened is allowed", short(hash))
+            format!("policy {} is fully in effect: no timelock delays its looser rules", short(hash))
         }
         AuditFact::Ruled { by, hash, ruling } => match (ruling.says.reason(), ruling.says.event()) {
-            (Some(reason), Some(event)) => format!("{by} refused event {event} with stop {hash}: {reason}"),
-            (Some(reason), None) => format!("{by} froze the group with stop {hash}: {reason}"),
-            (None, event) => format!("{by} said yes to{}", list(event.as_slice())),
+            (Some(reason), Some(event)) => format!("{by} vetoed request {event} (veto {hash}): {reason}"),
+            (Some(reason), None) => format!("{by} froze the group (freeze {hash}): {reason}"),
+            (None, event) => format!("{by} approved{}", list(event.as_slice())),
         },
         AuditFact::PaymentsEnded => "the group moves to its successor: payments have ended".to_owned(),
-        AuditFact::PredecessorMoved => "every coin of the predecessor has moved here".to_owned(),
+        AuditFact::PredecessorMoved => "all of the predecessor's UTXOs have moved to this group".to_owned(),
         AuditFact::LogCut { member, had, has } => {
             let member = name(*member, members);
             format!(
-                "the audit log of {member} had entry {had}, but now it ends at entry {has} or has other entries"
+                "the audit log of {member} had entry {had}, but now ends at entry {has} or has different \
+                 entries"
             )
         }
         AuditFact::OwnLogCut { had, has } => {
-            format!("other members show that this log had another entry {had}; the newest one here was {has}")
+            format!(
+                "other members show that this log once had an entry {had} that it lacks now; its newest \
+                 entry was {has}"
+            )
         }
         AuditFact::RefusedMore { source, day: since, count } => {
-            format!("refused {count} more events of {} on {}", source.0, day(*since))
+            format!("refused {count} more requests from {} on {}", source.0, day(*since))
         }
     }
 }
@@ -121,7 +131,7 @@ fn source(SourceName(name): &SourceName, requests: Option<&RequestRules>) -> Str
 fn asked(event: &VerifiedEvent) -> String {
     let amount = event.payment.amount;
     let Ok(signed) = SignedRequest::decode(&event.evidence.bytes) else {
-        return format!("{amount}, asked by {} {}", event.source.0, event.memo).trim_end().to_owned();
+        return format!("{amount}, requested by {} {}", event.source.0, event.memo).trim_end().to_owned();
     };
     let approvers: Vec<&str> = signed.approvals.iter().map(|approval| approval.approver.as_str()).collect();
     let approved = if approvers.is_empty() { "nobody".to_owned() } else { approvers.join(", ") };
@@ -140,16 +150,16 @@ fn purpose(kind: Option<ProposalKind>) -> &'static str {
     match kind {
         Some(ProposalKind::Pay) => "pays",
         Some(ProposalKind::Void) => "voids",
-        Some(ProposalKind::Consolidate) => "makes one coin of many",
-        Some(ProposalKind::Sweep) => "sweeps coins",
-        Some(ProposalKind::Migrate) => "moves coins to the successor",
+        Some(ProposalKind::Consolidate) => "consolidates UTXOs",
+        Some(ProposalKind::Sweep) => "sweeps UTXOs",
+        Some(ProposalKind::Migrate) => "moves funds to the successor",
         None => "unknown kind",
     }
 }
 
 fn list(events: &[EventKey]) -> String {
     let keys: Vec<String> = events.iter().map(EventKey::to_string).collect();
-    if keys.is_empty() { String::new() } else { format!(" event {}", keys.join(", ")) }
+    if keys.is_empty() { String::new() } else { format!(" request {}", keys.join(", ")) }
 }
 
 fn name(member: MemberIndex, members: &[String]) -> String {

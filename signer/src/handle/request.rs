@@ -182,18 +182,18 @@ pub enum Submitted {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NoAnswer {
     /// Another try may work soon.
-    #[error("too many requests wait")]
+    #[error("too many requests are waiting")]
     Busy,
     /// The loop has closed its queue, or dropped the request without an answer.
     #[error("the signer is stopping")]
     Stopping,
     /// The loop may still take the request.
-    #[error("no answer within {} s", LOOP_TIMEOUT.as_secs())]
+    #[error("no response within {} s", LOOP_TIMEOUT.as_secs())]
     Late,
     /// The rest of the disk is kept for payments under way. The event was not taken.
-    #[error("the signer's disk is nearly full, so it takes no new events")]
+    #[error("the signer's disk is nearly full, so it accepts no new payment requests")]
     DiskNearlyFull,
     /// The event was not taken.
-    #[error("the group has moved to its successor, so it takes no new events")]
+    #[error("the group has moved to its successor, so it accepts no new payment requests")]
     Moved,
 }

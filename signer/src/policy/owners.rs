@@ -19,7 +19,7 @@ use crate::{
 };
 
 /// The name of the stored policy in errors.
-const STORED: &str = "the policy in the store";
+const STORED: &str = "the policy in the database";
 
 /// A member with a pinned key.
 #[derive(Clone)]
@@ -116,8 +116,9 @@ impl Pinned {
         let serial = signed.binding().serial;
         match last.filter(|last| last.hash != signed.hash() && last.serial >= serial) {
             Some(PolicySignature { serial: last, .. }) => {
-                let what =
-                    format!("{serial} is not after {last}: to go back, the owners sign the old rules again");
+                let what = format!(
+                    "{serial} is not after {last}: to roll back, the owners must sign the old rules again"
+                );
                 Err(problem(file, "text.serial", what))
             }
             None => Ok(signed),

@@ -25,7 +25,7 @@ pub(crate) fn read(policy_file: &Path) -> Result<Vec<SourceName>, ConfigError> {
 fn read_by_its_name(file: &Path) -> io::Result<Vec<u8>> {
     let target = fs::canonicalize(file)?;
     if target.file_name() != file.file_name() {
-        return Err(io::Error::other("it is a link to a file with another name"));
+        return Err(io::Error::other("it is a symbolic link to a file with a different name"));
     }
     let opened =
         rustix::fs::open(&target, OFlags::RDONLY | OFlags::NOFOLLOW | OFlags::CLOEXEC, Mode::empty())?;

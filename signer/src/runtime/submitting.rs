@@ -38,7 +38,8 @@ impl Submitting {
     /// Queues a transaction, or answers at once that there is no place for it.
     pub(crate) fn submit(&self, submission: Submission) -> Option<Input> {
         let refused = self.queue.try_send(submission).err()?.into_inner();
-        let outcome = SubmitOutcome::Unavailable("too many transactions wait".to_owned());
+        let outcome =
+            SubmitOutcome::Unavailable("too many transactions are waiting to be submitted".to_owned());
         Some(Input::Submitted { transaction: refused.id(), outcome })
     }
 }

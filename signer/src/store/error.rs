@@ -5,9 +5,10 @@ use std::path::{Path, PathBuf};
 use rocksdb::ErrorKind;
 use strum::IntoStaticStr;
 
-const LOST_VOLUME: &str = "Treat its volume as lost: keep a copy of the folder, and start the signer with the same keys on \
-    an empty volume (in Kubernetes, delete the member's claim and then its pod). It pays again after a quarantine. See \
-    \"A database is corrupt\" in the runbook";
+const LOST_VOLUME: &str = "\
+    Treat its data volume as lost: keep a copy of the directory, and start the signer with the same keys \
+    on an empty volume (on Kubernetes, delete the member's PVC and then its pod). The signer pays again \
+    after a quarantine. See \"A database is corrupt\" in the runbook";
 
 /// An error of the store.
 #[derive(Debug, thiserror::Error)]
@@ -15,7 +16,7 @@ const LOST_VOLUME: &str = "Treat its volume as lost: keep a copy of the folder, 
 #[strum(serialize_all = "snake_case")]
 pub enum StoreError {
     /// The store's folder could not be made.
-    #[error("could not make the folder {}", dir.display())]
+    #[error("could not create the directory {}", dir.display())]
     Folder {
         /// The folder of the store.
         dir: PathBuf,
@@ -23,25 +24,25 @@ pub enum StoreError {
         source: std::io::Error,
     },
     /// RocksDB could not take the store's lock file.
-    #[error("the store in {} is in use by another process: a store is for one signer only", dir.display())]
+    #[error("the database in {} is in use by another process: each signer needs its own database", dir.display())]
     InUse {
         /// The folder of the store.
         dir: PathBuf,
     },
     /// A reader found no store. Only opening for writing makes a new one.
-    #[error("there is no store in {}", dir.display())]
+    #[error("there is no database in {}", dir.display())]
     Missing {
         /// The folder in which the reader looked.
         dir: PathBuf,
     },
     /// The running signer changed the store's files each time a reader tried to open them.
-    #[error("the signer is rewriting its store in {}: try again", dir.display())]
+    #[error("the signer is rewriting its database in {}: try again", dir.display())]
     Busy {
         /// The folder of the store.
         dir: PathBuf,
     },
     /// RocksDB did not open the store, and no other variant names the cause.
-    #[error("could not open the store in {}", dir.display())]
+    #[error("could not open the database in {}", dir.display())]
     Open {
         /// The folder of the store.
         dir: PathBuf,
@@ -49,7 +50,7 @@ pub enum StoreError {
         source: rocksdb::Error,
     },
     /// A file of the store is corrupt or gone. Another try does not help.
-    #[error("the store in {} is damaged. {LOST_VOLUME}. The damage", dir.display())]
+    #[error("the database in {} is damaged. {LOST_VOLUME}. Cause", dir.display())]
     Damaged {
         /// The folder of the store.
         dir: PathBuf,
@@ -57,7 +58,8 @@ pub enum StoreError {
         source: rocksdb::Error,
     },
     /// A newer program wrote the store.
-    #[error("the store in {} has schema {found}, and this program knows up to {known}: use a newer program", dir.display())]
+    #[error("the database in {} has schema {found}, but this version supports only up to {known}: use a newer \
+         version of igra-signer", dir.display())]
     NewerSchema {
         /// The folder of the store.
         dir: PathBuf,
@@ -68,8 +70,8 @@ pub enum StoreError {
     },
     /// The store belongs to another network, group or member, or to a group with another predecessor.
     #[error(
-        "the store in {} belongs to {what} {found}, and this signer is configured for {what} {expected}: use the store of this \
-         {what}, or an empty volume if it has none yet",
+        "the database in {} belongs to {what} {found}, but this signer is configured for {what} {expected}: \
+         use the matching database, or an empty data volume if there is none yet",
         dir.display()
     )]
     #[strum(serialize = "other_store")]
@@ -85,8 +87,8 @@ pub enum StoreError {
     },
     /// The quorum, a depth or the dust limit differs from the one that the store was made with.
     #[error(
-        "the store in {} was made with {field} {found}, and the configuration says {expected}: it cannot change in a \
-         group that has promised anything",
+        "the database in {} was created with {field} {found}, but the configuration says {expected}: this \
+         setting cannot change once the group has approved or signed anything",
         dir.display()
     )]
     #[strum(serialize = "other_terms")]
@@ -101,7 +103,8 @@ pub enum StoreError {
         expected: u64,
     },
     /// The store's schema or identity is missing, or cannot be parsed.
-    #[error("the store in {} does not say whose it is. If this folder was the signer's store, it is damaged. {LOST_VOLUME}", dir.display())]
+    #[error("the database in {} does not record which member it belongs to. If this directory was the signer's \
+         database, it is damaged. {LOST_VOLUME}", dir.display())]
     Nameless {
         /// The folder of the store.
         dir: PathBuf,
@@ -123,13 +126,14 @@ pub enum StoreError {
         source: std::io::Error,
     },
     /// The folder for a backup exists already, is inside the store, or has no name.
-    #[error("cannot make a backup in {}: name a folder that does not exist yet and is not in the store", dir.display())]
+    #[error("cannot create a backup in {}: specify a directory that does not exist yet and is outside the \
+         database directory", dir.display())]
     NoPlace {
         /// The folder that the caller named.
         dir: PathBuf,
     },
     /// A file operation failed while a backup was made.
-    #[error("could not make the backup {}", dir.display())]
+    #[error("could not create the backup {}", dir.display())]
     Copy {
         /// The folder of the backup.
         dir: PathBuf,
@@ -137,13 +141,13 @@ pub enum StoreError {
         source: std::io::Error,
     },
     /// RocksDB failed to read from the open store.
-    #[error("could not read the store")]
+    #[error("could not read the database")]
     Read(#[source] rocksdb::Error),
     /// RocksDB failed to write or to sync. The data may or may not be on the disk.
-    #[error("could not write to the store")]
+    #[error("could not write to the database")]
     Write(#[source] rocksdb::Error),
     /// The health check found that RocksDB has stopped all writes, so a write would wait without end.
-    #[error("the store takes no writes after an error of its disk")]
+    #[error("the database has stopped accepting writes after a disk error")]
     Stopped,
     /// The blocking task that worked on the store panicked or was cancelled. Its result is unknown.
     #[error("the write was interrupted")]

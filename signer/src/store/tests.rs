@@ -175,7 +175,7 @@ fn a_store_made_with_other_terms_is_refused_by_field_old_and_new() {
         let error = Store::open(folder.path(), &other).err().unwrap();
         assert!(error.is_configuration());
         let told = error.to_string();
-        assert!(told.contains(&format!("{field} {old}, and the configuration says {new}")), "{told}");
+        assert!(told.contains(&format!("{field} {old}, but the configuration says {new}")), "{told}");
     }
     Store::open(folder.path(), &identity()).unwrap();
 }

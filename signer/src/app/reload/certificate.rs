@@ -55,7 +55,7 @@ impl CertificateWatch {
             Ok(certificate) => {
                 self.metrics.process.certificate_ends(certificate.ends);
                 self.newest.send_replace(Some(certificate));
-                self.concern.set(Some((CheckStatus::Pass, "as in its files".to_owned())));
+                self.concern.set(Some((CheckStatus::Pass, "loaded from the configured files".to_owned())));
                 tracing::info!("took the certificate");
             }
             Err(error) => {
