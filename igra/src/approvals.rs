@@ -27,7 +27,7 @@ use crate::{
 /// Where the group's public keys are.
 #[derive(Args, Debug)]
 pub struct GroupFile {
-    /// The SignerGroup, or a member's config.yaml. It is needed without Kubernetes
+    /// The SignerGroup manifest, or a member's config.yaml. Required without Kubernetes
     #[arg(long, value_name = "FILE")]
     pub config: Option<PathBuf>,
 }
@@ -51,7 +51,7 @@ impl Contact {
         let reached = target.in_cluster().await?;
         let group = known.or_else(|| group_of(&reached.group.spec));
         let group =
-            group.context("the SignerGroup is not valid: name an earlier copy of it with --config")?;
+            group.context("the SignerGroup is not valid: pass an earlier copy of it with --config")?;
         // A ruling needs no token, so a guardian without one can still stop the group.
         let token = reached.access.token().unwrap_or_default();
         let signers = reached.signers(&reached.local(), &token);
@@ -59,8 +59,9 @@ impl Contact {
     }
 
     fn sign(&self, says: Says, file: &KeyFile) -> Result<Ruling> {
-        let key = Credentials::key(self.access.as_ref(), file)?
-            .context("you have no approver key for this group here: name its file with --key")?;
+        let key = Credentials::key(self.access.as_ref(), file)?.context(
+            "you have no approver key for this group on this machine: pass the key file with --key",
+        )?;
         Ok(Ruling { public_key: key.public_key(), signature: key.sign(&says.hash(self.group.id()).0), says })
     }
 
@@ -75,7 +76,7 @@ impl Contact {
             }
         }
         if taken.is_empty() {
-            bail!("no member has taken it\n{}", refusals.join("\n"));
+            bail!("no member accepted the approval, veto or freeze\n{}", refusals.join("\n"));
         }
         refusals.into_iter().for_each(|refusal| progress.warn(refusal));
         Ok(taken)

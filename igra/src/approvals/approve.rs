@@ -23,17 +23,19 @@ impl Contact {
         let payload = payload(&event, key, self.group.network())?;
         eprintln!("{}", summary(&event));
         eprintln!(
-            "from {}, asked by the source {}",
+            "from {}, requested by the source {}",
             self.group.wallet().address(),
             visible(event.source.as_ref().map_or("?", |source| &source.0))
         );
         if let Some(deadline) = event.own_deadline {
             eprintln!("valid until {}", time(deadline.0));
         }
-        eprintln!("You sign the address and the amount. A name or a memo is only somebody's word.");
-        confirm::ask("Say yes to this payment?", is_agreed)?;
+        eprintln!(
+            "You are approving the address and the amount. A name or a memo is only an unverified claim."
+        );
+        confirm::ask("Approve this payment?", is_agreed)?;
         let ruling = self.sign(Says::Yes { event: key, payload }, file)?;
-        progress.done(format!("{} took your yes", self.send(&ruling, &progress).await?.join(", ")));
+        progress.done(format!("{} accepted your approval", self.send(&ruling, &progress).await?.join(", ")));
         if let Ok(event) = first_answer(&mut self.signers, route, &()).await {
             println!("{}", visible(event.why()));
         }
@@ -43,7 +45,7 @@ impl Contact {
 
 /// The hash to sign, computed from what is shown. The member's own hash is never signed.
 fn payload(event: &EventAnswer, key: EventKey, network: Network) -> Result<PayloadHash> {
-    let over = || format!("it does not wait for anybody: {}", event.why());
+    let over = || format!("the payment is not waiting for approval: {}", event.why());
     let (source, recipient) = event.source.clone().zip(event.recipient.clone()).with_context(over)?;
     let amount = event.amount_sompi.with_context(over)?.0;
     let script = Script::of_address(network, &recipient)?;
@@ -60,7 +62,7 @@ fn payload(event: &EventAnswer, key: EventKey, network: Network) -> Result<Paylo
             };
             ensure!(
                 request.event_key(network) == key,
-                "the member shows the id of another event: do not trust it"
+                "the member reports an id that does not match the event key: do not trust this member"
             );
             request.payload_hash(&script)
         }
@@ -69,7 +71,7 @@ fn payload(event: &EventAnswer, key: EventKey, network: Network) -> Result<Paylo
     };
     ensure!(
         event.payload_hash == Some(payload),
-        "the member shows another payment than it holds: do not trust it"
+        "the member reports details that do not match the payment that it holds: do not trust this member"
     );
     Ok(payload)
 }

@@ -44,12 +44,12 @@ impl Contact {
     pub async fn stops(&mut self, since: UnixSeconds, own: Option<&Ruling>) -> Result<Vec<Stop>> {
         let asked = self.signers.iter_mut().map(async |signer| {
             let answer = timeout(PATIENCE, shown_by(signer, own)).await;
-            answer.with_context(|| format!("{} does not answer", signer.member))?
+            answer.with_context(|| format!("{} does not respond", signer.member))?
         });
         let (shown, mut errors): (Vec<_>, Vec<_>) =
             join_all(asked).await.into_iter().partition(Result::is_ok);
         if shown.is_empty() {
-            errors.pop().context("the group has no members here")??;
+            errors.pop().context("the group has no members in this cluster")??;
         }
         Ok(stops(shown.into_iter().flatten().collect(), &self.group, since))
     }
@@ -102,11 +102,16 @@ impl Stop {
     pub fn standing(&self) -> String {
         let members = Vec::from_iter(self.members.iter().map(String::as_str)).join(", ");
         match (self.sure, self.members.is_empty()) {
-            (true, _) => format!("it is sure: {members} have it, and the others cannot pay alone"),
+            (true, _) => format!(
+                "the veto or freeze is binding: it is confirmed by {members}, so the other members cannot pay"
+            ),
             (false, false) => {
-                format!("it is NOT sure: it is confirmed only by {members}, so the others can still pay")
+                format!(
+                    "the veto or freeze is NOT binding: it is confirmed only by {members}, so the other \
+                     members can still pay"
+                )
             }
-            (false, true) => "it is NOT sure: no member confirms it".to_owned(),
+            (false, true) => "the veto or freeze is NOT binding: no member confirms it".to_owned(),
         }
     }
 }

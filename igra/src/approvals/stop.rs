@@ -20,14 +20,14 @@ use crate::{
 const EVERY: Duration = Duration::from_millis(250);
 #[derive(Args, Debug)]
 pub struct StopFlags {
-    /// Why; it is kept forever
+    /// The reason for the veto or freeze; it is recorded permanently
     #[arg(long, value_name = "TEXT")]
     reason: String,
     #[command(flatten)]
     group_file: GroupFile,
     #[command(flatten)]
     key_file: KeyFile,
-    /// How long to wait until enough members have the stop
+    /// How long to wait until the veto or freeze is binding
     #[arg(long, value_name = "TIME", default_value = "15s")]
     timeout: humantime::Duration,
     #[arg(long, value_enum, default_value_t)]
@@ -49,21 +49,26 @@ impl StopFlags {
         progress: &Progress,
     ) -> Result<Stop> {
         let says = Says::Stop { time: UnixSeconds(now()), reason: self.reason.clone(), event };
-        ensure!(says.is_well_formed(), "a reason has from 1 to {MAX_REASON_BYTES} bytes, in one line");
+        ensure!(says.is_well_formed(), "--reason must be a single line of 1 to {MAX_REASON_BYTES} bytes");
         let ruling = contact.sign(says, &self.key_file)?;
         let hash = ruling.says.hash(contact.group.id());
-        progress.done(format!("{} took the stop {hash}", contact.send(&ruling, progress).await?.join(", ")));
+        progress.done(format!(
+            "{} accepted the veto or freeze {hash}",
+            contact.send(&ruling, progress).await?.join(", ")
+        ));
         let began = Instant::now();
         let stop = loop {
-            let stops = contact
-                .stops(UnixSeconds(0), Some(&ruling))
-                .await
-                .context("could not see whether the stop is sure; that needs a token or a correct clock")?;
+            let stops = contact.stops(UnixSeconds(0), Some(&ruling)).await.context(
+                "could not check whether the veto or freeze is binding; the check needs a token or a \
+                 correct clock",
+            )?;
             let stop = stops
                 .into_iter()
                 .find(|stop| stop.hash == hash && stop.ruling.public_key == ruling.public_key);
             if stop.as_ref().is_some_and(|stop| stop.sure) || began.elapsed() > *self.timeout {
-                break stop.context("no member shows the stop: has the payment ended, or expired?")?;
+                break stop.context(
+                    "no member reports the veto or freeze: the payment may already have finished or expired",
+                )?;
             }
             progress.doing("waiting for the other members");
             tokio::time::sleep(EVERY).await;
@@ -71,7 +76,8 @@ impl StopFlags {
         if self.output == Output::Json {
             println!("{}", json!(stop));
         }
-        let advice = "Run this again with other members, or let their administrators halt them";
+        let advice =
+            "Run this command again against the other members, or ask their administrators to halt them";
         ensure!(stop.sure, "{}. {advice}", stop.standing());
         Ok(stop)
     }
@@ -82,7 +88,7 @@ impl StopFlags {
             let all = contact.stops(UnixSeconds(0), Some(&stop.ruling)).await.unwrap_or_default();
             let same = all.iter().filter(|other| other.ruling.says.event() == stop.ruling.says.event());
             let hashes = BTreeSet::from_iter(same.chain([stop]).map(|stop| stop.hash));
-            println!("To end it, the policy needs:\n  lifted: {}", json!(hashes));
+            println!("To lift the veto or freeze, add this to the policy:\n  lifted: {}", json!(hashes));
         }
         Ok(())
     }

@@ -34,23 +34,24 @@ pub const EXAMPLES: &str = "Examples:
   igra approve --event 4f0c…
   igra approve --event 4f0c… --url https://alpha.example.org --config group.yaml --access anna
 
-`igra pay` writes such a file if the policy asks for several approvers. With --key, only the file is signed: that needs
-no cluster and no token. `igra held` shows the events that wait for a yes. The command shows the payment and asks before it signs.";
+`igra pay` writes a request file if the policy requires several approvers. With --key, the command only signs the file,
+which needs no cluster and no token. `igra held` lists the payments that are waiting for approval, with their event
+keys. The command shows the payment and asks for confirmation before it signs.";
 
 #[derive(Args, Debug)]
 pub struct Approve {
-    /// The request in JSON, or a PaymentRequest
+    /// The payment request to sign: a JSON file or a PaymentRequest manifest
     #[arg(value_name = "FILE", required_unless_present = "event")]
     request: Option<PathBuf>,
-    /// Say yes to this held payment instead; repeat it for more
+    /// Instead of signing a file, approve the held payment with this event key; can be repeated
     #[arg(long, value_name = "EVENT", conflicts_with_all = ["request", "source", "policy", "name"])]
     event: Vec<EventKey>,
-    /// With --key: your name in the policy. Without it, the next `igra approve` that has the policy fills it in
+    /// With --key: your name in the policy. If omitted, the next `igra approve` with access to the policy fills it in
     #[arg(long, value_name = "NAME", requires = "key")]
     name: Option<String>,
     #[command(flatten)]
     group_file: GroupFile,
-    /// Sign without asking first
+    /// Sign without asking for confirmation
     #[arg(long)]
     yes: bool,
     /// How long to wait until the payment is settled; 0s does not wait
@@ -92,9 +93,9 @@ impl Approve {
         let (signed, needed, file) = (asked.json.approvals.len(), payer.source.needed, asked.file.display());
         match &asked.resource {
             _ if signed < needed => {
-                println!("{signed} of {needed} approvers have signed. Send {file} to the next one.")
+                println!("{signed} of {needed} approvers have signed. Send {file} to the next approver.")
             }
-            Some(_) => println!("It has enough signatures. To pay it: kubectl apply -f {file}"),
+            Some(_) => println!("The request has enough signatures. To pay it: kubectl apply -f {file}"),
             None => self.pay(&asked.json, &mut payer).await?,
         }
         Ok(())
@@ -104,19 +105,20 @@ impl Approve {
     fn sign_alone(&self, asked: &mut RequestFile, key: &Path) -> Result<()> {
         ensure!(
             !self.from.target.urls.are_given(),
-            "with --key only the file is signed: leave --url out, or use --access"
+            "with --key, the command only signs the file: omit --url, or use --access instead of --key"
         );
         let known = self.group_file.config.as_deref().map(group_file::read).transpose()?;
         let known = known.map(|(group, _)| (group.network(), group.id()));
         let (network, group) = match &asked.resource {
             None => asked.json.signed_for()?,
             Some(_) => known.filter(|_| self.name.is_some()).context(
-                "a PaymentRequest does not say for which wallet it is: add --config with the SignerGroup, and your --name",
+                "a PaymentRequest does not identify its wallet: pass the SignerGroup with --config, and \
+                 your name with --name",
             )?,
         };
         ensure!(
             known.is_none_or(|known| known == (network, group)),
-            "this is a request to another group than --config"
+            "this request is for a different group than the one in --config"
         );
         let request = asked.json.request()?;
         request.check(network)?;
@@ -133,12 +135,12 @@ impl Approve {
         asked.json.approvals.retain(|other| !is_mine(other));
         ensure!(
             asked.json.approvals.iter().all(|other| other.approver != approver),
-            "another key has signed as {approver}: check your --key and --name, or leave --name out"
+            "another key has signed as {approver}: check your --key and --name, or omit --name"
         );
         asked.json.approvals.push(ApprovalJson { approver, signature: hex::encode(key.sign(&hash)) });
         asked.save()?;
         println!(
-            "Signed. Send {0} to the next approver, or to the person who asked: igra approve {0}",
+            "Signed. Send {0} to the next approver, or to the requester, who runs: igra approve {0}",
             asked.file.display()
         );
         Ok(())
@@ -148,18 +150,18 @@ impl Approve {
         let (request, group) = (asked.json.request()?, payer.group.clone());
         if let Some(PaymentRequest { metadata, spec, .. }) = &asked.resource {
             let namespace =
-                payer.namespace.as_ref().context("a PaymentRequest needs Kubernetes: leave --url out")?;
+                payer.namespace.as_ref().context("a PaymentRequest needs Kubernetes: omit --url")?;
             let is_same = spec.group_ref.name == group
                 && metadata.namespace.as_ref().is_none_or(|its| its == namespace);
-            ensure!(is_same, "this is a request to another group than {group} in namespace {namespace}");
+            ensure!(is_same, "this request is not for the group {group} in namespace {namespace}");
         } else {
             let is_same = asked.json.signed_for()? == (payer.wallet.network, payer.wallet.group);
-            ensure!(is_same, "this is a request to another group than {group}");
+            ensure!(is_same, "this request is not for the group {group}");
             known_ids::ask_all(payer, &request.source, &request.id).await?;
         }
         ensure!(
             request.source == payer.source.name,
-            "this is a request of the source {:?}: use --source",
+            "this request belongs to the source {:?}: select that source with --source",
             request.source
         );
         request.check(payer.wallet.network)?;
@@ -168,8 +170,10 @@ impl Approve {
         }
         self.ask(&request, &group, payer.rules.policy.destinations.name_of(&request.recipient))?;
         for name in payer.source.name_signatures(&payer.rules, payer.wallet, &mut asked.json)? {
-            Progress::new()
-                .warn(format!("the signature of {name:?} is removed: no approver of this source made it"));
+            Progress::new().warn(format!(
+                "the signature of {name:?} was removed: it is not a valid signature by any approver \
+                 of this source"
+            ));
         }
         payer.source.add_signature(payer.wallet, &mut asked.json)?;
         asked.save()
@@ -181,7 +185,10 @@ impl Approve {
         eprintln!("source {}, id {:?}, memo {:?}", request.source, request.id, request.memo);
         if let Some(deadline) = request.deadline {
             let deadline = Timestamp::from_second(deadline.try_into()?)?;
-            ensure!(deadline > Timestamp::now(), "this request expired at {deadline}: ask for a new one");
+            ensure!(
+                deadline > Timestamp::now(),
+                "this request expired at {deadline}: ask the requester for a new one"
+            );
             eprintln!("valid until {deadline}");
         }
         confirm::ask("Sign this payment?", self.yes)

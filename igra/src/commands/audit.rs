@@ -21,26 +21,26 @@ pub const EXAMPLES: &str = "Examples:
   igra audit --payment invoice-17
   igra audit --member alpha --output json > audit-alpha.jsonl
 
-Each member has its own log, with every fact about money that it has learnt.";
+Each member keeps its own audit log, which records everything that the member has learnt about payments and funds.";
 
 #[derive(Args, Debug)]
 pub struct Audit {
-    /// Show only what was written within this time: 15m, 1h, 7days
+    /// Show only entries newer than this, for example 15m, 1h or 7days
     #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration)]
     since: Option<Duration>,
-    /// Show only what concerns this payment: its id, or the key of its event
+    /// Show only the entries for this payment, specified by its id or its event key
     #[arg(long, value_name = "PAYMENT")]
     payment: Option<String>,
-    /// The source of that payment [default: the one that has the id]
+    /// The source of the payment [default: the source that has the id]
     #[arg(long, value_name = "NAME", requires = "payment")]
     source: Option<String>,
-    /// That payment is given by the key of its event
+    /// Treat the value of --payment as an event key
     #[arg(long, requires = "payment", conflicts_with = "source")]
     key: bool,
-    /// Show the log of this member [default: the first one that answers]
+    /// Show the log of this member [default: the first member that responds]
     #[arg(long, value_name = "NAME")]
     member: Option<String>,
-    /// With json, one object a line
+    /// The output format; json prints one object per line
     #[arg(long, value_enum, default_value_t)]
     output: Output,
     #[command(flatten)]
@@ -65,7 +65,7 @@ impl Audit {
         }
         let mut page = match first_answer(signers, routes::AUDIT, &query).await {
             Err(error) if is_refusal(&error, ErrorCode::NotFound) => {
-                bail!("the signers are too old for this: upgrade the group")
+                bail!("the signers' version is too old for `igra audit`: upgrade the group")
             }
             page => page?,
         };

@@ -16,7 +16,7 @@ pub const EXAMPLES: &str = "Examples:
 
 #[derive(Args, Debug)]
 pub struct Budget {
-    /// Ask this member [default: the first one that answers]
+    /// Query this member [default: the first member that responds]
     #[arg(long, value_name = "NAME")]
     member: Option<String>,
     #[arg(long, value_enum, default_value_t)]
@@ -32,7 +32,7 @@ impl Budget {
         match self.output {
             Output::Json => println!("{}", answer.json),
             Output::Text if answer.typed.budgets.is_empty() => {
-                println!("No volume of the policy counts anything.")
+                println!("There are no spending limits (`volumes`) to show.")
             }
             Output::Text => {
                 answer.typed.budgets.iter().for_each(|budget| println!("{}", visible(&describe(budget))))
@@ -45,6 +45,6 @@ impl Budget {
 fn describe(budget: &igra_api::Budget) -> String {
     let igra_api::Budget { rule, free_sompi: free, limit_sompi: limit, .. } = budget;
     let of = budget.source.as_ref().or(budget.destination.as_ref()).map(|of| format!(" ({of})"));
-    let more = budget.frees_at.map(|at| format!(", and more from {}", time(at.0)));
+    let more = budget.frees_at.map(|at| format!(", more becomes available at {}", time(at.0)));
     format!("{rule}{}: {free} of {limit} left{}", of.unwrap_or_default(), more.unwrap_or_default())
 }

@@ -18,12 +18,12 @@ pub const EXAMPLES: &str = "Examples:
   igra cancel invoice-17 --reason \"unknown invoice\" --sign-with anna.key
   igra cancel invoice-17 --reason mistake --url alpha=https://alpha:8080 --url beta=https://beta:8080 --access anna
 
-A cancel ends in a void: a transaction that marks the request as never to be paid. Until the void is final, a payment that
-members have signed may still go through. `igra pay --replaces` waits for that before it sends a new request.
-With --source or --key, it also cancels a payment that no member knows yet.
+A cancel results in a void: a transaction that marks the request as never to be paid. Until the void is final, a payment
+that members have already signed may still go through. `igra pay --replaces` waits until the void is final before it
+sends a new request. With --source or --key, you can also cancel a payment that no member knows yet.
 
-You can cancel a request that you have signed. For any other you need admin tokens (`igra access --admin`). With owners,
-the policy must name your key under `administrators` instead.";
+You can cancel a request that you have signed. For any other request, you need admin tokens (`igra access --admin`).
+If the group has owners, the policy must list your key under `administrators` instead.";
 
 #[derive(Args, Debug)]
 // `--key` says that the payment is given by its key.
@@ -31,13 +31,13 @@ the policy must name your key under `administrators` instead.";
 pub struct Cancel {
     #[command(flatten)]
     which: Which,
-    /// Why; it is kept forever
+    /// The reason for the cancel; it is recorded permanently
     #[arg(long, value_name = "TEXT")]
     reason: String,
-    /// Give the order only to this member; repeat it for more [default: all of this cluster, or all URLs]
+    /// Send the command only to this member; can be repeated [default: all members in this cluster, or all URLs]
     #[arg(long, value_name = "NAME")]
     member: Vec<String>,
-    /// Do not ask before cancelling a payment that no member knows
+    /// Do not ask for confirmation before cancelling a payment that no member knows
     #[arg(long)]
     yes: bool,
     #[command(flatten)]
@@ -61,15 +61,16 @@ impl Cancel {
                 let other = Payment::ask(event_key(group.wallet.network, source, id), None, signers).await;
                 if other.events().any(|event| event.state != SessionState::Void) {
                     progress.warn(format!(
-                        "the source {source} has the id {id}, and this cancel does not affect it there. Before you give \
-                         the payment a new id, see igra why {id} --source {source}"
+                        "the source {source} has the id {id}, and this cancel does not affect that \
+                         request. Before you give the payment a new id, see igra why {id} --source \
+                         {source}"
                     ));
                 }
             }
             progress.warn(
-                "no member that answers knows this payment, so a wrong id or source would not be noticed",
+                "none of the responding members knows this payment, so a wrong id or source would go unnoticed",
             );
-            confirm::ask("Forbid it for ever?", self.yes)?;
+            confirm::ask("Cancel this payment permanently?", self.yes)?;
         }
         ensure_unpaid(&payment)?;
         // A member that does not know the event must not take it later.
@@ -92,13 +93,14 @@ impl Cancel {
                 None => "the successor's --url".to_owned(),
             };
             bail!(
-                "the group is moving or has moved, and its successor may pay it: run this command with {successor}"
+                "the group is moving or has moved, and its successor may pay the request: run this \
+                 command with {successor}"
             );
         }
         let mut failures = Failures::default();
         for (signer, answer) in signers.iter().zip(answers) {
             match answer {
-                Ok(()) => progress.done(format!("{} has the order", signer.member)),
+                Ok(()) => progress.done(format!("{} accepted the cancel", signer.member)),
                 Err(error) => failures.add(&signer.member, error, &progress),
             }
         }
@@ -107,17 +109,23 @@ impl Cancel {
         ensure_unpaid(&payment)?;
         let is_void = payment.events().any(|event| event.state == SessionState::Void);
         if !is_void {
-            group.warn_of_others(&progress, "may still pay it");
-            progress.warn("it is not void yet, and may still be paid. To send it under a new id, use igra pay --replaces");
+            group.warn_of_others(&progress, "may still pay the request");
+            progress.warn(
+                "the request is not void yet, and may still be paid. To send it under a new id, use igra \
+                 pay --replaces",
+            );
         }
-        failures.check("did not cancel it")?;
+        failures.check("did not cancel the request")?;
         if is_void { Ok(()) } else { group.check_all_reached(&self.member) }
     }
 }
 
 fn ensure_unpaid(payment: &Payment) -> Result<()> {
     match payment.events().find(|event| is_done(event.state)) {
-        Some(paid) => bail!("it is too late: it is paid, by the transaction {}", transaction_of(paid)),
+        Some(paid) => bail!(
+            "it is too late to cancel: the request was paid by the transaction {}",
+            transaction_of(paid)
+        ),
         None => Ok(()),
     }
 }

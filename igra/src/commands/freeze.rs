@@ -9,8 +9,9 @@ pub const EXAMPLES: &str = "Examples:
   igra freeze --reason \"the desk's laptop was stolen\"
   igra freeze --reason stolen --url https://alpha.example.org --config group.yaml --access anna
 
-The policy must name you under `guardians`. The members then sign no payment and no move of the coins. What any of them has
-signed already may still be paid. It ends when a policy lists the stop's hash under `lifted`. The command fails unless the stop is sure.";
+The policy must list you under `guardians`. During a freeze, the members sign no payments and no move of the funds to a
+successor. A payment that any member has already signed may still go through. The freeze ends when a policy lists its
+hash under `lifted`. The command fails unless the freeze is binding: so many members have it that the others cannot pay.";
 
 #[derive(Args, Debug)]
 pub struct Freeze {
@@ -23,8 +24,10 @@ impl Freeze {
         let (mut contact, progress) = self.stop.open().await?;
         let stop = self.stop.give(&mut contact, None, &progress).await?;
         if stop.members.len() < contact.group.members().len() {
-            progress
-                .warn("a member that lacks the stop can complete a payment that others had signed before");
+            progress.warn(
+                "a member that has not received the freeze can still complete a payment that other \
+                 members signed earlier",
+            );
         }
         self.stop.report(&mut contact, &stop, &progress).await
     }

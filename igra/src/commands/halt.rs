@@ -18,15 +18,15 @@ pub const EXAMPLES: &str = "Examples:
   igra halt --reason \"the desk's laptop was stolen\"
   igra halt --reason stolen --url https://treasury.example.org --access anna
 
-A halted member signs nothing more, even after a restart. Payments that were signed before may still go through. `igra resume` lets
-the members go on. With --namespace and no name, the command halts every group in that namespace.";
+A halted member signs nothing, even after a restart, until `igra resume` clears the halt. Payments that were signed
+earlier may still go through. With --namespace and no group name, the command halts every group in that namespace.";
 
 #[derive(Args, Debug)]
 pub struct Halt {
     /// The group, instead of --group
     #[arg(value_name = "GROUP", conflicts_with_all = ["group", "url"])]
     name: Option<String>,
-    /// Why; it is kept forever, after the name of your token
+    /// The reason for the halt; it is recorded permanently, prefixed with the name of your token
     #[arg(long, value_name = "TEXT")]
     reason: String,
     #[command(flatten)]
@@ -63,13 +63,16 @@ impl Halt {
         let (_, running) = self.halt_each(signers, &of_group).await;
         reached.warn_of_remote_members(&progress, "is not halted");
         let successor = reached.successor().await.filter(|name| !all.contains(name)).map(|name| {
-            format!("the successor is not halted, and pays once the coins have moved: run this command with --group {name}")
+            format!(
+                "the successor is not halted, and will pay once the funds have moved: run this command \
+                 with --group {name}"
+            )
         });
         if !running.is_empty() {
             successor.iter().for_each(|words| progress.warn(words));
             bail!(
-                "{} may still sign. To stop every member in any case: kubectl patch signergroup {} -n {} --type merge \
-                 --patch '{{\"spec\": {{\"suspend\": true}}}}'",
+                "{} may still sign. To stop every member regardless, suspend the group: kubectl patch \
+                 signergroup {} -n {} --type merge --patch '{{\"spec\": {{\"suspend\": true}}}}'",
                 running.join(", "),
                 reached.group.name_any(),
                 reached.cluster.namespace
@@ -80,7 +83,10 @@ impl Halt {
 
     async fn halt_at_urls(&self) -> Result<()> {
         let urls = &self.target.urls;
-        ensure!(self.target.group.is_none(), "--group names a group in a cluster: leave it out with --url");
+        ensure!(
+            self.target.group.is_none(),
+            "--group names a group in a cluster: omit it when you use --url"
+        );
         let token = match urls.access().filter(Credentials::has_halt_token) {
             Some(access) => Some(access.halt_token()?),
             None => urls.token()?,
@@ -91,15 +97,18 @@ impl Halt {
         if members.is_empty() && !halted.is_empty() {
             let mut readers = urls.signers(&urls.token().unwrap_or_default()).await;
             let group = first_answer(&mut readers, routes::GROUP, &()).await;
-            let group = group
-                .context("could not read which members there are: those not named above may still sign")?;
+            let group = group.context(
+                "could not read the list of members: any member that is not shown as halted above \
+                 may still sign",
+            )?;
             members.extend(group.members.into_iter().map(|member| member.name));
         }
         members.retain(|member| halted.iter().all(|answer| answer.member != *member));
         members.extend(failed);
         ensure!(
             members.is_empty(),
-            "{} may still sign. Give each one a --url of its own, run `igra-signer halt` on its machine, or stop it",
+            "{} may still sign. For each of these members, pass its own --url, run `igra-signer halt` on \
+             its host, or stop its signer",
             Vec::from_iter(members).join(", ")
         );
         Ok(())

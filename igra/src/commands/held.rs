@@ -18,7 +18,8 @@ pub const EXAMPLES: &str = "Examples:
   igra held
   igra held --url https://alpha.example.org --config group.yaml --access anna
 
-Say yes to a payment with `igra approve --event EVENT`, or stop it with `igra refuse EVENT`.";
+Approve a payment with `igra approve --event EVENT`, or veto it with `igra refuse EVENT`. EVENT is the event key,
+which this command shows as `event`.";
 
 const MAX_SHOWN: usize = 5_000;
 /// Members repeat their stops every few seconds. This leaves room for clocks that differ.
@@ -54,7 +55,7 @@ impl Held {
         let mut lines: Vec<String> =
             stops.iter().flat_map(about_stop).chain(held.iter().flat_map(about_payment)).collect();
         lines.extend(held.is_empty().then(|| "No payment is held.".to_owned()));
-        lines.extend(after.map(|_| format!("More than these {MAX_SHOWN} payments are held.")));
+        lines.extend(after.map(|_| format!("More payments are held than the {MAX_SHOWN} shown.")));
         println!("{}", Vec::from_iter(lines.iter().map(|line| visible(line))).join("\n").trim_end());
         Ok(())
     }
@@ -63,7 +64,7 @@ impl Held {
 fn about_stop(stop: &Stop) -> [String; 4] {
     [
         format!("{} has {}", stop.by, stop.ruling.says),
-        format!("  stop     {}", stop.hash),
+        format!("  hash     {}", stop.hash),
         format!("           {}", stop.standing()),
         String::new(),
     ]
@@ -73,7 +74,9 @@ fn about_payment(event: &EventAnswer) -> Vec<String> {
     let mut lines = vec![summary(event), format!("  event    {}", event.event)];
     for line in &event.above {
         let lacks = usize::from(line.approvals).saturating_sub(line.answered.len());
-        lines.extend((!line.answered.is_empty()).then(|| format!("  yes of   {}", line.answered.join(", "))));
+        lines.extend(
+            (!line.answered.is_empty()).then(|| format!("  approved by {}", line.answered.join(", "))),
+        );
         lines.extend((lacks > 0).then(|| format!("  needs    {lacks} of {}", line.unanswered.join(", "))));
         lines.extend(line.until.map(|until| format!("  waits    until {}", time(until.0))));
     }

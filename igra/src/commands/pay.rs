@@ -33,14 +33,15 @@ pub const EXAMPLES: &str = "Examples:
   igra pay --file payouts.csv --url http://alpha:8080 --url http://beta:8080 --policy policy.yaml --access anna
   igra pay kaspa:qq… 12.5 --id order-7 --key shop.pem
 
-The same command pays only once, however often you run it: a payment is known by its id. Without --id, the id is made from
-address, amount and memo, and a second equal payment fails.
+The id identifies a payment, so the same command pays only once, however often you run it. Without --id, the id is
+derived from the address, amount and memo, and a second identical payment fails.
 
---replaces cancels a request, waits until its void is final, and only then sends the new one. That takes an hour on the main
-network. The new id is made from the old one, so a request is replaced only once. If the old request is paid after all, the
-command fails. You can replace a request that you have signed; any other needs admin tokens, or an administrator's cancel first.
+--replaces cancels a request, waits until its void is final (an hour on mainnet), and only then sends the new request.
+The new id is derived from the old id, so a request is replaced only once. If the old request is paid after all, the
+command fails. You can replace a request that you have signed. For any other request, you need admin tokens, or an
+administrator must cancel the request first.
 
-A list has a head and one payment in each line:
+A list has a header and one payment per line:
   id,address,amount,memo
   may-anna,kaspa:qq…,12.5,salary
 The whole list is checked before anything is paid. After an interruption, run the command again.";
@@ -50,16 +51,16 @@ pub struct Pay {
     /// The address to pay, or its name in the policy
     #[arg(required_unless_present = "file", requires = "amount")]
     address: Option<String>,
-    /// How much, in KAS
+    /// The amount, in KAS
     #[arg(value_name = "KAS")]
     amount: Option<String>,
     /// Pay this list instead: a CSV or .xlsx file with the columns id, address, amount and memo
     #[arg(long, value_name = "FILE", conflicts_with_all = ["address", "amount", "id", "memo"])]
     file: Option<PathBuf>,
-    /// The payment's own name. Another payment of the same amount to the same address needs another one
+    /// A unique id for the payment. A second payment of the same amount to the same address needs a different id
     #[arg(long, value_name = "ID")]
     id: Option<String>,
-    /// Cancel this request, and pay when it is void. The new request gets the id ID-replaced
+    /// Cancel the request with this id, and pay once it is void. The new request gets the id ID-replaced
     #[arg(long, value_name = "ID", conflicts_with_all = ["file", "manifest", "id"])]
     replaces: Option<String>,
     /// What the payment is for
@@ -70,7 +71,7 @@ pub struct Pay {
     /// Print a signed PaymentRequest for kubectl or Git, and send nothing
     #[arg(long, conflicts_with_all = ["file", "url"])]
     manifest: bool,
-    /// How long from now that PaymentRequest may be paid
+    /// With --manifest: how long the PaymentRequest stays valid, counted from now
     #[arg(long, value_name = "TIME", default_value = "7d", requires = "manifest", conflicts_with = "file")]
     valid_for: humantime::Duration,
     /// How long to wait until the payment is settled; 0s does not wait. With --replaces the default is 2h
@@ -105,7 +106,8 @@ impl Pay {
         let (id, progress) = (&request.id, Progress::new());
         let known = match known_ids::ask_all(&mut payer, &request.source, id).await {
             Err(error) if is_refusal(&error, ErrorCode::Forbidden) && timeout.is_zero() => {
-                progress.warn("your token may not read, so earlier payments are not looked for");
+                progress
+                    .warn("your token lacks the role `read`, so the check for earlier payments is skipped");
                 Vec::new()
             }
             known => known?,
@@ -133,7 +135,7 @@ impl Pay {
             self.refuse_unnamed_repeat(id, std::slice::from_ref(&event))?;
             progress.warn(format!("{id} was paid earlier, so nothing is paid now"));
         } else {
-            progress.done(format!("{} asked for, as {id}", request.amount));
+            progress.done(format!("requested {} with the id {id}", request.amount));
         }
         if !timeout.is_zero() {
             event = follow::until_settled(&mut payer.signers, event.event, timeout, &progress).await?;
@@ -153,17 +155,17 @@ impl Pay {
         let Some(event) = taken.max_by_key(|event| is_done(event.state)) else { return Ok(()) };
         let fate = match event.transaction.as_ref().filter(|_| is_done(event.state)) {
             Some(transaction) => format!("was paid earlier, by the transaction {transaction}"),
-            None => "was asked for earlier, and may still be paid".to_owned(),
+            None => "was requested earlier, and may still be paid".to_owned(),
         };
         bail!(
-            "nothing is paid now: an equal payment {fate}.\nTo pay once more, give this payment a name: --id NAME. To \
-             follow the earlier one: --id {id}"
+            "nothing is paid now: an identical payment {fate}.\nTo pay again, give this payment its own \
+             id with --id ID. To track the earlier payment, pass --id {id}"
         )
     }
 
     fn request(&self, payer: &Payer) -> Result<Request> {
         let (Some(recipient), Some(amount)) = (&self.address, &self.amount) else {
-            bail!("name an address and an amount, or --file");
+            bail!("specify an address and an amount, or --file");
         };
         let amount = Sompi::from_kas(amount)?;
         let named = payer.rules.policy.destinations.names.get(recipient);
@@ -172,7 +174,7 @@ impl Pay {
         }
         let hint = match recipient.contains(':') {
             true => "",
-            false => ", and it is no name on which the policy and all members agree",
+            false => ", and it is not a recipient name on which the policy and all members agree",
         };
         let recipient = list::address(named.unwrap_or(recipient), payer.wallet.network)
             .map_err(|why| anyhow!("{why}{hint}"))?;
@@ -192,7 +194,7 @@ impl Pay {
         let Source { name, needed, without_token, .. } = &payer.source;
         ensure!(
             *without_token,
-            "the source {name} takes no PaymentRequests: it needs approvers and `api.withoutToken: true`"
+            "the source {name} does not accept PaymentRequests: it needs approvers and `api.withoutToken: true`"
         );
         let resource = manifest::new(payer, request, self.valid_for.into())?;
         match self.output {
@@ -200,7 +202,9 @@ impl Pay {
             Output::Json => print!("{}", serde_json::to_string(&resource)? + "\n"),
         }
         if *needed > 1 {
-            eprintln!("{needed} approvers must sign, and you did. The next one runs: igra approve FILE");
+            eprintln!(
+                "{needed} approvers must sign, and you have signed. The next approver runs: igra approve FILE"
+            );
         }
         Ok(())
     }
@@ -233,11 +237,12 @@ impl Pay {
 fn save(request: &RequestJson, id: &str, needed: usize) -> Result<()> {
     let file =
         PathBuf::from(format!("{}.json", id.replace(|letter: char| !letter.is_ascii_alphanumeric(), "-")));
-    ensure!(!file.exists(), "{} is there already: send that one to the other approvers", file.display());
+    ensure!(!file.exists(), "{} already exists: send that file to the other approvers", file.display());
     std::fs::write(&file, serde_json::to_string_pretty(request)? + "\n")
         .with_context(|| format!("could not write {}", file.display()))?;
     println!(
-        "Nothing is paid yet: {needed} approvers must sign, and {} did.\nSend {file} to the next one: igra approve {file}",
+        "Nothing is paid yet: {needed} approvers must sign, and {} signed so far.\nSend {file} to the \
+         next approver, who runs: igra approve {file}",
         request.approvals.len(),
         file = file.display()
     );

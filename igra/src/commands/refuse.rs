@@ -19,18 +19,19 @@ use crate::{
 pub const EXAMPLES: &str = "Examples:
   igra refuse 4f0c… --reason \"unknown invoice\"
 
-The policy must name you under `guardians`. The payment is held until its deadline passes, or until a policy lists the stop's
-hash under `lifted`. `igra held` shows the keys of the events. The command fails unless the stop is sure and has come in time.";
+The policy must list you under `guardians`. A vetoed payment is held until its deadline passes, or until a policy lists
+the veto's hash under `lifted`. `igra held` shows the event keys of held payments. The command fails unless the veto
+arrives in time and is binding: so many members have it that the others cannot pay.";
 
 /// The look at an event must not delay its stop for long.
 const LOOK: Duration = Duration::from_secs(2);
 
 #[derive(Args, Debug)]
 pub struct Refuse {
-    /// The key of the payment's event
+    /// The event key of the payment to veto
     #[arg(value_name = "EVENT")]
     event: EventKey,
-    /// Refuse it although no member knows it yet
+    /// Veto the payment even if no member knows it yet
     #[arg(long)]
     unseen: bool,
     #[command(flatten)]
@@ -44,7 +45,8 @@ impl Refuse {
         match views_of(&mut contact, self.event).await {
             Some(views) if views.is_empty() => ensure!(
                 self.unseen,
-                "no member knows this event: compare it with `igra held`, or add --unseen if it is still to come"
+                "no member knows this event key: check it against `igra held`, or add --unseen if the \
+                 request has not arrived yet"
             ),
             views => views.iter().flatten().take(1).for_each(|view| eprintln!("{}", summary(view))),
         }

@@ -17,21 +17,22 @@ pub const EXAMPLES: &str = "Examples:
   igra resume --reason \"the desk has a new key\"
   igra resume --reason \"the drill is over\" --sign-with anna.key
 
-An alarm can halt a member too, so the command shows each member's reasons and asks first. It clears only those that it has
-shown.
+An alarm can also halt a member, so the command first shows each member's halt reasons and asks for confirmation. It
+clears only the reasons that it has shown.
 
-You need admin tokens (`igra access --admin`). With owners, the policy must name your key under `administrators` instead.";
+You need admin tokens (`igra access --admin`). If the group has owners, the policy must list your key under
+`administrators` instead.";
 
 #[derive(Args, Debug)]
 #[command(mut_arg("key", |key| key.visible_alias("sign-with")))]
 pub struct Resume {
-    /// Why the cause is gone; it is kept forever
+    /// Why it is safe to resume; the reason is recorded permanently
     #[arg(long, value_name = "TEXT")]
     reason: String,
-    /// Give the order only to this member; repeat it for more [default: all of this cluster, or all URLs]
+    /// Send the command only to this member; can be repeated [default: all members in this cluster, or all URLs]
     #[arg(long, value_name = "NAME")]
     member: Vec<String>,
-    /// Do not ask
+    /// Do not ask for confirmation
     #[arg(long)]
     yes: bool,
     #[command(flatten)]
@@ -48,7 +49,11 @@ impl Resume {
         let (mut halted, mut failures) = (Vec::new(), Failures::default());
         for (signer, view) in signers.iter_mut().zip(views) {
             let halt = view.and_then(|view| {
-                ensure!(view.member == signer.member, "{} has responded in its place", view.member);
+                ensure!(
+                    view.member == signer.member,
+                    "the response came from a different member, {}",
+                    view.member
+                );
                 AwaitedPolicy::check(&signer.member, &view)?;
                 Ok(view.state.halt)
             });
@@ -62,7 +67,7 @@ impl Resume {
             }
         }
         if !halted.is_empty() {
-            confirm::ask("Is each of these causes gone?", self.yes)?;
+            confirm::ask("Have all of these causes been resolved?", self.yes)?;
         }
         let members = Vec::from_iter(halted.iter().map(|(signer, _)| signer.member.clone()));
         let answers = admin_commands::send(halted, group.wallet.group, || {
@@ -71,7 +76,7 @@ impl Resume {
         .await?;
         for (member, answer) in members.iter().zip(answers) {
             match answer {
-                Ok(()) => progress.done(format!("{member} goes on")),
+                Ok(()) => progress.done(format!("{member} has resumed")),
                 Err(error) => failures.add(member, error, &progress),
             }
         }

@@ -27,18 +27,18 @@ pub const EXAMPLES: &str = "Examples:
   igra statement --from 2026-11-30T18:00:00+01:00 --output json
   igra statement --url http://alpha:8080 --access anna
 
-It has only what is final, so it ends about an hour ago on the main network. If the member cannot account for a part of the
-period, the statement names that part, and the command fails after it has printed everything else.";
+A statement contains only final transactions, so on mainnet it ends about an hour before the present. If the member
+cannot account for part of the period, the statement names that part, and the command fails after printing the rest.";
 
 #[derive(Args, Debug)]
 pub struct Statement {
-    /// The first day, in UTC, or the time at which the period begins [default: the group's beginning]
+    /// The first day of the period (UTC), or its exact start time [default: the start of the group's history]
     #[arg(long, value_name = "DATE")]
     from: Option<Bound>,
-    /// The last day, or the time before which the period ends [default: as late as is final]
+    /// The last day of the period (UTC), or its exact end time, exclusive [default: the latest time that is final]
     #[arg(long, value_name = "DATE")]
     to: Option<Bound>,
-    /// Ask only this member [default: one that knows the whole period]
+    /// Query only this member [default: the member whose ledger covers the period best]
     #[arg(long, value_name = "NAME")]
     member: Option<String>,
     #[arg(long, value_enum, default_value_t = Format::Csv)]
@@ -49,9 +49,9 @@ pub struct Statement {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum Format {
-    /// For spreadsheets. Amounts are KAS.
+    /// For spreadsheets. Amounts are in KAS.
     Csv,
-    /// For programs. Amounts are sompi.
+    /// For scripts. Amounts are in sompi.
     Json,
 }
 
@@ -83,19 +83,21 @@ impl Statement {
             (offer.reach.gaps.is_empty() && !unaccounted.is_empty()).then_some(offer.reach.through);
         match self.print(offer, others, &progress).await {
             Err(error) if is_closed_pipe(&error) => return Ok(()),
-            printed => printed.context("the statement is cut off: run the command again")?,
+            printed => printed.context("the statement is truncated: run the command again")?,
         }
         if let Some(end) = only_lacks_end.map(time) {
             bail!(
-                "the statement is not complete: the books of {member} are final only up to {end}. Try it later, or with --to {end}"
+                "the statement is not complete: the ledger of {member} is final only up to {end}. Try \
+                 again later, or pass --to {end}"
             );
         }
         let span = |gap: &FeedGap| format!("from {} to {}", time(gap.from.0), time(gap.to.0));
         let spans = Vec::from_iter(unaccounted.iter().map(span));
         ensure!(
             spans.is_empty(),
-            "the statement is not complete: {member} cannot account for the time {}. That time is not final yet, or this \
-             member has not seen it: ask for it alone, because another member may know it",
+            "the statement is not complete: {member} cannot account for the time {}. That period is not \
+             final yet, or this member has missed it. Request a separate statement for that period, \
+             because another member may cover it",
             spans.join(", and ")
         );
         Ok(())
@@ -115,7 +117,7 @@ impl Statement {
             match Offer::ask(signer, from, to).await {
                 Ok(offer) if self.member.as_ref().is_some_and(|wanted| *wanted != offer.head.member) => {}
                 Ok(offer) => offers.push(offer),
-                Err(error) => progress.warn(format!("going on without {name}: {}", in_words(&error))),
+                Err(error) => progress.warn(format!("continuing without {name}: {}", in_words(&error))),
             }
         }
         // Without --to, a member that has stood still for a week knows the whole of a period that is a week shorter.
@@ -127,8 +129,8 @@ impl Statement {
         offers.sort_by_key(unknown);
         let mut offers = offers.into_iter();
         let best = offers.next().with_context(|| match &self.member {
-            Some(member) => format!("no member with the name {member} answers"),
-            None => "no member answers".to_owned(),
+            Some(member) => format!("no member named {member} responds"),
+            None => "no member responds".to_owned(),
         })?;
         Ok((best, offers.map(|offer| offer.signer).collect()))
     }
@@ -155,7 +157,7 @@ impl Statement {
             let balance = page.balance_sompi.map(|balance| balance.0);
             if let Some(counted) = totals.balance.filter(|counted| Some(*counted) != balance) {
                 bail!(
-                    "the items of {} add up to {counted}, but its books have changed meanwhile",
+                    "the items of {} add up to {counted}, but its ledger has changed in the meantime",
                     signer.member
                 );
             }
@@ -168,7 +170,10 @@ impl Statement {
         };
         writer.end(&head, &totals, closing)?;
         if unnamed > 0 {
-            progress.warn(format!("{unnamed} payments have no source, id or memo: the members that were asked know them only from the chain"));
+            progress.warn(format!(
+                "{unnamed} payments have no source, id or memo: the queried members know them only from \
+                 the chain"
+            ));
         }
         progress.done(format!(
             "{} items from {} to {}, by {}",
@@ -186,7 +191,7 @@ impl Offer {
         let Identity { member, group, .. } = signer.call(routes::IDENTITY, &()).await?;
         let checked = match signer.call(routes::FEED, &query(None, None, None, 0)).await {
             Err(error) if is_refusal(&error, ErrorCode::NotFound) => {
-                bail!("its signer is too old for statements")
+                bail!("the signer's version is too old for statements")
             }
             page => page?.through.0,
         };
@@ -211,7 +216,8 @@ impl Reach {
     fn check(&self, page: &FeedPage) -> Result<()> {
         ensure!(
             page.through.0 >= self.through && page.gaps.iter().all(|gap| self.gaps.contains(gap)),
-            "a page came from books that lack a part of the period: let each --url name one member, not the group's Service"
+            "a page came from a ledger that lacks part of the period: point each --url at a single \
+             member, not at the group's Service"
         );
         Ok(())
     }

@@ -25,7 +25,7 @@ pub const EXAMPLES: &str = "Examples:
   igra status --output json | jq .funds
   igra status --url http://alpha:8080 --url http://beta:8080 --access anna
 
-Money and payments are shown if you have a token for the group: `igra init` makes one.";
+Funds and payments are shown only if you have a token for the group. `igra init` creates one.";
 
 /// Payments that are shown with their reason.
 const MAX_SHOWN: usize = 10;
@@ -67,7 +67,8 @@ impl Status {
         let status = group.status.clone().unwrap_or_default();
         if has_unseen_change(&cluster, &group).await {
             eprintln!(
-                "! The operator has not seen the last change, so this status is old. Does it run, and watch this namespace?"
+                "! The operator has not processed the latest change, so this status is out of date. \
+                 Check that the operator is running and watches this namespace."
             );
         }
         match self.output {
@@ -87,7 +88,7 @@ impl Status {
                 match &inside {
                     Ok(inside) => print_payments(inside),
                     Err(error) => {
-                        println!("\nMoney and payments are not shown: {}", in_words(error))
+                        println!("\nFunds and payments are not shown: {}", in_words(error))
                     }
                 }
             }
@@ -152,7 +153,7 @@ fn print_group(cluster: &Cluster, group: &SignerGroup, status: &SignerGroupStatu
         Some(ready) if ready.status == "True" && is_halted => println!("state    a member is halted"),
         Some(ready) if ready.status == "True" => println!("state    ready"),
         Some(ready) => println!("state    not ready: {}", ready.message),
-        None => println!("state    the operator has not looked at it yet"),
+        None => println!("state    the operator has not reconciled this group yet"),
     }
     if let Some(bad) = condition(ConditionType::Available).filter(|condition| condition.status == "False") {
         println!("         cannot pay: {}", bad.message);
@@ -179,16 +180,19 @@ fn print_money(Inside { seen, .. }: &Inside) {
 fn print_holds(seen: &GroupAnswer) {
     if seen.has_moved() {
         let successor = seen.successor.as_ref().map_or("its successor", |successor| &successor.address);
-        println!("moved    to {}, and pays nothing more", visible(successor));
+        println!("moved    to {}, and makes no more payments", visible(successor));
     }
     if let Some(until) = seen.signed_policy.as_ref().and_then(|policy| policy.delayed_until) {
         let halted = if seen.halt.is_some() { ", and for as long as the halt lasts" } else { "" };
-        println!("delay    what the newest policy loosens is held until {}{halted}", time(until.0));
+        println!(
+            "delay    the timelock holds back the newest policy's looser rules until {}{halted}",
+            time(until.0)
+        );
     }
     for stop in &seen.stops {
         if let Says::Stop { reason, event: None, .. } = &stop.ruling.says {
             println!(
-                "frozen   by {}: {}. `igra held` says whether that is sure",
+                "frozen   by {}: {}. `igra held` shows whether the freeze is binding",
                 visible(&stop.by),
                 visible(reason)
             );
@@ -213,8 +217,8 @@ fn print_members(group: &SignerGroup, status: &SignerGroupStatus, inside: Option
 fn here(member: &MemberStatus) -> String {
     let state = if member.ready { "ready" } else { "not ready" };
     let settings = match member.settings {
-        Some(SettingsState::Outdated) => ", still has older settings",
-        Some(SettingsState::Updating) => ", restarts with new settings",
+        Some(SettingsState::Outdated) => ", still has outdated settings",
+        Some(SettingsState::Updating) => ", restarting with new settings",
         Some(SettingsState::Updated) | None => "",
     };
     let message = member.message.as_ref().map(|message| format!(": {message}")).unwrap_or_default();
@@ -225,23 +229,23 @@ fn here(member: &MemberStatus) -> String {
 
 fn elsewhere(peer: Option<&MemberAnswer>) -> String {
     match peer {
-        Some(peer) if peer.up => "runs in another cluster, and answers".to_owned(),
-        Some(_) => "runs in another cluster, and does not answer".to_owned(),
+        Some(peer) if peer.up => "runs in another cluster, and is responding".to_owned(),
+        Some(_) => "runs in another cluster, and is not responding".to_owned(),
         None => "runs in another cluster".to_owned(),
     }
 }
 
 fn print_payments(Inside { waiting, more, .. }: &Inside) {
     if waiting.is_empty() && !more {
-        println!("\nNo payment waits.");
+        println!("\nNo payments are waiting.");
         return;
     }
-    println!("\nPayments that wait:");
+    println!("\nWaiting payments:");
     for event in waiting {
         println!("- {}\n  {}", summary(event), visible(event.why()));
     }
     if *more {
-        println!("There may be more than these: the group's web page counts all.");
+        println!("More payments may be waiting. The group's web page shows the total.");
     }
 }
 

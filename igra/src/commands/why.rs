@@ -10,7 +10,7 @@ pub const EXAMPLES: &str = "Examples:
   igra why invoice-17 --source desk --output json
   igra why invoice-17 --url https://treasury.example.org --access anna
 
-Each member says what the payment waits for, and what would move it.";
+Each member reports what the payment is waiting for, and what would unblock it.";
 
 #[derive(Args, Debug)]
 pub struct Why {

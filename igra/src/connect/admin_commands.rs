@@ -31,7 +31,7 @@ pub async fn send<K: Borrow<ApproverKey>>(
             (Err(refusal), Some(key)) if lacks_right(&refusal) => {
                 match signed(signer, command, group, key.borrow()).await {
                     Err(error) if is_refusal(&error, ErrorCode::NotFound) => {
-                        Err(refusal.context("its signer is too old for signed commands"))
+                        Err(refusal.context("the signer's version is too old for signed commands"))
                     }
                     response => response,
                 }
@@ -64,9 +64,9 @@ impl Failures {
     pub fn advice(&self) -> &'static str {
         let refusals = || self.0.iter().filter_map(|(_, error)| error.downcast_ref::<Refusal>());
         if refusals().any(|refused| refused.status == 403) {
-            "With owners, this needs a key that the policy names under `administrators`: see --sign-with of `igra cancel` and \
-             `igra resume`. Without owners it needs an admin token: `igra access --admin` makes it, and \
-             --url NAME=URL sends it"
+            "If the group has owners, this command needs a key that the policy lists under \
+             `administrators`: see --sign-with of `igra cancel` and `igra resume`. Without owners, the \
+             command needs an admin token: `igra access --admin` creates it, and --url NAME=URL sends it"
         } else if refusals().any(|refused| matches!(refused.status, 400 | 401)) {
             "Fix the cause that is shown above"
         } else {
@@ -83,7 +83,7 @@ async fn with_token(signer: &mut Signer, command: &Command) -> Result<()> {
         Command::Resume { halt, reason } => {
             signer.call(routes::CLEAR_HALT, &ClearHalt::new(reason, Some(halt))).await.map(drop)
         }
-        other => Err(anyhow!("no route takes {other:?}")),
+        other => Err(anyhow!("no API route accepts {other:?}")),
     }
 }
 
@@ -93,7 +93,7 @@ async fn signed(signer: &mut Signer, command: Command, group: GroupId, key: &App
         // A faulty member could pass the signature on, and so resume a member that should stay halted.
         ensure!(
             challenge.member == signer.member,
-            "it has sent a challenge of another member: each URL must name one member"
+            "the response contains the challenge of a different member: each URL must lead to a single member"
         );
         let signature = key.sign(&command.hash(group, &challenge));
         let signed = SignedCommand::new(key.public_key(), challenge, command.clone(), signature);

@@ -17,7 +17,7 @@ use crate::{
 /// Which group a command is about.
 #[derive(Args, Debug)]
 pub struct GroupFlags {
-    /// The group [default: the only one]
+    /// The name of the group [default: the only group]
     #[arg(long, value_name = "NAME", global = true)]
     group: Option<String>,
     #[command(flatten)]
@@ -87,7 +87,7 @@ impl ClusterGroup {
         let ready = self.signers(&names, &self.access.token()?);
         ensure!(
             !ready.is_empty(),
-            "no member of {0} is ready here: `igra status {0}` says why",
+            "no member of {0} is ready in this cluster: `igra status {0}` shows why",
             self.group.name_any()
         );
         Ok(ready)
@@ -120,8 +120,10 @@ impl ClusterGroup {
     /// Says of each member in another cluster that an order has not reached it.
     pub fn warn_of_remote_members(&self, progress: &Progress, consequence: &str) {
         for member in self.group.spec.members.iter().filter(|member| member.remote.is_some()) {
-            progress
-                .warn(format!("{} runs in another cluster and {consequence}: tell its owner", member.name));
+            progress.warn(format!(
+                "{} runs in another cluster and {consequence}: tell its administrator",
+                member.name
+            ));
         }
     }
 }

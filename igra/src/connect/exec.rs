@@ -50,7 +50,8 @@ impl PodExec {
     pub async fn status(&self, subject: &str) -> Result<MemberState> {
         let arguments = [subject, "status", "--output", "json"];
         let printed = self.within(PATIENCE, self.exec(&arguments, None)).await??;
-        serde_json::from_slice(&printed).with_context(|| format!("could not read the answer of {}", self.pod))
+        serde_json::from_slice(&printed)
+            .with_context(|| format!("could not parse the output of the pod {}", self.pod))
     }
 
     /// Runs a command that reads standard input, and knows by itself where that ends.
@@ -72,7 +73,8 @@ impl PodExec {
         let process = self.within(PATIENCE, self.pods.exec(&self.pod, command, &params)).await?;
         let mut process = process.with_context(|| {
             format!(
-                "could not exec into the pod {}, which must run, and needs the right to create pods/exec",
+                "could not exec into the pod {} (the pod must be running, and you need permission to \
+                 create pods/exec)",
                 self.pod
             )
         })?;
@@ -102,21 +104,24 @@ impl PodExec {
     }
 
     async fn within<T>(&self, patience: Duration, work: impl Future<Output = T>) -> Result<T> {
-        timeout(patience, work).await.with_context(|| format!("the pod {} does not answer", self.pod))
+        timeout(patience, work).await.with_context(|| format!("the pod {} does not respond", self.pod))
     }
 }
 
 /// What the command has printed, or its error.
 async fn outcome(process: &mut AttachedProcess, member: &str) -> Result<Vec<u8>> {
     let streams = process.stdout().zip(process.stderr()).zip(process.take_status());
-    let ((stdout, stderr), status) = streams.context("a new process has all three")?;
+    let ((stdout, stderr), status) =
+        streams.context("the exec session lacks its stdout, stderr or status stream")?;
     let (mut stdout, mut stderr) = (stdout.take(MAX_OUTPUT_BYTES), stderr.take(MAX_OUTPUT_BYTES));
     let (mut printed, mut told) = (Vec::new(), Vec::new());
     tokio::try_join!(stdout.read_to_end(&mut printed), stderr.read_to_end(&mut told))?;
     let has_succeeded = status.await.is_some_and(|status| status.status.as_deref() == Some("Success"));
     let told = String::from_utf8_lossy(&told);
     let error = told.lines().find_map(|line| line.strip_prefix("error: ")).or(told.lines().next());
-    let silent = format!("{member} broke off, perhaps for a restart: run this command again");
+    let silent = format!(
+        "the command in the pod of {member} was interrupted, perhaps by a restart: run this command again"
+    );
     if let Some(refusal) = error.and_then(Refusal::from_command_error).filter(|_| !has_succeeded) {
         return Err(refusal.into());
     }

@@ -33,17 +33,19 @@ pub async fn of_those_who_answer(signers: &mut Vec<Signer>, progress: &Progress)
                 views.push(view);
                 signers.push(signer);
             }
-            Err(error) => progress.warn(format!("going on without {}: {}", signer.member, in_words(&error))),
+            Err(error) => {
+                progress.warn(format!("continuing without {}: {}", signer.member, in_words(&error)))
+            }
         }
     }
-    ensure!(!views.is_empty(), "no member answers: `igra status` says why");
+    ensure!(!views.is_empty(), "no member responds: `igra status` shows why");
     Ok(views)
 }
 
 pub fn history(state: &MemberState) -> Result<&HistoryView> {
-    state
-        .history()
-        .with_context(|| format!("the signer of {} is too old for this: upgrade the group", state.member))
+    state.history().with_context(|| {
+        format!("the signer version of {} is too old for this command: upgrade the group", state.member)
+    })
 }
 
 /// A new database cannot tell whether the policy's timelock has ended.

@@ -50,7 +50,7 @@ pub async fn first_answer<In: Serialize, Out: DeserializeOwned>(
         }
         signers.rotate_left(1);
     }
-    Err(last.context("the group has no members here")?)
+    Err(last.context("the group has no members in this cluster")?)
 }
 
 impl Signer {
@@ -104,7 +104,7 @@ impl Signer {
     ) -> Result<Vec<Result<Out, Refusal>>> {
         match self.patiently(async |client| client.batch(method, params).await).await {
             Err(error) if is_refusal(&error, ErrorCode::NotFound) => {
-                bail!("the signer of {} is too old for lists: upgrade the group", self.member)
+                bail!("the signer version of {} is too old for payment lists: upgrade the group", self.member)
             }
             results => results,
         }
@@ -126,13 +126,14 @@ impl Signer {
             match refusal.status {
                 401 if self.token_is_new_until > Some(SystemTime::now()) => {
                     if !std::mem::replace(&mut has_warned, true) {
-                        Progress::new().warn(format!("waiting until {} knows your new token", self.member));
+                        Progress::new().warn(format!("waiting for {} to load your new token", self.member));
                     }
                 }
                 429 if pauses < MAX_PAUSES => pauses += 1,
                 status => {
                     if status == 401 && self.is_pod {
-                        refusal.message += ". A token works about a minute after `igra token add`";
+                        refusal.message +=
+                            ". A new token starts to work about a minute after `igra token add`";
                     }
                     return Err(refusal.into());
                 }

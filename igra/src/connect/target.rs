@@ -20,7 +20,7 @@ use crate::{
 #[derive(Args, Debug)]
 #[command(next_help_heading = "Where the group is", mut_arg("url", |url| url.conflicts_with_all(["namespace", "context"])))]
 pub struct Target {
-    /// The group [default: the only one]
+    /// The name of the group [default: the only group]
     #[arg(long, value_name = "NAME")]
     pub group: Option<String>,
     #[command(flatten)]
@@ -69,7 +69,7 @@ impl Target {
         // Or a faulty member could get the signed command that is meant for another one.
         let twice = names.iter().enumerate().find(|(place, name)| names[..*place].contains(name));
         if let Some((_, name)) = twice {
-            bail!("two URLs lead to a member that calls itself {name}: give each as --url NAME=URL");
+            bail!("two URLs lead to a member that calls itself {name}: pass each URL as --url NAME=URL");
         }
         let others = group.members.iter().map(|member| &member.name).filter(|name| !names.contains(name));
         members.others = others.cloned().collect();
@@ -87,7 +87,7 @@ impl Target {
     /// See [`UrlFlags::identify`]. Warns if a group is named too.
     pub async fn identify(&self) -> Result<(Vec<Signer>, Vec<Signer>, Wallet)> {
         if self.group.is_some() {
-            Progress::new().warn("the URLs decide which group this is, and not its name");
+            Progress::new().warn("the URLs decide which group this is, so the group name is ignored");
         }
         self.urls.identify().await
     }
@@ -113,13 +113,13 @@ impl Members {
     pub fn warn_of_others(&self, progress: &Progress, consequence: &str) {
         self.in_cluster.iter().for_each(|group| group.warn_of_remote_members(progress, consequence));
         for member in &self.others {
-            progress.warn(format!("{member} answers at no --url and {consequence}"));
+            progress.warn(format!("{member} was not reached at any --url and {consequence}"));
         }
     }
 
     /// Fails if a member has no URL, unless the user has named the members.
     pub fn check_all_reached(&self, named: &[String]) -> Result<()> {
-        let advice = "give each one a --url, or name those that you mean with --member";
+        let advice = "pass a --url for each member, or select members with --member";
         ensure!(self.others.is_empty() || !named.is_empty(), "not all members were reached: {advice}");
         Ok(())
     }
@@ -133,7 +133,7 @@ impl Members {
         for name in named {
             ensure!(
                 self.signers.iter().any(|it| it.member == *name),
-                "no member {name} answers at these URLs"
+                "no member named {name} responds at these URLs"
             );
         }
         self.signers.retain(|signer| named.is_empty() || named.contains(&signer.member));

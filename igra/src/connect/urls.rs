@@ -18,12 +18,12 @@ const PROBES: usize = 8;
 
 #[derive(Args, Clone, Debug)]
 pub struct UrlFlags {
-    /// Without Kubernetes: the API of a member, as https://HOST or NAME=https://HOST:PORT/PREFIX. Repeat it for each member,
-    /// or give one load balancer in front of all of them
+    /// Without Kubernetes: the API of a member, as https://HOST or NAME=https://HOST:PORT/PREFIX. Repeat it for each
+    /// member, or pass the URL of one load balancer in front of all members
     #[arg(long, value_name = "[NAME=]URL")]
     pub url: Vec<MemberUrl>,
-    /// Without Kubernetes: the folder with your api.token, halt.token and approver.key, as far as you need them
-    #[arg(long, value_name = "FOLDER", requires = "url")]
+    /// Without Kubernetes: the directory with your api.token, halt.token and approver.key, whichever the command needs
+    #[arg(long, value_name = "DIR", requires = "url")]
     access: Option<PathBuf>,
 }
 
@@ -69,10 +69,13 @@ impl UrlFlags {
         let mut identities = join_all(all.iter_mut().map(|signer| signer.call(routes::IDENTITY, &()))).await;
         let answered = all.iter().zip(&identities).find_map(|(signer, it)| Some((signer, it.as_ref().ok()?)));
         let Some((first, &Identity { network, group, .. })) = answered else {
-            let error = identities.pop().and_then(Result::err).context("there is no --url")?;
+            let error = identities.pop().and_then(Result::err).context("no --url was specified")?;
             return Err(error.context(match token {
-                Some(_) => "no --url answers",
-                None => "no --url answers without a token (--access names a folder with one)",
+                Some(_) => "the request failed at every --url",
+                None => {
+                    "the request failed at every --url, and no token was sent (pass a directory that \
+                     contains api.token with --access)"
+                }
             }));
         };
         let (first, wallet) = (first.member.clone(), Wallet { network, group });
@@ -96,7 +99,7 @@ impl UrlFlags {
                     present.push(signer);
                 }
                 Err(error) => {
-                    Progress::new().warn(format!("going on without {}: {error:#}", signer.member));
+                    Progress::new().warn(format!("continuing without {}: {error:#}", signer.member));
                     silent.push(signer);
                 }
             }
@@ -113,11 +116,12 @@ impl UrlFlags {
         let (token, mut probes) = (self.token()?, Vec::new());
         probes.resize_with(PROBES, || Signer::at(url, None, token.clone()));
         for identity in join_all(probes.iter_mut().map(|probe| probe.call(routes::IDENTITY, &()))).await {
-            let identity = identity
-                .with_context(|| format!("{url} responds only at times, so it gets no admin token"))?;
+            let identity = identity.with_context(|| {
+                format!("{url} responds only intermittently, so the admin token is not sent to it")
+            })?;
             ensure!(
                 identity.member == member,
-                "{url} leads to other members than {member}, so it gets no admin token"
+                "{url} leads to members other than {member}, so the admin token is not sent to it"
             );
         }
         Ok(Some(Signer::at(url, Some(member), Some(access.admin_token(member)?))))
@@ -125,7 +129,7 @@ impl UrlFlags {
 
     /// Fails if one member could respond at two URLs, or in the name of others behind a load balancer.
     pub async fn check_separate(&self) -> Result<()> {
-        let why = "one member alone could lie, so each needs a --url of its own";
+        let why = "a single member could be dishonest, so each member needs its own --url";
         for (place, MemberUrl { url, .. }) in self.url.iter().enumerate() {
             ensure!(self.url[..place].iter().all(|it| it.url != *url), "{why}: {url} is given twice");
             ensure!(Client::members_at(url).await.len() <= 1, "{why}: {url} leads to several members");

@@ -50,7 +50,7 @@ pub fn event_json(event: &EventAnswer) -> Value {
 
 /// The transaction of a paid event, for a sentence.
 pub fn transaction_of(event: &EventAnswer) -> String {
-    event.transaction.map_or("of another member".to_owned(), |id| id.to_string())
+    event.transaction.map_or("(id unknown)".to_owned(), |id| id.to_string())
 }
 
 /// Whether an event has the request's address and amount, if the member knows them.
@@ -113,14 +113,15 @@ pub async fn send(signers: &mut [Signer], request: &RequestJson) -> Result<Event
             // Another member may have taken it already, or may have another policy.
             Err(error) if error.downcast_ref().is_some_and(Refusal::is_about_request) => {
                 bail!(
-                    "{} refuses it: {error}\nIt is not known whether another member has taken it. {SAME_ID}",
+                    "{} rejected the request: {error}\nIt is not known whether another member has \
+                     accepted it. {SAME_ID}",
                     signer.member
                 )
             }
             Err(error) => last = Some(error),
         }
     }
-    bail!("{:#}\n{SAME_ID}", last.context("the group has no members here")?)
+    bail!("{:#}\n{SAME_ID}", last.context("the group has no members in this cluster")?)
 }
 
 /// Waits until a payment is settled. Fails if it is void, or if that takes too long. Only `void` ends a payment for good: one
@@ -135,12 +136,14 @@ pub async fn until_settled(
     loop {
         let why = match first_answer(signers, routes::EVENT.of(key), &()).await {
             Ok(event) if is_done(event.state) => return Ok(event),
-            Ok(event) if event.state == SessionState::Void => bail!("it will never be paid: {}", event.why()),
+            Ok(event) if event.state == SessionState::Void => {
+                bail!("the request is void, so it will never be paid: {}", event.why())
+            }
             Ok(event) => event.why().to_owned(),
             Err(error) => format!("{error:#}"),
         };
         if began.elapsed() > timeout {
-            bail!("it is not known yet whether it is paid: {why}\n{SAME_ID}");
+            bail!("the outcome of the payment is not known yet: {why}\n{SAME_ID}");
         }
         progress.doing(why);
         tokio::time::sleep(EVERY).await;

@@ -12,7 +12,7 @@ use crate::payments::{
 
 /// Says why an id of a former source is not sent.
 pub fn under_former_source(id: &str, source: &str, event: &EventAnswer) -> String {
-    let gone = format!("the source {source}, which the policy has no more");
+    let gone = format!("the source {source} (removed from the policy)");
     match event.transaction.as_ref().filter(|_| is_done(event.state)) {
         Some(transaction) => {
             format!(
@@ -23,8 +23,8 @@ pub fn under_former_source(id: &str, source: &str, event: &EventAnswer) -> Strin
             format!("the id {id} is void under {gone}. Use a new id")
         }
         None => format!(
-            "the id {id} was sent under {gone}, and was not paid there so far. Give the source its old \
-             name back to go on. A new id is safe only when the event {} is void",
+            "the id {id} was sent under {gone}, and has not been paid so far. To continue, restore the \
+             source's old name. A new id is safe only when the request with the event key {} is void",
             event.event
         ),
     }
@@ -38,7 +38,8 @@ pub fn confirmed(
 ) -> Result<EventAnswer> {
     let likeness = |event: &EventAnswer| Likeness::of(event, request, payer.wallet.network);
     let paid = events.into_iter().filter(|event| is_done(event.state));
-    let event = paid.max_by_key(likeness).context("no member here says that it is paid")?;
+    let event =
+        paid.max_by_key(likeness).context("none of the queried members reports the request as paid")?;
     match likeness(&event).doubt(&request.id, &transaction_of(&event)) {
         Some(doubt) => bail!(doubt),
         None => Ok(event),

@@ -41,22 +41,22 @@ pub struct Options {
     /// Only check the list and show its total
     #[arg(long, conflicts_with = "address")]
     check: bool,
-    /// Pay a list without asking first
+    /// Pay a list without asking for confirmation
     #[arg(long, conflicts_with = "address")]
     yes: bool,
-    /// Pay a list although some lines have the same address, amount and memo
+    /// Pay a list even if some lines have the same address, amount and memo
     #[arg(long, conflicts_with = "address")]
     allow_doubles: bool,
-    /// Send a list although funds or volumes are not enough now. The rest waits until the source's deadline
+    /// Send a list even if it exceeds the funds or a spending limit. Excess payments wait until the source's deadline
     #[arg(long, conflicts_with = "address")]
     allow_waiting: bool,
-    /// Pay lines with new ids although they repeat payments that an earlier run has sent, or a spreadsheet has rounded their ids
+    /// Pay lines with new ids even if they repeat payments from an earlier run, or a spreadsheet has rounded their ids
     #[arg(long, conflicts_with = "address")]
     allow_repeats: bool,
-    /// The name of a list that has no ids. Under one name, it is paid once
+    /// A name for a list that has no ids. The list is paid only once under each name
     #[arg(long, value_name = "NAME", conflicts_with = "address")]
     name: Option<String>,
-    /// The mark before the decimals in a list, if an amount such as 1.250 leaves a doubt: point or comma
+    /// The decimal separator of a list, if an amount such as 1.250 is ambiguous: point or comma
     #[arg(long, value_name = "MARK", conflicts_with = "address")]
     decimal_mark: Option<DecimalMark>,
 }
@@ -71,7 +71,8 @@ pub async fn pay(
 ) -> Result<()> {
     ensure!(
         payer.source.needed <= 1,
-        "the source {} needs {} approvers for each payment, so pay its payments one by one",
+        "the source {} needs {} approvers for each payment, so it cannot pay a list: send the payments \
+         one by one",
         payer.source.name,
         payer.source.needed
     );
@@ -97,7 +98,7 @@ pub async fn pay(
         }
         return Ok(());
     }
-    confirm::ask("Pay them?", options.yes || payments.iter().all(Payment::has_paid_id))?;
+    confirm::ask("Send these payments?", options.yes || payments.iter().all(Payment::has_paid_id))?;
 
     let began = Instant::now();
     results.write(&payments)?;
@@ -106,7 +107,9 @@ pub async fn pay(
     if sent.is_err() {
         payer.check_not_moved().await?;
     }
-    sent.context("the list was not sent to its end. The same command goes on, and pays nothing twice")?;
+    sent.context(
+        "the list was not sent completely. Run the same command again to continue; it pays nothing twice",
+    )?;
     // The report says what is still under way when the time is over.
     let _ = tokio::time::timeout(timeout, follow(&mut payer, &mut payments)).await;
     known::confirm(&mut payments, &mut payer).await;
@@ -135,7 +138,7 @@ async fn check_and_show(
         lines::refuse(check::doubles(payments))?;
     }
     let progress = Progress::new();
-    progress.doing("asking the group which payments it has already");
+    progress.doing("checking which payments the group already has");
     let former_sources = &payer.former_sources().await | &results.former_sources;
     known::find(payments, payer, &former_sources).await?;
     if !options.allow_repeats {
@@ -169,11 +172,13 @@ async fn check_and_show(
     }
     ensure!(
         shortages.is_empty() || new.is_empty() || options.allow_waiting,
-        "nothing was sent, because the list cannot be paid now: {}. With --allow-waiting, the rest waits for that",
+        "nothing was sent, because the list cannot be paid now: {}. With --allow-waiting, the list is \
+         sent anyway, and the excess payments wait",
         shortages.join("; ")
     );
     for shortage in shortages.iter().filter(|_| !new.is_empty()) {
-        Progress::new().warn(format!("{shortage}. Lines that wait beyond the source's deadline expire"));
+        Progress::new()
+            .warn(format!("{shortage}. Payments that are still waiting at the source's deadline expire"));
     }
     Ok(new.len())
 }

@@ -21,13 +21,13 @@ use crate::{
 /// Which payment is meant.
 #[derive(Args, Debug)]
 pub struct Which {
-    /// The payment's id, or the key of its event
+    /// The payment's id or event key
     #[arg(value_name = "PAYMENT")]
     pub payment: String,
-    /// The source under which it was asked for [default: the one that has the id]
+    /// The source under which the payment was requested [default: the source that has the id]
     #[arg(long, value_name = "NAME")]
     pub source: Option<String>,
-    /// PAYMENT is the key of an event, such as the id of a bridge's message
+    /// Treat PAYMENT as an event key, such as the id of a bridge message
     #[arg(long = "key", conflicts_with = "source")]
     pub is_key: bool,
 }
@@ -62,21 +62,24 @@ impl Which {
         match (&self.source, self.as_key()) {
             (None, Some(key)) if self.is_key => Ok(key),
             (None, Some(_)) => bail!(
-                "no member that answers knows it. Add --key if it is an event's key or a bridge's message, or \
-                 --source NAME if it is the id of a request"
+                "none of the responding members knows the payment. Add --key if you passed an event key \
+                 or the id of a bridge message, or --source NAME if you passed the id of a request"
             ),
             (None, None) => Err(unknown),
             (Some(source), as_key) => {
                 let key = event_key(network, source, &self.payment);
-                let advice = "If it is an event's key or a bridge's message, replace --source by --key";
+                let advice =
+                    "If you passed an event key or the id of a bridge message, replace --source with --key";
                 ensure!(
                     self.payment.parse::<EventKey>().is_err(),
-                    "no member that answers knows it. {advice}. If it is the id of a request, give its key instead: {key} --key"
+                    "none of the responding members knows the payment. {advice}. If you passed the id of \
+                     a request, pass its event key instead: {key} --key"
                 );
                 // Some clients use the hashes of EVM transactions as ids.
                 if as_key.is_some() {
-                    Progress::new()
-                        .warn(format!("this is taken as the id of a request of {source}. {advice}"));
+                    Progress::new().warn(format!(
+                        "the argument is treated as the id of a request from the source {source}. {advice}"
+                    ));
                 }
                 Ok(key)
             }
@@ -98,7 +101,7 @@ impl Which {
         let as_id =
             sources.iter().map(|source| (event_key(network, source, &self.payment), Some(source.clone())));
         let as_key = self.as_key().map(|key| (key, None));
-        ensure!(as_key.is_some() || !self.is_key, "the key of an event has 64 digits of hex");
+        ensure!(as_key.is_some() || !self.is_key, "an event key must be 64 hex digits");
         let mut payments = Vec::new();
         for (key, source) in as_id.chain(as_key) {
             payments.push(Payment::ask(key, source, signers).await);
@@ -122,14 +125,14 @@ impl Which {
         };
         if let Some(error) = silent {
             let text = format!(
-                "the members that answer do not know the payment, but another one may. `igra cancel {flag}` forbids it \
-                 all the same"
+                "the responding members do not know the payment, but another member may. `igra cancel \
+                 {flag}` cancels it regardless"
             );
             return Err(error.context(Unknown(text)));
         }
         Err(anyhow!(Unknown(format!(
-            "no member here knows a payment {0}{sources}. A request that was refused at once is only in the audit log: \
-             igra audit --payment {0} {flag}",
+            "none of the queried members knows a payment {0}{sources}. A request that was rejected on \
+             submission appears only in the audit log: igra audit --payment {0} {flag}",
             self.payment
         ))))
     }
@@ -161,7 +164,7 @@ impl Payment {
         for (member, answer) in &self.answers {
             let text = match answer {
                 Ok(Some(event)) => format!("{}. {}", event.state_name(), event.why()),
-                Ok(None) => "does not know it".to_owned(),
+                Ok(None) => "does not know this payment".to_owned(),
                 Err(error) => in_words(error),
             };
             println!("\n{member}: {}", visible(&text));

@@ -22,7 +22,7 @@ use crate::{
 /// Which wallet pays, and by which rule.
 #[derive(Args, Debug)]
 pub struct PayerFlags {
-    /// The source of the policy under which you ask [default: the only one]
+    /// The source in the policy under which you request the payment [default: the only source]
     #[arg(long, value_name = "NAME")]
     source: Option<String>,
     /// Without Kubernetes: the signers' policy.yaml
@@ -133,7 +133,7 @@ impl Payer {
         let predecessor = views.iter().find_map(|it| it.succeeded());
         ensure!(
             predecessor.is_some() || views.iter().all(|it| it.predecessor.is_none()),
-            "{} pays nothing until the coins of its predecessor have come: see igra move",
+            "{} cannot pay until the funds of its predecessor have arrived: see igra move",
             self.group
         );
         Ok(predecessor)
@@ -145,8 +145,8 @@ impl Payer {
         let successor = views.iter().find_map(|it| Some(format!(" {}", it.successor.as_ref()?.address)));
         ensure!(
             views.is_empty() || !views.iter().all(|it| it.has_moved()),
-            "{} has moved to its successor{}. When the move is final, run the same command for that group: it goes on, and \
-             pays nothing twice",
+            "{} has moved to its successor{}. When the move is final, run the same command for that \
+             group: it continues where it stopped, and pays nothing twice",
             self.group,
             successor.unwrap_or_default()
         );

@@ -38,11 +38,11 @@ impl Wallet {
         let id = group.status.as_ref().and_then(|status| status.group_id.as_deref());
         let id = id.with_context(|| {
             format!(
-                "the operator has not accepted the group {0} yet: `igra status {0}` says why",
+                "the operator has not accepted the group {0} yet: `igra status {0}` shows why",
                 group.name_any()
             )
         })?;
-        Ok(Self { network, group: id.parse().context("the status has no valid group id")? })
+        Ok(Self { network, group: id.parse().context("the SignerGroup's status has no valid group id")? })
     }
 }
 
@@ -52,25 +52,27 @@ impl Source {
         let name = &rules.name;
         let mut sources = rules.sources().filter(|(name, _)| wanted.is_none_or(|wanted| *name == wanted));
         let (source, api) = sources.next().with_context(|| match wanted {
-            Some(wanted) => format!("the policy {name} has no source {wanted} for requests"),
-            None => format!("the policy {name} has no source for requests"),
+            Some(wanted) => format!("the policy {name} has no source {wanted} for payment requests"),
+            None => format!("the policy {name} has no source for payment requests"),
         })?;
         // The same id under another source is another payment, so the source must not depend on who asks.
         ensure!(
             sources.next().is_none(),
-            "the policy has several sources, and an id is paid once under each: choose one with --source"
+            "the policy has several sources, and the same id can be paid once under each of them: choose \
+             one with --source"
         );
         let public_key = key.as_ref().map(ApproverKey::public_key);
         let me = rules.policy.approvers.iter().find(|it| Some(&it.public_key) == public_key.as_ref());
         let me = me.map(|me| me.name.clone()).filter(|me| api.approvers.contains(me));
         if me.is_none() && !api.trust_ingress {
             let Some(key) = key else {
-                bail!("you have no approver key on this machine, and the policy {name} asks for one");
+                bail!("you have no approver key on this machine, and the policy {name} requires one");
             };
             let (scheme, key) = (Open::Known(key.scheme()), key.public_key());
             bail!(
-                "the policy {name} lets nobody with your key ask for payments. To allow it, add this to its approvers, \
-                 and the name to the approvers of a source: {{name: YOU, scheme: {scheme}, publicKey: {key}}}"
+                "the policy {name} does not allow your key to request payments. To allow it, add this \
+                 entry to the policy's `approvers`, and add the name to the `approvers` of a source: \
+                 {{name: YOU, scheme: {scheme}, publicKey: {key}}}"
             );
         }
         Ok(Self {

@@ -41,7 +41,9 @@ impl Rules {
             return Some(format!("the policy does not allow payments to {recipient} (destinations.allow)"));
         }
         if amount < SMALLEST_PAYMENT {
-            return Some(format!("{amount} is less than Kaspa can pay: at least {SMALLEST_PAYMENT}"));
+            return Some(format!(
+                "{amount} is less than the smallest payment that Kaspa allows: {SMALLEST_PAYMENT}"
+            ));
         }
         if let Some(min) = bounds.min_sompi.filter(|min| amount < *min) {
             return Some(format!("{amount} is less than the policy allows: at least {min} (amount.min)"));
@@ -51,7 +53,10 @@ impl Rules {
         }
         volumes.iter().find(|volume| amount > volume.limit_sompi).map(
             |VolumeRule { name, limit_sompi: limit, .. }| {
-                format!("{amount} is more than may be paid within the window of the volume {name}: {limit}")
+                format!(
+                    "{amount} is more than the spending limit {name} allows in its whole window: {limit} \
+                     (volumes)"
+                )
             },
         )
     }
@@ -82,7 +87,7 @@ mod tests {
                 ("kaspasim:thief", "1", "destinations.allow"),
                 ("kaspasim:shop", "0.5", "amount.min"),
                 ("kaspasim:shop", "101", "amount.max"),
-                ("kaspasim:shop", "51", "volume day"),
+                ("kaspasim:shop", "51", "spending limit day"),
             ] {
                 assert!(refused(to, kas).unwrap().contains(rule), "{to} {kas}");
             }

@@ -5,15 +5,15 @@ use igra_config::text::visible;
 use k8s_openapi::jiff::Timestamp;
 
 /// The end of an error about a missing right in Kubernetes.
-pub const RIGHTS: &str = "docs/guides/grant-access.md lists the rights of each role";
+pub const RIGHTS: &str = "docs/guides/grant-access.md lists the permissions of each role";
 
 /// How results are printed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
 pub enum Output {
-    /// For people.
+    /// Human-readable text.
     #[default]
     Text,
-    /// For programs.
+    /// JSON, for scripts.
     Json,
 }
 

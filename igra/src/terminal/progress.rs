@@ -53,7 +53,10 @@ impl Progress {
     ) -> Result<()> {
         let began = Instant::now();
         while let Some(what) = awaited().await? {
-            ensure!(began.elapsed() <= timeout, "waited in vain for {what}. Run this command again to go on");
+            ensure!(
+                began.elapsed() <= timeout,
+                "timed out waiting for {what}. Run this command again to continue"
+            );
             self.doing(format!("waiting for {what}"));
             tokio::time::sleep((began.elapsed() / 30).clamp(Duration::from_secs(1), Duration::from_secs(10)))
                 .await;

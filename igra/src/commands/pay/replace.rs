@@ -27,15 +27,16 @@ pub async fn void(payer: &mut Payer, target: &Target, old: &str, timeout: Durati
         let events = known_ids::ask_all(payer, &other, old).await?;
         ensure!(
             events.iter().all(|event| event.state == SessionState::Void),
-            "the source {other} has the id {old} too, and it is not void there: see igra why {old} --source {other}"
+            "the source {other} also has a request with the id {old}, which is not void: see igra why \
+             {old} --source {other}"
         );
     }
     let events = known_ids::ask_all(payer, &source, old).await?;
     // With a mistyped id, the real request would stay open.
     ensure!(
         !events.is_empty(),
-        "no member knows a request {old} of the source {source}. If the id is right, first run: igra cancel {old} --source \
-         {source} --reason REASON"
+        "no member knows a request {old} from the source {source}. If the id is right, first run: igra \
+         cancel {old} --source {source} --reason REASON"
     );
     let witnesses = payer.witnesses().await;
     if witnesses > 1 {
@@ -44,7 +45,8 @@ pub async fn void(payer: &mut Payer, target: &Target, old: &str, timeout: Durati
     let needed = witnesses.max(payer.members / 2 + 1);
     ensure!(
         needed <= payer.members,
-        "{needed} members must show that {old} is void, because one alone could lie: name that many with --url"
+        "{needed} members must show that {old} is void, because a single member could be dishonest: pass \
+         a --url for at least that many members"
     );
     // An expired request needs the cancel too: a member that has only a record of it starts no void.
     if !is_void(old, &events, needed)? {
@@ -58,9 +60,7 @@ pub async fn void(payer: &mut Payer, target: &Target, old: &str, timeout: Durati
     let awaited = async || {
         Ok(match known_ids::ask_all(payer, &source, old).await {
             Ok(events) if is_void(old, &events, needed)? => None,
-            Ok(_) => Some(format!(
-                "{needed} members to show {old} as void, which takes an hour on the main network"
-            )),
+            Ok(_) => Some(format!("{needed} members to show {old} as void, which takes an hour on mainnet")),
             Err(error) => Some(format!("a member to respond ({})", in_words(&error))),
         })
     };
@@ -73,7 +73,7 @@ pub async fn void(payer: &mut Payer, target: &Target, old: &str, timeout: Durati
 fn is_void(id: &str, events: &[EventAnswer], needed: usize) -> Result<bool> {
     if let Some(paid) = events.iter().find(|event| is_done(event.state)) {
         let transaction = transaction_of(paid);
-        bail!("{id} was paid, by the transaction {transaction}, so it is not replaced");
+        bail!("{id} was paid by the transaction {transaction}, so it is not replaced");
     }
     Ok(events.iter().filter(|event| event.state == SessionState::Void).count() >= needed)
 }

@@ -23,7 +23,7 @@ impl FromStr for Bound {
         let begins = time.and_then(|time| u64::try_from(time.as_second()).ok());
         begins
             .map(|begins| Self { begins, ends: if is_day { begins + DAY } else { begins } })
-            .ok_or("it is a day such as 2026-11-30, or a time with its zone such as 2026-11-30T18:00:00Z")
+            .ok_or("expected a date such as 2026-11-30, or a time with a zone such as 2026-11-30T18:00:00Z")
     }
 }
 

@@ -66,7 +66,9 @@ impl Totals {
             } else {
                 balance.checked_sub(amount)
             };
-            *balance = after.with_context(|| format!("{} does not fit the balance", item.key))?;
+            *balance = after.with_context(|| {
+                format!("the item {} would make the balance negative or too large", item.key)
+            })?;
         }
         Ok(())
     }

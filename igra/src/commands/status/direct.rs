@@ -23,12 +23,12 @@ pub(super) async fn show(target: &Target, output: Output) -> Result<()> {
         println!("{all}");
         return Ok(());
     }
-    println!("{threshold} of {} on {}, as {} sees it\n", members.len(), network, visible(member));
+    println!("{threshold} of {} on {}, as seen by {}\n", members.len(), network, visible(member));
     match is_available {
         true if inside.seen.freeze().is_some() => println!("state    frozen"),
         true if able == members.len() => println!("state    ready"),
         true => println!("state    can pay, with {able} of its members"),
-        false => println!("state    cannot pay: that needs {quorum} members, and {able} would sign"),
+        false => println!("state    cannot pay: {quorum} members are needed, and only {able} can sign"),
     }
     println!("address  {}", visible(address));
     print_money(&inside);

@@ -22,7 +22,10 @@ pub fn doubles(payments: &[Payment]) -> Vec<Problem> {
     let mut lines = BTreeMap::new();
     let doubles = payments.iter().filter_map(|Payment { line, request, .. }| {
         let first = lines.insert((&request.recipient, request.amount, &request.memo), *line)?;
-        Some((*line, format!("the same payment as on line {first}; if you mean that, add --allow-doubles")))
+        Some((
+            *line,
+            format!("the same payment as on line {first}; if this is intended, add --allow-doubles"),
+        ))
     });
     doubles.collect()
 }
@@ -38,7 +41,8 @@ pub async fn shortages(payments: &[Payment], payer: &mut Payer) -> Result<(Sompi
     let fees = Sompi(FEE_OF_TRANSACTION + FEE_OF_PAYMENT * needing(|needs| needs.funds).count() as u64);
     let needed = total(needing(|needs| needs.funds));
     if needed.saturating_add(fees) > balance {
-        shortages.push(format!("it needs {needed} and about {fees} for fees, but the group has {balance}"));
+        shortages
+            .push(format!("the list needs {needed} and about {fees} for fees, but the group has {balance}"));
     }
     for volume in &payer.rules.policy.volumes {
         let mut sums: BTreeMap<Option<&String>, Sompi> = BTreeMap::new();
@@ -51,8 +55,10 @@ pub async fn shortages(payments: &[Payment], payer: &mut Payer) -> Result<(Sompi
             let free = room(volume, to, &payer.source.name, &budgets);
             if sum > free {
                 let to = to.map(|address| format!(" to {address}")).unwrap_or_default();
-                shortages
-                    .push(format!("it pays {sum}{to}, but the volume {} has room for {free}", volume.name));
+                shortages.push(format!(
+                    "the list pays {sum}{to}, but the spending limit {} has {free} left",
+                    volume.name
+                ));
                 break;
             }
         }

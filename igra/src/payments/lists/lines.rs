@@ -120,7 +120,7 @@ pub fn read(file: &Path, desk: &Payer, options: &list::Options) -> Result<(Vec<P
     let List { lines, ignored, notes } =
         list.with_context(|| format!("could not read {}", file.display()))?;
     let is_results = ["payer", "transaction"].iter().all(|name| ignored.iter().any(|column| column == name));
-    ensure!(!is_results, "{} has the results of a list: name the list itself", file.display());
+    ensure!(!is_results, "{} is the results file of a list: pass the list itself", file.display());
     let progress = Progress::new();
     if !ignored.is_empty() {
         progress.warn(format!("these columns are ignored: {}", visible(&ignored.join(", "))));
@@ -130,7 +130,7 @@ pub fn read(file: &Path, desk: &Payer, options: &list::Options) -> Result<(Vec<P
     let (mut payments, mut problems) = (Vec::new(), Vec::new());
     payments.try_reserve_exact(lines.len()).with_context(|| {
         format!(
-            "the memory is too small for {} lines: split {} into shorter lists",
+            "there is not enough memory for {} lines: split {} into shorter lists",
             lines.len(),
             file.display()
         )

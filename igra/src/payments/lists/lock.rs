@@ -33,7 +33,7 @@ impl Lock {
                 Err(TryLockError::WouldBlock) => {
                     std::thread::sleep(NAMING);
                     let Ok(other) = fs::read_to_string(&path) else { continue };
-                    bail!("another run is paying this list: {other}. Wait until it has ended");
+                    bail!("another run is paying this list: {other}. Wait until that run has finished");
                 }
             }
             // The run before this one may have removed the file after it was opened here.

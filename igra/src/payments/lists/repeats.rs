@@ -56,9 +56,9 @@ pub fn damaged(payments: &[Payment]) -> Vec<Problem> {
     }
     let problem = |Payment { line, request, .. }: &Payment| {
         let problem = format!(
-            "the id {} is a number that a spreadsheet has rounded, or one of its error values, so the line may have \
-             been paid under its real id. Use the original file, or import its ids as text. If this is the real id, \
-             add --allow-repeats",
+            "the id {} is a number that a spreadsheet has rounded, or a spreadsheet error value, so the \
+             line may have been paid under its real id. Use the original file, or import its ids as \
+             text. If this is the real id, add --allow-repeats",
             request.id
         );
         (*line, problem)
@@ -73,8 +73,9 @@ pub fn vanished(payments: &[Payment]) -> Vec<Problem> {
         payments.iter().filter(|payment| payment.state.is_none() && payment.recorded == Recorded::Sent);
     let problem = |Payment { line, request, .. }: &Payment| {
         let problem = format!(
-            "the results say that the id {} was sent, but no member here knows it. If a spreadsheet has changed the ids, \
-             restore them. To send it as it is, add --allow-repeats",
+            "the results file says that the id {} was sent, but none of the queried members knows it. If \
+             a spreadsheet has changed the ids, restore them. To send the line as it is, add \
+             --allow-repeats",
             request.id
         );
         (*line, problem)
@@ -169,7 +170,7 @@ async fn each_event(signers: &mut [Signer], mut seen: impl FnMut(&EventAnswer)) 
     }
     ensure!(
         has_final_ones,
-        "nothing was sent, because no member showed its earlier payments: run the command again"
+        "nothing was sent, because no member returned its payment history: run the command again"
     );
     Ok(())
 }

@@ -67,12 +67,14 @@ impl Report {
             return;
         }
         let held = if held > 0 { format!(" ({held} of them held)") } else { String::new() };
-        let not_known = if not_known > 0 { format!(", {not_known} not known") } else { String::new() };
+        let not_known =
+            if not_known > 0 { format!(", {not_known} with an unknown outcome") } else { String::new() };
         let fee =
-            fee.filter(|_| transactions > 0).map(|fee| format!(", with {fee} of fees")).unwrap_or_default();
+            fee.filter(|_| transactions > 0).map(|fee| format!(", with {fee} in fees")).unwrap_or_default();
         println!(
-            "{settled} settled now, {earlier} paid earlier, {under_way} under way{held}, {void} void{not_known}.\n\
-             That took {} and {transactions} transactions{fee}. {} has each line.",
+            "{settled} settled now, {earlier} paid earlier, {under_way} pending{held}, {void} \
+             void{not_known}.\nThat took {} and {transactions} transactions{fee}. The result of each \
+             line is in {}.",
             humantime::format_duration(Duration::from_secs(seconds)),
             results.display()
         );

@@ -70,7 +70,7 @@ impl Results {
         (wallet, predecessor): (Wallet, Option<GroupId>),
         is_source: impl Fn(&str) -> bool,
     ) -> Result<Self> {
-        let context = format!("could not go on from {}", file.display());
+        let context = format!("could not resume from {}", file.display());
         let group = wallet.group.to_string();
         let mut results =
             Self { file, left: Vec::new(), former_sources: BTreeSet::new(), group, predecessor };
@@ -109,8 +109,8 @@ impl Results {
                 .all(|name| place(row, name).is_some())
         };
         let (head, rows) = table::find(&text, is_head).context(
-            "it lacks one of the columns id, address, amount, state, transaction and payer. Bring it back from a copy. \
-             If you move it away, only the group knows which ids are paid",
+            "the file lacks one of the columns id, address, amount, state, transaction and payer. \
+             Restore it from a copy. If you remove the file, only the group knows which ids are paid",
         )?;
         let places = COLUMNS.map(|name| place(&head, name));
         let ids = payments.iter().map(|payment| as_text(&payment.request.id));
@@ -136,7 +136,7 @@ impl Results {
         let is_inherited = self.predecessor.is_some_and(|old| old.to_string() == paying_group);
         ensure!(
             (paying_group == group || is_inherited) && (source == payment.request.source || is_former),
-            "this list went to {}, so {group}/{} would pay it again",
+            "this list was sent to {} (group id/source), so {group}/{} would pay it again",
             fate.payer,
             payment.request.source
         );

@@ -16,7 +16,8 @@ use self::archive::Unseen;
 
 const MAX_SHEETS: usize = 64;
 const MAX_COLUMNS: usize = 256;
-const UNREADABLE: &str = "it is damaged, or not an .xlsx workbook: save it as .xlsx or as \"CSV UTF-8\"";
+const UNREADABLE: &str =
+    "the file is damaged, or not an .xlsx workbook: save it as .xlsx or as \"CSV UTF-8\"";
 
 /// The rows of one sheet that have been read.
 #[derive(Default)]
@@ -56,7 +57,7 @@ pub fn read(content: &[u8]) -> Result<(String, Vec<String>)> {
         found = Some((name, text));
     }
     let (_, text) =
-        found.context("no visible sheet has a row that names the columns: id, address, amount, memo")?;
+        found.context("no visible sheet has a header row with the columns id, address, amount, memo")?;
     Ok((text, others))
 }
 

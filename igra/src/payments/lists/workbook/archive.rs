@@ -52,7 +52,8 @@ pub fn inspect(content: &[u8], max_bytes: usize) -> Result<Vec<Unseen>> {
         }
         ensure!(
             index.size_bytes <= max_bytes && index.sheets.len() <= MAX_SHEETS,
-            "a workbook has at most {MAX_SHEETS} sheets, and {} MiB when unpacked: save the list as \"CSV UTF-8\"",
+            "a workbook may have at most {MAX_SHEETS} sheets, and {} MiB when unpacked: save the list as \
+             \"CSV UTF-8\"",
             max_bytes >> 20
         );
     }
@@ -112,7 +113,7 @@ impl Index {
                 "v" | "t" => (is_in_value, lacks_result) = (true, lacks_result && !is_text),
                 "si" => self.size_bytes += STRING_BYTES,
                 "xf" | "font" | "fill" | "border" => self.size_bytes += STYLE_BYTES,
-                "numFmt" | "name" => ensure!(tag.len() <= MAX_FORMAT_BYTES, "a format is too long"),
+                "numFmt" | "name" => ensure!(tag.len() <= MAX_FORMAT_BYTES, "a cell format is too long"),
                 "sheet" if path == "workbook.xml" => self.sheets.push(attribute(&tag, "id")),
                 "Relationship" if path == "_rels/workbook.xml.rels" => {
                     self.targets.insert(attribute(&tag, "Id"), path_of(&attribute(&tag, "Target")));

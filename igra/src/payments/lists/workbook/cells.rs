@@ -13,7 +13,8 @@ pub fn amount(value: &DataRef<'_>, format: Option<&NumberFormat>) -> Result<Stri
     let unit = added.replace("kas", "").replace(['-', '(', ')'], "");
     ensure!(
         unit.is_empty(),
-        "the amount is formatted with {unit:?}, but amounts are KAS. If it is KAS, format it as a plain number"
+        "the amount is formatted with {unit:?}, but amounts must be in KAS. If the amount is in KAS, \
+         format it as a plain number"
     );
     ensure!(
         !is_scaled,
