@@ -101,10 +101,10 @@ struct Derivation {
 #[derive(Debug, thiserror::Error)]
 pub enum BackupError {
     /// A file is at this path already. It is left as it is.
-    #[error("the backup {} exists already and is never overwritten", .0.display())]
+    #[error("the key backup {} already exists and is never overwritten", .0.display())]
     Exists(PathBuf),
     /// The file could not be made, synced or replaced.
-    #[error("could not write the backup {}", file.display())]
+    #[error("could not write the key backup {}", file.display())]
     Write {
         /// The path of the backup, or of the temporary file that replaces it.
         file: PathBuf,
@@ -112,7 +112,7 @@ pub enum BackupError {
         source: io::Error,
     },
     /// The file could not be read as UTF-8 text.
-    #[error("could not read the backup {}", file.display())]
+    #[error("could not read the key backup {}", file.display())]
     Read {
         /// The path of the backup.
         file: PathBuf,
@@ -120,7 +120,7 @@ pub enum BackupError {
         source: io::Error,
     },
     /// The file is not YAML with the fields of a backup.
-    #[error("{} is not a backup of a member's keys{}", file.display(), place(.line))]
+    #[error("{} is not a member's key backup{}", file.display(), place(.line))]
     Shape {
         /// The path of the file.
         file: PathBuf,
@@ -128,13 +128,13 @@ pub enum BackupError {
         line: Option<usize>,
     },
     /// The keys are encrypted, and the caller gave no passphrase.
-    #[error("the backup is encrypted, so it needs its passphrase")]
+    #[error("the key backup is encrypted, and no passphrase was given")]
     PassphraseNeeded,
     /// The keys could not be decrypted. A wrong passphrase and a changed file look the same.
-    #[error("the passphrase is wrong, or the backup was changed")]
+    #[error("the passphrase is wrong, or the key backup was changed")]
     WrongPassphrase,
     /// The secrets cannot be parsed, or do not match the public key and the transport id in the file.
-    #[error("the keys in the backup are not those of the member that it names")]
+    #[error("the private keys in the key backup do not match the member's public keys in it")]
     OtherKeys,
     /// The signing secret in the backup is not a valid key.
     #[error(transparent)]

@@ -24,10 +24,11 @@ pub enum KeyError {
         source: io::Error,
     },
     /// A file is already at the path of a new key file. It is left as it is.
-    #[error("the key file {} exists already and is never overwritten", .0.display())]
+    #[error("the key file {} already exists and is never overwritten", .0.display())]
     Exists(PathBuf),
     /// The content of this file does not have the format that [`crate::Secret`] describes.
-    #[error("the key file {} does not hold 64 digits of hex and, at most, the lines `born SECONDS`, `network NAME` and `owners HASH` after them", .0.display())]
+    #[error("the key file {} is malformed: it must contain 64 hex digits, followed only by the optional lines \
+         `born SECONDS`, `network NAME` and `owners HASH`", .0.display())]
     Shape(PathBuf),
     /// A password file could not be read as UTF-8 text.
     #[error("could not read the password file {}", file.display())]
@@ -38,7 +39,8 @@ pub enum KeyError {
         source: io::Error,
     },
     /// This key file is encrypted, and the caller gave no password.
-    #[error("the key file {} is encrypted: name its password with keys.passwordFile, or with keyPasswordSecretRef in a SignerGroup", .0.display())]
+    #[error("the key file {} is encrypted: specify its password with keys.passwordFile, or with \
+         keyPasswordSecretRef in a SignerGroup", .0.display())]
     PasswordNeeded(PathBuf),
     /// This key file could not be decrypted. A wrong password and a changed file look the same.
     #[error("the password of the key file {} is wrong, or the file was changed", .0.display())]
@@ -50,7 +52,7 @@ pub enum KeyError {
     #[error("the first line of the password file {} is empty", .0.display())]
     EmptyPassword(PathBuf),
     /// The 32 bytes are not a secret key of secp256k1. The value says where they came from.
-    #[error("the secret in {0} is not a key of secp256k1: it is zero or not below the order of the curve")]
+    #[error("the secret in {0} is not a valid secp256k1 key: it is zero or not below the order of the curve")]
     NotAKey(String),
     /// The key was checked against this member index, which the group does not have.
     #[error("the group has no member with index {0}")]
@@ -61,7 +63,7 @@ pub enum KeyError {
     /// The key is bound to another network than the group's.
     #[error(
         "the key in {file} is for {key}, and the group is on {group}: a signature is valid on every Kaspa network, so each \
-         key is for one network only. Make keys for {group} with `igra-signer keygen --network {group}`"
+         key is for one network only. Create keys for {group} with `igra-signer keygen --network {group}`"
     )]
     OtherNetwork {
         /// Where the key came from, usually the path of its file.
@@ -75,7 +77,7 @@ pub enum KeyError {
     #[error(transparent)]
     WrongMember(Box<WrongMember>),
     /// This PEM file has another kind of key, or an encrypted one.
-    #[error("{} is not an Ed25519 private key without a password, as `openssl genpkey -algorithm ed25519` creates it", .0.display())]
+    #[error("{} is not an unencrypted Ed25519 private key, such as `openssl genpkey -algorithm ed25519` creates", .0.display())]
     Pem(PathBuf),
 }
 

@@ -58,16 +58,20 @@ pub enum ImportError {
         source: io::Error,
     },
     /// The file is not JSON of a known version, or one of its extended public keys is invalid.
-    #[error("the file is not a keys.json of kaspawallet in version 0 or 1")]
+    #[error("the file is not a kaspawallet keys.json of version 0 or 1")]
     Shape,
     /// The text is not a derivation path of three steps, or one of the steps is hardened.
-    #[error("a path is m/COSIGNER/CHAIN/INDEX; the first address of the first cosigner has m/0/0/1")]
+    #[error(
+        "the path must have the form m/COSIGNER/CHAIN/INDEX; the first address of the first cosigner is m/0/0/1"
+    )]
     Path,
     /// The file says that the wallet uses ECDSA.
     #[error("the wallet signs with ECDSA, and signers support only Schnorr")]
     Ecdsa,
     /// The file has only one public key.
-    #[error("the wallet has a single key and no multisig script: send its coins to a new group")]
+    #[error(
+        "the wallet has a single key and no multisig script: create a new group and send the funds to it"
+    )]
     SingleKey,
     /// The prefix of an extended public key does not fit this network, which the caller named.
     #[error("the wallet is not for {0}: check --network")]
@@ -80,12 +84,14 @@ pub enum ImportError {
     WatchOnly,
     /// `--first-start` is missing on mainnet or testnet, where it has no default.
     #[error(
-        "add --first-start YYYY-MM-DDThh:mm:ssZ: when signers start with this wallet for the very first \
-         time. If they have run before, it must be that earlier time, or the group may pay old events again"
+        "add --first-start YYYY-MM-DDThh:mm:ssZ, the time at which signers first start with this wallet. If \
+         signers have run with it before, pass that earlier time, or the group may pay old requests again"
     )]
     FirstStart,
     /// `--first-start` is more than seven days ahead of this machine's clock.
-    #[error("--first-start is more than a week ahead: check the date, or take the key closer to the start")]
+    #[error(
+        "--first-start is more than a week in the future: check the date, or import the key closer to the start"
+    )]
     FirstStartTooLate,
     /// No password file was named, and the prompt on the terminal failed.
     #[error("could not ask for the wallet's password: use --password-file")]
@@ -94,14 +100,14 @@ pub enum ImportError {
     #[error("the wallet's password is wrong")]
     WrongPassword,
     /// The password does not decrypt a mnemonic in a file of version 0, with any thread count from 1 to 255.
-    #[error("the wallet's password is wrong: it opens this old file with no number of threads")]
+    #[error("the wallet's password is wrong: it does not decrypt this version 0 file with any thread count")]
     WrongPasswordOrThreads,
     /// A mnemonic was decrypted, but it is invalid, or its key is not in the wallet's script.
-    #[error("a mnemonic in the file has not 12 or 24 words, or belongs to none of the file's public keys")]
+    #[error("a mnemonic in the file does not have 12 or 24 words, or matches none of the file's public keys")]
     StrangeMnemonic,
     /// The caller chose none of several keys, or a position that the file has no key for. The value lists the positions
     /// that it has, counted from 1.
-    #[error("the file has the keys at the positions {0:?}: choose one with --position")]
+    #[error("the file contains the keys at positions {0:?}: choose one with --position")]
     Position(Vec<usize>),
     /// The password file could not be read, or the derived secret is not a valid key.
     #[error(transparent)]
@@ -176,8 +182,9 @@ impl Multisig {
         };
         (u64::from(external) + u64::from(change) > u64::from(is_among_them)).then(|| {
             format!(
-                "This wallet has used other addresses: {external} to receive and {change} for change. Their coins stay \
-                 outside the group. Send them to {} with kaspawallet before the signers start.",
+                "This wallet has used other addresses: {external} to receive and {change} for change. Funds \
+                 at those addresses stay outside the group. Send them to {} with kaspawallet before the \
+                 signers start.",
                 self.wallet.address()
             )
         })

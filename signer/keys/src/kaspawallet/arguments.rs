@@ -18,27 +18,27 @@ const MOST_AHEAD: Duration = Duration::from_secs(7 * 86_400);
 /// The options that take a member's signing key from a kaspawallet multisig. Without them, a new key is made.
 #[derive(Args, Debug, Default)]
 pub struct FromKaspawallet {
-    /// Take the signing key from this keys.json of a kaspawallet multisig
+    /// Import the signing key from this keys.json of a kaspawallet multisig wallet
     #[arg(long, value_name = "FILE", requires = "path")]
     from_kaspawallet: Option<PathBuf>,
-    /// The wallet's address that the group takes over, as m/COSIGNER/CHAIN/INDEX. All members use the same path
+    /// The derivation path of the address to import, as m/COSIGNER/CHAIN/INDEX. All members must use the same path
     #[arg(long, value_name = "PATH", requires = "from_kaspawallet")]
     path: Option<AddressPath>,
-    /// When signers start with this wallet for the very first time, in UTC: YYYY-MM-DDThh:mm:ssZ. Needed on mainnet and testnet
+    /// The UTC time at which signers first start with this wallet, YYYY-MM-DDThh:mm:ssZ. Required on mainnet and testnet
     #[arg(long, value_name = "TIME", requires = "from_kaspawallet")]
     first_start: Option<humantime::Timestamp>,
-    /// A file with the wallet's password [default: asks for it]
+    /// A file that contains the wallet's password [default: prompt for it]
     #[arg(long, value_name = "FILE", requires = "from_kaspawallet")]
     password_file: Option<PathBuf>,
-    /// If the file has the keys of several cosigners: the position of this member's key in the script, from 1
+    /// If keys.json has several cosigners' keys: the position of this member's key in the redeem script, from 1
     #[arg(long, value_name = "NUMBER", requires = "from_kaspawallet")]
     position: Option<usize>,
 }
 
 impl FromKaspawallet {
     /// The rules for a key from a wallet, for the person who has just taken one.
-    pub const WARNING: &str = "Guard this key like the wallet's mnemonic, and do not spend from this address with kaspawallet any more.\n\
-        If the member is lost later, restore its backup. If you take the key again, --first-start must stay the same.";
+    pub const WARNING: &str = "Protect this key like the wallet's mnemonic, and do not spend from this address with kaspawallet any more.\n\
+        If the member is lost later, restore its key backup. If you import the key again, pass the same --first-start.";
 
     /// The wallet that the arguments name, if they name one.
     pub fn multisig(&self, network: Network) -> Result<Option<Multisig>, ImportError> {
@@ -68,7 +68,7 @@ impl FromKaspawallet {
         };
         if multisig.file.version == 0 {
             eprintln!(
-                "This is an old wallet file. If the password is wrong, it takes a minute to find that out."
+                "This wallet file has an old format, so detecting a wrong password takes about a minute."
             );
         }
         let (mut signing, seat) = multisig.open(&password, self.position)?;
