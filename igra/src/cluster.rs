@@ -21,10 +21,10 @@ use serde_json::json;
 /// The name of a group, as the first argument or after `--group`.
 #[derive(Args, Clone, Debug)]
 pub struct GroupName {
-    /// The group. `init` and `join` need it, and name the namespace after it. Other commands take the only group
+    /// The group's name [default: the only group]. `init` and `join` require it, and name the namespace after it
     #[arg(value_name = "GROUP")]
     first: Option<String>,
-    /// The group, instead of the first argument
+    /// The group's name, as an alternative to the first argument
     #[arg(long, value_name = "NAME", conflicts_with = "first")]
     group: Option<String>,
 }
@@ -32,10 +32,10 @@ pub struct GroupName {
 /// Where the group is.
 #[derive(Args, Clone, Debug)]
 pub struct ClusterFlags {
-    /// The group's namespace [default: the one that has the group]
+    /// The group's namespace [default: the namespace that contains the group]
     #[arg(short, long, value_name = "NAMESPACE", global = true)]
     pub namespace: Option<String>,
-    /// The context of the kubeconfig [default: the current one]
+    /// The kubeconfig context to use [default: the current context]
     #[arg(long, value_name = "NAME", global = true)]
     context: Option<String>,
 }
@@ -54,7 +54,7 @@ impl GroupName {
 
     /// For commands that make the group.
     pub fn required(&self) -> Result<String> {
-        self.given().map(str::to_owned).context("the group needs a name, for example: treasury")
+        self.given().map(str::to_owned).context("specify a name for the group, for example: treasury")
     }
 }
 
@@ -75,7 +75,9 @@ impl ClusterFlags {
         };
         <[_; 1]>::try_from(self.groups(name).await?).map(|[only]| only).map_err(|several| {
             let places = Vec::from_iter(several.iter().map(place)).join(", ");
-            anyhow::anyhow!("there are several groups, so name one (and --namespace): {places}")
+            anyhow::anyhow!(
+                "found several groups, so specify one by name (and with --namespace if necessary): {places}"
+            )
         })
     }
 
@@ -157,7 +159,7 @@ impl Cluster {
         }))?;
         api.create(&PostParams::default(), &namespace)
             .await
-            .with_context(|| format!("could not make the namespace {}", self.namespace))?;
+            .with_context(|| format!("could not create the namespace {}", self.namespace))?;
         Ok(true)
     }
 
@@ -187,7 +189,7 @@ async fn first_groups(places: &[Api<SignerGroup>], name: Option<&str>) -> Result
 fn listing_failed(error: kube::Error) -> anyhow::Error {
     match error {
         kube::Error::Api(status) if status.is_not_found() => anyhow!(
-            "this cluster does not know SignerGroups, so install the operator first: step 1 of docs/quick-start-cli.md"
+            "this cluster has no SignerGroup CRD, so install the operator first: see step 1 of docs/quick-start.md"
         ),
         error => anyhow::Error::new(error).context("could not list the groups"),
     }

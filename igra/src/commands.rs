@@ -32,7 +32,7 @@ use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 /// The commands as `igra --help` lists them.
 const TASKS: [(&str, &[&str]); 7] = [
     ("Set up a group", &["init", "join", "policy", "owners"]),
-    ("Give people and programs access", &["access", "token", "keygen"]),
+    ("Grant access to people and applications", &["access", "token", "keygen"]),
     ("Pay", &["pay", "approve", "cancel", "relay"]),
     ("Inspect", &["status", "why", "held", "budget", "statement", "audit"]),
     ("Stop payments", &["halt", "resume", "freeze", "refuse"]),
@@ -40,7 +40,7 @@ const TASKS: [(&str, &[&str]); 7] = [
     ("Shell", &["completions"]),
 ];
 
-/// Make groups of signers on Kubernetes, look at them, and pay from them.
+/// Create, inspect and pay from Kaspa multisig wallets whose signers run on Kubernetes.
 #[derive(Debug, Parser)]
 #[command(name = "igra", version = igra_version::VERSION, arg_required_else_help = true)]
 struct Cli {
@@ -50,82 +50,82 @@ struct Cli {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Make a group: keys, backups, Secrets, a policy that pays nobody yet, and the signers.
+    /// Create a group: keys, key backups, Secrets, signers and a policy that allows no recipient yet.
     #[command(after_help = init::EXAMPLES)]
     Init(init::Init),
-    /// Make one member's keys, or take them from a kaspawallet, and print its entry for `init`.
+    /// Create one member's keys, or import its kaspawallet key, and print its member entry for `init`.
     #[command(after_help = join::EXAMPLES)]
     Join(join::Join),
-    /// Bring a member's keys back from their backup.
+    /// Restore a member's Secret from its key backup.
     #[command(after_help = restore::EXAMPLES)]
     Restore(restore::Restore),
-    /// Save what a lost cluster needs besides the keys, now or on a schedule.
+    /// Back up a group's resources, payment history and audit logs (no keys), once or on a schedule.
     #[command(after_help = backup::EXAMPLES)]
     Backup(backup::BackUp),
-    /// Make a lost group again, from such a backup and the backups of its keys.
+    /// Recover a lost group from a backup and its key backups.
     #[command(after_help = recover::EXAMPLES)]
     Recover(recover::Recover),
-    /// Move the coins and the history of a group to its successor, to replace members.
+    /// Move a group's funds and payment history to a successor group, to replace members.
     #[command(after_help = r#move::EXAMPLES)]
     Move(r#move::Move),
-    /// Show a group: its members, its money, and the payments that wait.
+    /// Show a group's members, funds and waiting payments.
     #[command(after_help = status::EXAMPLES)]
     Status(status::Status),
-    /// Pay an address, or a whole list of payments.
+    /// Pay one address, or a list of payments from a file.
     #[command(after_help = pay::EXAMPLES)]
     Pay(pay::Pay),
-    /// Sign a payment request of somebody else, or say yes to a payment that the group holds.
+    /// Sign another person's payment request, or approve a held payment.
     #[command(after_help = approve::EXAMPLES)]
     Approve(approve::Approve),
-    /// Show which payments are held and for whom, and the guardians' stops.
+    /// List held payments, the approvals that they need, and guardians' vetoes and freezes.
     #[command(after_help = held::EXAMPLES)]
     Held(held::Held),
-    /// Stop one payment, as a guardian.
+    /// Veto one payment, as a guardian.
     #[command(after_help = refuse::EXAMPLES)]
     Refuse(refuse::Refuse),
-    /// Stop all payments, as a guardian, until a policy lifts that.
+    /// Freeze all payments, as a guardian, until a policy lifts the freeze.
     #[command(after_help = freeze::EXAMPLES)]
     Freeze(freeze::Freeze),
     /// Create the key of an owner, a guardian or an administrator.
     #[command(after_help = keygen::EXAMPLES)]
     Keygen(keygen::Keygen),
-    /// Sign a policy as one of its owners, or confirm it at the members.
+    /// Sign a policy as an owner, or confirm a signed policy at the members.
     #[command(subcommand, after_help = policy::EXAMPLES)]
     Policy(policy::Policy),
-    /// Give a group owners, of whom several must sign each policy.
+    /// Set a group's owners, several of whom must sign each policy.
     #[command(subcommand, after_help = owners::EXAMPLES)]
     Owners(owners::Owners),
-    /// Stop all payments now.
+    /// Halt the members, to stop all payments immediately.
     #[command(after_help = halt::EXAMPLES)]
     Halt(halt::Halt),
-    /// Let halted members sign again.
+    /// Resume halted members, so that they sign again.
     #[command(after_help = resume::EXAMPLES)]
     Resume(resume::Resume),
-    /// Say what a payment waits for.
+    /// Explain what a payment is waiting for.
     #[command(after_help = why::EXAMPLES)]
     Why(why::Why),
-    /// Ask the members never to make a payment.
+    /// Ask the members to cancel a payment, so that it is never paid.
     #[command(after_help = cancel::EXAMPLES)]
     Cancel(cancel::Cancel),
-    /// Show how much the group may still pay.
+    /// Show the remaining amount of each spending limit.
     #[command(after_help = budget::EXAMPLES)]
     Budget(budget::Budget),
-    /// List the deposits, payments and fees of a period, between its opening and its closing balance.
+    /// List the deposits, payments and fees of a period, with its opening and closing balances.
     #[command(after_help = statement::EXAMPLES)]
     Statement(statement::Statement),
     /// Show a member's audit log.
     #[command(after_help = audit::EXAMPLES)]
     Audit(audit::Audit),
-    /// Deliver the Hyperlane messages of another chain to the group. It needs no key.
+    /// Run a relayer that delivers Hyperlane messages from another chain to the group (needs no key).
     #[command(after_help = relay::EXAMPLES)]
     Relay(relay::Relay),
-    /// Make your tokens and your approver key for a group that exists.
+    /// Create your tokens and approver key for an existing group, and print an access request.
     #[command(after_help = access::EXAMPLES)]
     Access(access::Access),
-    /// List, add and remove the tokens of people and programs.
+    /// List, add and remove the API tokens of people and applications.
     #[command(after_help = token::EXAMPLES)]
     Token(token::Token),
-    /// Print a script with which a shell completes these commands.
+    /// Print a shell completion script.
     #[command(after_help = completions::EXAMPLES)]
     Completions(completions::Completions),
 }

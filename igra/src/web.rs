@@ -50,7 +50,7 @@ fn private_cas() -> Result<Vec<Certificate>> {
     let shown = || format!("could not read certificates from AWS_CA_BUNDLE, {}", file.display());
     let found =
         Certificate::from_pem_bundle(&std::fs::read(&file).with_context(shown)?).with_context(shown)?;
-    anyhow::ensure!(!found.is_empty(), "{}: it has none in PEM format", shown());
+    anyhow::ensure!(!found.is_empty(), "{}: the file contains no certificate in PEM format", shown());
     Ok(found)
 }
 
@@ -68,7 +68,7 @@ pub async fn body(mut answer: reqwest::Response, most_bytes: usize) -> Result<Ve
     let mut body = Vec::new();
     while let Some(chunk) = answer.chunk().await.map_err(reqwest::Error::without_url)? {
         body.extend_from_slice(&chunk);
-        anyhow::ensure!(body.len() <= most_bytes, "the answer has more than {most_bytes} bytes");
+        anyhow::ensure!(body.len() <= most_bytes, "the response is larger than {most_bytes} bytes");
     }
     Ok(body)
 }

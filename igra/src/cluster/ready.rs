@@ -43,7 +43,7 @@ pub async fn wait(
         let valid = ConditionType::Valid.among(&status.conditions);
         match valid.filter(|valid| is_current && valid.status == "False") {
             Some(valid) if refused_since.get_or_insert_with(Instant::now).elapsed() > REFUSED_FOR => {
-                bail!("the operator refuses the group: {}", valid.message)
+                bail!("the operator rejected the group: {}", valid.message)
             }
             Some(_) => {}
             None => refused_since = None,
@@ -54,7 +54,7 @@ pub async fn wait(
             advanced = Instant::now();
         }
         if reads.tenths() > tenths {
-            progress.done(format!("{}% of the chain is read", reads.tenths() * 10));
+            progress.done(format!("the members have read {}% of the chain", reads.tenths() * 10));
         }
         if advanced.elapsed() > timeout {
             bail!("{name} is not ready yet: {present}. Run the same command again to wait longer");
@@ -69,7 +69,8 @@ pub async fn wait(
 
 fn in_words(status: &SignerGroupStatus, is_current: bool) -> String {
     if !is_current {
-        return "waiting for the operator (does it run? kubectl get pods -n igra-system)".to_owned();
+        return "waiting for the operator (check that it is running: kubectl get pods -n igra-system)"
+            .to_owned();
     }
     let waiting = status.members.iter().filter(|member| !member.ready);
     let waiting: Vec<String> = waiting

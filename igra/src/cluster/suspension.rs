@@ -60,8 +60,8 @@ impl Suspension {
             let mut members = group.data["spec"]["members"].take();
             let own =
                 members.as_array_mut().into_iter().flatten().find(|member| member["name"] == self.member);
-            own.with_context(|| format!("the group has no member {} any more", self.member))?["local"]["suspend"] =
-                is_suspended.into();
+            own.with_context(|| format!("the member {} has been removed from the group", self.member))?["local"]
+                ["suspend"] = is_suspended.into();
             let annotations =
                 json!({self.mark.0: (!marked.is_empty()).then(|| Vec::from_iter(marked).join(","))});
             let metadata = json!({"resourceVersion": group.resource_version(), "annotations": annotations});
@@ -71,10 +71,10 @@ impl Suspension {
                 done => {
                     return done
                         .map(drop)
-                        .with_context(|| format!("could not change the group {}", self.group));
+                        .with_context(|| format!("could not update the group {}", self.group));
                 }
             }
         }
-        bail!("somebody else keeps changing the group {}", self.group)
+        bail!("could not update the group {}, because another client keeps modifying it", self.group)
     }
 }

@@ -21,21 +21,22 @@ pub const EXAMPLES: &str = "Examples:
   igra access --name bo --config treasury-group.yaml > bo.yaml
   igra access --admin | igra token add --admin -
 
-Your tokens and your approver key are made in ~/.config/igra, unless they are there, and never leave this machine. The
-printed card has no secret. Give it to the person who runs the group, for `igra token add`.";
+The command creates your tokens and your approver key in ~/.config/igra, unless they already exist. The access request
+that it prints contains no secrets, only the hashes of the tokens and your public key. Send it to the person who runs
+the group, who passes it to `igra token add`.";
 
 #[derive(Args, Debug)]
 pub struct Access {
-    /// Your name in the group's records [default: the one that you gave last, or your login]
+    /// Your name in the group's records [default: the name that you used last, or your login]
     #[arg(long, value_name = "NAME")]
     name: Option<String>,
-    /// Also make an administrator's token for each member of this cluster, for `cancel` and `resume` in a group without owners
+    /// Also create an admin token for each member in this cluster, for `cancel` and `resume` in a group without owners
     #[arg(long)]
     admin: bool,
     /// Encrypt your approver key. Each command that signs then asks for its passphrase
     #[arg(long)]
     encrypt: bool,
-    /// The SignerGroup's manifest, if the group does not run yet. `igra init --owners` writes it
+    /// The SignerGroup's manifest, if the group is not running yet. `igra init --owners` writes this file
     #[arg(long, value_name = "FILE", conflicts_with_all = ["group", "namespace", "context"])]
     config: Option<PathBuf>,
     #[command(flatten)]

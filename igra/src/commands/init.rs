@@ -39,12 +39,15 @@ pub const EXAMPLES: &str = "Examples:
     --entry delta.yaml --node grpc://kaspad:16110 --expose LoadBalancer
   igra init treasury2 --succeeds treasury --threshold 2 --members alpha,beta,delta
 
-The keys are made on this machine. They go to encrypted backups in the folder `keys`, and then into the cluster. Move the
-backups to a safe place offline. Your own token and approver key go to ~/.config/igra.
+The members' keys are generated on this machine, written to encrypted key backups in the directory `keys`, and then
+stored in Secrets. Move the key backups to a safe offline location. Your own tokens and approver key are stored in
+~/.config/igra.
 
-A second run continues after an interruption, and changes nothing that is there. A group of several clusters needs the
-entries of all members, which `igra join` prints. With --owners, the first run writes a policy for them to sign, and the next
-run makes the group. With --succeeds, `igra move` then moves the coins.";
+After an interruption, run the command again: it continues, and leaves existing resources unchanged.
+
+A group that spans several clusters needs the member entries of all members, which `igra join` prints.
+With --owners, the first run writes a policy for the owners to sign, and the next run creates the group.
+With --succeeds, run `igra move` afterwards to move the funds to the new group.";
 
 #[derive(Args, Debug)]
 #[command(group = ArgGroup::new("has_owners").args(["owners", "succeeds"]).multiple(true))]
@@ -58,7 +61,7 @@ pub struct Init {
     has_assigned_users: bool,
     #[arg(skip)]
     old: Option<Box<Predecessor>>,
-    /// The group whose place this one takes. It gives the namespace, the settings, the policy, the owners and the tokens
+    /// The group to replace. The new group inherits its namespace, settings, policy, owners and tokens
     #[arg(long, value_name = "GROUP", conflicts_with_all = ["network", "approver", "storage", "storage_class", "access_mode"])]
     succeeds: Option<String>,
     /// The Kaspa network: mainnet, testnet-10, devnet or simnet
@@ -67,16 +70,16 @@ pub struct Init {
     /// How many members must sign a payment
     #[arg(long, value_name = "NUMBER")]
     threshold: u8,
-    /// Names of the members that this cluster runs; their keys are made now
+    /// The names of the members that this cluster runs; the command creates their keys
     #[arg(long, value_name = "NAMES", value_delimiter = ',', value_parser = member::member_name, required_unless_present = "entry")]
     members: Vec<String>,
-    /// A member's entry from `igra join`; repeat it for each member
+    /// A member entry that `igra join` printed; repeat for each member
     #[arg(long, value_name = "FILE", conflicts_with = "members")]
     entry: Vec<PathBuf>,
-    /// The members' Kaspa node; repeat it for others that help out
+    /// The members' Kaspa node; repeat for more. With several, each signer prefers the healthiest
     #[arg(long, value_name = "GRPC://HOST:PORT", required_unless_present = "succeeds")]
     node: Vec<String>,
-    /// The folder for backups of the keys
+    /// The directory for the key backups
     #[arg(long, value_name = "FOLDER", default_value = "keys")]
     backup: PathBuf,
     #[command(flatten)]
@@ -84,33 +87,33 @@ pub struct Init {
     /// Your name as an approver of payments [default: your login]
     #[arg(long, value_name = "NAME")]
     approver: Option<String>,
-    /// The people of whom several must sign each policy; see docs/guides/require-signed-policies.md
+    /// The owners file: several owners must then sign each policy; see docs/guides/require-signed-policies.md
     #[arg(long, value_name = "FILE")]
     owners: Option<PathBuf>,
-    /// The GroupPolicy that they sign; it is written if it is not there [default: GROUP-policy.yaml]
+    /// The GroupPolicy for the owners to sign; a draft is written if it is missing [default: GROUP-policy.yaml]
     #[arg(long, value_name = "FILE", requires = "has_owners")]
     policy: Option<PathBuf>,
-    /// With --owners: do not ask whether that is their newest policy
+    /// With --owners: do not ask whether --policy is the owners' newest policy
     #[arg(long, requires = "has_owners")]
     yes: bool,
-    /// The size of each member's volume
+    /// The size of each member's PVC
     #[arg(long, value_name = "SIZE", default_value = "10Gi")]
     storage: String,
-    /// The storage class of the volumes [default: the cluster's]
+    /// The storage class of the PVCs [default: the cluster's default class]
     #[arg(long, value_name = "CLASS")]
     storage_class: Option<String>,
-    /// The access mode of the volumes; some storage drivers know only ReadWriteOnce
+    /// The access mode of the PVCs; some storage drivers support only ReadWriteOnce
     #[arg(long, value_name = "MODE", default_value = "ReadWriteOncePod", value_parser = ["ReadWriteOncePod", "ReadWriteOnce"])]
     access_mode: String,
-    /// Give each local member a Service for members in other clusters. A NodePort gets the port of its entry's address
+    /// Create a Service per local member, for other clusters. A NodePort uses the port in the member entry's address
     #[arg(long, value_name = "TYPE", value_parser = ["LoadBalancer", "NodePort"])]
     expose: Option<String>,
-    /// An annotation for these Services, for example the kind of a cloud's load balancer; repeat it for more
+    /// An annotation for the Services of --expose, such as a cloud's load balancer type; repeat for more
     #[arg(long, value_name = "KEY=VALUE", requires = "expose", value_parser = annotation)]
     expose_annotation: Vec<(String, String)>,
     #[command(flatten)]
     target: ClusterFlags,
-    /// How long to wait until the group is ready, counted anew while members advance in reading the chain; 0s does not wait
+    /// How long to wait for the group to be ready, reset whenever a member reads more of the chain; 0s does not wait
     #[arg(long, value_name = "TIME", default_value = "10m")]
     timeout: humantime::Duration,
     #[arg(long, value_enum, default_value_t)]
@@ -123,13 +126,17 @@ impl Init {
         self.check()?;
         let (mut owners, progress) = (self.owners.as_deref().map(Owners::load).transpose()?, Progress::new());
         if let Some(name) = &self.succeeds {
-            ensure!(*name != self.name, "the successor needs a name of its own");
+            ensure!(
+                *name != self.name,
+                "the successor needs a different name from the group that it replaces"
+            );
             let old = Predecessor::find(&self.target, name).await?;
             (owners, self.network) = (owners.or(old.owners.clone()), Some(old.wallet.network()));
             if let Some(tls) = &old.group.spec.api.tls_secret_ref {
                 progress.warn(format!(
-                    "the new group uses the certificate in the Secret {0}. Add the names of its Service to it before the \
-                     move, such as {1}-api and {1}-api.{2}, or clients will refuse it",
+                    "the new group uses the TLS certificate in the Secret {0}. Before the move, add the \
+                     names of the new group's Service to the certificate, such as {1}-api and {1}-api.{2}, \
+                     or clients will reject it",
                     tls.name,
                     self.name,
                     old.group.namespace().unwrap_or_default()
@@ -161,7 +168,7 @@ impl Init {
         let has_hidden_secrets = joined.iter().flatten().any(|member| member.keys == KeysAre::Hidden);
         if let Some(group) = cluster.groups().get_opt(&self.name).await? {
             self.compare(&group)?;
-            progress.done(format!("the group {} is there already, and was not changed", self.name));
+            progress.done(format!("the group {} already exists and was not changed", self.name));
             self.warn_of_other_settings(&group, &progress)?;
             let wallet = joined.as_ref().map(|members| self.wallet(members)).transpose()?;
             // Each person who ran `igra join` has a backup of their own, which still lacks the other public keys.
@@ -170,7 +177,7 @@ impl Init {
                     .is_some_and(|found| found.wallet().address() == wallet.wallet().address());
                 ensure!(
                     is_same,
-                    "the group {} has other keys than these entries: do not pay to it",
+                    "the keys of the group {} differ from these member entries: do not send funds to its address",
                     self.name
                 );
                 entries::complete_backups(members, wallet, &places, &progress)?;
@@ -182,7 +189,7 @@ impl Init {
                         Backup::read(&places.backup(name)).is_ok_and(|backup| backup.wallet.is_some());
                     ensure!(
                         is_complete,
-                        "the backup of {name} is not complete: name its folder with --backup"
+                        "the key backup of {name} is missing or incomplete: specify its directory with --backup"
                     );
                 }
                 self.tell_key_holder(wallet, &cluster.namespace);
@@ -198,8 +205,8 @@ impl Init {
         }
         ensure!(
             !has_hidden_secrets,
-            "you may not read the Secrets of all members, so you cannot create the group: run this command after a person \
-             with the Role igra-founder has run it"
+            "you lack permission to read the Secrets of all members, so you cannot create the group: run \
+             this command again after a person with the Role igra-founder has run it"
         );
         if cluster.make_namespace().await? {
             progress.done(format!("namespace {}", cluster.namespace));
@@ -218,7 +225,7 @@ impl Init {
         let access = Credentials::to(&group, wallet.id())?;
         group.metadata.namespace = Some(cluster.namespace.clone());
         match &self.succeeds {
-            Some(old) => progress.done(format!("the settings and the tokens of {old}")),
+            Some(old) => progress.done(format!("settings and tokens inherited from {old}")),
             None => self.give_access(&cluster, &access, &progress).await?,
         }
         let policy = match &owners {
@@ -234,7 +241,7 @@ impl Init {
         progress.done(format!("group {}", self.name));
         for missing in members.iter().filter(|member| member.keys == KeysAre::Missing) {
             progress.warn(format!(
-                "{} has no keys here, so it is suspended: `igra status` shows the others",
+                "{} has no keys in this cluster, so it is suspended: `igra status` shows the other members",
                 missing.entry.name
             ));
         }
@@ -254,11 +261,11 @@ impl Init {
             let own = TokenHash::of(access.halt_token()?.as_bytes()).to_string();
             ensure!(
                 String::from_utf8_lossy(&file.0).contains(&own),
-                "the Secret {name} has other tokens than yours. If it is left from an earlier group: \
-                 kubectl delete secret {name} -n {namespace}"
+                "the Secret {name} already exists and does not contain your tokens. If it is left over from \
+                 an earlier group, delete it: kubectl delete secret {name} -n {namespace}"
             );
         }
-        progress.done(format!("tokens for the API; yours are in {}", access.folder.display()));
+        progress.done(format!("API tokens; yours are in {}", access.folder.display()));
         Ok(())
     }
 
@@ -270,19 +277,21 @@ impl Init {
             let found = cluster.policies().get(&self.name).await?.spec;
             ensure!(
                 found.signed == policy.spec.signed && rules_as_signed(&found).is_ok(),
-                "another GroupPolicy {0} is there. If it is left from an earlier group: kubectl delete grouppolicy {0} -n {namespace}",
+                "a different GroupPolicy {0} already exists. If it is left over from an earlier group, \
+                 delete it: kubectl delete grouppolicy {0} -n {namespace}",
                 self.name
             );
             progress.done("policy, signed by the owners");
         } else if let Some(old) = self.succeeds.as_ref().filter(|_| is_new) {
-            progress.done(format!("a copy of the policy of {old}"));
+            progress.done(format!("policy, copied from {old}"));
         } else if is_new {
             progress.done(format!(
-                "policy: it pays nobody yet, at most {FIRST_MAX_KAS} KAS at once and {FIRST_DAY_KAS} KAS a day"
+                "policy: no recipient is allowed yet; at most {FIRST_MAX_KAS} KAS per payment and \
+                 {FIRST_DAY_KAS} KAS per day"
             ));
         } else {
             progress.warn(format!(
-                "the group uses a policy that was there already. Read it before you send coins: \
+                "the group uses a GroupPolicy that already existed. Review it before you send funds: \
                  kubectl get grouppolicy {} -n {namespace} -o yaml",
                 self.name
             ));
@@ -303,11 +312,11 @@ impl Init {
         let count = self.count();
         ensure!(
             (1..=count).contains(&usize::from(self.threshold)),
-            "--threshold {} does not fit {count} members",
+            "--threshold {} is out of range: it must be between 1 and the number of members, {count}",
             self.threshold
         );
         for (at, name) in self.members.iter().enumerate() {
-            ensure!(!self.members[..at].contains(name), "the member {name} is named twice");
+            ensure!(!self.members[..at].contains(name), "--members lists {name} twice");
         }
         Ok(())
     }
@@ -328,7 +337,7 @@ impl Init {
         };
         self.dry_run(cluster, &self.members.iter().enumerate().map(stand_in).collect::<Vec<_>>())
             .await
-            .context("no keys were made")
+            .context("no keys were created")
     }
 
     async fn dry_run(&self, cluster: &Cluster, members: &[Joined]) -> Result<()> {
@@ -346,7 +355,7 @@ impl Init {
             && (self.members.is_empty() || names == self.members);
         ensure!(
             is_same,
-            "there is another group {} already: {}-of-{} on {}, with the members {}",
+            "a different group named {} already exists: {}-of-{} on {}, with the members {}",
             self.name,
             group.spec.threshold,
             names.len(),
@@ -364,7 +373,7 @@ impl Init {
             ["kaspaNode", "storage", "gossip"].into_iter().filter(|field| asked[field] != found[field])
         {
             progress.warn(format!(
-                "its {field} differs from these arguments. To apply them: \
+                "the group's spec.{field} differs from these arguments. To apply them, run: \
                  kubectl patch signergroup {} -n {} --type merge --patch '{}'",
                 self.name,
                 group.namespace().unwrap_or_default(),
@@ -390,7 +399,12 @@ impl Init {
         let group = Group::new(self.network(), scheme, self.threshold, None, members, depths, dust)?;
         let Some((address, order)) = existing else { return Ok(group) };
         let group = group.in_order(&order)?.expecting(Some(&address)).ok();
-        group.with_context(|| format!("this is not the wallet {address}: it needs the wallet's threshold, and an entry for each cosigner"))
+        group.with_context(|| {
+            format!(
+                "these arguments do not produce the wallet {address}: pass the wallet's threshold, and a \
+                 member entry for each cosigner"
+            )
+        })
     }
 
     fn approver_name(&self) -> String {
@@ -401,16 +415,19 @@ impl Init {
 /// Warns of a mainnet group in which one faulty member is enough for a second payment.
 fn size_warning(network: Network, needed: u8, members: usize) -> Option<String> {
     let threshold = Threshold::new(network, needed, members).ok()?;
-    (network == Network::Mainnet && Quorum::new(threshold, None).ok()?.tolerates_lying(threshold) == 0).then(|| {
-        format!(
-            "{needed}-of-{members} tolerates no faulty member: one that is compromised, or restored from a snapshot unnoticed, \
-             can cause a second payment. 3-of-4 tolerates one, and one that is down"
-        )
-    })
+    (network == Network::Mainnet && Quorum::new(threshold, None).ok()?.tolerates_lying(threshold) == 0).then(
+        || {
+            format!(
+                "{needed}-of-{members} tolerates no faulty member: a single member that is compromised, or \
+                 restored from a snapshot unnoticed, can cause a request to be paid twice. 3-of-4 tolerates \
+                 one faulty member, and keeps paying while one member is down"
+            )
+        },
+    )
 }
 
 fn annotation(text: &str) -> Result<(String, String), &'static str> {
-    let (key, value) = text.split_once('=').ok_or("it is KEY=VALUE")?;
+    let (key, value) = text.split_once('=').ok_or("expected KEY=VALUE")?;
     Ok((key.to_owned(), value.to_owned()))
 }
 
@@ -431,7 +448,7 @@ where
         Ok(_) => Ok(true),
         Err(kube::Error::Api(status)) if status.is_already_exists() => Ok(false),
         Err(error) => {
-            Err(error).with_context(|| format!("could not make {} {}", K::kind(&()), object.name_any()))
+            Err(error).with_context(|| format!("could not create {} {}", K::kind(&()), object.name_any()))
         }
     }
 }

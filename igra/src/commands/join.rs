@@ -16,11 +16,13 @@ use crate::{
 
 pub const EXAMPLES: &str = "Examples:
   igra join treasury --member alpha --network mainnet --address alpha.example.org:31120 > alpha.yaml
-  igra join treasury --member alpha --network mainnet --from-kaspawallet keys.json --path m/0/0/1 --first-start TIME > alpha.yaml
+  igra join treasury --member alpha --network mainnet --from-kaspawallet keys.json --path m/0/0/1 \\
+    --first-start TIME > alpha.yaml
 
-Send the printed entry to the others, and get theirs. Then everybody runs `igra init` with the entries of all members.
-The entry has no secrets, but make sure that nobody changes it on its way: compare the group's address in the end.
-Move the backup offline after `igra init`, which adds all entries to it.";
+Exchange the printed member entry with the other key holders. Each of you then runs `igra init` with all the entries.
+An entry contains no secrets, but must not be altered in transit: afterwards, compare the group's address with the
+other key holders.
+Move the key backup offline only after `igra init`, which adds all member entries to it.";
 
 #[derive(Args, Debug)]
 pub struct Join {
@@ -32,10 +34,10 @@ pub struct Join {
     /// The Kaspa network: mainnet, testnet-10, devnet or simnet
     #[arg(long, value_name = "NETWORK")]
     network: Network,
-    /// Where the other clusters reach the member's gossip port (UDP); repeat it for more
+    /// The address at which other clusters reach the member's gossip port (UDP); repeat for more
     #[arg(long, value_name = "HOST:PORT")]
     address: Vec<HostPort>,
-    /// The folder for the backup of the keys
+    /// The directory for the key backup
     #[arg(long, value_name = "FOLDER", default_value = "keys")]
     backup: PathBuf,
     /// Pin the keys to the owners in this file, for `igra init --owners`
@@ -69,7 +71,7 @@ impl Join {
         let entry = places.provide(name, &progress).await?;
         if let Some(seat) = &entry.kaspawallet {
             progress.done(format!(
-                "key {} of {}: compare that with the address that has your coins",
+                "key {} of the wallet {}: check that this is the address that holds your funds",
                 seat.position, seat.address
             ));
             progress.warn(FromKaspawallet::WARNING);

@@ -15,21 +15,22 @@ use crate::{
 pub const EXAMPLES: &str = "Examples:
   igra keygen --name anna --network mainnet --out anna.key
 
-The command prints the key's entry for `keys` in owners.yaml, or for `approvers` in a policy. If the file exists, it stays as
-it is, and its entry is printed again. Scripts name a file with the passphrase in IGRA_KEY_PASSPHRASE_FILE.";
+The command prints the key's entry for `keys` in owners.yaml, or for `approvers` in a policy. If the key file
+already exists, the command leaves it unchanged and prints its entry again. In scripts, set IGRA_KEY_PASSPHRASE_FILE
+to a file that contains the passphrase.";
 
 #[derive(Args, Debug)]
 pub struct Keygen {
-    /// Your name in the entry
+    /// Your name, as it appears in the printed entry
     #[arg(long, value_name = "NAME")]
     name: String,
     /// The Kaspa network of the group: mainnet, testnet-10, devnet or simnet
     #[arg(long, value_name = "NETWORK")]
     network: Network,
-    /// The file for the key
+    /// The file to write the key to
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
-    /// Do not encrypt the key, for trials
+    /// Do not encrypt the key (for testing; not allowed on mainnet)
     #[arg(long)]
     no_passphrase: bool,
     #[arg(long, value_enum, default_value_t)]
@@ -45,11 +46,11 @@ impl Keygen {
                 secret.network().is_none_or(|it| it == self.network),
                 "{file} is a key for another network"
             );
-            Progress::new().warn(format!("{file} exists, so this is the entry of that key"));
+            Progress::new().warn(format!("{file} already exists: printing the entry of the existing key"));
             secret
         } else {
             let is_exposed = self.no_passphrase && self.network == Network::Mainnet;
-            ensure!(!is_exposed, "keys for mainnet need a passphrase: leave --no-passphrase out");
+            ensure!(!is_exposed, "keys for mainnet need a passphrase: remove --no-passphrase");
             let passphrase = (!self.no_passphrase).then(Passphrase::for_new_key).transpose()?;
             let secret = Secret::generate(self.network);
             secret.write_with(&self.out, passphrase.as_deref().map(String::as_str))?;

@@ -35,13 +35,15 @@ pub const EXAMPLES: &str = "Examples:
   igra owners set policy.yaml
   igra owners set policy.yaml --group treasury --backup /media/safe/keys
 
-The owners sign the GroupPolicy first, and somebody applies it. Take the file from them. The command writes the pin into the
-backups of the keys, makes each member's Secret anew, and confirms the policy. No coin moves. Afterwards, replace every older
-copy of the backups. To change the owners, run it with --replace and a policy that the new ones signed.";
+First have the owners sign the GroupPolicy, and apply it. Get the file directly from the owners. The command pins each
+member's key to the owners: it writes the pin into the key backup, recreates the member's Secret and confirms the
+policy. No funds move. Afterwards, replace every older copy of the key backups.
+
+To change the owners, run the command with --replace and a policy that the new owners signed.";
 
 #[derive(Debug, Subcommand)]
 pub enum Owners {
-    /// Let the members of this cluster follow only policies that these owners signed.
+    /// Pin the members in this cluster to the policy's owners, so that they accept only policies signed by them.
     #[command(after_help = EXAMPLES)]
     Set(Set),
 }
@@ -51,23 +53,23 @@ pub struct Set {
     /// The group's GroupPolicy, signed by the owners
     #[arg(value_name = "FILE")]
     policy: PathBuf,
-    /// The group [default: the only one]
+    /// The group's name [default: the only group]
     #[arg(long, value_name = "NAME")]
     group: Option<String>,
-    /// Pin only this member, if other people hold the other backups; repeat it for more [default: all of this cluster]
+    /// Pin only this member, if others hold the other key backups; repeat for more [default: all in this cluster]
     #[arg(long, value_name = "NAME")]
     member: Vec<String>,
-    /// The folder with the backups of the keys
+    /// The directory that contains the key backups
     #[arg(long, value_name = "FOLDER", default_value = "keys")]
     backup: PathBuf,
     #[command(flatten)]
     passphrase: Passphrase,
     #[command(flatten)]
     target: ClusterFlags,
-    /// The hash of the owners that the keys have now, if the policy has other ones
+    /// To change the owners: the hash of the owners to which the keys are currently pinned
     #[arg(long, value_name = "HASH")]
     replace: Option<Digest>,
-    /// Do not ask
+    /// Do not ask for confirmation
     #[arg(long)]
     yes: bool,
     /// How long to wait for a member to stop, or to start
@@ -114,7 +116,8 @@ impl Set {
             let is_away = Mark::PINNING.has(&group, name);
             ensure!(
                 !is_away,
-                "{name} is stopped for its pin: wait until its key holder has finished this command"
+                "{name} is suspended while its key is being pinned: wait until its key holder has finished \
+                 this command"
             );
             let found = member::find(&cluster, &local.key_secret_ref.name).await?;
             left.extend(found.is_none_or(|found| found.owners != Some(owners)).then_some(name.as_str()));
@@ -129,7 +132,10 @@ impl Set {
             eprintln!("owner {} has the key {}", owner.name, owner.public_key);
         }
         let threshold = signed.owners().threshold;
-        confirm::ask(&format!("Let only {threshold} of these owners together change the policy?"), self.yes)?;
+        confirm::ask(
+            &format!("Require the signatures of {threshold} of these owners for every policy change?"),
+            self.yes,
+        )?;
         let names: Vec<String> = members.iter().map(|member| member.name.clone()).collect();
         for member in members {
             self.pin(&cluster, &group, member, &signed, &progress).await?;
@@ -142,15 +148,15 @@ impl Set {
             return Ok(());
         }
         let standing = match left.is_empty() {
-            true => "All members of this cluster have these owners".to_owned(),
+            true => "All members in this cluster are pinned to these owners".to_owned(),
             false => format!(
-                "Still without these owners: {}. Their key holders must run this command too",
+                "Not yet pinned to these owners: {}. Their key holders must run this command too",
                 left.join(", ")
             ),
         };
         println!(
-            "{standing}. Replace every older copy of the backups in {}: it would bring back \
-             a key without them.",
+            "{standing}. Replace every older copy of the key backups in {}: an older copy would restore a \
+             key that is not pinned to these owners.",
             self.backup.display()
         );
         Ok(())
@@ -167,14 +173,18 @@ impl Set {
         let applied = signed_policy(&policy.spec).and_then(Result::ok);
         ensure!(
             applied.is_some_and(|applied| applied.hash() == signed.hash() && applied.lacks() == 0),
-            "the group has another policy: first run kubectl apply -f {}",
+            "a different policy is applied to the group: first run kubectl apply -f {}",
             self.policy.display()
         );
         let status = group.status.clone().unwrap_or_default();
         for kind in [ConditionType::Valid, ConditionType::Synced] {
             let found =
-                kind.among(&status.conditions).context("the operator has not looked at the group yet")?;
-            ensure!(found.status == "True", "the operator could not restart the members: {}", found.message);
+                kind.among(&status.conditions).context("the operator has not reconciled the group yet")?;
+            ensure!(
+                found.status == "True",
+                "the operator would not be able to restart the members: {}",
+                found.message
+            );
         }
         Ok(())
     }
@@ -194,24 +204,26 @@ impl Set {
             "the keySecretRef of {name} must name the Secret {secret}"
         );
         let file = self.backup.join(format!("{secret}.yaml"));
-        let backup = Backup::read(&file)
-            .context("name the folder of the backups with --backup, or your own member with --member")?;
+        let backup = Backup::read(&file).context(
+            "specify the directory of the key backups with --backup, or only your own member with --member",
+        )?;
         ensure!(
             (&backup.public_key, &backup.transport_id) == (&member.public_key, &member.transport_id),
-            "{} has other keys than the member {name}",
+            "the keys in {} are not the keys of the member {name}",
             file.display()
         );
         let secrets = member::open(&backup, &self.passphrase).with_context(|| file.display().to_string())?;
         if let Some(old) = secrets.signing().owners().filter(|old| *old != owners) {
             ensure!(
                 self.replace == Some(old),
-                "{name} has other owners than this policy. If enough of them have told you to replace them, add --replace {old}"
+                "{name} is pinned to different owners from those of this policy. If enough of the current \
+                 owners have told you to replace them, add --replace {old}"
             );
         }
         let found = member::find(cluster, &secret).await?;
         ensure!(
             found.as_ref().is_none_or(|found| found.public_key.as_ref() == Some(&backup.public_key)),
-            "igra has not made the Secret {secret} from these keys, so it does not replace it"
+            "igra did not create the Secret {secret} from this key backup, and will not replace it"
         );
         let is_pinned = found.is_some_and(|found| found.owners == Some(owners));
         let is_ours = Mark::PINNING.has(group, &name);
@@ -219,8 +231,9 @@ impl Set {
         let beside = PodExec::new(cluster, group, &name);
         if !is_pinned && !is_ours && beside.is_ready().await? == Some(true) {
             let knows_owners = beside.run(&["pin", "--help"]).await;
-            knows_owners
-                .with_context(|| format!("could not see that {name} knows owners: is it upgraded?"))?;
+            knows_owners.with_context(|| {
+                format!("could not verify that the signer of {name} supports owners: has it been upgraded?")
+            })?;
         }
         let password = member::password(cluster, local).await?;
         Ok(Member { name, secret, file, backup, secrets, password, is_pinned, is_suspended })
@@ -243,7 +256,7 @@ impl Set {
             let passphrase = self.passphrase.for_existing(&backup)?;
             backup = backup.replace_keys(&secrets, passphrase.as_deref().map(String::as_str), &file)?;
         }
-        progress.done(format!("the backup {} has the pin", file.display()));
+        progress.done(format!("the key backup {} is pinned to the owners", file.display()));
         let was_ready = beside.is_ready().await? == Some(true);
         let is_ours = Mark::PINNING.has(group, &name);
         let others_pay = pays_without(cluster, group, &name).await?;
@@ -251,12 +264,14 @@ impl Set {
         let unused = async || {
             Ok(user_of(cluster, &secret)
                 .await?
-                .map(|pod| format!("the pod {pod} to stop, which names the Secret {secret}")))
+                .map(|pod| format!("the pod {pod}, which references the Secret {secret}, to stop")))
         };
         if !is_pinned {
             if was_ready && !others_pay {
-                progress.warn(format!("the group cannot spare {name}, so payments pause while it restarts"));
-                confirm::ask("Go on?", self.yes)?;
+                progress.warn(format!(
+                    "the group has no quorum without {name}, so payments pause while it restarts"
+                ));
+                confirm::ask("Continue?", self.yes)?;
             }
             if !is_suspended {
                 suspension.set(true).await?;
@@ -272,9 +287,11 @@ impl Set {
         if !is_pinned || is_ours {
             progress.wait(*self.timeout, unused).await?;
         }
-        progress.done(format!("the Secret {secret} has the pin"));
+        progress.done(format!("the key in the Secret {secret} is pinned to the owners"));
         if is_suspended {
-            progress.warn(format!("{name} is suspended: when it runs again, give it igra policy confirm"));
+            progress.warn(format!(
+                "{name} is suspended: when it runs again, confirm the policy with `igra policy confirm`"
+            ));
             return Ok(());
         }
         suspension.set(false).await?;

@@ -11,10 +11,10 @@ pub const EXAMPLES: &str = "Examples:
 
 #[derive(Debug, Subcommand)]
 pub enum Policy {
-    /// Sign a policy as one of its owners. This needs no cluster.
+    /// Sign a policy as one of its owners. Needs no cluster access.
     #[command(after_help = sign::EXAMPLES)]
     Sign(sign::Sign),
-    /// Tell the members of this cluster that this is the newest policy of their owners.
+    /// Confirm to the members in this cluster that a policy is the newest that their owners have signed.
     #[command(after_help = confirm::EXAMPLES)]
     Confirm(confirm::Confirm),
 }

@@ -18,18 +18,18 @@ pub const EXAMPLES: &str = "Examples:
   igra restore keys/treasury-alpha.yaml
   igra restore keys/treasury-alpha.yaml --print | kubectl create -n treasury -f -
 
-The Secret is never replaced. If the member's volume is lost too, the member starts in quarantine until the group has moved
-its coins once.";
+An existing Secret is never replaced. If the member's PVC is lost too, the member stays in quarantine until the group
+has swept its funds to its own address.";
 
 #[derive(Args, Debug)]
 pub struct Restore {
-    /// The backup of one member
+    /// The key backup of one member
     #[arg(value_name = "FILE")]
     backup: PathBuf,
-    /// Refuse a backup of another group
+    /// Fail unless the key backup belongs to this group
     #[arg(long, value_name = "NAME")]
     group: Option<String>,
-    /// Print the Secret, with the keys in clear, instead of making it in the cluster
+    /// Print the Secret, which exposes the keys, instead of creating it in the cluster
     #[arg(long)]
     print: bool,
     /// Encrypt the signing key in the Secret with the password in this file, for `keyPasswordSecretRef`
@@ -46,7 +46,7 @@ impl Restore {
         let backup = Backup::read(&self.backup)?;
         ensure!(
             self.group.as_ref().is_none_or(|group| *group == backup.group),
-            "the backup is of the group {}",
+            "the key backup belongs to another group: {}",
             backup.group
         );
         let secrets =
@@ -61,24 +61,26 @@ impl Restore {
         let cluster = self.target.connect(&backup.group).await?;
         cluster.make_namespace().await?;
         let (pin, found) = (secrets.signing().owners(), member::find(&cluster, &name).await?);
-        let owners =
-            pin.map_or("it has no owners".to_owned(), |owners| format!("its owners have the hash {owners}"));
+        let owners = pin.map_or("the key in the backup is not pinned to owners".to_owned(), |owners| {
+            format!("the key in the backup is pinned to the owners with the hash {owners}")
+        });
         if let Some(found) = found.filter(|found| found.public_key.as_ref() == Some(&backup.public_key)) {
             ensure!(
                 found.owners == pin,
-                "the Secret {name} has these keys, but other owners than the backup: {owners}"
+                "the Secret {name} already has these keys, but its pin differs from the key backup: {owners}"
             );
             ensure!(
                 password.is_none(),
-                "the Secret {name} is never replaced: to encrypt its key, delete it first"
+                "the Secret {name} already exists and is never replaced: to encrypt its key, delete the \
+                 Secret first"
             );
-            Progress::new().done(format!("the Secret {name} has these keys already"));
+            Progress::new().done(format!("the Secret {name} already has these keys"));
             return Ok(());
         }
         ensure!(
             owners_of(&cluster, &backup.group).await?.is_none_or(|named| pin == Some(named)),
-            "the group's policy is signed, and this key is not pinned to its owners. Take the newer backup, or pin this one \
-             with igra owners set"
+            "the group's policy is signed, and this key is not pinned to its owners. Use the newer key \
+             backup, or pin this one with `igra owners set`"
         );
         member::create(&cluster, &secret).await?;
         Progress::new().done(format!("Secret {name} in namespace {}; {owners}", cluster.namespace));

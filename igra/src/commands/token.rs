@@ -27,9 +27,9 @@ pub const EXAMPLES: &str = "Examples:
   igra token list
   igra token remove bo
 
-The group keeps only the hashes of tokens, in a Secret. Signers follow a change within about a minute.";
+The group stores only the hashes of tokens, in a Secret. Signers pick up a change within about a minute.";
 
-const DELAY: &str = "the signers follow within about a minute";
+const DELAY: &str = "the signers pick up the change within about a minute";
 
 #[derive(Args, Debug)]
 pub struct Token {
@@ -41,31 +41,31 @@ pub struct Token {
 
 #[derive(Debug, Subcommand)]
 enum Action {
-    /// Make a token for a program, and print it. It is kept nowhere else.
+    /// Create a token for an application and print it. The token is not stored, so it cannot be shown again.
     New {
-        /// The name of its user, for logs and records
+        /// The name of the application, as it appears in logs and records
         name: String,
-        /// What it may do
+        /// The token's roles, separated by commas
         #[arg(long, value_enum, value_name = "ROLE", value_delimiter = ',', required = true)]
         role: Vec<MayDo>,
     },
-    /// Let a person in, by the card that `igra access` has printed.
+    /// Grant a person access, using the access request that `igra access` printed.
     Add {
-        /// The card, or - for standard input
+        /// The access request, or - for standard input
         #[arg(value_name = "FILE")]
         card: PathBuf,
-        /// Agree that the person becomes an administrator
+        /// Accept the admin tokens in the access request, which make the person an administrator
         #[arg(long)]
         admin: bool,
     },
-    /// Show who has tokens, and what they may do.
+    /// List the tokens and their roles.
     List {
         #[arg(long, value_enum, default_value_t)]
         output: Output,
     },
-    /// Withdraw the tokens of a person or a program: NAME, and NAME-halt and NAME-page if they can only halt or read.
+    /// Revoke the tokens named NAME, and also NAME-halt if it can only halt and NAME-page if it can only read.
     Remove {
-        /// The name, as `list` shows it
+        /// The name of the person or application, as `list` shows it
         name: String,
     },
 }
@@ -73,9 +73,9 @@ enum Action {
 /// An administrator's tokens come by a card, because each member needs its own.
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum MayDo {
-    /// Ask for payments
+    /// Request payments
     Submit,
-    /// Look at the group, its payments and its audit log
+    /// Read the group's state, payments and audit log
     Read,
     /// Halt any member
     Halt,
@@ -93,34 +93,40 @@ impl Token {
                 tokens.file.add(&token_entry(&name, TokenHash::of(token.as_bytes()), &roles))?;
                 tokens.write().await?;
                 std::println!("{}", *token);
-                progress.done(format!("the token of {name}; {DELAY}"));
+                progress.done(format!("created a token for {name}; {DELAY}"));
             }
             Action::Add { card, admin } => {
                 let card = read_card(&card)?;
                 let name = checked(card.name.clone())?;
                 ensure!(
                     card.group_id == Wallet::of(&group)?.group.to_string(),
-                    "the card is for another group"
+                    "the access request is for another group"
                 );
                 ensure!(
                     admin || card.admin_tokens.is_empty(),
-                    "this card makes {name} an administrator, who can overrule signers: add --admin if you agree"
+                    "this access request makes {name} an administrator, who can overrule signers: add \
+                     --admin if you agree"
                 );
                 ensure!(
                     !admin || !card.admin_tokens.is_empty(),
-                    "this card has no administrator's tokens: {name} makes one with `igra access --admin`"
+                    "this access request contains no admin tokens: {name} must create it with `igra access \
+                     --admin`"
                 );
                 if admin && has_owners(&group) {
                     progress.warn(format!(
-                        "members with owners accept no admin token: add {name} to the policy's `administrators`"
+                        "members that are pinned to owners do not accept admin tokens: add {name} to the \
+                         policy's `administrators`"
                     ));
                 }
                 card.entries().iter().try_for_each(|entry| tokens.file.add(entry))?;
                 tokens.write().await?;
-                let orders = if admin && !has_owners(&group) { ", and give every order" } else { "" };
-                progress.done(format!("{name} can send requests, look and halt{orders}; {DELAY}"));
+                let orders = if admin && !has_owners(&group) { ", and run every admin command" } else { "" };
                 progress.done(format!(
-                    "for a source that needs signatures, add {name} to its approvers, and this to those of the policy: {}",
+                    "{name} can request payments, read the group's state and halt members{orders}; {DELAY}"
+                ));
+                progress.done(format!(
+                    "if a source requires approvers' signatures, add {name} to the source's `approvers`, \
+                     and add this entry to the policy's `approvers`: {}",
                     card.approver()
                 ));
             }
@@ -135,8 +141,9 @@ impl Token {
                 }
                 tokens.write().await?;
                 let names = removed.join(", ");
-                progress
-                    .done(format!("removed the tokens {names}; {DELAY}. An approver stays in the policy"));
+                progress.done(format!(
+                    "removed the tokens {names}; {DELAY}. This does not remove an approver from the policy"
+                ));
             }
         }
         Ok(())
@@ -150,7 +157,7 @@ fn read_card(file: &Path) -> Result<Card> {
         false => bytes = std::fs::read(file).with_context(|| format!("could not read {}", file.display()))?,
     }
     serde_yaml::from_str(&igra_config::text::decode(&bytes))
-        .with_context(|| format!("{} is not a card that `igra access` has printed", file.display()))
+        .with_context(|| format!("{} is not an access request printed by `igra access`", file.display()))
 }
 
 fn list(entries: &[TokenEntry], output: Output) {

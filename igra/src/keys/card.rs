@@ -29,7 +29,7 @@ impl Card {
         Ok(Self {
             name,
             group_id,
-            approver_key: access.approver()?.context("the approver's key is gone")?.public_key(),
+            approver_key: access.approver()?.context("the approver key is missing")?.public_key(),
             api_token: TokenHash::of(access.token()?.as_bytes()),
             halt_token: TokenHash::of(access.halt_token()?.as_bytes()),
             admin_tokens: administered.iter().map(admin).collect::<Result<_>>()?,
@@ -67,7 +67,11 @@ pub fn halt_name(person: &str) -> String {
 
 /// Refuses a name that would have to be changed, because its user would later type another one than the group has.
 pub fn checked(name: String) -> Result<String> {
-    ensure!(name == person(Some(&name)), "{name:?} is no name: a name has only small letters, digits and -");
+    ensure!(
+        name == person(Some(&name)),
+        "{name:?} is not a valid name: use only lower-case letters, digits and -, with no - at the start or \
+         the end"
+    );
     Ok(name)
 }
 

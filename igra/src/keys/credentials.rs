@@ -43,7 +43,7 @@ impl Credentials {
             let mut names =
                 fs::read_dir(configuration()?).into_iter().flatten().flatten().map(|it| it.file_name());
             if let Some(old) = names.find(|name| name.to_string_lossy().ends_with(&ending)) {
-                symlink(old, &folder).with_context(|| format!("could not make {}", folder.display()))?;
+                symlink(old, &folder).with_context(|| format!("could not create {}", folder.display()))?;
             }
         }
         Ok(Self { folder })
@@ -52,7 +52,7 @@ impl Credentials {
     /// Makes what is missing, also an administrator's token for each of these members.
     pub fn make(&self, network: Network, administered: &[&str]) -> Result<()> {
         fs::create_dir_all(&self.folder)
-            .with_context(|| format!("could not make {}", self.folder.display()))?;
+            .with_context(|| format!("could not create {}", self.folder.display()))?;
         for name in [TOKEN, HALT_TOKEN]
             .map(str::to_owned)
             .into_iter()
@@ -140,8 +140,9 @@ impl Credentials {
         match fs::read(&file).map(Zeroizing::new) {
             Ok(bytes) => Ok(Zeroizing::new(igra_config::text::decode(&bytes).trim().to_owned())),
             Err(error) if error.kind() == ErrorKind::NotFound => bail!(
-                "you have no token for this on this machine: {} is not there. `igra access{flag}` makes it, and prints \
-                 a card that the person who runs the group gives to `igra token add{flag}`",
+                "you have no token for this command on this machine: {} does not exist. `igra access{flag}` \
+                 creates it, and prints an access request that the person who runs the group passes to \
+                 `igra token add{flag}`",
                 file.display()
             ),
             Err(error) => Err(error).with_context(|| format!("could not read {}", file.display())),
@@ -159,7 +160,7 @@ fn configuration() -> Result<PathBuf> {
     set("IGRA_HOME")
         .or_else(|| set("XDG_CONFIG_HOME").map(|folder| folder.join("igra")))
         .or_else(|| set("HOME").map(|home| home.join(".config/igra")))
-        .context("could not find your configuration folder: set HOME or IGRA_HOME")
+        .context("could not find your configuration directory: set HOME or IGRA_HOME")
 }
 
 fn write_new(file: &Path, text: &str) -> Result<()> {

@@ -64,7 +64,7 @@ pub async fn from_files(files: &[PathBuf], places: &KeyPlaces<'_>) -> Result<Vec
     let read = |file: &PathBuf| {
         let text = fs::read_to_string(file).with_context(|| format!("could not read {}", file.display()))?;
         let entry: Entry = serde_yaml::from_str(&text)
-            .with_context(|| format!("{} is not a member's entry", file.display()))?;
+            .with_context(|| format!("{} is not a member entry", file.display()))?;
         ensure!(
             entry.network == places.network,
             "{}: the keys of {} are for {}",
@@ -78,7 +78,7 @@ pub async fn from_files(files: &[PathBuf], places: &KeyPlaces<'_>) -> Result<Vec
     for Joined { entry, keys } in &members {
         ensure!(
             *keys != KeysAre::Missing,
-            "{} runs elsewhere, so its entry needs a line `addresses: [HOST:PORT]`",
+            "{} has no keys in this cluster, so its member entry needs the line `addresses: [HOST:PORT]`",
             entry.name
         );
     }
@@ -95,7 +95,7 @@ pub fn existing_wallet(members: &[Joined]) -> Result<Option<(String, Vec<String>
         let seat = entry.kaspawallet.as_ref().filter(|seat| seat.address == first.address);
         let seat = seat.with_context(|| {
             format!(
-                "{} has no key of {}: all members need the same wallet and --path",
+                "{} has no key of the wallet {}: all members must import the same wallet with the same --path",
                 entry.name, first.address
             )
         })?;
@@ -122,21 +122,22 @@ pub fn complete_backups(
         let backup = file.exists().then(|| Backup::read(&file)).transpose()?;
         let Some(backup) = backup.filter(|backup| backup.public_key == entry.public_key) else {
             progress.warn(format!(
-                "the backup of {} is not here, and cannot save the coins without the other members' public keys: its holder must \
-                 run this same command, or keep all entries with it",
+                "the key backup of {} is not here, so the other members' public keys were not added to it. \
+                 Without them it cannot recover the funds: its holder must run this same command, or store \
+                 all member entries with it",
                 entry.name
             ));
             continue;
         };
         ensure!(
             backup.kaspawallet == entry.kaspawallet,
-            "the entry of {} is for another wallet than its backup",
+            "the member entry of {} and its key backup are for different wallets",
             entry.name
         );
         match &backup.wallet {
             Some(known) => ensure!(
                 known.address == wallet.address,
-                "{} belongs to the wallet {}: another wallet needs new keys",
+                "{} belongs to the wallet {}: create new keys for a different wallet",
                 file.display(),
                 known.address
             ),
@@ -157,7 +158,7 @@ async fn locate(entries: Vec<Entry>, places: &KeyPlaces<'_>) -> Result<Vec<Joine
             Ok(Some(secret)) => {
                 ensure!(
                     secret.public_key.as_ref() == Some(&entry.public_key),
-                    "this cluster has other keys for {} than its entry: has somebody changed the entry?",
+                    "the keys of {} in this cluster differ from its member entry: has someone changed the entry?",
                     entry.name
                 );
                 places.check_pin(&entry.name, secret.owners)?;

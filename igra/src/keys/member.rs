@@ -61,7 +61,7 @@ pub fn member_name(name: &str) -> Result<String> {
     ensure!(fits, "use up to {MEMBER_NAME_MAX} lower-case letters and digits");
     ensure!(
         name != "tokens" && !RESERVED_MEMBER_NAMES.contains(&name),
-        "another object of the group has this name"
+        "this name is reserved for another Kubernetes object of the group"
     );
     Ok(name.to_owned())
 }
@@ -85,7 +85,8 @@ impl KeyPlaces<'_> {
         if !file.exists() {
             ensure!(
                 found.is_none(),
-                "the Secret {name} is in the cluster, but its backup {} is not there: name its folder with --backup",
+                "the Secret {name} exists in the cluster, but its key backup {} was not found: specify its \
+                 directory with --backup",
                 file.display()
             );
             return Ok(State::Nothing);
@@ -94,7 +95,7 @@ impl KeyPlaces<'_> {
         ensure!(
             (backup.group.as_str(), backup.member.as_str(), backup.network)
                 == (self.group, member, self.network),
-            "{} has keys of member {} of the group {} on {}; name another folder with --backup",
+            "{} contains the keys of member {} of the group {} on {}: specify another directory with --backup",
             file.display(),
             backup.member,
             backup.group,
@@ -104,18 +105,20 @@ impl KeyPlaces<'_> {
             let address = multisig.wallet.address().to_string();
             ensure!(
                 backup.kaspawallet.as_ref().is_some_and(|seat| seat.address == address),
-                "{member} has keys in {} already, and they are not for {address}: use another name for the group",
+                "{member} already has keys in {}, and they are not for the wallet {address}: use another \
+                 name for the group",
                 file.display()
             );
         }
         match found {
             Some(Found { public_key: Some(key), .. }) if key != backup.public_key => {
-                bail!("the Secret {name} has other keys than the backup {}", file.display())
+                bail!("the keys in the Secret {name} differ from the key backup {}", file.display())
             }
             Some(found) => self.check_pin(member, found.owners).map(|()| State::Complete(backup)),
             None if backup.wallet.is_some() => bail!(
-                "{0} belongs to a group that was made before, and a member must never run twice. For a new group, name another \
-                 folder with --backup. If the member runs nowhere any more: igra restore {0} -n {1}",
+                "{0} belongs to a group that was created earlier, and a member must never run twice. For a \
+                 new group, specify another directory with --backup. If the member is not running anywhere, \
+                 restore it: igra restore {0} -n {1}",
                 file.display(),
                 self.cluster.namespace
             ),
@@ -132,18 +135,18 @@ impl KeyPlaces<'_> {
             State::Nothing => {
                 let (backup, secrets) = self.make(member, &file)?;
                 create(self.cluster, &secret(&name, &backup, &secrets, None)).await?;
-                progress.done(format!("keys of {member}, with a backup in {}", file.display()));
+                progress.done(format!("keys of {member}, with a key backup in {}", file.display()));
                 Ok(entry(&backup))
             }
             State::OnlyBackup(backup) => {
                 let secrets = open(&backup, self.passphrase).with_context(|| file.display().to_string())?;
                 self.check_pin(member, secrets.signing().owners())?;
                 create(self.cluster, &secret(&name, &backup, &secrets, None)).await?;
-                progress.done(format!("keys of {member} from the backup {}", file.display()));
+                progress.done(format!("keys of {member}, from the key backup {}", file.display()));
                 Ok(entry(&backup))
             }
             State::Complete(backup) => {
-                progress.done(format!("keys of {member} are there already"));
+                progress.done(format!("keys of {member} already exist"));
                 Ok(entry(&backup))
             }
         }
@@ -153,8 +156,8 @@ impl KeyPlaces<'_> {
     pub fn check_pin(&self, member: &str, pin: Option<Digest>) -> Result<()> {
         ensure!(
             self.owners.is_none() || pin == self.owners,
-            "the keys of {member} are there already, with other owners than --owners or with none. Give the same --owners as when \
-             they were made, or change them later with igra owners set"
+            "the keys of {member} already exist, and are not pinned to the owners in --owners. Pass the \
+             same --owners as when the keys were created, or change the owners later with `igra owners set`"
         );
         Ok(())
     }
@@ -163,7 +166,7 @@ impl KeyPlaces<'_> {
         let passphrase = self.passphrase.for_new()?;
         ensure!(
             passphrase.is_some() || self.network != Network::Mainnet,
-            "keys for mainnet need a passphrase: leave --no-passphrase out"
+            "keys for mainnet need a passphrase: remove --no-passphrase"
         );
         let (secrets, seat) = self.existing.secrets(self.network)?;
         let secrets = self.owners.into_iter().fold(secrets, MemberSecrets::pinned);
@@ -171,7 +174,7 @@ impl KeyPlaces<'_> {
         let mut backup = Backup::new(self.group, member, self.network, &secrets, passphrase)?;
         backup.kaspawallet = seat;
         fs::create_dir_all(self.folder)
-            .with_context(|| format!("could not make {}", self.folder.display()))?;
+            .with_context(|| format!("could not create {}", self.folder.display()))?;
         backup.write_new(file)?;
         Ok((backup, secrets))
     }
@@ -190,13 +193,13 @@ pub async fn create(cluster: &Cluster, secret: &Secret) -> Result<()> {
     cluster.api::<Secret>().create(&PostParams::default(), secret).await.map_err(|error| match error {
         kube::Error::Api(status) if status.is_already_exists() => {
             anyhow::anyhow!(
-                "the Secret {name} is in namespace {} already, and is never replaced",
+                "the Secret {name} already exists in namespace {}, and is never replaced",
                 cluster.namespace
             )
         }
         // The request holds the keys, so only the server's own words are repeated.
-        kube::Error::Api(status) => anyhow::anyhow!("could not make the Secret {name}: {}", status.message),
-        _ => anyhow::anyhow!("could not make the Secret {name}: the API server did not answer"),
+        kube::Error::Api(status) => anyhow::anyhow!("could not create the Secret {name}: {}", status.message),
+        _ => anyhow::anyhow!("could not create the Secret {name}: the API server did not respond"),
     })?;
     Ok(())
 }
@@ -227,7 +230,7 @@ pub fn secret(name: &str, backup: &Backup, secrets: &MemberSecrets, password: Op
 /// Finds a member's Secret without fetching the keys.
 pub async fn find(cluster: &Cluster, name: &str) -> Result<Option<Found>> {
     let found = cluster.api::<Secret>().get_metadata_opt(name).await;
-    let found = found.with_context(|| format!("could not look for the Secret {name}"))?;
+    let found = found.with_context(|| format!("could not look up the Secret {name}"))?;
     Ok(found.map(|secret| Found {
         public_key: secret.annotations().get(PUBLIC_KEY).cloned(),
         owners: secret.annotations().get(OWNERS).and_then(|hash| hash.parse().ok()),

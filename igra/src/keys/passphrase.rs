@@ -15,10 +15,10 @@ const MIN_LENGTH: usize = 12;
 /// How backups are encrypted.
 #[derive(Args, Debug, Default)]
 pub struct Passphrase {
-    /// A file with the passphrase of the backups [default: asks for it]
+    /// A file that contains the passphrase of the key backups [default: prompt for it]
     #[arg(long, value_name = "FILE", conflicts_with = "no_passphrase")]
     passphrase_file: Option<PathBuf>,
-    /// Write the keys into the backups without encryption, for trials
+    /// Do not encrypt the key backups (for testing; not allowed on mainnet)
     #[arg(long)]
     no_passphrase: bool,
     #[arg(skip)]
@@ -31,7 +31,7 @@ impl Passphrase {
         if self.no_passphrase {
             return Ok(None);
         }
-        self.get_new("A passphrase for the backups of the keys: ").map(Some)
+        self.get_new("New passphrase for the key backups: ").map(Some)
     }
 
     /// The passphrase with which a person's own key gets encrypted.
@@ -39,9 +39,9 @@ impl Passphrase {
         let passphrase_file = std::env::var_os(PASSPHRASE_FILE).map(PathBuf::from);
         ensure!(
             passphrase_file.is_some() || std::io::stdin().is_terminal(),
-            "nobody can be asked for a passphrase here: name its file in {PASSPHRASE_FILE}"
+            "there is no terminal to ask for a passphrase: set {PASSPHRASE_FILE} to a file that contains it"
         );
-        Self { passphrase_file, ..Self::default() }.get_new("A passphrase for your key: ")
+        Self { passphrase_file, ..Self::default() }.get_new("New passphrase for your key: ")
     }
 
     fn get_new(&self, question: &str) -> Result<Zeroizing<String>> {
@@ -55,7 +55,7 @@ impl Passphrase {
 
     /// The passphrase of a backup that is there already, or `None` if that is not encrypted.
     pub fn for_existing(&self, backup: &Backup) -> Result<Option<Zeroizing<String>>> {
-        backup.is_encrypted().then(|| self.get("The passphrase of the backups: ", false)).transpose()
+        backup.is_encrypted().then(|| self.get("Passphrase for the key backups: ", false)).transpose()
     }
 
     fn get(&self, question: &str, is_new: bool) -> Result<Zeroizing<String>> {
@@ -79,12 +79,12 @@ impl Passphrase {
 fn ask(question: &str, twice: bool) -> Result<Zeroizing<String>> {
     ensure!(
         std::io::stdin().is_terminal(),
-        "nobody can be asked for a passphrase here: use --passphrase-file, or --no-passphrase for a trial"
+        "there is no terminal to ask for a passphrase: use --passphrase-file, or --no-passphrase for testing"
     );
     let first = rpassword::prompt_password(question).map(Zeroizing::new)?;
     if twice {
-        let second = rpassword::prompt_password("The same again: ").map(Zeroizing::new)?;
-        ensure!(first == second, "these are two different passphrases");
+        let second = rpassword::prompt_password("Repeat the passphrase: ").map(Zeroizing::new)?;
+        ensure!(first == second, "the passphrases do not match");
     }
     Ok(first)
 }

@@ -18,10 +18,10 @@ pub const PASSPHRASE_FILE: &str = "IGRA_KEY_PASSPHRASE_FILE";
 /// The key with which a person signs.
 #[derive(Args, Debug)]
 pub struct KeyFile {
-    /// The file of your key, which may be an Ed25519 key in PEM [default: the approver.key of your access]
+    /// Your key file, which may be an Ed25519 key in PEM format [default: approver.key from your credentials]
     #[arg(long, value_name = "FILE")]
     pub key: Option<PathBuf>,
-    /// The scheme of that key, as the policy has it. A PEM file needs none
+    /// The signature scheme of --key, as listed in the policy. Not needed for a PEM file
     #[arg(long, value_enum, default_value_t, requires = "key")]
     pub scheme: Scheme,
 }
@@ -63,8 +63,9 @@ fn passphrase(key: &Path) -> Result<Zeroizing<String>> {
     }
     ensure!(
         std::io::stdin().is_terminal(),
-        "{} is encrypted, and nobody can be asked here: name a file with its passphrase in {PASSPHRASE_FILE}",
+        "{} is encrypted, and there is no terminal to ask for its passphrase: set {PASSPHRASE_FILE} to a \
+         file that contains the passphrase",
         key.display()
     );
-    Ok(Zeroizing::new(rpassword::prompt_password(format!("The passphrase of {}: ", key.display()))?))
+    Ok(Zeroizing::new(rpassword::prompt_password(format!("Passphrase for {}: ", key.display()))?))
 }

@@ -34,7 +34,7 @@ pub struct File {
 impl Tokens {
     pub async fn read(cluster: &Cluster, group: &SignerGroup) -> Result<Self> {
         let name = &group.spec.api.tokens_secret_ref.as_ref().context(
-            "the group's API asks for no token. To change that, name a Secret in spec.api.tokensSecretRef",
+            "the group's API does not require tokens. To require them, set spec.api.tokensSecretRef to a Secret",
         )?.name;
         let api: Api<Secret> = cluster.api();
         let secret = api.get(name).await.with_context(|| format!("could not read the Secret {name}"))?;
@@ -57,7 +57,7 @@ impl Tokens {
 
     /// Fails if somebody else has changed the Secret meanwhile.
     pub async fn write(mut self) -> Result<()> {
-        self.file.entries().context("the signers would refuse this")?;
+        self.file.entries().context("the signers would reject the changed list of tokens")?;
         let (name, text) = (self.secret.name_any(), serde_yaml::to_string(&self.file)?);
         self.secret
             .data
@@ -65,9 +65,9 @@ impl Tokens {
             .insert(TOKENS_FILE.to_owned(), ByteString(text.into_bytes()));
         match self.api.replace(&name, &PostParams::default(), &self.secret).await {
             Err(kube::Error::Api(status)) if status.is_conflict() => {
-                bail!("somebody has changed the tokens meanwhile: run this command again")
+                bail!("someone else changed the tokens at the same time: run this command again")
             }
-            written => written.map(drop).with_context(|| format!("could not change the Secret {name}")),
+            written => written.map(drop).with_context(|| format!("could not update the Secret {name}")),
         }
     }
 }
@@ -85,13 +85,14 @@ impl File {
                 return Ok(());
             }
             bail!(
-                "this token is there already, as {0}: make the card with `igra access --name {0}`",
+                "this token is already registered under the name {0}: create the access request with `igra \
+                 access --name {0}`",
                 known.name
             );
         }
         if entries.iter().any(|known| known.name == *name && known.member == entry.member) {
             bail!(
-                "{name} has another token already: choose another name, or run `igra token remove {name}` first"
+                "{name} already has another token: choose another name, or run `igra token remove {name}` first"
             );
         }
         self.tokens.push(serde_yaml::to_value(entry)?);

@@ -74,8 +74,9 @@ pub async fn would_skip_timelock(
     known.retain(|status| status.signature.owners == signed.binding().owners);
     if known.is_empty() {
         progress.warn(
-            "no member here knows whether the timelock of this policy has ended, and a new database applies the policy at \
-             once. If the timelock may still run, stop now and confirm after its end",
+            "no member in this cluster knows whether the timelock of this policy has ended, and a member \
+             with a new database applies the policy immediately. If the timelock may still be running, stop \
+             now and confirm the policy after it has ended",
         );
         return Vec::new();
     }
@@ -106,7 +107,7 @@ fn end_of_timelock(policy: Digest, known: &[SignedPolicyView]) -> Option<String>
 pub fn check_for(signed: &SignedPolicy, group: &SignerGroup) -> Result<()> {
     let wallet = group_of(&group.spec).context("the SignerGroup is not valid: `igra status` says why")?;
     let counts = signed.check_for(&wallet, signed.binding().owners);
-    counts.map_err(|problem| anyhow::anyhow!("the policy does not fit the group: {}", problem.what))
+    counts.map_err(|problem| anyhow::anyhow!("the policy is not valid for this group: {}", problem.what))
 }
 
 /// The members of this cluster. An editor can call a member remote that runs here, so that is looked at too.
@@ -122,7 +123,7 @@ pub async fn local_members<'a>(
             let runs = PodExec::new(cluster, group, name).is_ready().await?.is_some();
             ensure!(
                 !has_keys && !runs,
-                "the group calls {name} remote, but its Secret or its pod is in this namespace"
+                "the SignerGroup lists {name} as remote, but its Secret or its pod is in this namespace"
             );
             progress.warn(format!("{name} runs in another cluster: run this command there too"));
             continue;

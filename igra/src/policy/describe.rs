@@ -45,10 +45,12 @@ pub fn warnings(signed: &SignedPolicy, rules: &PolicyFile, old: Option<&SignedPo
         old.and_then(|old| old.binding().nodes.get(member)),
     ) {
         (None, _) => Some(format!(
-            "Warning: it names no node for the member with the key {member}. Give its --config too."
+            "Warning: the policy lists no Kaspa node for the member with the key {member}. Pass that \
+             member's configuration with --config too."
         )),
         (Some(new), Some(old)) if new.is_disjoint(old) => Some(format!(
-            "Warning: the member with the key {member} loses all its nodes, and stands still until it has the new ones and any delay has ended."
+            "Warning: the policy removes all current Kaspa nodes of the member with the key {member}. That \
+             member cannot sign until it is configured with the new Kaspa nodes and any timelock has ended."
         )),
         (Some(_), _) => None,
     };
@@ -70,12 +72,15 @@ fn without_administrator(rules: &PolicyFile, during_timelock: Option<&PolicyFile
     let new = keys(rules, &rules.restrictions.administrators);
     let need = "only a person who may exec in the members' pods can end a halt";
     if new.is_empty() {
-        return Some(format!("Note: it names no `administrators`, so {need}."));
+        return Some(format!("Note: the policy lists no `administrators`, so {need}."));
     }
     let old = during_timelock?;
     let keeps_one = keys(old, &old.restrictions.administrators).iter().any(|key| new.contains(key));
     (!keeps_one).then(|| {
-        format!("Warning: it keeps no administrator of the last policy, so until the delay ends, {need}.")
+        format!(
+            "Warning: the policy keeps none of the previous policy's administrators, so until the timelock \
+             ends, {need}."
+        )
     })
 }
 
@@ -83,15 +88,21 @@ fn without_administrator(rules: &PolicyFile, during_timelock: Option<&PolicyFile
 fn former_line(line: &Above, rules: &PolicyFile, old: &PolicyFile) -> Option<String> {
     let is_kept = |known: &&Approver| rules.approvers.iter().any(|new| new.public_key == known.public_key);
     let kept = line.approvers.iter().filter_map(|name| old.approver(name)).filter(is_kept).count();
-    (kept < usize::from(line.approvals))
-        .then(|| format!("Warning: until the delay ends, {line}, although this policy removes keys that are needed for that."))
+    (kept < usize::from(line.approvals)).then(|| {
+        format!(
+            "Warning: until the timelock ends, {line}, although this policy removes approver keys that are \
+             needed for those approvals."
+        )
+    })
 }
 
 /// A line that holds less than it seems to.
 fn idle_line(line: &Above, rules: &PolicyFile) -> Vec<String> {
     let amount = line.amount.0;
     if rules.amount.max_sompi.is_some_and(|max| max <= amount) {
-        return vec![format!("Warning: no payment may be above {amount}, so that line holds nothing.")];
+        return vec![format!(
+            "Warning: no payment may be above {amount}, so the approval tier for that amount never applies."
+        )];
     }
     let is_enough = |source: &&SourceRule| {
         let Some(api) = source.api() else { return false };
@@ -100,7 +111,8 @@ fn idle_line(line: &Above, rules: &PolicyFile) -> Vec<String> {
     };
     let warning = |source: &SourceRule| {
         format!(
-            "Warning: those who sign a request of {} can meet the line above {amount} without anybody else.",
+            "Warning: the approvers who sign a request of the source {} can satisfy the approval tier above \
+             {amount} without anyone else.",
             source.name
         )
     };
@@ -111,14 +123,20 @@ fn idle_line(line: &Above, rules: &PolicyFile) -> Vec<String> {
 fn gap(source: &SourceRule, rules: &PolicyFile, old: &PolicyFile) -> Option<String> {
     let (name, before) = (&source.name, old.source(&source.name)?);
     let Some((api, old_api)) = source.api().zip(before.api()) else {
-        let warning =
-            format!("Warning: until the delay ends, a message of {name} must fit its old settings too.");
+        let warning = format!(
+            "Warning: until the timelock ends, a message of the source {name} must also satisfy the \
+             source's previous settings."
+        );
         return (source.kind != before.kind).then_some(warning);
     };
     let new = keys(rules, &api.approvers);
     let kept = keys(old, &old_api.approvers).iter().filter(|&key| new.contains(key)).count();
     (kept < usize::from(old_api.approvals)).then(|| {
-        format!("Warning: {name} keeps too few of its approvers, and pays nothing until the delay ends. Add the new ones a delay earlier.")
+        format!(
+            "Warning: the source {name} keeps too few of its previous approvers, so none of its requests is \
+             paid until the timelock ends. To avoid this, add the new approvers one timelock period before \
+             you remove the old ones."
+        )
     })
 }
 
@@ -132,17 +150,19 @@ pub fn comparison(compared: Option<(&SignedPolicy, &[String])>) -> Vec<String> {
     let Some((old, loosens)) = compared else {
         return vec![
             String::new(),
-            "It was compared with no earlier policy. If there is one, give it with --old.".to_owned(),
+            "This policy was not compared with an earlier policy. If there is one, pass it with --old."
+                .to_owned(),
         ];
     };
     let head = if loosens.is_empty() { "It loosens nothing." } else { "It loosens:" };
-    let mut lines = vec![String::new(), format!("It was compared with {}.", name(old)), head.to_owned()];
+    let mut lines =
+        vec![String::new(), format!("This policy was compared with {}.", name(old)), head.to_owned()];
     lines.extend(loosens.iter().map(|line| format!("- {line}")));
     lines
 }
 
 pub fn name(signed: &SignedPolicy) -> String {
-    format!("the policy {} of {}", signed.hash(), time(signed.binding().serial))
+    format!("the policy {} dated {}", signed.hash(), time(signed.binding().serial))
 }
 
 fn shared(settings: &SharedSettings) -> Vec<String> {
@@ -152,9 +172,9 @@ fn shared(settings: &SharedSettings) -> Vec<String> {
         format!("the wallet is {address} on {network}"),
         format!("{quorum} members must approve a transaction"),
         format!("the depths are {}", json!(depths)),
-        format!("coins below {dust_sompi} are never spent"),
+        format!("UTXOs below {dust_sompi} are never spent"),
         predecessor.as_ref().map_or("the group has no predecessor".to_owned(), |(from, dust)| {
-            format!("the group waits for the coins of {from}, but for those below {dust}")
+            format!("the group waits for the funds of its predecessor {from}, except for UTXOs below {dust}")
         }),
     ];
     lines.extend(
@@ -183,12 +203,12 @@ pub fn limits(rules: &PolicyFile) -> Vec<String> {
     lines.extend(sources.iter().map(source));
     lines.extend(amount.min_sompi.map(|min| format!("a payment is at least {min}")));
     lines.push(
-        amount
-            .max_sompi
-            .map_or("a payment may have any size".to_owned(), |max| format!("a payment is at most {max}")),
+        amount.max_sompi.map_or("a payment has no maximum amount".to_owned(), |max| {
+            format!("a payment is at most {max}")
+        }),
     );
-    lines.extend(volumes.iter().map(|volume| format!("volume {}: at most {volume}", volume.name)));
-    lines.extend(volumes.is_empty().then(|| "nothing limits the sum of payments".to_owned()));
+    lines.extend(volumes.iter().map(|volume| format!("spending limit {}: at most {volume}", volume.name)));
+    lines.extend(volumes.is_empty().then(|| "no spending limit restricts the total of payments".to_owned()));
     lines.extend(destinations.anyone.then(|| "anyone may be paid".to_owned()));
     lines.extend(destinations.allow.iter().map(|to| format!("{to} may be paid")));
     lines.extend(destinations.deny.iter().map(|to| format!("{to} is never paid")));
@@ -196,25 +216,29 @@ pub fn limits(rules: &PolicyFile) -> Vec<String> {
     lines.extend(restrictions.sentences());
     let FeeRule { max_sompi_per_gram, max_sompi, replace_after_ms } = fee;
     lines.extend(max_sompi.map(|max| format!("a fee is at most {max}")));
-    lines.extend(max_sompi_per_gram.map(|max| format!("a fee is at most {max} sompi for each gram")));
+    lines.extend(max_sompi_per_gram.map(|max| format!("the fee rate is at most {max} sompi per gram")));
     lines.extend(replace_after_ms.map(|after| format!("a fee may be raised after {after} ms")));
     lines.extend(batch.most.map(|most| format!("at most {most} payments share a transaction")));
-    lines.extend(batch.wait_ms.map(|wait| format!("a payment waits {wait} ms for others")));
+    lines.extend(
+        batch
+            .wait_ms
+            .map(|wait| format!("a payment waits {wait} ms for other payments to share its transaction")),
+    );
     lines.extend(consolidate.iter().map(|rule| {
         format!(
-            "{} coins are consolidated at up to {} sompi for each gram",
+            "UTXOs are consolidated once there are at least {}, at a fee rate of up to {} sompi per gram",
             rule.coins, rule.max_sompi_per_gram
         )
     }));
     lines.extend(internal_fees.iter().map(|fees| {
         format!(
-            "the group's own transactions cost at most {} in any {} seconds",
+            "the fees of consolidations and repeated sweeps total at most {} in any {} seconds",
             fees.max_sompi, fees.seconds
         )
     }));
-    lines.extend(
-        successor.iter().map(|to| format!("all coins may move to {to}, once administrators confirm it")),
-    );
+    lines.extend(successor.iter().map(|to| {
+        format!("all funds may move to the successor {to}, once the members' administrators confirm the move")
+    }));
     lines
 }
 
@@ -222,19 +246,27 @@ fn source(SourceRule { name, deadline_seconds, max_waiting, kind }: &SourceRule)
     let proof = match kind {
         // A policy with `trustIngress` cannot be signed.
         SourceKind::Api(ApiSource { approvers, approvals, trust_ingress: _, without_token }) => {
-            let token = if *without_token { ", also without a token" } else { "" };
+            let token = if *without_token { ", which then needs no token" } else { "" };
             format!("{approvals} of {} must approve a request{token}", approvers.join(", "))
         }
-        SourceKind::Hyperlane(_) | SourceKind::LayerZero(_) => format!("messages of {}", json!(kind)),
+        SourceKind::Hyperlane(_) | SourceKind::LayerZero(_) => {
+            format!("bridge messages with the settings {}", json!(kind))
+        }
     };
-    format!("source {name}: {proof}; at most {max_waiting} wait, for at most {deadline_seconds} seconds")
+    format!(
+        "source {name}: {proof}; at most {max_waiting} payments may wait at a time, and each must get its \
+         first member approval within {deadline_seconds} seconds"
+    )
 }
 
 pub fn owners(signed: &SignedPolicy) -> String {
     let (owners, hash) = (signed.owners(), signed.binding().owners);
-    let delay = owners.delay.map_or("at once".to_owned(), |delay| format!("after {delay}"));
+    let delay = owners.delay.map_or("immediately".to_owned(), |delay| format!("after a timelock of {delay}"));
     let (needed, all) = (owners.threshold, owners.keys.len());
-    format!("{needed} of {all} owners must sign, and what they loosen counts {delay}; their hash is {hash}")
+    format!(
+        "{needed} of {all} owners must sign a policy, and looser rules take effect {delay}; the hash of the \
+         owners is {hash}"
+    )
 }
 
 fn key(role: &str, Approver { name, scheme, public_key }: &Approver) -> String {
@@ -242,5 +274,5 @@ fn key(role: &str, Approver { name, scheme, public_key }: &Approver) -> String {
 }
 
 fn node(member: &str, url: &str) -> String {
-    format!("the member with the key {member} may believe the Kaspa node {url}")
+    format!("the member with the key {member} may trust the Kaspa node {url}")
 }

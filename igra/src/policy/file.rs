@@ -69,7 +69,7 @@ pub fn complete(file: &Path) -> Result<SignedPolicy> {
     };
     let signed =
         signed.with_context(|| format!("{} is not signed: see igra policy sign --help", file.display()))?;
-    ensure!(signed.lacks() == 0, "{} lacks signatures, so it does not count", file.display());
+    ensure!(signed.lacks() == 0, "{} does not have enough owners' signatures", file.display());
     Ok(signed)
 }
 

@@ -29,7 +29,10 @@ pub fn read(file: &Path) -> Result<(Group, Nodes)> {
     let config = Config::load_with(file, [])?;
     let group = config.group()?;
     let me = group.members().iter().find(|member| member.name == config.member);
-    let key = me.with_context(|| format!("{} names no member of its group", file.display()))?.key.to_string();
+    let key = me
+        .with_context(|| format!("`member` in {} is not a member of the group in that file", file.display()))?
+        .key
+        .to_string();
     Ok((group, [(key, config.kaspa_node.endpoints.into_iter().collect())].into()))
 }
 
@@ -38,7 +41,12 @@ pub fn resource(file: &Path) -> Result<(SignerGroup, Group)> {
     let invalid = || format!("{} is not a valid SignerGroup", file.display());
     let mut groups = manifests(file)?;
     groups.retain(|manifest| manifest["kind"] == "SignerGroup");
-    ensure!(groups.len() == 1, "{} must have one SignerGroup, and has {}", file.display(), groups.len());
+    ensure!(
+        groups.len() == 1,
+        "{} must contain exactly one SignerGroup, but contains {}",
+        file.display(),
+        groups.len()
+    );
     let resource: SignerGroup = serde_yaml::from_value(groups.remove(0)).with_context(invalid)?;
     let group = group_of(&resource.spec).with_context(invalid)?;
     Ok((resource, group))

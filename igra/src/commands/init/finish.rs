@@ -23,7 +23,8 @@ impl Init {
                 );
             }
             Output::Text => println!(
-                "\nThe group's address: {address}\n\nCompare it with the other key holders, and move your backup offline."
+                "\nThe group's address: {address}\n\nCompare this address with the other key holders, \
+                 and move your key backup offline."
             ),
         }
     }
@@ -43,7 +44,10 @@ impl Init {
         // With the default depths, the members' first sweep takes longer than anybody waits for a command.
         let sweeps_for_long = group.spec.expected_address.is_some() && group.spec.depths.is_none();
         if sweeps_for_long {
-            progress.warn("if the wallet has coins, the members first move them to the same address. That quarantine takes an hour");
+            progress.warn(
+                "if the wallet has funds, the members start in quarantine and first sweep the funds to the \
+                 same address. This takes an hour",
+            );
         }
         let is_ready = group
             .status
@@ -65,7 +69,8 @@ impl Init {
             let expected = wallet.wallet().address().to_string();
             ensure!(
                 address.is_empty() || expected == address,
-                "the cluster says that the group's address is {address}, but by its keys it is {expected}: do not pay to it"
+                "the cluster reports the group's address as {address}, but the members' keys produce \
+                 {expected}: do not send funds to this group"
             );
             (address, id) = (expected, wallet.id().to_string());
         }
@@ -81,19 +86,19 @@ impl Init {
 The group's address: {address}
 
 Next:
-1. Copy the backups in {backup} to safe places offline.
-2. Without owners, each holder of admin tokens needs them for the new members:
+1. Copy the key backups in {backup} to safe offline locations.
+2. If the group has no owners, everyone who holds admin tokens needs tokens for the new members:
    igra access --admin --group {name} | igra token add --admin --group {name} -
-3. Move the coins. Until then {old} pays, and {name} does not:
+3. Move the funds. Until the move, {old} pays and {name} does not:
    igra move {old} --to {name}",
                 backup = self.backup.display(),
             );
             return Ok(());
         }
         let allow = match self.owners {
-            Some(_) => "The owners say who may be paid: see igra policy sign --help.".to_owned(),
+            Some(_) => "The owners decide which recipients are allowed: see igra policy sign --help.".to_owned(),
             None => format!(
-                "Say who may be paid:
+                "Allow a recipient:
    kubectl patch grouppolicy {name} -n {namespace} --type merge --patch '{{\"spec\": {{\"destinations\": {{\"allow\": [\"ADDRESS\"]}}}}}}'
    kubectl wait grouppolicy {name} -n {namespace} --for=condition=Programmed --timeout 3m"
             ),
@@ -103,9 +108,10 @@ Next:
 The group's address: {address}
 
 Next:
-1. Move the backups in {backup} to safe places offline. If the cluster is lost, those of {quorum} members save the coins.
-2. Switch on backups of what the group pays: see igra backup --help.
-3. Send a small amount to the address, unless it has coins already.
+1. Move the key backups in {backup} to safe offline locations.
+   If the cluster is lost, you need the key backups of {quorum} members to recover the funds.
+2. Enable backups of the group's payment history: see igra backup --help.
+3. Send a small amount to the group's address, unless it already has funds.
 4. {allow}
 5. Pay:
    igra pay ADDRESS 1.5 --group {name}",

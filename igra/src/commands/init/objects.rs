@@ -22,7 +22,7 @@ impl Init {
         if let Some(old) = &self.old {
             return Ok(old.policy_for(&self.name));
         }
-        let approver = access.approver()?.context("the approver's key was made a moment ago")?;
+        let approver = access.approver()?.context("the approver key that was just created is missing")?;
         let name = self.approver_name();
         object(json!({
             "metadata": {"name": self.name},
@@ -88,5 +88,5 @@ impl Init {
 
 /// Turns JSON into an object. A field that is misspelled here would be found by a test on a real API server.
 fn object<K: DeserializeOwned>(json: Value) -> Result<K> {
-    serde_json::from_value(json).context("could not make an object from the arguments")
+    serde_json::from_value(json).context("could not build a Kubernetes resource from the arguments")
 }

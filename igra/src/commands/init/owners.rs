@@ -38,11 +38,15 @@ impl Init {
             self.write_draft(owners, group, access)?;
         }
         let Document::Resource { yaml, rules, signed: Some(signed) } = Document::read(&file)? else {
-            bail!("{} is not a GroupPolicy for owners: name another file with --policy", file.display());
+            bail!(
+                "{} is not a GroupPolicy with spec.signed for the owners to sign: specify another file with \
+                 --policy",
+                file.display()
+            );
         };
         ensure!(
             signed.binding().owners == owners.hash(),
-            "{} has other owners than --owners",
+            "the owners in {} differ from --owners",
             file.display()
         );
         if signed.lacks() > 0 {
@@ -58,8 +62,8 @@ impl Init {
         for (member, nodes) in group_file::nodes_of(&group.spec) {
             ensure!(
                 signed.binding().nodes.get(&member).is_some_and(|named| !named.is_disjoint(&nodes)),
-                "the policy names none of the nodes of the member with the key {member}: let the owners sign it with \
-                 --config {}",
+                "the policy lists none of the Kaspa nodes of the member with the key {member}: have the \
+                 owners sign it with --config {}",
                 self.write_group(group)?.display()
             );
         }
@@ -76,7 +80,7 @@ impl Init {
     }
 
     fn write_draft(&self, owners: &Owners, group: &SignerGroup, access: &Credentials) -> Result<()> {
-        let wallet = group_of(&group.spec).context("these arguments give no valid group")?;
+        let wallet = group_of(&group.spec).context("these arguments do not describe a valid group")?;
         let mut policy = self.first_policy(access)?;
         policy.metadata.namespace.clone_from(&group.metadata.namespace);
         let rules = rules_of(&policy.spec)?;
@@ -108,13 +112,14 @@ impl Init {
             }
             Output::Text => println!(
                 "
-The group is not made yet: {lacks} more of its owners must sign its policy.
+The group has not been created yet: {lacks} more of its owners must sign its policy.
 
 Next:
-1. Each approver but you: igra access --name NAME --config {}
-2. Put the rules and the approvers into {file}. Name `administrators`, or cancel and resume need kubectl exec.
-   Each later change needs the owners again.
-3. Each owner: igra policy sign {file} --key KEY
+1. Each approver other than you runs: igra access --name NAME --config {}
+2. Add the rules and the approvers to {file}.
+   Set `administrators` too; otherwise cancelling and resuming require kubectl exec.
+   The owners must sign every later change.
+3. Each owner runs: igra policy sign {file} --key KEY
 4. Run this command again.",
                 self.group_file().display()
             ),
@@ -129,7 +134,8 @@ Next:
             ensure!(
                 found.is_none_or(|found| found.owners.is_none())
                     || policy.iter().any(|it| it.spec.signed.is_some()),
-                "the keys of {} have owners: add --owners, or first apply the policy that they signed",
+                "the keys of {} are pinned to owners: add --owners, or first apply the policy that the \
+                 owners signed",
                 member.name
             );
         }
@@ -156,7 +162,10 @@ Next:
                 continue;
             }
             match local.suspend || group.spec.suspend || order.timeout.is_zero() {
-                true => progress.warn(format!("when {} runs, give it igra policy confirm", member.name)),
+                true => progress.warn(format!(
+                    "when {} runs, confirm the policy with `igra policy confirm`",
+                    member.name
+                )),
                 false => order.give(&PodExec::new(cluster, group, &member.name), progress).await?,
             }
         }

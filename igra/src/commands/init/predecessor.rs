@@ -37,7 +37,8 @@ impl Predecessor {
         let signed = signed_policy(&policy.spec).transpose()?;
         // An editor may have put other owners or rules into the resource. The pins of the keys show that.
         let edited = format!(
-            "the GroupPolicy of {name} is not one that its owners have signed: first apply their last one"
+            "the GroupPolicy of {name} is not a policy that its owners signed: first apply the last policy \
+             that they signed"
         );
         for local in group.spec.members.iter().filter_map(|member| member.local.as_ref()) {
             let pin = match member::find(&cluster, &local.key_secret_ref.name).await {

@@ -13,7 +13,8 @@ use crate::{
     terminal::{Progress, confirm, in_words},
 };
 
-const QUESTION: &str = "Is it true that no Igra signer has ever paid from this wallet? If one has, its requests can be paid again.";
+const QUESTION: &str = "Is it true that no Igra signer has ever paid from this wallet? \
+    If one has, the requests that it paid could be paid again.";
 const REASON: &str = "igra init: no signer has paid from this wallet";
 
 impl Init {
@@ -28,8 +29,9 @@ impl Init {
         let local = group.spec.members.iter().filter(|it| it.local.as_ref().is_some_and(|it| !it.suspend));
         if !std::io::stdin().is_terminal() || self.timeout.is_zero() || group.spec.suspend {
             progress.warn(format!(
-                "if the Kaspa node has pruned the wallet's past, members hold all requests. If no Igra signer has ever paid \
-                 from this wallet, run this command again in a terminal, or for each member: kubectl exec -n {} {}-MEMBER-0 \
+                "if the Kaspa node has pruned the wallet's past transactions, the members hold all payment \
+                 requests. If no Igra signer has ever paid from this wallet, confirm that by running this \
+                 command again in a terminal, or by running for each member: kubectl exec -n {} {}-MEMBER-0 \
                  -- igra-signer predecessor complete --reason 'new to Igra'",
                 cluster.namespace,
                 group.name_any()
@@ -46,7 +48,8 @@ impl Init {
             };
             if let Err(error) = progress.wait(*self.timeout, reads).await {
                 progress.warn(format!(
-                    "members may hold all requests until you have answered a question: {}",
+                    "the members may hold all payment requests until you confirm that no Igra signer has \
+                     ever paid from this wallet: {}",
                     in_words(&error)
                 ));
                 return Ok(());
@@ -60,7 +63,10 @@ impl Init {
         }
         for member in lacking {
             member.run(&["predecessor", "complete", "--reason", REASON]).await?;
-            progress.done(format!("{} knows that the wallet has paid no request", member.member));
+            progress.done(format!(
+                "{} has recorded that no Igra signer has paid from this wallet",
+                member.member
+            ));
         }
         Ok(())
     }

@@ -18,26 +18,27 @@ use crate::{
 pub const EXAMPLES: &str = "Examples:
   igra policy confirm policy.yaml --reason \"anna sent me the file\"
 
-A member with owners signs nothing after a new volume or a quarantine, until it gets this order. Take the file from the owners,
-and not from the cluster: somebody may have put an old policy there. You need the right to exec into the members' pods.";
+A member that is pinned to owners signs nothing after it gets a new PVC or enters quarantine, until you confirm its
+policy. Get the file from the owners, not from the cluster, where someone may have applied an old policy. You need
+permission to exec into the members' pods.";
 
 #[derive(Args, Debug)]
 pub struct Confirm {
     /// The newest policy that the owners signed
     #[arg(value_name = "FILE")]
     policy: PathBuf,
-    /// Where you have the file from; it is kept forever
+    /// Where you got the file; the members record this text permanently
     #[arg(long, value_name = "TEXT", default_value = "igra policy confirm")]
     reason: String,
-    /// Allow at once what the policy loosens, although its delay has not ended
+    /// End the policy's timelock early, so that its looser rules take effect immediately
     #[arg(long)]
     end_delay: bool,
     #[command(flatten)]
     reach: GroupFlags,
-    /// Do not ask
+    /// Do not ask for confirmation
     #[arg(long)]
     yes: bool,
-    /// How long to wait for each member, which needs the policy and its Kaspa node first
+    /// How long to wait for each member, which must first receive the policy and reach its Kaspa node
     #[arg(long, value_name = "TIME", default_value = "2m")]
     timeout: humantime::Duration,
 }

@@ -19,31 +19,31 @@ pub const EXAMPLES: &str = "Examples:
   igra policy sign policy.yaml --owners owners.yaml --config group.yaml --key anna.key
   igra policy sign policy.yaml --old last.yaml --key bo.key
 
-The command shows the policy in words, and what it loosens, and asks before it signs. A GroupPolicy gets the signatures in
-spec.signed, and loses its comments. Those of a signer's policy.yaml go into signed-policy.yaml. Each further owner signs the
-file that has them.";
+The command describes the policy, lists the rules that are looser than in --old, and asks before it signs.
+For a GroupPolicy, the signatures are written to spec.signed, and comments in the file are lost. For a signer's
+policy.yaml, they are written to signed-policy.yaml. Each further owner signs the file that contains the signatures.";
 
 #[derive(Args, Debug)]
 pub struct Sign {
     /// A GroupPolicy, a signer's policy.yaml, or a signed-policy.yaml
     #[arg(value_name = "FILE")]
     policy: PathBuf,
-    /// The file of your key
+    /// Your owner key file
     #[arg(long, value_name = "FILE")]
     key: PathBuf,
-    /// The last signed policy, to compare with. It also gives the owners, the group and the nodes
+    /// The last signed policy, to compare with. It also supplies the owners, the group and the Kaspa nodes
     #[arg(long, value_name = "FILE")]
     old: Option<PathBuf>,
-    /// The owners, if they are not those of --old
+    /// A file that lists the owners, for the first signed policy or if they differ from those of --old
     #[arg(long, value_name = "FILE")]
     owners: Option<PathBuf>,
-    /// The SignerGroup, or a member's config.yaml. It gives the group, and the Kaspa nodes of its members; repeat it for more
+    /// The SignerGroup, or a member's config.yaml, which supplies the group and the Kaspa nodes; repeat for more
     #[arg(long, value_name = "FILE")]
     config: Vec<PathBuf>,
-    /// Where the signed policy goes [default: a GroupPolicy stays in its file, and a policy.yaml gets signed-policy.yaml]
+    /// The output file [default: the input file, or signed-policy.yaml if the input is a signer's policy.yaml]
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
-    /// Sign without asking first
+    /// Sign without asking for confirmation
     #[arg(long)]
     yes: bool,
     #[arg(long, value_enum, default_value_t)]
@@ -57,7 +57,7 @@ impl Sign {
         let (rules, serial) = (signed.rules(&self.policy)?, signed.binding().serial);
         ensure!(
             serial <= now(),
-            "its serial lies in the future, and would keep later policies from counting"
+            "the policy's serial (its creation time) is in the future, so members would reject later policies"
         );
         // Members take a signed policy that they cannot read, and then sign nothing.
         let (destinations, network) = (&rules.destinations, signed.binding().settings.network);
@@ -91,7 +91,10 @@ impl Sign {
         let out = |otherwise: PathBuf| self.out.clone().unwrap_or(otherwise);
         match Document::read(&self.policy)? {
             Document::Signed(begun) => {
-                ensure!(is_plain, "this policy is begun already: leave out --owners and --config");
+                ensure!(
+                    is_plain,
+                    "this file already specifies the owners and the group: remove --owners and --config"
+                );
                 Ok((begun, out(self.policy.clone()), None))
             }
             Document::Resource { mut yaml, mut rules, signed } => {
@@ -110,11 +113,11 @@ impl Sign {
                 if let Some(signed) = begun.as_ref().filter(|begun| !has_rules(begun)) {
                     let changed =
                         format!("the rules were changed after {} signed", signed.signed_by().join(", "));
-                    let advice =
-                        "name the last policy with --old, or give --owners and --config if this is the first";
+                    let advice = "specify the last signed policy with --old, or pass --owners and --config if this \
+                         is the first";
                     ensure!(
                         old.is_some() || self.owners.is_some(),
-                        "{changed}, so all owners sign again: {advice}"
+                        "{changed}, so the owners must sign again: {advice}"
                     );
                     eprintln!("Warning: {changed}. Those signatures no longer count.");
                 }
@@ -135,7 +138,7 @@ impl Sign {
                 }
                 let begun = SignedPolicy::load(&file).ok().filter(|begun| is_same(begun, &new, &rules));
                 let other = format!(
-                    "{} has another policy: rename it and give it as --old, or use --out",
+                    "{} already contains a different policy: rename it and pass it as --old, or use --out",
                     file.display()
                 );
                 Ok((begun.context(other)?, file, None))
@@ -149,7 +152,10 @@ impl Sign {
             (Some(file), _) => Owners::load(file)?,
             (None, Some(earlier)) => earlier.owners().clone(),
             (None, None) => {
-                bail!("name the last policy with --old, or the owners with --owners if this is their first")
+                bail!(
+                    "specify the last signed policy with --old, or the owners with --owners if this is \
+                     their first policy"
+                )
             }
         };
         let mut nodes = earlier.map(|earlier| earlier.binding().nodes.clone()).unwrap_or_default();
@@ -159,14 +165,15 @@ impl Sign {
             let ids = (group.id(), SharedSettings::of(&group));
             ensure!(
                 *named.get_or_insert(ids.clone()) == ids,
-                "{} has other members or settings than the first --config",
+                "the members or settings in {} differ from those in the first --config",
                 file.display()
             );
             nodes.extend(its_nodes);
         }
         let kept = earlier.map(|earlier| (earlier.binding().group, earlier.binding().settings.clone()));
         let (group, settings) = named.or(kept).context(
-            "give the SignerGroup or each member's config.yaml with --config, or the last policy with --old",
+            "specify the SignerGroup or each member's config.yaml with --config, or the last signed policy \
+             with --old",
         )?;
         Ok(SignedPolicy::new(
             Binding { group, settings, owners: owners.hash(), serial: now(), nodes },
@@ -185,7 +192,7 @@ impl Sign {
             }
         }
         let names: Vec<&str> = owners.keys.iter().map(|owner| owner.name.as_str()).collect();
-        bail!("{} is not the key of an owner: these are {}", self.key.display(), names.join(", "))
+        bail!("{} is not the key of an owner: the owners are {}", self.key.display(), names.join(", "))
     }
 
     fn report(&self, signed: &SignedPolicy, file: &Path, is_resource: bool, loosens: Option<Vec<String>>) {
@@ -204,8 +211,8 @@ impl Sign {
             }
             Output::Text => {
                 match is_resource {
-                    true => println!("It has enough signatures. Apply it: kubectl apply -f {file}"),
-                    false => println!("It has enough signatures. Give {file} to each member."),
+                    true => println!("The policy has enough signatures. Apply it: kubectl apply -f {file}"),
+                    false => println!("The policy has enough signatures. Copy {file} to each member."),
                 }
                 println!("hash of the policy  {hash}\nhash of the owners  {owners}");
             }
@@ -230,10 +237,10 @@ fn is_same(begun: &SignedPolicy, new: &SignedPolicy, rules: &PolicyFile) -> bool
 }
 
 fn loosens(signed: &SignedPolicy, rules: &PolicyFile, old: &SignedPolicy) -> Result<Vec<String>> {
-    ensure!(old.binding().group == signed.binding().group, "the old policy is of another group");
+    ensure!(old.binding().group == signed.binding().group, "the policy in --old belongs to another group");
     ensure!(
         old.binding().serial < signed.binding().serial,
-        "it is not later than the old policy, so members would refuse it"
+        "this policy is not newer than the policy in --old, so members would reject it"
     );
     Ok(describe::loosens((signed, rules), (old, &old.rules("the old policy".as_ref())?)))
 }
