@@ -9,8 +9,8 @@ const PAYLOAD_HASH_TAG: &str = "igra.dev 2026 event payload v1";
 const PROPOSAL_ID_TAG: &str = "igra.dev 2026 proposal id v1";
 
 digest_type!(
-    /// The id of an event: a hash of network, source kind, origin and external id. A client cannot change any of these
-    /// later.
+    /// The event key, which identifies a payment request: a hash of network, source kind, origin and external id. An
+    /// application cannot change any of these later.
     EventKey
 );
 digest_type!(
@@ -18,7 +18,7 @@ digest_type!(
     PayloadHash
 );
 digest_type!(
-    /// The id of a proposal: a hash of the unsigned transaction with its kind and its events.
+    /// The id of a proposal: a hash of the unsigned transaction, its kind and its payment requests.
     ProposalId
 );
 digest_type!(

@@ -12,15 +12,15 @@ pub const MAX_PAYMENTS: usize = 64;
 #[derive(Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ProposalKind {
-    /// Output i pays event i.
+    /// Pays requests: output i pays request i.
     Pay,
-    /// Pays only the group, so that the events can never be paid.
+    /// Pays only the group itself, so that the requests that it names can never be paid.
     Void,
-    /// Combines many coins of the group into one. This kind and those below name no event.
+    /// Consolidates many UTXOs of the group into one. This kind and the following kinds name no request.
     Consolidate,
-    /// Moves coins of the group under tags.
+    /// Sweeps UTXOs back to the group's own address, to end a member's quarantine.
     Sweep,
-    /// Moves coins to the group that the policy names as this one's successor.
+    /// Moves funds to the successor that the policy names.
     Migrate,
 }
 

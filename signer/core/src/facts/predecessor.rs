@@ -52,24 +52,24 @@ pub enum Waits {
     Gap,
 }
 
-/// Something that a signer of the new group waits for before it makes promises.
+/// What a signer of the successor group waits for before it approves or signs anything.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case", tag = "awaited")]
 #[derive(IntoStaticStr, VariantNames)]
 #[strum(serialize_all = "snake_case")]
 pub enum Awaited {
-    /// A synced node that shows the wallets and the chain up to the same moment.
+    /// A synced Kaspa node that shows the wallets and the chain up to the same point.
     Node,
-    /// A migration at final depth.
+    /// A final transaction that moves funds from the predecessor.
     Migration,
-    /// An administrator. The predecessor also moved coins to another group, which may pay the same events.
+    /// An administrator's decision. The predecessor also moved funds to another group, which may pay the same requests.
     Elsewhere,
-    /// Old coins that payments signed by the predecessor could still spend.
+    /// The move of the predecessor's remaining UTXOs, which payments that it signed could still spend.
     Coins {
-        /// How many there are.
+        /// The number of UTXOs that have not moved yet.
         unmoved: usize,
     },
-    /// The records of one of the predecessor's members. This member's node does not show everything that the
+    /// The payment history from a member of the predecessor. This member's Kaspa node does not show everything that the
     /// predecessor paid.
     History,
 }

@@ -319,18 +319,18 @@ pub struct Ability {
     pub obstacle: u8,
 }
 
-/// An event that ended.
+/// A payment request that was paid or voided.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[derive(Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct EndedEvent {
-    /// The event.
+    /// The request's event key.
     pub event: EventKey,
-    /// The transaction that paid or voided it.
+    /// The transaction that paid or voided the request.
     pub transaction: TransactionId,
-    /// Whether it was paid or voided.
+    /// Whether the request was paid or voided.
     pub kind: ProposalKind,
-    /// The DAA score of the block that accepted it.
+    /// The DAA score of the block that accepted the transaction.
     pub daa_score: u64,
 }
 

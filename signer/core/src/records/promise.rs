@@ -32,16 +32,16 @@ pub(crate) struct OutboxRecord {
     pub transaction: SignedTransaction,
 }
 
-/// Proof that a member gave one promise number to two proposals.
+/// Proof that a member used the same signing record number for two proposals.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 pub struct Equivocation {
-    /// The number that was given twice.
+    /// The signing record number that was used twice.
     pub promise: u64,
     /// The proposal that came first with this number.
     pub first: ProposalId,
     /// The proposal that came later with this number.
     pub second: ProposalId,
-    /// When the second one came.
+    /// When the second proposal was received.
     pub utc: UnixSeconds,
     /// Both signed approvals in hex. The first one may be missing.
     #[serde(flatten, serialize_with = "envelope_fields", deserialize_with = "either_field")]

@@ -9,11 +9,11 @@ use crate::{coordinator::Coordinator, facts::peers::health::first_trouble, prelu
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct MemberHealth {
-    /// Its Kaspa node follows the network.
+    /// Whether the member's Kaspa node is synced.
     pub node_synced: bool,
-    /// How far that node is behind the furthest one of the group, in DAA score.
+    /// How far the member's Kaspa node is behind the most advanced Kaspa node of the group, in DAA score.
     pub node_behind: u64,
-    /// It makes no promises until an administrator clears its halt.
+    /// Whether the member is halted. It then approves and signs nothing until an administrator clears the halt.
     pub halted: bool,
 }
 

@@ -6,31 +6,31 @@ use serde::{Deserialize, Serialize};
 
 use crate::{coordinator::Coordinator, parts::events::session::Session, prelude::*};
 
-/// One line of `above` that a payment must meet.
+/// An approval tier (`above`) that applies to a payment.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct AboveView {
-    /// How many people must say yes.
+    /// The number of approvers who must approve the payment.
     pub approvals: u8,
-    /// Those who have, by a yes or by their signature of the request.
+    /// The approvers who have approved the payment, separately or by signing the request.
     pub answered: Vec<String>,
-    /// Those who may, and have not.
+    /// The approvers of the tier who have not approved the payment yet.
     pub unanswered: Vec<String>,
-    /// When the line's wait ends at this member.
+    /// When the tier's `wait` ends at this member.
     pub until: Option<UnixSeconds>,
 }
 
-/// A stop that is in force at this member.
+/// A veto or freeze that is in force at this member.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct StopView {
-    /// A policy lifts the stop by listing this under `lifted`.
+    /// A policy lifts the veto or freeze by listing this hash under `lifted`.
     pub hash: Digest,
     /// The guardian's name.
     pub by: String,
-    /// The stop with its signature.
+    /// The veto or freeze with the guardian's signature.
     pub ruling: Ruling,
 }
 

@@ -5,36 +5,43 @@ use serde::{Deserialize, Serialize};
 
 use crate::{coordinator::Coordinator, prelude::*};
 
-/// Why a signer does not know everything that ended in its group.
+/// Why a signer's payment history is incomplete.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Incomplete {
-    /// Its node did not show a part of the chain, and no other member has told it yet what ended there.
+    /// The signer's Kaspa node did not show part of the chain, and no other member has reported yet which requests were
+    /// paid or voided in that part.
     Gap,
-    /// An administrator released it, from quarantine or from waiting for a predecessor, before it knew.
+    /// An administrator released the signer from quarantine, or from waiting for a predecessor, before its payment
+    /// history was complete.
     Released,
-    /// Its store was new, and its node showed no coin and not the whole chain, so it assumed that the group was new.
+    /// The signer's database was new, and its Kaspa node showed no UTXOs and only part of the chain, so the signer
+    /// assumed that the group was new.
     Assumed,
-    /// It still waits for the coins of the group's predecessor, or has not seen that they moved.
+    /// The signer is still waiting for the funds of the group's predecessor, or has not seen them move.
     Waits,
-    /// Other members say that the group paid before the date of its key. Only earlier releases report this.
+    /// Other members report that the group made payments before the date of this member's key. Only earlier releases
+    /// report this.
     KeyDate,
 }
 
-/// What a signer knows of its group's past, as the API shows it.
+/// The state of a signer's payment history.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct HistoryView {
-    /// Whether its node has shown enough to tell what this member lacks.
+    /// Whether the Kaspa node has shown enough of the chain to determine which payments this member lacks.
     pub decided: bool,
-    /// The DAA score up to which it lacks payments of the group or its predecessor. A history must reach that far.
+    /// The DAA score up to which this member lacks payments of the group or its predecessor. An imported payment
+    /// history must reach that score.
     pub lacks_through: Option<u64>,
-    /// Why it does not know everything.
+    /// Why the payment history is incomplete.
     pub incomplete: Option<Incomplete>,
-    /// Whether this member pays nothing, because it approved a migration that can become final, or saw one accepted.
+    /// Whether this member has stopped paying because of a move: it approved a transaction to the successor that can
+    /// become final, or saw the chain accept one.
     pub moved: bool,
-    /// Whether the chain has accepted a migration. Until then, the move can be called off.
+    /// Whether the chain has accepted a transaction that moves funds to the successor. Until then, the move can be
+    /// called off.
     #[serde(default)]
     pub migrated: bool,
 }

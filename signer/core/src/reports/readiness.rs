@@ -10,34 +10,36 @@ use crate::{
     prelude::*,
 };
 
-/// The quarantine, as the API shows it.
+/// The state of a member's quarantine.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct QuarantineView {
-    /// All causes that were noticed.
+    /// All causes that were detected.
     pub causes: BTreeSet<QuarantineCause>,
-    /// When the first one was noticed.
+    /// When the first cause was detected.
     pub since: UnixSeconds,
-    /// The tag under which the group's coins have to move. None until it is drawn.
+    /// The random tag that the transactions which sweep the group's UTXOs must carry. Not set until the signer has
+    /// generated it.
     pub tag: Option<Tag>,
-    /// Everything that the signer still waits for. If the list is empty, it leaves quarantine with the next update from
-    /// its node.
+    /// Everything that the signer is still waiting for. If the list is empty, the signer leaves quarantine with the
+    /// next update from its Kaspa node.
     pub missing: Vec<Missing>,
 }
 
-/// The state of the predecessor's move, as the API shows it.
+/// The state of the move from the group's predecessor.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct PredecessorView {
     /// The predecessor's id.
     pub group: GroupId,
-    /// The address that the coins come from.
+    /// The predecessor's address, from which the funds come.
     pub address: String,
-    /// When this signer was first allowed to make promises.
+    /// When this signer was first allowed to approve and sign.
     pub begun: Option<UnixSeconds>,
-    /// Everything that it still waits for. If the list is empty, it begins with the next update from its node.
+    /// Everything that the signer is still waiting for. If the list is empty, the signer starts to approve and sign
+    /// with the next update from its Kaspa node.
     pub awaited: Vec<Awaited>,
 }
 
-/// The successor that the policy names, as the API shows it.
+/// The successor that the policy names.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SuccessorView {
     /// The address that the policy names.
@@ -46,21 +48,22 @@ pub struct SuccessorView {
     pub confirmed: bool,
 }
 
-/// The newest policy that this member's owners signed, as the API shows it.
+/// The newest policy that this member's owners signed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct SignedPolicyView {
     /// The owners, and the text that they signed.
     #[serde(flatten)]
     pub signature: PolicySignature,
-    /// Whether an administrator has confirmed it or an earlier one. Until then this member signs nothing.
+    /// Whether an administrator has confirmed this policy or an earlier one. Until then this member signs nothing.
     pub confirmed: bool,
-    /// Whether this version can read its rules. If not, this member signs nothing.
+    /// Whether this version of the signer can read the policy's rules. If not, this member signs nothing.
     pub readable: bool,
-    /// Until when a payment must also fit the policy before it. None if there is no delay, or it has ended.
+    /// When the timelock (`delay`) ends. Until then, a payment must also satisfy the previous policy. Not set if there
+    /// is no timelock, or if it has ended.
     #[serde(rename = "delayedUntil")]
     pub delayed_until: Option<UnixSeconds>,
-    /// The hash of that earlier policy.
+    /// The hash of the previous policy, which is the last policy whose timelock has ended.
     pub baseline: Option<igra_group::Digest>,
 }
 

@@ -6,17 +6,18 @@ use serde::{Deserialize, Serialize};
 
 use crate::messages::EndedEvent;
 
-/// An event that has ended, as a history file has it.
+/// A paid or voided payment request, as it appears in a history file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct PastEvent {
-    /// How it ended. With the DAA score 0 that is only disputed.
+    /// How the request ended. A DAA score of 0 means that the outcome is disputed.
     #[serde(flatten)]
     pub ended: EndedEvent,
     /// The address that was paid, if it is known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recipient: Option<String>,
-    /// The amount that was paid, if it is known. With both, the payment counts in the volumes.
+    /// The amount that was paid, if it is known. If both recipient and amount are known, the payment counts towards the
+    /// spending limits.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub amount_sompi: Option<String>,
 }

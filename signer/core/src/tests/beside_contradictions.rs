@@ -127,7 +127,7 @@ fn an_event_that_only_an_absent_member_could_decide_says_so_and_ends_no_view() {
     let text = trio.explained(0, &event).text;
     assert!(text.contains(&format!("{} cannot be reached", view.members[1].name)), "{text}");
     assert!(
-        text.contains(&format!("{} was told another payment under this id", view.members[2].name)),
+        text.contains(&format!("{} received a different payment with this id", view.members[2].name)),
         "{text}"
     );
     assert_eq!(view.view, 0);

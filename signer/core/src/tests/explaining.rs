@@ -154,14 +154,17 @@ fn a_member_that_refuses_under_another_policy_is_named() {
     refuses(&mut signer, 2, &proposal, RefusalCode::Policy);
     let explanation = explained(&signer, &event);
     assert_eq!(explanation.reason, Reason::PolicyDiffers);
-    assert!(explanation.text.starts_with("It has 2 of the 3 approvals"), "{explanation}");
-    assert!(explanation.text.contains(&format!("{} has another policy", name(&signer, 2))), "{explanation}");
+    assert!(explanation.text.starts_with("The payment has 2 of the 3 approvals"), "{explanation}");
+    assert!(
+        explanation.text.contains(&format!("{} has a different policy", name(&signer, 2))),
+        "{explanation}"
+    );
 }
 
 #[test]
 fn a_refusal_is_shown_with_its_cause_and_without_control_characters() {
     for (detail, shown) in [
-        ("unknown-coin", "refuses (check: its Kaspa node does not show a coin of the transaction)"),
+        ("unknown-coin", "refuses (check: its Kaspa node does not show a UTXO that the transaction spends)"),
         ("pay\u{1b}\u{202e}load", "refuses (check: payload)"),
     ] {
         let (signer, event, proposal) = approved(Q3);
@@ -230,7 +233,7 @@ fn a_signed_payment_is_explained_at_each_step_until_it_is_paid() {
     signer.accept(1, 100, 103, &[&proposal]);
     let explanation = explained(&signer, &event);
     assert_eq!(explanation.reason, Reason::WaitsForBlocks);
-    assert!(explanation.text.contains("pays it and is 3 blocks deep"), "{explanation}");
+    assert!(explanation.text.contains("pays the request and is 3 blocks deep"), "{explanation}");
     signer.take(Input::Chain(tip_at(115)));
     assert!(explained(&signer, &event).text.contains("30 blocks make it final"));
     signer.take(Input::Chain(tip_at(200)));
@@ -261,5 +264,8 @@ fn an_explanation_from_the_store_alone_says_that_the_signer_is_down_and_what_is_
     let session = signer.coordinator.session(&key(&event)).unwrap();
     let explanation = one_sentence(Explanation::from_store(&session, &signer.coordinator.view()));
     assert_eq!(explanation.reason, Reason::SignerDown);
-    assert!(explanation.text.starts_with("It has 1 of the 2 approvals that it needs"), "{explanation}");
+    assert!(
+        explanation.text.starts_with("The payment has 1 of the 2 approvals that it needs"),
+        "{explanation}"
+    );
 }

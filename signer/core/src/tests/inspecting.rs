@@ -47,11 +47,11 @@ fn a_store_that_its_signer_wrote_has_no_fault() {
 fn every_missing_or_damaged_row_is_named() {
     let signer = busy();
     let expected = [
-        (Family::Approval, "missing before it"),
+        (Family::Approval, "missing before this approval"),
         (Family::Proposal, "its proposal is missing"),
         (Family::Tombstone, "is still open"),
-        (Family::Spend, "is not known as spent"),
-        (Family::Live, "the next start would not read it"),
+        (Family::Spend, "is not recorded as spent"),
+        (Family::Live, "would not load it at its next start"),
     ];
     for (family, text) in expected {
         let faults = faults_with(&signer, family, None);

@@ -152,7 +152,7 @@ fn closed_without_a_void(invoice: &VerifiedEvent) -> Trio {
 fn a_request_that_was_closed_without_a_void_gets_one_when_it_is_sent_again_also_while_a_member_is_down() {
     let invoice = event_of(1, TOO_MUCH);
     let mut trio = closed_without_a_void(&invoice);
-    assert!(trio.explained(1, &key(&invoice)).text.contains("send it again under the same id"));
+    assert!(trio.explained(1, &key(&invoice)).text.contains("send it again with the same id"));
     trio.kill(0);
 
     trio.tell(1, &invoice);

@@ -25,7 +25,7 @@ fn the_group_merges_as_many_coins_as_a_payment_needs_and_then_pays() {
         trio.tell_all(&large);
         let explanation = trio.explained(1, &key(&large));
         assert_eq!(explanation.reason, Reason::FundsUnderWay, "{explanation}");
-        assert!(explanation.text.contains("merge"), "{explanation}");
+        assert!(explanation.text.contains("consolidate UTXOs first"), "{explanation}");
 
         trio.run(8_000);
 

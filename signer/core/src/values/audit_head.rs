@@ -16,7 +16,7 @@ digest_type!(
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[derive(Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 pub struct AuditHead {
-    /// Entries are counted from 1.
+    /// The number of the entry, counted from 1.
     pub number: u64,
     /// The hash of that entry. It covers the whole log, because each entry contains the hash of the one before.
     pub hash: AuditHash,

@@ -30,11 +30,11 @@ pub enum Verdict {
 /// The rule that forbids a payment, with the actual and the allowed value.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 pub struct Denial {
-    /// The reason, for programs.
+    /// The reason as a code for applications.
     pub code: DenialCode,
-    /// The rule's place in the policy, for example `amount.max`.
+    /// The rule's path in the policy, for example `amount.max`.
     pub rule: String,
-    /// The value that the event asks for.
+    /// The value that the payment request has.
     pub actual: String,
     /// The value that the rule allows.
     pub allowed: String,
@@ -59,31 +59,34 @@ pub enum DenialCode {
     AmountAboveMax,
     /// The recipient is not in the policy's list.
     DestinationNotAllowed,
-    /// The payment does not fit into the rule's limit, together with what was paid and promised in its window.
+    /// The payment would exceed a spending limit, together with the payments that were made or approved in the limit's
+    /// window.
     VolumeExceeded,
-    /// The deadline passed before this member approved a payment of the event.
+    /// The deadline passed before this member approved the payment.
     DeadlinePassed,
-    /// An administrator asked that the event is never paid.
+    /// An administrator cancelled the request.
     Cancelled,
-    /// The verifier does not accept the event's evidence any more.
+    /// The request's signatures or other evidence do not satisfy the current policy.
     Unproven,
-    /// Some members say that the event ended in a gap of this member's history, but they are too few to be believed.
+    /// Some members report that the request was paid or voided during a gap in this member's payment history, but too
+    /// few to rely on.
     Disputed,
     /// The recipient is in the policy's deny list.
     DestinationDenied,
-    /// This member lacks a part of the group's history, and the event may have been paid in it.
+    /// This member lacks part of the group's payment history, in which the request may have been paid.
     HistoryMissing,
-    /// The id was used for the same invoice under another source, which may be this one under its former name.
+    /// The id was used for the same payment under another source, which may be this source under its former name.
     IdOfOtherSource,
-    /// A line of `above` needs the yes of more people.
+    /// An approval tier (`above`) requires approvals from more approvers.
     AwaitsApprovers,
-    /// A line of `above` makes it wait. `allowed` is until when.
+    /// An approval tier (`above`) makes the payment wait. `allowed` is when the wait ends.
     Wait,
-    /// The newest policy of the owners allows it, but their baseline does not. `allowed` is when the delay ends.
+    /// The owners' newest policy allows the payment, but the previous policy does not. `allowed` is when the timelock
+    /// ends.
     Baseline,
-    /// A guardian has refused this payment. `allowed` is the hash of the stop.
+    /// A guardian has vetoed this payment. `allowed` is the hash of the veto.
     RefusedByGuardian,
-    /// A guardian has frozen the group. `allowed` is the hash of the stop.
+    /// A guardian has frozen the group. `allowed` is the hash of the freeze.
     Frozen,
 }
 

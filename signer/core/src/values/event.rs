@@ -12,7 +12,7 @@ const EVIDENCE_TAG: &str = "igra.dev 2026 evidence v1";
 /// Maximum size of evidence. A signed message must have room for it.
 pub const MAX_EVIDENCE_BYTES: usize = 32 * 1024;
 
-/// The name of an event source as the policy lists it.
+/// The name of a source, as the policy lists it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[derive(Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(transparent)]
@@ -53,11 +53,11 @@ pub struct VerifiedEvent {
     pub evidence: Evidence,
 }
 
-/// How far an event is, as the records and this member's node show.
+/// The state of a payment request, according to this member's database and Kaspa node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum SessionState {
-    /// Verified here, no proposal approved yet.
+    /// This signer has verified the request, and has not approved a transaction for it yet.
     Verified,
     /// A rule does not allow the payment now.
     Held,
@@ -65,46 +65,46 @@ pub enum SessionState {
     Denied,
     /// The deadline passed before this signer approved anything.
     Expired,
-    /// This signer has promised to sign a transaction for it.
+    /// This signer has approved a transaction for the request, and so has committed to signing it.
     Approved,
-    /// This signer has sent its partial.
+    /// This signer has sent its partial signature.
     Signed,
-    /// m partials were combined into a valid transaction.
+    /// Enough partial signatures were combined into a valid transaction.
     Assembled,
-    /// This member's Kaspa node has taken the transaction.
+    /// The transaction was submitted to this member's Kaspa node.
     Submitted,
     /// The transaction is in the chain, but could still be undone.
     Accepted,
-    /// The transaction pays the event, and lies deep enough to be reported to the client.
+    /// The transaction pays the request, and is deep enough to be reported to the application.
     Settled,
-    /// A final transaction pays the event.
+    /// A final transaction pays the request.
     Paid,
-    /// A final transaction voids the event, so it can never be paid.
+    /// A final transaction voids the request, so it can never be paid.
     Void,
 }
 
-/// The order of an administrator that an event is never paid.
+/// An administrator's cancellation of a payment request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[derive(Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 pub struct Cancelled {
-    /// The name of the administrator who asked for it.
+    /// The name of the administrator who cancelled the request.
     pub by: String,
-    /// When that was, by this signer's clock.
+    /// When the request was cancelled, by this signer's clock.
     pub utc: UnixSeconds,
 }
 
-/// An event that was cancelled, or closed before anybody approved it.
+/// A payment request that was cancelled, or closed before any member approved it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[derive(Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct ClosedEvent {
-    /// The event.
+    /// The request's event key.
     pub event: EventKey,
-    /// The hash of the payment that it asked for.
+    /// The hash of the requested payment.
     pub payload: PayloadHash,
-    /// When it was first seen. Its deadline may count from then.
+    /// When the request was first seen. Its deadline may count from then.
     pub first_seen: UnixSeconds,
-    /// The cancellation, if an administrator cancelled it.
+    /// The cancellation, if an administrator cancelled the request.
     pub cancelled: Option<Cancelled>,
 }
 

@@ -7,18 +7,18 @@ use strum::{IntoStaticStr, VariantNames};
 
 use super::time::UnixSeconds;
 
-/// The reason why a signer promises nothing. It is on disk until it is cleared.
+/// Why a signer is halted, and so approves and signs nothing. The halt is stored on disk until it is cleared.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 pub struct Halt {
-    /// The first alarm, or an administrator if there was none.
+    /// The kind of the first alarm, or `administrator` if there was no alarm.
     pub cause: HaltCause,
-    /// The alarm in words, or the administrator's reason. Later alarms and orders are added to it.
+    /// The alarm's message, or the administrator's reason. Later alarms and admin commands append theirs.
     pub text: String,
-    /// When the signer stopped. Later reasons do not change it.
+    /// When the signer halted. Later reasons do not change this time.
     pub since: UnixSeconds,
 }
 
-/// The reason why a signer stops: a kind of alarm, or a person.
+/// The cause of a halt: a kind of alarm, or an administrator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[derive(Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
@@ -29,80 +29,80 @@ pub enum HaltCause {
     OwnKey,
     /// A second copy of this signer is running.
     SecondCopy,
-    /// Two final transactions name one event.
+    /// Two final transactions name the same payment request.
     PaidTwice,
-    /// Verified partials did not make a valid transaction.
+    /// Verified partial signatures did not combine into a valid transaction.
     Combine,
-    /// An administrator asked for it.
+    /// An administrator halted the signer.
     Administrator,
 }
 
-/// An order of an administrator that removed a protection. It is never deleted.
+/// The record of an admin command that overrode a safeguard. It is never deleted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 pub struct Intervention {
-    /// When the order came.
+    /// When the command was received.
     pub utc: UnixSeconds,
-    /// The kind of order.
+    /// The kind of command.
     pub kind: InterventionKind,
-    /// The subject of the order in words, for example the text of the halt.
+    /// What the command applied to, for example the text of the halt.
     pub about: String,
     /// The administrator's reason.
     pub reason: String,
 }
 
-/// An order that removes a protection. It is recorded, because somebody may ask later who gave it.
+/// A kind of admin command that overrides a safeguard. Such commands are recorded for later audits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[derive(Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum InterventionKind {
-    /// The signer promises again after a halt.
+    /// A halt was cleared, so the signer approves and signs again.
     HaltCleared,
-    /// The signer promises again, although its store may have lost promises.
+    /// The signer approves and signs again, although its database may have lost signing records.
     QuarantineReleased,
-    /// The group pays, although its predecessor may still pay the same events.
+    /// The group pays, although its predecessor may still pay the same requests.
     PredecessorReleased,
-    /// Coins that are gone from the chain were given up, so that their event can be paid from others.
+    /// UTXOs that vanished from the chain were declared lost, so that their request can be paid from other UTXOs.
     CoinsLost,
-    /// This member moves the group's coins to another address.
+    /// The successor was confirmed, so this member moves the group's funds to the successor's address.
     SuccessorConfirmed,
-    /// The events that were told are all that ended in the predecessor.
+    /// The imported payment history was declared complete for the predecessor.
     PredecessorKnown,
-    /// The events that were told are all that ended while this signer's node did not show the chain.
+    /// The imported payment history was declared complete for a gap in this signer's chain data.
     HistoryKnown,
-    /// The event was paid while this signer's node did not show the chain.
+    /// A request was declared paid during a gap in this signer's chain data.
     EventPaid,
-    /// Events ended elsewhere, so this signer does not pay them.
+    /// Requests were paid or voided elsewhere, so this signer does not pay them.
     EndedElsewhere,
-    /// Events were cancelled or closed elsewhere, so this signer does not pay them.
+    /// Requests were cancelled or closed elsewhere, so this signer does not pay them.
     ClosedElsewhere,
-    /// These ids were not paid in the history that this signer lacks, so it may pay them.
+    /// Ids were declared unpaid in the payment history that this signer lacks, so it may pay them.
     Unpaid,
-    /// The owners have signed no later policy than this one, so the signer promises under it.
+    /// The policy was confirmed as the newest that the owners have signed, so the signer approves and signs under it.
     PolicyConfirmed,
 }
 
-/// The reason why a signer thinks that its store lost promises.
+/// Why a signer suspects that its database has lost signing records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[derive(Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[derive(IntoStaticStr, VariantNames)]
 #[strum(serialize_all = "snake_case")]
 pub enum QuarantineCause {
-    /// A peer showed a promise of this signer that the store lacks, or has with another content.
+    /// Another member showed a signing record of this signer that is missing from the database, or differs there.
     PromiseUnknown,
-    /// A peer showed a message of this signer from an epoch that the store had not reached.
+    /// Another member showed a message from a start of this signer (an epoch) that the database had not reached.
     EpochUnknown,
-    /// The store is empty, and the node shows coins or transactions of the group.
+    /// The database is empty, but the Kaspa node shows UTXOs or transactions of the group.
     StoreEmpty,
-    /// The node shows a transaction with this signer's signature that the store does not know.
+    /// The Kaspa node shows a transaction with this signer's signature that is not in the database.
     SignatureUnknown,
-    /// The store is a checkpoint that was made as a backup.
+    /// The database is a checkpoint that was created as a backup.
     Backup,
-    /// The volume is not the one on which the store was made.
+    /// The data volume is not the one on which the database was created.
     OtherVolume,
-    /// The store lacks writes that were synced.
+    /// The database lacks writes that were synced to disk.
     StoreBehind,
-    /// The node did not show a part of the chain, and no other member can tell what the group paid there.
+    /// The Kaspa node did not show part of the chain, and no other member can report what the group paid in that part.
     CoinsUnexplained,
 }
 

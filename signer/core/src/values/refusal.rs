@@ -11,44 +11,44 @@ use strum::{IntoStaticStr, VariantNames};
 #[derive(IntoStaticStr, VariantNames)]
 #[strum(serialize_all = "snake_case")]
 pub enum RefusalCode {
-    /// The event was not proven to this signer, or not yet.
+    /// This signer has not verified the request, or not yet.
     UnknownEvent,
-    /// The event has ended.
+    /// A final transaction has paid or voided the request.
     Final,
-    /// An accepted transaction names the event.
+    /// An accepted transaction already pays or voids the request.
     Accepted,
-    /// The event's deadline passed before this signer approved anything for it.
+    /// The request's deadline passed before this signer approved a transaction for it.
     Expired,
-    /// The policy of this signer forbids it.
+    /// This signer's policy forbids the proposal.
     Policy,
-    /// A limit has no room for it now.
+    /// This signer's policy holds the proposal for now, for example because a spending limit is reached.
     Held,
-    /// The form, the coins, the outputs, the fee or the mass of the transaction are not as they must be. The detail has
-    /// the code.
+    /// The transaction's format, inputs, outputs, fee or mass failed a check. The detail has the code of the check.
     Check,
-    /// An accepted transaction spends one of its coins.
+    /// An accepted transaction already spends one of the proposal's UTXOs.
     Spent,
-    /// This signer approved another transaction for the event, and the chain could accept both.
+    /// This signer approved another transaction for the request, and the chain could accept both.
     Anchor,
-    /// This signer approved the same transaction for other events.
+    /// This signer approved the same transaction for other requests.
     SameTransaction,
-    /// This signer's node does not answer, or is behind.
+    /// This signer's Kaspa node is not responding, or is not synced.
     NodeNotSynced,
     /// This signer is halted.
     Stopped,
-    /// This signer sees no reason to void the event.
+    /// This signer sees no reason to void the request.
     NoVoidReason,
-    /// This signer has just started. It still waits for the hello of other members, or for its node to show the wallet.
+    /// This signer has just started. It is still waiting for the handshake with other members, or for its Kaspa node to
+    /// show the wallet.
     Starting,
     /// This signer is in quarantine.
     Quarantined,
-    /// The sweep does not bring its coins a tag that they lack.
+    /// The sweep is not needed: too many of its UTXOs already carry its tags.
     Tags,
-    /// The group moves to its successor.
+    /// The group is moving to its successor.
     Moved,
-    /// This signer promised one of the coins to a transaction for other events a moment ago.
+    /// This signer has just reserved one of the UTXOs for a transaction that pays other requests.
     Reserved,
-    /// The coins of the group's predecessor have not all moved here.
+    /// The funds of the group's predecessor have not all moved to this group yet.
     Predecessor,
 }
 

@@ -14,13 +14,13 @@ pub const MAX_STOPS: usize = 256;
 /// The longest reason of a stop.
 pub const MAX_REASON_BYTES: usize = 256;
 
-/// What a person says, with the signature.
+/// A signed approval, veto or freeze.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Ruling {
-    /// The person's key, as the policy has it under `approvers`.
+    /// The public key of the approver or guardian, as the policy lists it under `approvers`.
     pub public_key: String,
-    /// The yes or the stop.
+    /// The approval, veto or freeze that was signed.
     pub says: Says,
     /// The signature of [`Says::hash`], in hex.
     #[serde(with = "hex")]
@@ -28,24 +28,25 @@ pub struct Ruling {
     pub signature: [u8; 64],
 }
 
-/// The content of a ruling. The order of the variants is signed, so a new one goes last.
+/// The content of an approval, veto or freeze. The order of the variants is signed, so a new one goes last.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub enum Says {
-    /// This payment may be made.
+    /// An approval: this payment may be made.
     Yes {
-        /// The held event.
+        /// The event key of the held payment.
         event: EventKey,
-        /// The hash of all that it asks for.
+        /// The hash of the request's content.
         payload: PayloadHash,
     },
-    /// Nothing may be signed for this event, or for any payment and any move, until a policy lifts the stop.
+    /// A veto or a freeze. Until a policy lifts it, nothing may be signed for this payment (veto), or for any payment
+    /// or move (freeze).
     Stop {
-        /// When the guardian signed. It gives each stop its own hash, and decides nothing.
+        /// When the guardian signed. It only serves to give each veto or freeze its own hash.
         time: UnixSeconds,
-        /// For people: from 1 to 256 bytes, without control characters.
+        /// A human-readable reason of 1 to 256 bytes, without control characters.
         reason: String,
-        /// The payment that is refused. Without it, the group is frozen.
+        /// The event key of the vetoed payment. Without it, the whole group is frozen.
         event: Option<EventKey>,
     },
 }
@@ -89,8 +90,8 @@ impl Says {
 impl std::fmt::Display for Says {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            Self::Yes { event, .. } => write!(f, "said yes to {event}"),
-            Self::Stop { reason, event: Some(event), .. } => write!(f, "refused {event}: {reason}"),
+            Self::Yes { event, .. } => write!(f, "approved {event}"),
+            Self::Stop { reason, event: Some(event), .. } => write!(f, "vetoed {event}: {reason}"),
             Self::Stop { reason, event: None, .. } => write!(f, "frozen the group: {reason}"),
         }
     }

@@ -54,11 +54,13 @@ impl fmt::Display for Shortage {
             Self::Missing { usable, most } => {
                 write!(f, "the group has {usable}, and can pay {most} after fees")
             }
-            Self::UnderWay => f.write_str("transactions under way hold coins that the payment needs"),
-            Self::Young { rewards: true, sum, .. } => write!(f, "mining rewards of {sum} are too young"),
-            Self::Young { rewards: false, sum, .. } => write!(f, "deposits of {sum} are too young"),
+            Self::UnderWay => f.write_str("pending transactions tie up UTXOs that the payment needs"),
+            Self::Young { rewards: true, sum, .. } => {
+                write!(f, "mining rewards of {sum} are too recent to spend")
+            }
+            Self::Young { rewards: false, sum, .. } => write!(f, "deposits of {sum} are too recent to spend"),
             Self::SmallCoins { at_once, .. } => {
-                write!(f, "the payment needs more than the {at_once} coins that a transaction can spend")
+                write!(f, "the payment needs more than the {at_once} UTXOs that a transaction can spend")
             }
         }
     }

@@ -13,7 +13,7 @@ pub struct PolicySignature {
     pub owners: Digest,
     /// The time of the first signature, in seconds since 1970. A later policy has a higher one.
     pub serial: u64,
-    /// The hash of the text.
+    /// The hash of the signed policy text.
     pub hash: Digest,
     /// The names of the owners that signed.
     pub signed_by: Vec<String>,

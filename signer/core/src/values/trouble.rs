@@ -3,30 +3,32 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// The reasons why a member cannot take part in payments, in the order in which they must be repaired.
+/// The reasons why a member cannot take part in payments, in the order in which they must be fixed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Trouble {
-    /// It cannot be reached.
+    /// The member cannot be reached.
     Away,
-    /// It is halted.
+    /// The member is halted.
     Halted,
-    /// It has owners, and nobody has confirmed their policy there, or it cannot read that policy.
+    /// The member has owners, and either no administrator has confirmed their policy there, or the member cannot read
+    /// that policy.
     AwaitsPolicy,
-    /// It is in quarantine.
+    /// The member is in quarantine.
     Quarantined,
-    /// It waits for the coins of the group's predecessor.
+    /// The member is waiting for the funds of the group's predecessor.
     AwaitsPredecessor,
-    /// It has another configuration of the group, so its approvals do not count together with this member's.
+    /// The member has a different group configuration, so its approvals do not count together with this member's.
     OtherConfiguration,
-    /// Its Kaspa node is down or not synced.
+    /// The member's Kaspa node is down or not synced.
     NodeDown,
-    /// Its disk is nearly full, so it takes no new events.
+    /// The member's disk is nearly full, so it accepts no new payment requests.
     DiskNearlyFull,
-    /// It has started, and waits for a hello from enough others or for the first answers of its node.
+    /// The member has just started, and is waiting for the handshake with enough other members or for the first
+    /// responses from its Kaspa node.
     Starting,
-    /// It does not know what the group has paid, so it holds every request.
+    /// The member lacks the group's payment history, so it holds every request.
     LacksHistory,
-    /// It gives a reason that only a later version knows.
+    /// The member reports a reason that only a later version knows.
     Other,
 }

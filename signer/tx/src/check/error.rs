@@ -9,31 +9,31 @@ use crate::{EventKey, LEAST_CONSOLIDATED, MAX_CHANGE, MAX_INPUTS, MAX_POOL, Outp
 #[strum(serialize_all = "kebab-case")]
 pub enum CheckError {
     /// The proposal names a wallet that is not this group's.
-    #[error("the proposal is of another group")]
+    #[error("the proposal belongs to another group")]
     Group,
     /// The proposal moves coins to a successor, and this signer knows none.
-    #[error("the group has no successor to move its coins to")]
+    #[error("the group has no successor to move its funds to")]
     NoSuccessor,
     /// Payments and voids must name from 1 to 64 events, and the group's own transactions none.
-    #[error("{0} events are too few or too many for a proposal of this kind")]
+    #[error("{0} payment requests are too few or too many for a proposal of this kind")]
     EventCount(usize),
     /// Members would compute different ids for the same events.
-    #[error("the events are not distinct and in ascending order")]
+    #[error("the event keys are not distinct and in ascending order")]
     EventOrder,
     /// The proposal names other events than those that this signer verified.
-    #[error("the events of the proposal are not those that were verified here")]
+    #[error("the proposal's payment requests are not the ones that this member verified")]
     Events,
     /// The payload does not fit the kind and the events of the proposal.
-    #[error("the payload does not fit the kind and the events of the proposal")]
+    #[error("the payload does not match the proposal's kind and payment requests")]
     Payload,
     /// The L2 would not see this exit.
     #[error("the transaction id does not begin with the prefix of exits")]
     IdPrefix,
     /// The fee would cost more than a consolidation of so few coins saves.
-    #[error("{0} coins are too few to be worth a consolidation, which takes at least {LEAST_CONSOLIDATED}")]
+    #[error("a consolidation needs at least {LEAST_CONSOLIDATED} UTXOs, not {0}")]
     TooFewCoins(usize),
     /// A transaction needs at least one coin, and more than the limit would be too heavy.
-    #[error("a proposal spends from 1 to {MAX_INPUTS} coins, not {0}")]
+    #[error("a proposal spends from 1 to {MAX_INPUTS} UTXOs, not {0}")]
     InputCount(usize),
     /// Kaspa refuses a transaction that spends one coin twice.
     #[error("{0} is spent twice")]
@@ -42,7 +42,7 @@ pub enum CheckError {
     #[error("{0} is not in ascending order")]
     InputOrder(Outpoint),
     /// The coin does not belong to the group.
-    #[error("{0} is not a coin of the group")]
+    #[error("{0} is not a UTXO of the group")]
     ForeignCoin(Outpoint),
     /// The coin is worth less than spending it costs.
     #[error("{outpoint} holds {amount}, which is dust")]
@@ -53,13 +53,13 @@ pub enum CheckError {
         amount: Sompi,
     },
     /// The coin is spent, or this signer's node has not seen it yet.
-    #[error("this member's node shows no coin {0}")]
+    #[error("this member's Kaspa node does not show UTXO {0}")]
     UnknownCoin(Outpoint),
     /// The proposal describes this coin differently. Signatures cover this description, so they would not be valid.
-    #[error("this member's node shows {0} with another amount, script or score")]
+    #[error("this member's Kaspa node shows {0} with a different amount, script or DAA score")]
     CoinDiffers(Outpoint),
     /// The transaction that made the coin could still be undone.
-    #[error("{outpoint} has a depth of {depth}, and may be spent from {needed}")]
+    #[error("{outpoint} has a depth of {depth}, and can only be spent from depth {needed}")]
     TooYoung {
         /// The coin.
         outpoint: Outpoint,
@@ -77,13 +77,13 @@ pub enum CheckError {
         found: usize,
     },
     /// Nodes do not relay payments to this recipient, so the transaction would not get further than the first node.
-    #[error("nodes do not relay payments to the recipient of event {0}")]
+    #[error("Kaspa nodes do not relay payments to the recipient of request {0}")]
     NotStandard(EventKey),
     /// The output pays another recipient than the event says.
-    #[error("the output for event {0} pays another recipient")]
+    #[error("the output for request {0} pays a different recipient")]
     Recipient(EventKey),
     /// The recipient would get too much or too little.
-    #[error("event {event} is to be paid {due}, not {found}")]
+    #[error("request {event} must be paid {due}, not {found}")]
     Amount {
         /// The event that is paid.
         event: EventKey,
@@ -93,13 +93,13 @@ pub enum CheckError {
         found: Sompi,
     },
     /// The rest after the payments goes to a script that must not get it.
-    #[error("an output pays neither a recipient nor the script that may get the rest")]
+    #[error("an output pays neither a recipient nor the change address")]
     StrangeChange,
     /// The change is too small to be spent. It has to be part of the fee.
     #[error("the change of {0} is dust")]
     DustChange(Sompi),
     /// The change comes in parts of different amounts. A proposer could make small coins of it.
-    #[error("the parts of the change are from {least} to {most}, and have to be equal")]
+    #[error("the change outputs range from {least} to {most}, but must be equal")]
     UnevenChange {
         /// The smallest part.
         least: Sompi,
@@ -107,7 +107,9 @@ pub enum CheckError {
         most: Sompi,
     },
     /// A proposer could break the group's coins into any number of pieces.
-    #[error("the change comes in several parts, and the group has {MAX_POOL} UTXOs of that size already")]
+    #[error(
+        "the change is split into several outputs, but the group already has {MAX_POOL} UTXOs of that size"
+    )]
     NeedlessParts,
     /// An amount is 0, or the sum is more money than there can be.
     #[error("no transaction can have these amounts")]
@@ -116,7 +118,7 @@ pub enum CheckError {
     #[error("the outputs hold more than the inputs")]
     Overspent,
     /// Nodes would drop the transaction.
-    #[error("the fee of {fee} is below {least}, the least that nodes relay")]
+    #[error("the fee of {fee} is below the minimum relay fee of {least}")]
     FeeTooLow {
         /// The fee of the transaction.
         fee: Sompi,
@@ -124,7 +126,7 @@ pub enum CheckError {
         least: Sompi,
     },
     /// The policy does not allow such a high fee, whatever the node asks for.
-    #[error("the fee of {fee} is above {most}, the most that is allowed")]
+    #[error("the fee of {fee} is above the limit of {most}")]
     FeeTooHigh {
         /// The fee of the transaction.
         fee: Sompi,

@@ -35,11 +35,13 @@ pub(crate) fn with_remedy(error: &igra_tx::DraftError) -> String {
     use igra_tx::DraftError as E;
     let remedy = match error {
         E::NotEnoughFunds { .. } | E::TooManyCoins { .. } => {
-            "it goes on when other transactions have freed their coins, or when the group gets another coin"
+            "the payment continues when other transactions release their UTXOs, or when the group receives \
+             another UTXO"
         }
-        E::FeeOverLimit { .. } => "`fee` in the policy has to allow more",
+        E::FeeOverLimit { .. } => "raise the limits under `fee` in the policy",
         E::MassOverLimit { which: "storage", .. } => {
-            "the payment or its change is too small for the coins that are free, so it goes on when the group has another one"
+            "the payment or its change is too small for the available UTXOs, so the payment continues when \
+             the group has another UTXO"
         }
         E::AnchorGone(_) | E::TooManyAnchors => {
             "other transactions spent the UTXOs of its approvals, so it continues when their change is spendable, or at the \
@@ -52,7 +54,7 @@ pub(crate) fn with_remedy(error: &igra_tx::DraftError) -> String {
         | E::ZeroAmount(_)
         | E::Recipient(_)
         | E::Overflow
-        | E::TooFewCoins(_) => "members try again whenever the group's coins or the policy change",
+        | E::TooFewCoins(_) => "the members retry whenever the group's UTXOs or the policy change",
     };
     format!("{error}: {remedy}")
 }

@@ -11,37 +11,37 @@ use crate::{facts::Facts, prelude::*};
 
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct UnsweptFields {
-    /// How many have not moved yet.
+    /// The number of UTXOs that have not been swept yet.
     unswept: usize,
     /// The same as `unswept`.
     #[schemars(extend("deprecated" = true))]
     unwashed: usize,
 }
 
-/// Something that a signer in quarantine waits for.
+/// What a signer in quarantine waits for.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case", tag = "missing")]
 pub enum Missing {
-    /// Hello from enough others since the start.
+    /// A handshake with enough other members since the signer started.
     Hello,
-    /// A synced node that shows the wallet and its chain up to the same moment.
+    /// A synced Kaspa node that shows the wallet and the chain up to the same point.
     Node,
-    /// A tag of its own.
+    /// The signer's own sweep tag, a random value that the group's transactions then carry.
     Tag,
-    /// Coins that earlier promises could still spend.
+    /// The sweep of UTXOs that transactions which this member approved or signed earlier could still spend.
     Coins {
-        /// How many have not moved yet.
+        /// The number of UTXOs that have not been swept yet.
         #[serde(flatten, serialize_with = "unswept_fields", deserialize_with = "either_field")]
         #[schemars(with = "UnsweptFields")]
         unswept: usize,
-        /// How many coins the group has.
+        /// The number of UTXOs that the group has.
         of: usize,
     },
-    /// The chain data since the store's last final point has a gap.
+    /// The payment history for a gap in the chain data since the last final point in the database.
     History,
-    /// The record of an event that ended meanwhile.
+    /// The record of a request that was paid or voided in the meantime.
     Tombstone {
-        /// The event.
+        /// The request's event key.
         event: EventKey,
     },
 }

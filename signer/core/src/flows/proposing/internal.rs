@@ -79,14 +79,15 @@ impl<R: Rules> Coordinator<R> {
                 return Wanted::Draft(Ok(merge));
             }
             Wanted::Draft(Ok(_)) => Some(format!(
-                "merging them would cost more than the {} that `internalFees` in the policy allows within its window: \
-                 raise that limit, or wait until earlier fees have left the window",
+                "consolidating them would cost more than the {} that `internalFees` in the policy allows \
+                 within its window: raise that limit, or wait until earlier fees have left the window",
                 self.policy.rules.internal.fees.max
             )),
             // The other coins are young, or payments hold them.
             Wanted::Draft(Err(DraftError::TooFewCoins(_))) | Wanted::Later | Wanted::Nothing => None,
             Wanted::Draft(Err(error)) => Some(format!(
-                "they cannot be merged ({error}): allow a higher `fee` in the policy, or send the group a larger coin"
+                "they cannot be consolidated ({error}): allow a higher `fee` in the policy, or send the \
+                 group a larger UTXO"
             )),
         };
         self.turns.set_failed_merge(Some((now, obstacle)));

@@ -118,7 +118,8 @@ impl<R: Rules> Coordinator<R> {
                 && is_in_turn();
         }
         if self.facts().is_split(event) {
-            let why = "members were told different payments under this id, and none has a quorum";
+            let why =
+                "members received different payments with this id, and none of the payments has a quorum";
             self.events.set_blocked(event, Some(why));
             return false;
         }

@@ -10,76 +10,76 @@ use crate::{
     reports::{group::GroupView, sessions::SessionView},
 };
 
-/// Why a payment is where it is.
+/// Why a payment is in its current state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Explanation {
-    /// For programs. It stays the same when the wording of the text changes.
+    /// A code for applications. It stays the same when the wording of `text` changes.
     pub reason: Reason,
-    /// One sentence: the reason with its details, and what would move the payment.
+    /// One sentence with the reason, its details, and what would let the payment continue.
     pub text: String,
 }
 
-/// The reason alone. The names are stable. The runbook says what to do about those that need somebody's work.
+/// The reason as a stable code. The runbook explains what to do about the reasons that need action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Reason {
-    /// Its transaction is final.
+    /// The payment's transaction is final.
     Paid,
-    /// A final transaction makes it impossible to pay.
+    /// A final transaction has voided the request, so it can never be paid.
     Void,
-    /// Its transaction is in the chain, but not final yet.
+    /// The transaction is in the chain, but not final yet.
     WaitsForBlocks,
-    /// The Kaspa node has its transaction, but no block has accepted it yet.
+    /// The Kaspa node has the transaction, but no block has accepted it yet.
     Submitted,
-    /// Its transaction is signed, but this member's Kaspa node has not taken it yet.
+    /// The transaction is signed, but this member's Kaspa node has not accepted it yet.
     NotSubmitted,
-    /// Its transaction spends a coin that the Kaspa node does not show.
+    /// The transaction spends a UTXO that the Kaspa node does not show.
     CoinsMissing,
-    /// It may have been paid while the Kaspa node showed nothing.
+    /// The request may have been paid during a gap in this member's chain data or payment history.
     MaybePaid,
-    /// Too few members had approved it when its deadline passed.
+    /// Too few members had approved the payment when its deadline passed.
     DeadlinePassed,
-    /// An administrator asked that it is never paid.
+    /// An administrator cancelled the request.
     Cancelled,
-    /// Members received different payments under its id.
+    /// Members received different payments with the same id.
     Contradicted,
     /// Too few approvers of the policy have signed the request.
     ApproversMissing,
-    /// The policy does not allow it.
+    /// The policy does not allow the payment.
     Denied,
-    /// The policy does not allow it now, but may allow it later.
+    /// The policy does not allow the payment now, but may allow it later.
     Held,
-    /// It may have ended while this member was away.
+    /// The request may have been paid or voided while this member was offline.
     Disputed,
-    /// The group has too little money.
+    /// The group has insufficient funds.
     FundsMissing,
-    /// The group has enough money, but cannot spend all of it yet.
+    /// The group has enough funds, but cannot spend all of them yet.
     FundsUnderWay,
-    /// The members cannot make a transaction for it.
+    /// The members cannot build a transaction for the payment.
     NoTransaction,
-    /// A member that is needed is halted.
+    /// A required member is halted.
     Halted,
-    /// A member that is needed has not had its owners' policy confirmed, or cannot read it.
+    /// A required member has not had its owners' policy confirmed, or cannot read it.
     AwaitsPolicy,
-    /// A member that is needed is in quarantine.
+    /// A required member is in quarantine.
     Quarantined,
-    /// A member that is needed waits for the coins of the group's predecessor.
+    /// A required member is waiting for the funds of the group's predecessor.
     AwaitsPredecessor,
-    /// The Kaspa node of a member that is needed is down or not synced.
+    /// The Kaspa node of a required member is down or not synced.
     NodeDown,
-    /// A member that is needed cannot be reached.
+    /// A required member cannot be reached.
     MemberAway,
-    /// A member that is needed has another policy.
+    /// A required member has a different policy.
     PolicyDiffers,
-    /// A member that is needed has another configuration of the group.
+    /// A required member has a different group configuration.
     ConfigurationDiffers,
-    /// A member that is needed refuses for a reason of its own.
+    /// A required member refuses the payment for another reason.
     Refused,
-    /// Members have not answered yet.
+    /// Members have not responded yet.
     WaitsForMembers,
-    /// The signer does not answer, so this comes from its store.
+    /// The signer is not responding, so the explanation comes from its database.
     SignerDown,
-    /// The group has moved to its successor, and pays nothing more.
+    /// The group has moved to its successor, and makes no more payments.
     Moved,
 }
 

@@ -13,19 +13,20 @@ impl Case<'_> {
             Some(Shortage::Missing { .. }) if amount > *balance => (
                 Reason::FundsMissing,
                 format!(
-                    "The group has {balance} and the payment needs {amount}: pay {} and a little for the fee to \
-                     {address}, and it goes on by itself.",
+                    "The group has {balance} and the payment needs {amount}: pay {} plus a little for the \
+                     fee to {address}, and the payment continues automatically.",
                     less(amount, *balance)
                 ),
             ),
             Some(Shortage::Missing { usable, most }) => {
                 let dust = match less(*balance, *usable) {
                     Sompi::ZERO => String::new(),
-                    dust => format!(" and {dust} in coins that are too small to spend"),
+                    dust => format!(" and {dust} in UTXOs that are too small to spend"),
                 };
                 let text = format!(
-                    "The payment needs {amount} and fees on top, and the group has {usable}{dust}: pay {} or more to \
-                     {address}, or cancel it at every member and ask for at most {most} under a new id when it is void.",
+                    "The payment needs {amount} plus fees, and the group has {usable}{dust}: pay {} or more \
+                     to {address}, or cancel the request at every member and, once it is void, request at \
+                     most {most} with a new id.",
                     // A deposit must not be dust, and spending it costs a fee too.
                     less(amount, *most).saturating_add(Sompi(igra_group::SOMPI_PER_KAS / 10))
                 );
@@ -34,15 +35,16 @@ impl Case<'_> {
             Some(Shortage::UnderWay) => (
                 Reason::FundsUnderWay,
                 format!(
-                    "The payment needs {amount}, and transactions under way hold too much of the group's {balance}: it goes on \
-                     by itself when they are deep enough in the chain."
+                    "The payment needs {amount}, and pending transactions tie up too much of the group's \
+                     {balance}: the payment continues automatically when they are deep enough in the chain."
                 ),
             ),
             Some(Shortage::Young { rewards, sum, blocks }) => (
                 Reason::FundsUnderWay,
                 format!(
-                    "The payment needs {amount}, and {sum} of the group's {balance} are {} that are too young to be spent: it \
-                     goes on by itself in at most {blocks} blocks, which is about {}.",
+                    "The payment needs {amount}, and {sum} of the group's {balance} are {} that are too \
+                     recent to spend: the payment continues automatically in at most {blocks} blocks, which \
+                     is about {}.",
                     if *rewards { "mining rewards" } else { "deposits" },
                     duration(blocks.div_ceil(BLOCKS_A_SECOND).max(2))
                 ),
@@ -50,15 +52,17 @@ impl Case<'_> {
             Some(Shortage::SmallCoins { obstacle: None, .. }) => (
                 Reason::FundsUnderWay,
                 format!(
-                    "The group's coins are small, and {blocked}: the members merge coins first, and it goes on by itself."
+                    "The group's UTXOs are small, and {blocked}: the members consolidate UTXOs first, and \
+                     then the payment continues automatically."
                 ),
             ),
             Some(Shortage::SmallCoins { obstacle: Some(obstacle), .. }) => {
-                (Reason::NoTransaction, format!("The group's coins are small, {blocked}, and {obstacle}."))
+                (Reason::NoTransaction, format!("The group's UTXOs are small, {blocked}, and {obstacle}."))
             }
-            None => {
-                (Reason::NoTransaction, format!("No transaction can be made for it now, because {blocked}."))
-            }
+            None => (
+                Reason::NoTransaction,
+                format!("No transaction can be built for the payment at the moment, because {blocked}."),
+            ),
         };
         Explanation::new(reason, text)
     }

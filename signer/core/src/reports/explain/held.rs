@@ -8,29 +8,33 @@ impl Case<'_> {
         let lines = self.event.above.iter().filter(|line| line.lacks() > 0);
         let lacking = lines.map(|line| format!("{} of {}", line.lacks(), list(&line.unanswered, "and")));
         let (lacking, event) = (list(&Vec::from_iter(lacking), "and of"), self.event.event);
-        let text =
-            format!("It waits for the yes of {lacking}: each gives it with `igra approve --event {event}`.");
+        let text = format!(
+            "The payment needs the approval of {lacking}: each approver runs `igra approve --event {event}`."
+        );
         Explanation::new(Reason::Held, text)
     }
 
     pub(super) fn waits(&self, Denial { rule, allowed, .. }: &Denial) -> Explanation {
-        let text = format!("A payment {rule} has to wait: it goes on by itself{}.", self.in_time(allowed));
+        let text =
+            format!("A payment {rule} has to wait: it continues automatically{}.", self.in_time(allowed));
         Explanation::new(Reason::Held, text)
     }
 
     pub(super) fn awaits_baseline(&self, Denial { rule, allowed, .. }: &Denial) -> Explanation {
         let text = format!(
-            "The owners' newest policy allows it, but the one before holds it by its rule `{rule}`: it goes on by itself \
-             when the delay ends{}, if its deadline allows.",
+            "The owners' newest policy allows the payment, but the previous policy holds it under the rule \
+             `{rule}`: the payment continues automatically when the timelock ends{}, unless its deadline \
+             passes first.",
             self.in_time(allowed)
         );
         Explanation::new(Reason::Held, text)
     }
 
     pub(super) fn stopped(&self, Denial { code, actual, allowed, .. }: &Denial) -> Explanation {
-        let what = if *code == DenialCode::Frozen { "frozen the group" } else { "refused it" };
+        let what = if *code == DenialCode::Frozen { "frozen the group" } else { "vetoed the payment" };
         let text = format!(
-            "A guardian has {what} ({actual}): it goes on when the policy lists {allowed} under `lifted`, if its deadline allows."
+            "A guardian has {what} ({actual}): the payment continues when the policy lists {allowed} under \
+             `lifted`, unless its deadline passes first."
         );
         Explanation::new(Reason::Held, text)
     }

@@ -35,7 +35,7 @@ impl Case<'_> {
             true => ("approvals", &self.event.approvals, self.group.quorum),
             false => ("signatures", &self.event.partials, self.group.threshold),
         };
-        let known = format!("It has {} of the {needed} {what} that it needs", given.len());
+        let known = format!("The payment has {} of the {needed} {what} that it needs", given.len());
         let missing = usize::from(needed).saturating_sub(given.len());
         let mut open: Vec<&MemberView> =
             self.group.members.iter().filter(|member| !given.contains(&member.index)).collect();
@@ -52,7 +52,8 @@ impl Case<'_> {
         let waits = self.event.first_seen.map_or(0, |seen| now.0.saturating_sub(seen.0));
         if free.len() >= missing && waits < PATIENCE_SECONDS {
             let text = format!(
-                "{known}, and nothing is known to stand in the way of the others, so they should follow within moments."
+                "{known}, and nothing is known to block the other members, so they should follow within \
+                 moments."
             );
             return Explanation::new(Reason::WaitsForMembers, text);
         }
@@ -178,35 +179,39 @@ impl Obstacle {
         match self {
             Self::Halted(Some(text)) => format!("{name} is halted ({text})"),
             Self::Halted(None) => format!("{name} is halted"),
-            Self::AwaitsPolicy => format!("{name} cannot rely on the policy of its owners"),
+            Self::AwaitsPolicy => {
+                format!("{name} has not had its owners' policy confirmed or cannot read it")
+            }
             Self::Quarantined => format!("{name} is in quarantine"),
-            Self::AwaitsPredecessor => format!("{name} waits for the coins of the group's predecessor"),
+            Self::AwaitsPredecessor => format!("{name} is waiting for the funds of the group's predecessor"),
             Self::NodeDown => format!("{name}'s Kaspa node is down or not synced"),
-            Self::SignerDown => format!("{name}'s signer does not answer"),
+            Self::SignerDown => format!("{name}'s signer is not responding"),
             Self::Away => format!("{name} cannot be reached"),
-            Self::OtherConfiguration => format!("{name} has another configuration of the group"),
-            Self::OtherPolicy => format!("{name} has another policy and refuses"),
-            Self::OtherPayment => format!("{name} was told another payment under this id"),
+            Self::OtherConfiguration => format!("{name} has a different group configuration"),
+            Self::OtherPolicy => format!("{name} has a different policy and refuses"),
+            Self::OtherPayment => format!("{name} received a different payment with this id"),
             Self::Refuses(cause) => format!("{name} refuses ({cause})"),
-            Self::Silent => format!("no answer has come from {name}"),
+            Self::Silent => format!("there is no response from {name}"),
         }
     }
 
     fn remedy(&self, name: &str) -> String {
         match self {
-            Self::Halted(_) => format!("clear the halt at {name} once its cause is gone"),
+            Self::Halted(_) => format!("clear the halt at {name} once its cause is fixed"),
             Self::AwaitsPolicy => format!("run `igra-signer policy status` at {name}"),
             Self::Quarantined => {
-                format!("wait until the group has moved its coins, which ends the quarantine of {name}")
+                format!("wait until the group has swept its UTXOs, which ends the quarantine of {name}")
             }
             Self::AwaitsPredecessor => {
-                format!("run `igra-signer predecessor status` at {name} to see which coins are missing")
+                format!("run `igra-signer predecessor status` at {name} to see which UTXOs are missing")
             }
             Self::NodeDown => format!("bring {name}'s Kaspa node back"),
             Self::SignerDown => format!("start {name}"),
             Self::Away => format!("start {name} (or repair the network to it)"),
-            Self::OtherConfiguration => format!("give {name} the members, quorum and depths of the others"),
-            Self::OtherPolicy => format!("give {name} the policy of the others"),
+            Self::OtherConfiguration => {
+                format!("give {name} the same members, quorum and depths as the other members")
+            }
+            Self::OtherPolicy => format!("give {name} the same policy as the other members"),
             Self::OtherPayment => {
                 format!("compare the request with the one at {name} and cancel it if it is wrong")
             }
@@ -219,13 +224,19 @@ impl Obstacle {
 fn cause(code: RefusalCode, detail: &str) -> String {
     let words = match (code, detail) {
         (_, "") => return code.as_str().to_owned(),
-        (RefusalCode::Check, "amount") => "it was told another amount under this id",
-        (RefusalCode::Check, "recipient") => "it was told another recipient under this id",
-        (RefusalCode::Check, "unknown-coin") => "its Kaspa node does not show a coin of the transaction",
-        (RefusalCode::Check, "coin-differs") => "its Kaspa node shows a coin of the transaction otherwise",
-        (RefusalCode::Check, "too-young") => "a coin of the transaction is too young on its Kaspa node",
+        (RefusalCode::Check, "amount") => "it received a different amount with this id",
+        (RefusalCode::Check, "recipient") => "it received a different recipient with this id",
+        (RefusalCode::Check, "unknown-coin") => {
+            "its Kaspa node does not show a UTXO that the transaction spends"
+        }
+        (RefusalCode::Check, "coin-differs") => {
+            "its Kaspa node shows different details for a UTXO that the transaction spends"
+        }
+        (RefusalCode::Check, "too-young") => {
+            "a UTXO that the transaction spends is not deep enough on its Kaspa node"
+        }
         (RefusalCode::Check, "fee-too-high") => "the fee is higher than its policy allows",
-        (RefusalCode::Check, "fee-too-low") => "the fee is lower than nodes relay",
+        (RefusalCode::Check, "fee-too-low") => "the fee is below the minimum relay fee",
         (_, detail) => detail,
     };
     format!("{}: {words}", code.as_str())

@@ -36,13 +36,13 @@ impl Case<'_> {
         match self.event.state {
             SessionState::Paid => Explanation::new(
                 Reason::Paid,
-                format!("It is paid for good: transaction {} is final.", self.transaction()),
+                format!("The payment is complete: transaction {} is final.", self.transaction()),
             ),
             SessionState::Void => Explanation::new(
                 Reason::Void,
                 format!(
-                    "Transaction {} voided it, so it can never be paid: if the payment is still wanted, send a request with \
-                     a new id.",
+                    "Transaction {} voided the request, so it can never be paid: if you still want the \
+                     payment, send a request with a new id.",
                     self.transaction()
                 ),
             ),
@@ -51,7 +51,8 @@ impl Case<'_> {
             _ if self.group.history.moved && !self.is_cancelled() => Explanation::new(
                 Reason::Moved,
                 format!(
-                    "The group has moved to {}: send the request there with the same id, and it is paid at most once.",
+                    "The group has moved to {}: send the request there with the same id, so that it is paid \
+                     at most once.",
                     self.group.successor_in_words()
                 ),
             ),
@@ -69,17 +70,19 @@ impl Case<'_> {
     fn maybe_paid(&self, transaction: TransactionId) -> Explanation {
         let me = self.me();
         let next = match self.now.is_some() && self.group.node_synced {
-            true => {
-                "look for that transaction in a block explorer, and if it is there, say so at each member with \
-                 `igra-signer paid`, but if it is not, read the runbook before anybody asks for the payment again"
-                    .to_owned()
+            true => "look up that transaction in a block explorer; if it is there, record that at each \
+                     member with `igra-signer paid`; if it is not, read the runbook before anyone requests \
+                     the payment again"
+                .to_owned(),
+            false => {
+                format!("{me} will check the group's UTXOs once it is running and its Kaspa node is synced")
             }
-            false => format!("{me} looks at the group's coins when it runs and its node is synced"),
         };
         Explanation::new(
             Reason::MaybePaid,
             format!(
-                "Transaction {transaction} may have paid it while {me}'s Kaspa node showed nothing: {next}."
+                "Transaction {transaction} may have paid the request during a gap in the chain data from \
+                 {me}'s Kaspa node: {next}."
             ),
         )
     }
@@ -89,8 +92,8 @@ impl Case<'_> {
         let depth = self.event.depth.unwrap_or(0);
         let text = if self.now.is_none() || !self.group.node_synced {
             format!(
-                "Transaction {transaction} {does} it and was {depth} blocks deep when {} last heard from its Kaspa node: {} \
-                 sees the rest when it runs and its node is synced.",
+                "Transaction {transaction} {does} the request and was {depth} blocks deep when {} last heard \
+                 from its Kaspa node: {} will catch up once it is running and its Kaspa node is synced.",
                 self.me(),
                 self.me()
             )
@@ -103,12 +106,12 @@ impl Case<'_> {
                 false => ("settled", depths.settled),
             };
             format!(
-                "Transaction {transaction} {does} it and is {depth} blocks deep in the chain: {wanted} blocks make it \
-                 {name}, and there is nothing to do."
+                "Transaction {transaction} {does} the request and is {depth} blocks deep in the chain: \
+                 {wanted} blocks make it {name}, and no action is needed."
             )
         };
         let text = match self.is_cancelled() && self.event.kind == Some(ProposalKind::Pay) {
-            true => format!("It was cancelled too late. {text}"),
+            true => format!("The request was cancelled too late. {text}"),
             false => text,
         };
         Explanation::new(Reason::WaitsForBlocks, text)
@@ -127,8 +130,9 @@ impl Case<'_> {
             return Explanation::new(
                 Reason::NodeDown,
                 format!(
-                    "Transaction {transaction} is signed, but {me}'s Kaspa node is down or not synced: the transaction goes out \
-                     when the node is back, or through another member's node."
+                    "Transaction {transaction} is signed, but {me}'s Kaspa node is down or not synced: the \
+                     transaction will be submitted when that node is back, or through another member's Kaspa \
+                     node."
                 ),
             );
         }
@@ -136,15 +140,16 @@ impl Case<'_> {
             true => Explanation::new(
                 Reason::Submitted,
                 format!(
-                    "{me}'s Kaspa node has transaction {transaction}, and one of the next blocks should accept it, unless the \
-                     network asks for a higher fee than the policy allows."
+                    "{me}'s Kaspa node has transaction {transaction}, and one of the next blocks should \
+                     accept it, unless the network requires a higher fee than the policy allows."
                 ),
             ),
             false => Explanation::new(
                 Reason::NotSubmitted,
                 format!(
-                    "Transaction {transaction} is signed, and {me} submits it to its Kaspa node until it is in the chain: if \
-                     that takes long, {me}'s log shows the node's answer."
+                    "Transaction {transaction} is signed, and {me} keeps submitting it to its Kaspa node \
+                     until it is in the chain: if that takes long, see the Kaspa node's response in {me}'s \
+                     log."
                 ),
             ),
         }
@@ -155,15 +160,19 @@ impl Case<'_> {
         let (missing_for, enough) = (self.event.missing_for.unwrap_or(0), self.group.depths.final_);
         let next = match enough.checked_sub(missing_for).filter(|left| *left > 0) {
             Some(left) => {
-                format!("it usually comes back by itself, and if it does not, there is something to do in {left} blocks")
+                format!(
+                    "such a UTXO usually reappears, and you only need to act if it is still missing in \
+                     {left} blocks"
+                )
             }
-            None => "if its sender has spent the money otherwise, give the coin up at each member with `igra-signer lost`, and \
-                     the group pays with other coins, but it may pay twice if the coin comes back"
+            None => "if its sender has spent the funds elsewhere, declare the UTXO lost at each member with \
+                     `igra-signer lost`; the group then pays from other UTXOs, but may pay twice if the lost \
+                     UTXO reappears"
                 .to_owned(),
         };
         let (transaction, me) = (self.transaction(), self.me());
         let text = format!(
-            "Transaction {transaction} spends coin {coin}, which {me}'s Kaspa node does not show: {next}."
+            "Transaction {transaction} spends UTXO {coin}, which {me}'s Kaspa node does not show: {next}."
         );
         Some(Explanation::new(Reason::CoinsMissing, text))
     }
@@ -176,17 +185,18 @@ impl Case<'_> {
         // Only a closed event has no source.
         let next = match self.event.source.is_none() {
             true => {
-                "it has no void, so send it again under the same id, and when the \
-                 members have voided it (not so for a bridge's message), a request with a new id can take its place"
+                "it has not been voided, so send it again with the same id; once the members have voided it \
+                 (which they do not do for a bridge message), you can replace it with a request with a new \
+                 id"
             }
             false => {
-                "the members void it (a bridge's message only if you cancel it), for which the wallet needs coins for a fee, and when that is final, a \
-                 request with a new id can take its place"
+                "the members will void it (a bridge message only if you cancel it), which needs funds in the \
+                 wallet for the fee; once the void is final, you can replace it with a request with a new id"
             }
         };
         Explanation::new(
             Reason::DeadlinePassed,
-            format!("Its deadline passed{since}, before enough members had approved it: {next}."),
+            format!("The request's deadline passed{since}, before enough members had approved it: {next}."),
         )
     }
 
@@ -204,35 +214,40 @@ impl Case<'_> {
             DenialCode::RefusedByGuardian | DenialCode::Frozen => return self.stopped(denial),
             DenialCode::Unproven if actual == "unknown_source" => (
                 Reason::ApproversMissing,
-                "The policy no longer has its source: put the source back under the same name, or cancel the payment.".to_owned(),
+                "The request's source is no longer in the policy: restore the source under the same name, or \
+                 cancel the payment."
+                    .to_owned(),
             ),
             DenialCode::Unproven => (
                 Reason::ApproversMissing,
                 format!(
-                    "The request lacks signatures that the policy now asks for ({actual}): put the former approvers back into \
-                     the policy, or send it again with the same id and the signatures of the new ones."
+                    "The request lacks signatures that the current policy requires ({actual}): restore the \
+                     previous approvers in the policy, or send the request again with the same id and the \
+                     signatures of the new approvers."
                 ),
             ),
             DenialCode::Disputed => (
                 Reason::Disputed,
                 format!(
-                    "Some members say that it ended while {me} was away, but too few to be sure: {me} neither pays nor voids it \
-                     until more members say the same."
+                    "Some members report that the request was paid or voided while {me} was offline, but too \
+                     few to rely on: {me} neither pays nor voids it until more members report the same."
                 ),
             ),
             DenialCode::HistoryMissing => (Reason::MaybePaid, self.without_history()),
             DenialCode::IdOfOtherSource => (
                 Reason::Denied,
                 format!(
-                    "The source {actual} has used the same id, and may have paid it: look it up with `igra-signer debug \
-                     inspect-request --source {actual} --id ID`, and give a second payment a new id."
+                    "The source {actual} has used the same id, and that request may have been paid: look it \
+                     up with `igra-signer debug inspect-request --source {actual} --id ID`, and use a new id \
+                     if you want a second payment."
                 ),
             ),
             DenialCode::VolumeExceeded if self.event.state == SessionState::Held => (
                 Reason::Held,
                 format!(
-                    "{me}'s policy holds it because it would bring its {rule} to {actual}, and the limit is {allowed}: it goes \
-                     on by itself when earlier payments have left the volume's window, or when the policy allows more."
+                    "{me}'s policy holds the payment because it would bring the {rule} to {actual}, and the \
+                     spending limit is {allowed}: the payment continues automatically when earlier payments \
+                     have left the limit's window, or when the limit is raised."
                 ),
             ),
             DenialCode::DestinationNotAllowed | DenialCode::DestinationDenied => (
@@ -246,9 +261,16 @@ impl Case<'_> {
             ),
             // A denial names its rule and both values, so a new rule needs no sentence of its own.
             _ => {
-                let (reason, does) = if code.only_holds() { (Reason::Held, "holds") } else { (Reason::Denied, "denies") };
+                let (reason, does) =
+                    if code.only_holds() { (Reason::Held, "holds") } else { (Reason::Denied, "denies") };
                 let next = self.other_rule();
-                (reason, format!("{me}'s policy {does} it by its rule `{rule}`, which allows {allowed} and not {actual}: {next}."))
+                (
+                    reason,
+                    format!(
+                        "{me}'s policy {does} the payment under the rule `{rule}`, which allows {allowed} \
+                         and not {actual}: {next}."
+                    ),
+                )
             }
         };
         Explanation::new(reason, text)
@@ -259,19 +281,24 @@ impl Case<'_> {
             self.group.history.moved || self.group.successor.as_ref().is_some_and(|it| it.confirmed);
         if has_successor && self.group.history.incomplete.is_none() {
             return format!(
-                "Its deadline has passed, but {} does not see what the group's successor pays: ask the successor, and do not use a new id before it is void there.",
+                "The request's deadline has passed, but {} does not see the payments of the group's \
+                 successor: look up the request at the successor, and do not use a new id until the request \
+                 is void there.",
                 self.me()
             );
         }
         let next = if !self.group.node_synced {
-            "its Kaspa node may show that once it is synced"
+            "its Kaspa node may provide the missing part once it is synced"
         } else if self.group.lacks_history && self.group.quarantine.is_none() {
-            "if your books or a block explorer show that it was not, say so at each member with `igra-signer unpaid`"
+            "if your own records or a block explorer show that it was not paid, record that at each member \
+             with `igra-signer unpaid`"
         } else {
-            "the other members may still tell that, and if they cannot, `igra-signer quarantine status` shows what to do"
+            "the other members may still provide the missing part, and if they cannot, `igra-signer \
+             quarantine status` shows what to do"
         };
         format!(
-            "{} lacks a part of the group's history, and this id may have been paid in it: do not ask under a new id; {next}.",
+            "{} lacks part of the group's payment history, in which this id may have been paid: do not \
+             request the payment again with a new id; {next}.",
             self.me()
         )
     }
@@ -291,23 +318,27 @@ impl Case<'_> {
     fn cancelled(&self, by: &str) -> Explanation {
         let (me, quorum) = (self.me(), self.group.quorum);
         let next = match (quorum, self.event.approvals.is_empty()) {
-            (..=1, _) => "so it ends when a transaction that voids it is final".to_owned(),
+            (..=1, _) => "it becomes void when the transaction that voids it is final".to_owned(),
             (_, true) => format!(
-                "the other members can still pay it until {quorum} members in all have cancelled it, who void it a minute \
-                 later with a transaction whose fee the wallet must pay"
+                "the other members can still pay it until {quorum} members in total have cancelled it; a \
+                 minute after that, they void it with a transaction whose fee the wallet must pay"
             ),
             (_, false) => format!(
-                "members had approved it before, so it ends when a transaction that voids it is final, for which {quorum} \
-                 members have to cancel it"
+                "members had already approved it, so it can still be paid until a transaction that voids it \
+                 is final, which requires {quorum} members to cancel it"
             ),
         };
         let doubt = match self.group.lacks_history {
             true => {
-                "; if its id was not called unpaid, it may have been paid in the history that is lost, and gets no void"
+                "; unless its id was declared unpaid, it may have been paid in the lost payment history and \
+                 will not be voided"
             }
             false => "",
         };
-        Explanation::new(Reason::Cancelled, format!("It was cancelled at {me} {by}, and {next}{doubt}."))
+        Explanation::new(
+            Reason::Cancelled,
+            format!("The request was cancelled at {me} {by}, and {next}{doubt}."),
+        )
     }
 
     /// Nothing stands against it, but money or members are missing.
@@ -315,8 +346,9 @@ impl Case<'_> {
         if self.event.contradicted {
             return Explanation::new(
                 Reason::Contradicted,
-                "Members received different payments under its id, and too few of them the same one: cancel it at every member, and ask again \
-                 under a new id when it is void.",
+                "Members received different payments with this id, and too few members received the same \
+                 one: cancel the request at every member, and once it is void, request the payment again \
+                 with a new id.",
             );
         }
         if let Some(Denial { code: DenialCode::Cancelled, actual, .. }) = &self.event.denial {
@@ -351,8 +383,8 @@ impl Case<'_> {
         Explanation::new(
             Reason::SignerDown,
             format!(
-                "{known}, and {me}'s signer does not answer: start it, or ask another member, because the others may go on \
-                 without {me}."
+                "{known}, and {me}'s signer is not responding: start it, or query another member, because \
+                 the others may continue without {me}."
             ),
         )
     }

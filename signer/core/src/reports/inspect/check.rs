@@ -89,7 +89,11 @@ impl Check<'_> {
             let approval: ApprovalRecord = read_all(Family::Approval, key, value)?;
             let missing = last + 1..approval.promise;
             if !missing.is_empty() && missing.end - 1 > forgotten {
-                let text = format!("promises {} to {} are missing before it", missing.start, missing.end - 1);
+                let text = format!(
+                    "signing records {} to {} are missing before this approval",
+                    missing.start,
+                    missing.end - 1
+                );
                 check.fault(Family::Approval, key, text);
             }
             last = approval.promise;
@@ -98,14 +102,18 @@ impl Check<'_> {
             match body {
                 None => check.fault(Family::Approval, key, "its proposal is missing"),
                 Some(body) if body.events != approval.events => {
-                    check.fault(Family::Approval, key, "its proposal names other events");
+                    check.fault(Family::Approval, key, "its proposal names different payment requests");
                 }
                 Some(_) => {}
             }
             let open: Vec<EventKey> =
                 approval.events.iter().filter(|event| !check.has_ended(event)).copied().collect();
             if check.indexed && !open.is_empty() && !is_live(check.journal, Family::Approval, key) {
-                check.fault(Family::Approval, key, "it still binds, and the next start would not read it");
+                check.fault(
+                    Family::Approval,
+                    key,
+                    "the approval is still binding, but the signer would not load it at its next start",
+                );
             }
             for event in open {
                 check.open.entry(event).or_default().push(approval.proposal);
@@ -131,14 +139,18 @@ impl Check<'_> {
                 return Ok(());
             };
             if partial.member != check.me {
-                check.fault(Family::Partial, key, "it is another member's");
+                check.fault(Family::Partial, key, "the partial signature belongs to another member");
             } else if let Err(error) = verify_partial(check.group, &body, &partial) {
                 check.fault(Family::Partial, key, error.to_string());
             }
             let by: Option<ProposalId> =
                 read_row(check.journal, Family::Partial, &signed_key(&body.transaction_id()))?;
             if check.indexed && by.is_none() {
-                check.fault(Family::Partial, key, "it is not found by its transaction");
+                check.fault(
+                    Family::Partial,
+                    key,
+                    "the partial signature is missing from the index by transaction",
+                );
             }
             Ok(())
         });
@@ -165,7 +177,8 @@ impl Check<'_> {
     fn spent(&mut self, key: &[u8], outpoint: &Outpoint, by: &TransactionId) -> Result<(), RecordError> {
         let found: Option<TransactionId> = read_row(self.journal, Family::Spend, &spend_key(outpoint))?;
         if self.indexed && found != Some(*by) {
-            let text = format!("it is final, and coin {outpoint} is not known as spent by it");
+            let text =
+                format!("the transaction is final, but UTXO {outpoint} is not recorded as spent by it");
             self.fault(Family::Chain, key, text);
         }
         Ok(())
@@ -174,9 +187,16 @@ impl Check<'_> {
     fn ended(&mut self, key: &[u8], event: &EventKey, by: &TransactionId) -> Result<(), RecordError> {
         let found: Option<Tombstone> = read_row(self.journal, Family::Tombstone, event.as_bytes())?;
         match found {
-            None => self.fault(Family::Chain, key, format!("it is final, and event {event} is still open")),
+            None => self.fault(
+                Family::Chain,
+                key,
+                format!("the transaction is final, but request {event} is still open"),
+            ),
             Some(other) if other.transaction != *by => {
-                let text = format!("event {event} is ended twice: by it and by {}", other.transaction);
+                let text = format!(
+                    "request {event} was paid or voided twice: by this transaction and by {}",
+                    other.transaction
+                );
                 self.fault(Family::Chain, key, text);
             }
             Some(_) => {}
@@ -215,8 +235,11 @@ impl Check<'_> {
                 if !dead
                     && let Err(conflict) = anchor_rule_with_parents(body, earlier, |id| self.inputs_of(id))
                 {
-                    let text =
-                        format!("for event {event} it stands beside {}, and both may be paid", conflict.with);
+                    let text = format!(
+                        "this proposal and proposal {} were both approved for request {event}, and both may \
+                         be paid",
+                        conflict.with
+                    );
                     self.fault(Family::Proposal, id.as_bytes(), text);
                 }
             }
