@@ -77,7 +77,9 @@ impl From<Problem> for ConfigError {
 impl fmt::Display for Problem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.variable {
-            Some(variable) => write!(f, "environment variable {variable} (over {})", self.file.display())?,
+            Some(variable) => {
+                write!(f, "environment variable {variable} (overriding {})", self.file.display())?
+            }
             None => write!(f, "{}", self.file.display())?,
         }
         if let Some((line, column)) = self.place {

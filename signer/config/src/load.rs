@@ -53,7 +53,7 @@ pub(crate) fn yaml<T: DeserializeOwned>(file: &Path, content: &[u8]) -> Result<T
         return Err(Problem::at(
             file,
             "",
-            "this file has a plain text instead of settings: is it the right one?",
+            "this file contains plain text instead of YAML settings: is it the right one?",
         )
         .into());
     }
@@ -65,9 +65,11 @@ fn unreadable(file: &Path, text: &str, error: &serde_yaml::Error) -> Problem {
     let problem = Problem::from_yaml(file, error);
     let line = problem.place.and_then(|(line, _)| text.lines().nth(line.checked_sub(1)?));
     let what = match line.unwrap_or_default().trim_start_matches(' ') {
-        line if line.starts_with("```") => "this line is the fence around code in a page: remove it",
+        line if line.starts_with("```") => "this line is a Markdown code fence: remove it",
         line if line.starts_with('\t') => "this line is indented with a tab: use spaces",
-        line if line.contains('\u{a0}') => "this line has a no-break space: type its spaces again",
+        line if line.contains('\u{a0}') => {
+            "this line has a no-break space: replace it with an ordinary space"
+        }
         _ => return problem,
     };
     Problem { what: what.to_owned(), ..problem }
@@ -83,7 +85,9 @@ fn problem(file: &Path, text: &str, error: FigmentError) -> Problem {
     let path = error.path.join(".");
     let (key, what) = match &error.kind {
         // The path of an unknown key includes the key. The path of a missing key ends one level above it.
-        Kind::UnknownField(_, known) => (path, format!("unknown key; known are {}", known.join(", "))),
+        Kind::UnknownField(_, known) => {
+            (path, format!("unknown key; the known keys are {}", known.join(", ")))
+        }
         Kind::MissingField(field) => (join(&path, Some(field)), "missing".to_owned()),
         kind => (path, kind.to_string()),
     };
@@ -166,7 +170,7 @@ impl Config {
         if let Some(peer) = self.peers().find(|peer| peer.addresses.is_empty()) {
             return fail(
                 "members",
-                format!("member {} has no addresses, and only the signer's own may be empty", peer.name),
+                format!("member {} has no addresses: only this signer's own member may have none", peer.name),
             );
         }
         if self.kaspa_node.endpoints.is_empty() {
@@ -183,14 +187,17 @@ impl Config {
             (Auth::Tokens, None) => {
                 return fail("api.tokensFile", "missing, and api.auth is tokens".to_owned());
             }
-            (Auth::None, Some(_)) => return fail("api.tokensFile", "given, but api.auth is none".to_owned()),
+            (Auth::None, Some(_)) => return fail("api.tokensFile", "set, but api.auth is none".to_owned()),
         }
         let timing = &self.timing;
         if [timing.view_timeout_ms, timing.rank_delay_ms, timing.catch_up_interval_ms].contains(&0) {
-            return fail("timing", "a time of 0 ms".to_owned());
+            return fail(
+                "timing",
+                "viewTimeoutMs, rankDelayMs and catchUpIntervalMs must not be 0".to_owned(),
+            );
         }
         if timing.view_timeout_cap_ms < timing.view_timeout_ms {
-            return fail("timing.viewTimeoutCapMs", "less than viewTimeoutMs".to_owned());
+            return fail("timing.viewTimeoutCapMs", "must not be less than viewTimeoutMs".to_owned());
         }
         Ok(())
     }

@@ -232,10 +232,10 @@ impl BatchRule {
 
     fn check(&self) -> Result<(), Problem> {
         if self.most.is_some_and(|most| !Self::MOST.contains(&most)) {
-            return fail("batch.most", "from 1 to 64 payments share a transaction");
+            return fail("batch.most", "must be from 1 to 64 payments per transaction");
         }
         if self.wait_ms.is_some_and(|wait| wait > Self::LONGEST_WAIT_MS) {
-            return fail("batch.waitMs", "at most 600000: ten minutes");
+            return fail("batch.waitMs", "must be at most 600000 (ten minutes)");
         }
         Ok(())
     }
@@ -281,18 +281,24 @@ impl PolicyFile {
         if let (Some(min), Some(max)) = (self.amount.min_sompi, self.amount.max_sompi)
             && min > max
         {
-            return fail("amount.minSompi", "larger than maxSompi");
+            return fail("amount.minSompi", "must not be larger than maxSompi");
         }
         self.destinations.check()?;
         self.batch.check()?;
         if self.consolidate.as_ref().is_some_and(|rule| rule.coins < LEAST_CONSOLIDATED) {
-            return fail("consolidate.coins", "at least 8: fewer are not worth the fee");
+            return fail(
+                "consolidate.coins",
+                "must be at least 8: consolidating fewer UTXOs is not worth the fee",
+            );
         }
         if self.internal_fees.as_ref().is_some_and(|fees| fees.seconds == 0) {
             return fail("internalFees.seconds", "at least 1 second is needed");
         }
         if self.fee.replace_after_ms.is_some_and(|after| after < LEAST_REPLACE_AFTER_MS) {
-            return fail("fee.replaceAfterMs", "at least 1000: the fee estimate moves with every block");
+            return fail(
+                "fee.replaceAfterMs",
+                "must be at least 1000: the fee estimate changes with every block",
+            );
         }
         no_doubles("volumes", self.volumes.iter().map(|rule| &rule.name))?;
         no_doubles("sources", self.sources.iter().map(|source| &source.name))?;
@@ -313,7 +319,7 @@ impl PolicyFile {
     fn check_at(&self, network: Network, own_address: &str) -> Result<(), Problem> {
         let successor = self.successor.as_deref().and_then(|text| Address::try_from(text).ok());
         if successor.is_some_and(|successor| successor.to_string() == own_address) {
-            return fail("successor", "it is this group's own address");
+            return fail("successor", "must not be this group's own address");
         }
         let for_testnet = |source: &SourceRule| matches!(&source.kind, SourceKind::Hyperlane(bridge) if bridge.has_testnet_prefix());
         if network == Network::Mainnet
@@ -339,7 +345,7 @@ fn check_keys(list: &str, keys: &[Approver]) -> Result<(), Problem> {
         if PublicKey::of(key).is_none() {
             return fail(
                 format!("{list}.{at}.publicKey"),
-                "not a key of its scheme, so no signature could fit it",
+                "not a valid public key of its scheme, so no signature could match it",
             );
         }
     }
@@ -353,7 +359,7 @@ fn no_doubles<T: Clone + Ord + std::fmt::Display>(
     let mut seen = std::collections::BTreeSet::new();
     for name in names {
         if !seen.insert(name.clone()) {
-            return fail(key, format!("\"{name}\" is there twice"));
+            return fail(key, format!("\"{name}\" is listed twice"));
         }
     }
     Ok(())

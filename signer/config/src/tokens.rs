@@ -40,7 +40,7 @@ pub struct TokenHash([u8; 32]);
 
 /// Why a text is not a hash. It does not quote the text, which may be a token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("a hash is sha256: and 64 digits of hex, as `igra-signer token` prints it")]
+#[error("a hash must be \"sha256:\" followed by 64 hex digits, as `igra-signer token` prints it")]
 pub struct TokenHashError;
 
 /// A right of the owner of a token.
@@ -168,18 +168,19 @@ impl WrittenEntry {
             return Err(("roles", "at least one is needed: submit, read, halt or admin"));
         }
         match (hash, token) {
-            (Some(_), None) if roles.contains(&Role::Admin) && member.is_none() => {
-                Err(("member", "missing: an administrator's token is good for one member, so name it"))
-            }
+            (Some(_), None) if roles.contains(&Role::Admin) && member.is_none() => Err((
+                "member",
+                "missing: an administrator's token is valid for one member only, so name that member",
+            )),
             (Some(hash), None) => Ok(TokenEntry { name, member, hash, roles, in_clear: false }),
             (None, Some(token)) if token.len() < TokensFile::LEAST_TOKEN_BYTES => {
-                Err(("token", "a token has at least 16 characters"))
+                Err(("token", "a token must have at least 16 characters"))
             }
             (None, Some(token)) => {
                 let (hash, roles) = (TokenHash::of(token.as_bytes()), without_orders(&roles));
                 Ok(TokenEntry { name, member, hash, roles, in_clear: true })
             }
-            (Some(_), Some(_)) | (None, None) => Err(("hash", "an entry has a hash, and no token")),
+            (Some(_), Some(_)) | (None, None) => Err(("hash", "an entry must have a hash, and no token")),
         }
     }
 }
@@ -196,8 +197,8 @@ fn without_orders(roles: &[Role]) -> Vec<Role> {
 /// An error with the place only. The reader's own message quotes the text, and any part of that may be a token.
 fn unreadable(path: &Path, error: &serde_yaml::Error) -> Problem {
     let place = error.location().map(|at| (at.line(), at.column()));
-    let what = "not a list \"tokens\" of entries with a name, a hash (sha256: and 64 digits of hex) and roles (submit, \
-                read, halt or admin)";
+    let what = "expected a list \"tokens\" of entries with a name, a hash (\"sha256:\" followed by 64 hex \
+                digits) and roles (submit, read, halt or admin)";
     Problem { place, ..Problem::at(path, "", what) }
 }
 

@@ -12,7 +12,7 @@ use crate::{
 
 const CONFIG_DIGEST_TAG: &str = "igra.dev 2026 config digest v1";
 
-/// A member's place in the order of the redeem script.
+/// A member's position in the redeem script.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[derive(Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(transparent)]
@@ -34,18 +34,18 @@ pub struct Member {
     pub transport: TransportId,
 }
 
-/// How deep coins and payments must lie, in DAA score.
+/// The depths that UTXOs and payments must reach, in DAA score.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[derive(Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Depths {
     /// The depth from which the group's own change may be spent.
     pub coin: u64,
-    /// The depth from which a coin that came from outside may be spent.
+    /// The depth from which a deposit, which is a UTXO from outside the group, may be spent.
     pub deposit: u64,
-    /// The depth from which an accepted payment is reported.
+    /// The depth from which an accepted payment is reported as settled.
     pub settled: u64,
-    /// The depth from which nothing is expected to be undone.
+    /// The depth from which a transaction is final: no reorganisation is expected to undo it.
     #[serde(rename = "final")]
     pub final_: u64,
 }

@@ -15,15 +15,15 @@ use strum::{IntoStaticStr, VariantArray};
 #[derive(IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "snake_case")]
 pub enum Network {
-    /// The main network. Groups there need at least two signatures.
+    /// Mainnet. A group on mainnet needs a threshold of at least 2.
     Mainnet,
     /// The public test network.
     #[serde(rename = "testnet-10")]
     #[strum(serialize = "testnet-10")]
     Testnet10,
-    /// A private network of several nodes.
+    /// A private network of several Kaspa nodes.
     Devnet,
-    /// A network for tests, usually of one node that makes a block whenever it is asked to.
+    /// A network for tests, usually a single Kaspa node that mines blocks on demand.
     Simnet,
 }
 

@@ -12,46 +12,49 @@ use crate::{AmountError, Digest, Period, Sompi};
 
 const MAX_LINES: usize = 16;
 
-/// Further rules on payments, and the people who may approve or stop them.
+/// Further rules on payments, and the people who may approve, veto or cancel them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(!deny_unknown_fields)]
 pub struct Restrictions {
-    /// What larger payments need besides their source's proof. A payment must meet each line whose amount it exceeds.
+    /// Approval tiers: what larger payments need in addition to the signatures that their source requires. A payment
+    /// must satisfy every tier whose `amount` it exceeds.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 16))]
     pub above: Vec<Above>,
-    /// Names from `approvers`. Each of them alone can refuse a payment, or freeze the group.
+    /// The guardians, as names from `approvers`. Each guardian alone can veto a payment or freeze the group.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 32), inner(length(max = 40)))]
     pub guardians: Vec<String>,
-    /// The hashes of the guardians' stops that have ended. A stop is in force again if its hash is taken off this list.
+    /// The hashes of the vetoes and freezes that are lifted. A veto or freeze is in force again if its hash is removed
+    /// from this list.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 1024))]
     pub lifted: Vec<Digest>,
-    /// Names from `approvers`. In a group with owners, each of them alone can cancel any payment, and resume halted members.
+    /// The policy administrators, as names from `approvers`. In a group with owners, each of them alone can cancel any
+    /// payment and resume halted members.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 32), inner(length(max = 40)))]
     pub administrators: Vec<String>,
 }
 
-/// What a payment of more than an amount needs: people, time, or both.
+/// An approval tier: payments above an amount need approvals, a waiting time, or both.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, BorshSerialize, BorshDeserialize)]
 #[serde(deny_unknown_fields)]
 #[schemars(!deny_unknown_fields)]
 pub struct Above {
-    /// The line concerns payments of more than this amount, in KAS and in quotes.
+    /// The tier applies to payments of more than this amount, in KAS and in quotes.
     pub amount: Kas,
-    /// How many of `approvers` must say yes. The signatures of the request count too.
+    /// How many of `approvers` must approve the payment. Their signatures on the request count as approvals.
     #[serde(default, skip_serializing_if = "is_zero")]
     #[schemars(range(max = 32))]
     pub approvals: u8,
-    /// Names from the policy's `approvers`.
+    /// Who may approve, as names from the policy's `approvers`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 32), inner(length(max = 40)))]
     pub approvers: Vec<String>,
-    /// How long a member holds the payment after it has first seen it, for example `12h`. It must be shorter than the
-    /// deadline of each source.
+    /// How long a member holds the payment after first seeing it, for example `12h`. It must be shorter than the
+    /// deadline of every source.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub wait: Option<Period>,
 }
@@ -87,10 +90,10 @@ impl Restrictions {
     pub fn sentences(&self) -> Vec<String> {
         let Self { above, guardians, lifted, administrators } = self;
         let guardians =
-            guardians.iter().map(|name| format!("{name} alone may refuse a payment, or freeze the group"));
-        let lifted = lifted.iter().map(|stop| format!("the stop {stop} is lifted"));
+            guardians.iter().map(|name| format!("{name} alone may veto a payment or freeze the group"));
+        let lifted = lifted.iter().map(|stop| format!("the veto or freeze {stop} is lifted"));
         let administrators = administrators.iter().map(|name| {
-            format!("{name} alone may cancel any payment for good, also of a bridge, and end a halt")
+            format!("{name} alone may permanently cancel any payment, including a bridge's, and clear a halt")
         });
         above.iter().map(ToString::to_string).chain(guardians).chain(lifted).chain(administrators).collect()
     }
@@ -114,13 +117,13 @@ impl Restrictions {
         let check_names = |key: String, names: &[String]| {
             let mut seen = BTreeSet::new();
             match names.iter().find(|name| !approvers.contains(name) || !seen.insert(*name)) {
-                Some(name) if approvers.contains(name) => Err((key, format!("{name:?} is there twice"))),
+                Some(name) if approvers.contains(name) => Err((key, format!("{name:?} is listed twice"))),
                 Some(name) => Err((key, format!("{name:?} is not among the approvers"))),
                 None => Ok(()),
             }
         };
         if above.len() > MAX_LINES {
-            return Err(("above".to_owned(), format!("at most {MAX_LINES} lines")));
+            return Err(("above".to_owned(), format!("at most {MAX_LINES} approval tiers are allowed")));
         }
         for (at, line) in above.iter().enumerate() {
             check_names(format!("above.{at}.approvers"), &line.approvers)?;
@@ -140,11 +143,14 @@ impl Above {
     fn check(&self, deadline: u64) -> Result<(), (&'static str, String)> {
         let (approvals, approvers) = (usize::from(self.approvals), self.approvers.len());
         if approvals > approvers || approvals == 0 && approvers > 0 {
-            return Err(("approvals", format!("from 1 to the number of approvers, which is {approvers}")));
+            return Err((
+                "approvals",
+                format!("must be from 1 to the number of approvers, which is {approvers}"),
+            ));
         }
         match self.wait {
             None if approvals == 0 => {
-                Err(("approvals", "a line needs approvals, a wait, or both".to_owned()))
+                Err(("approvals", "an approval tier needs approvals, a wait, or both".to_owned()))
             }
             Some(wait) if wait.seconds() >= deadline => Err((
                 "wait",

@@ -27,7 +27,7 @@ pub(super) fn check(file: &Path, content: &[u8]) -> Result<(), Problem> {
         serde_yaml::from_str(&text::decode(content)).map_err(|error| Problem::from_yaml(file, &error))?;
     match LIMITS.iter().find_map(|limit| blank(&policy, &Vec::from_iter(limit.split('.')))) {
         Some(key) => {
-            Err(Problem::at(file, key.join("."), "this limit has no value: give it one, or remove the key"))
+            Err(Problem::at(file, key.join("."), "this limit has no value: set one, or remove the key"))
         }
         None => Ok(()),
     }

@@ -37,7 +37,8 @@ impl PolicyFile {
         });
         let dropped = old.volumes.iter().filter(|old| !volumes.iter().any(|volume| volume.implies(old)));
         found.extend(
-            dropped.map(|old| format!("more can be paid than the volume {} allowed: {old}", old.name)),
+            dropped
+                .map(|old| format!("more can be paid than the spending limit {} allowed: {old}", old.name)),
         );
         found.extend(destinations.loosens(&old.destinations));
         found.extend(sources.iter().flat_map(|source| self.source_loosens(source, old)));
@@ -48,19 +49,19 @@ impl PolicyFile {
             found.push("the fee of a transaction may be higher".to_owned());
         }
         if !is_lower(fee.max_sompi_per_gram, old.fee.max_sompi_per_gram) {
-            found.push("the fee for each gram may be higher".to_owned());
+            found.push("the fee rate per gram may be higher".to_owned());
         }
         if consolidate.is_some() && *consolidate != old.consolidate {
-            found.push("coins are consolidated at other times, which costs fees".to_owned());
+            found.push("UTXOs are consolidated under different conditions, which costs fees".to_owned());
         }
         let fees = internal_fees.as_ref().zip(old.internal_fees.as_ref());
         let is_tighter =
             fees.is_some_and(|(new, old)| new.max_sompi <= old.max_sompi && new.seconds >= old.seconds);
         if *internal_fees != old.internal_fees && !is_tighter {
-            found.push("the group's own transactions may cost more fees".to_owned());
+            found.push("the group's internal transactions may cost more in fees".to_owned());
         }
         let moves = successor.iter().filter(|_| *successor != old.successor);
-        found.extend(moves.map(|to| format!("all coins may move to {to}, once administrators confirm it")));
+        found.extend(moves.map(|to| format!("all funds may move to {to}, once administrators confirm it")));
         found.extend(self.restrictions_loosen(old));
         found
     }
@@ -84,15 +85,15 @@ impl PolicyFile {
         let known = old.keys(&before.administrators);
         let promoted = administrators.iter().filter(|name| !self.keys([*name]).is_subset(&known));
         lines
-            .map(|line| format!("it is no longer so that {line}"))
-            .chain(
-                gone.map(|name| {
-                    format!("{name} is no guardian any more, so the stops of that key end at once")
-                }),
-            )
-            .chain(ended.map(|stop| format!("the stop {stop} is lifted at once")))
+            .map(|line| format!("this approval tier is removed or weakened: {line}"))
+            .chain(gone.map(|name| {
+                format!(
+                    "{name} is no longer a guardian, so the vetoes and freezes of that key end immediately"
+                )
+            }))
+            .chain(ended.map(|stop| format!("the veto or freeze {stop} is lifted immediately")))
             .chain(promoted.map(|name| {
-                format!("{name} becomes an administrator, who can cancel payments and end a halt")
+                format!("{name} becomes a policy administrator, who can cancel payments and clear a halt")
             }))
             .collect()
     }
@@ -106,17 +107,18 @@ impl PolicyFile {
         let SourceRule { name, deadline_seconds, max_waiting: _, kind } = source;
         let Some(before) = old.source(name) else {
             return vec![format!(
-                "the source {name} is new. If it replaces another, its volume starts empty and old ids may be paid again"
+                "the source {name} is new. If it replaces another source, its spending limit starts from \
+                 zero and old ids may be paid again"
             )];
         };
         let mut found = match (kind, &before.kind) {
             (SourceKind::Api(api), SourceKind::Api(old_api)) => self.api_loosens(api, (old, old_api)),
             _ if *kind == before.kind => Vec::new(),
-            _ => vec!["has other validators, or other settings".to_owned()],
+            _ => vec!["has different validators or settings".to_owned()],
         };
         if kind.first_nonce().zip(before.kind.first_nonce()).is_some_and(|(new, old)| new < old) {
             found.push(
-                "has a lower firstNonce, so messages from before the group's time can be paid".to_owned(),
+                "has a lower firstNonce, so bridge messages that predate the group can be paid".to_owned(),
             );
         }
         if *deadline_seconds > before.deadline_seconds {
@@ -136,7 +138,7 @@ impl PolicyFile {
         let mut found: Vec<String> = added
             .filter(|_| !old_api.trust_ingress)
             .map(|approver| {
-                format!("takes the signature of a new key of {}: {}", approver.name, approver.public_key)
+                format!("accepts signatures from a new key of {}: {}", approver.name, approver.public_key)
             })
             .collect();
         if *trust_ingress && !old_api.trust_ingress {
@@ -238,7 +240,7 @@ internalFees: {{maxSompi: 8000, seconds: 3600}}
 
     #[test]
     fn each_looser_rule_is_named_and_undoing_it_loosens_nothing() {
-        let volume = "more can be paid than the volume daily allowed: 9 KAS in any 86400 seconds";
+        let volume = "more can be paid than the spending limit daily allowed: 9 KAS in any 86400 seconds";
         for (from, to, expected) in [
             ("minSompi: 100000000, ", "", "the smallest payment falls from 1 KAS to 0 KAS"),
             ("500000000", "600000000", "the largest payment rises from 5 KAS to 6 KAS"),
@@ -259,13 +261,13 @@ internalFees: {{maxSompi: 8000, seconds: 3600}}
             ("approvals: 2", "approvals: 2, withoutToken: true", "the source desk needs no token"),
             ("Seconds: 600", "Seconds: 700", "the source desk has a deadline of 700 seconds, not 600"),
             ("7000", "7001", "the fee of a transaction may be higher"),
-            ("Gram: 200", "Gram: 300", "the fee for each gram may be higher"),
-            ("seconds: 3600", "seconds: 60", "the group's own transactions may cost more fees"),
-            ("fee:", "successor: heir\nfee:", "all coins may move to heir, once administrators confirm it"),
+            ("Gram: 200", "Gram: 300", "the fee rate per gram may be higher"),
+            ("seconds: 3600", "seconds: 60", "the group's internal transactions may cost more in fees"),
+            ("fee:", "successor: heir\nfee:", "all funds may move to heir, once administrators confirm it"),
             (
                 "fee:",
                 "consolidate: {coins: 8, maxSompiPerGram: 100}\nfee:",
-                "coins are consolidated at other times, which costs fees",
+                "UTXOs are consolidated under different conditions, which costs fees",
             ),
         ] {
             let (old, new) = (parse(&text()), edited(from, to));
@@ -278,20 +280,30 @@ internalFees: {{maxSompi: 8000, seconds: 3600}}
     fn each_looser_restriction_is_named_and_undoing_it_loosens_nothing() {
         let strict = "above: [{amount: '2', approvers: [anna], approvals: 1, wait: 5m}], guardians: [bo]";
         let with = |rules: &str| parse(&format!("{}restrictions: {{{rules}}}", text()));
-        let (line, stop) =
-            ("it is no longer so that a payment above 2 KAS needs 1 of anna, and waits 5m", "ab".repeat(32));
+        let (line, stop) = (
+            "this approval tier is removed or weakened: a payment above 2 KAS needs 1 of anna, and waits 5m",
+            "ab".repeat(32),
+        );
         for (from, to, expected) in [
             ("'2'", "'2.1'", line),
             ("5m", "4m", line),
             ("[anna]", "[anna, bo]", line),
             ("approvers: [anna], approvals: 1, ", "", line),
-            ("[bo]", "[]", "bo is no guardian any more, so the stops of that key end at once"),
+            (
+                "[bo]",
+                "[]",
+                "bo is no longer a guardian, so the vetoes and freezes of that key end immediately",
+            ),
             (
                 "[bo]",
                 "[bo], administrators: [bo]",
-                "bo becomes an administrator, who can cancel payments and end a halt",
+                "bo becomes a policy administrator, who can cancel payments and clear a halt",
             ),
-            ("[bo]", &format!("[bo], lifted: [{stop}]"), &format!("the stop {stop} is lifted at once")),
+            (
+                "[bo]",
+                &format!("[bo], lifted: [{stop}]"),
+                &format!("the veto or freeze {stop} is lifted immediately"),
+            ),
         ] {
             let (old, new) = (with(strict), with(&strict.replace(from, to)));
             assert_eq!(new.loosens(&old), [expected]);
@@ -307,7 +319,7 @@ internalFees: {{maxSompi: 8000, seconds: 3600}}
 
     #[test]
     fn another_key_under_a_known_name_is_named_and_another_name_of_a_known_key_is_not() {
-        let expected = format!("the source desk takes the signature of a new key of bo: {EVE}");
+        let expected = format!("the source desk accepts signatures from a new key of bo: {EVE}");
         assert_eq!(edited(BO, EVE).loosens(&parse(&text())), [expected]);
         assert_eq!(edited("anna", "anne").loosens(&parse(&text())), [""; 0]);
     }

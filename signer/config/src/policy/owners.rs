@@ -60,14 +60,17 @@ impl Owners {
             return fail("keys", format!("at most {MAX_OWNERS} owners"));
         }
         if self.threshold == 0 || usize::from(self.threshold) > self.keys.len() {
-            return fail("threshold", format!("from 1 to the number of keys, which is {}", self.keys.len()));
+            return fail(
+                "threshold",
+                format!("must be from 1 to the number of keys, which is {}", self.keys.len()),
+            );
         }
         // A name with a line break could give two lists of owners the same hash.
         let is_name = |name: &str| {
             (1..=MAX_NAME_BYTES).contains(&name.len()) && name.bytes().all(|byte| byte.is_ascii_graphic())
         };
         if let Some(at) = self.keys.iter().position(|owner| !is_name(&owner.name)) {
-            let what = format!("from 1 to {MAX_NAME_BYTES} visible ASCII characters, without blanks");
+            let what = format!("must be from 1 to {MAX_NAME_BYTES} visible ASCII characters, without spaces");
             return fail(format!("keys.{at}.name"), what);
         }
         check_keys("keys", &self.keys)

@@ -133,8 +133,10 @@ impl SignedPolicy {
         rules.check_at(*network, address).map_err(|problem| Problem { file: file.clone(), ..problem })?;
         match rules.sources.iter().find(|source| source.trusts_ingress()) {
             Some(source) => {
-                let what =
-                    format!("{} has trustIngress, so a token alone could pay: name approvers", source.name);
+                let what = format!(
+                    "{} has trustIngress, so a token alone could authorise a payment: list approvers instead",
+                    source.name
+                );
                 Err(Problem::at(&file, "sources", what).into())
             }
             None => Ok(rules),
@@ -147,21 +149,31 @@ impl SignedPolicy {
         let (Binding { group: id, settings, owners, .. }, threshold) =
             (&self.binding, self.form.owners.threshold);
         if *owners != pin {
-            return fail("owners", format!("they have the hash {owners}, and the key is pinned to {pin}"));
+            return fail(
+                "owners",
+                format!("the owners have the hash {owners}, but the member's key is pinned to {pin}"),
+            );
         }
         if self.lacks() > 0 {
             let given = self.form.signatures.len();
-            return fail("signatures", format!("{threshold} owners must sign, and it has {given}"));
+            return fail(
+                "signatures",
+                format!("{threshold} owners must sign the policy, but only {given} signed"),
+            );
         }
         if threshold < 2 && group.network() == Network::Mainnet {
-            return fail("owners.threshold", "on mainnet at least 2");
+            return fail("owners.threshold", "must be at least 2 on mainnet");
         }
         if *id != group.id() {
-            return fail("text.group", format!("it is for the group {id}, and this is {}", group.id()));
+            return fail(
+                "text.group",
+                format!("the policy is for the group {id}, but this group is {}", group.id()),
+            );
         }
         if *settings != SharedSettings::of(group) {
-            let what = "the owners signed it for other transport ids, quorum, depths, dust or predecessor: \
-                        undo the change of the settings, or let them sign for the new ones";
+            let what = "the owners signed the policy for different transport ids, quorum, depths, dust or \
+                        predecessor: undo the change to these settings, or have the owners sign a policy for \
+                        the new settings";
             return fail("text.settings", what);
         }
         Ok(())
@@ -171,7 +183,7 @@ impl SignedPolicy {
         let Form { text: _, owners, signatures } = &self.form;
         owners.check().map_err(|problem| Problem { key: format!("owners.{}", problem.key), ..problem })?;
         if self.binding.owners != owners.hash() {
-            return fail("owners", "these are not the owners that the text names");
+            return fail("owners", "these are not the owners that the signed text names");
         }
         no_doubles("signatures", signatures.iter().map(|signature| &signature.owner))?;
         signatures.iter().try_for_each(|signature| self.verify(signature))

@@ -76,10 +76,10 @@ impl SourceRule {
             return fail("deadlineSeconds", "at least 1 second is needed");
         }
         if self.deadline_seconds > MAX_DEADLINE_SECONDS {
-            return fail("deadlineSeconds", "at most 2592000, which is 30 days");
+            return fail("deadlineSeconds", "must be at most 2592000 (30 days)");
         }
         if self.max_waiting == 0 {
-            return fail("maxWaiting", "at least 1, or nothing could be paid");
+            return fail("maxWaiting", "must be at least 1, or nothing could be paid");
         }
         match &self.kind {
             SourceKind::Api(api) => below("api", api.check(policy)),
@@ -142,13 +142,16 @@ impl ApiSource {
         }
         no_doubles("approvers", self.approvers.iter())?;
         if usize::from(self.approvals) > self.approvers.len() {
-            return fail("approvals", "more than there are approvers");
+            return fail("approvals", "must not be more than the number of approvers");
         }
         if self.approvals == 0 && !self.trust_ingress {
             return fail("approvals", "at least 1 is needed, or trustIngress: true for development");
         }
         if self.approvals > 0 && self.trust_ingress {
-            return fail("trustIngress", "stands for approvals: with it, none would be asked for");
+            return fail(
+                "trustIngress",
+                "cannot be combined with approvals: with trustIngress, no approvals are required",
+            );
         }
         if self.without_token && self.trust_ingress {
             return fail("withoutToken", "needs approvers: together with trustIngress, everyone could pay");
@@ -235,7 +238,7 @@ mod tests {
             ("    firstNonce: 0\n", "", "missing field `firstNonce`"),
             ("threshold: 2", "threshold: 0", "sources.0.hyperlane.threshold"),
             ("    decimals: 18\n", "", "sources.0.hyperlane.decimals"),
-            ("origin: 8453", "origin: 1", "is there twice"),
+            ("origin: 8453", "origin: 1", "is listed twice"),
             ("optionalThreshold: 1", "optionalThreshold: 0", "layerzero.optionalThreshold"),
             (keys[0], &keys[1].to_lowercase(), "hyperlane.validators"),
             (keys[keys.len() - 1], keys[keys.len() - 2], "layerzero.verifiers"),

@@ -26,9 +26,9 @@ fn one_owner_does_not_count_twice() {
 
     assert_eq!(
         once.check_for(&group("a1"), owners(2).hash()).unwrap_err().what,
-        "2 owners must sign, and it has 1"
+        "2 owners must sign the policy, but only 1 signed"
     );
-    assert!(parse(&twice.to_yaml()).unwrap_err().ends_with("key signatures: \"anna\" is there twice"));
+    assert!(parse(&twice.to_yaml()).unwrap_err().ends_with("key signatures: \"anna\" is listed twice"));
 }
 
 #[test]
@@ -38,7 +38,7 @@ fn a_change_of_the_text_or_of_the_owners_is_refused_with_its_cause() {
         ("maxSompi: 500", "maxSompi: 900", "anna did not sign this text: was it changed afterwards?"),
         ("quorum: 2", "quorum: 1", "anna did not sign this text: was it changed afterwards?"),
         ("serial: 7", "serial: 8", "anna did not sign this text: was it changed afterwards?"),
-        ("threshold: 2", "threshold: 1", "these are not the owners that the text names"),
+        ("threshold: 2", "threshold: 1", "these are not the owners that the signed text names"),
         ("owner: bo", "owner: cy", "cy did not sign this text: was it changed afterwards?"),
         ("owner: bo", "owner: eve", "\"eve\" is not an owner"),
     ] {
