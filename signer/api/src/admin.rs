@@ -10,51 +10,51 @@ use serde::{Deserialize, Serialize};
 
 use crate::member::Halt;
 
-/// The body of an order.
+/// The body of an admin command.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct AdminRequest {
-    /// 1 to 500 bytes without control characters, kept forever.
+    /// Why the command is given: 1 to 500 bytes without control characters. The signer keeps it permanently.
     pub reason: String,
 }
 
-/// The body of an order to clear a halt.
+/// The body of `POST /v1/halt/clear`.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct ClearHalt {
     pub reason: String,
-    /// The halt's present text, as the administrator read it.
+    /// The halt's current `text`, as the administrator read it. The command is rejected if the text differs.
     pub halt: Option<String>,
 }
 
-/// The answer to an order to halt.
+/// The response to `POST /v1/halt`.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[non_exhaustive]
 pub struct HaltAnswer {
     pub member: String,
-    /// Why and since when the signer is halted. An earlier cause stays.
+    /// Why and since when the signer is halted. A signer that was already halted keeps the first cause.
     pub halt: Option<Halt>,
-    /// The names of all members, so that a caller who may only halt sees which ones are left. Version 0.1 sends none.
+    /// The names of all members, so that a caller with only the role `halt` can halt the others. Version 0.1 omits it.
     #[serde(default)]
     pub members: Vec<String>,
 }
 
-/// The body of the order.
+/// The body of `POST /v1/unpaid`.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct UnpaidIds {
-    /// 1 to 500 bytes without control characters, kept forever.
+    /// Why the command is given: 1 to 500 bytes without control characters. The signer keeps it permanently.
     pub reason: String,
-    /// The source of the ids. Without it they count for every source.
+    /// The source of the ids. If it is omitted, the ids apply to every source.
     pub source: Option<String>,
-    /// Ids of requests, or event keys. An id that ends with `*` stands for all that begin like it.
+    /// Request ids or event keys. An id that ends with `*` matches every id with that prefix.
     pub ids: Vec<String>,
 }
 
-/// The response to a signed command. It shows nothing of the group, because the caller has no token.
+/// The response to a signed command. It has no details of the group, because the caller has no token.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[schemars(rename = "Obeyed")]
 #[non_exhaustive]
@@ -70,9 +70,9 @@ pub struct CommandReceipt {
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[non_exhaustive]
 pub struct PolicyConfirmation {
-    /// The hash of the text that the owners signed last.
+    /// The hash of the latest policy that the owners signed.
     pub hash: Digest,
-    /// With true, what the policy loosens is allowed at once, although its delay has not ended.
+    /// If true, ends the timelock (`delay`) early, so that the policy's looser rules apply immediately.
     #[serde(default)]
     pub end_delay: bool,
     pub reason: String,
@@ -96,18 +96,18 @@ pub struct SealRequest {
     pub hash: Digest,
 }
 
-/// A member's word that a caller with a token has made this backup.
+/// A member's signature over a backup's hash and the name of the caller's token.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[schemars(rename = "Sealed")]
 #[non_exhaustive]
 pub struct Seal {
-    /// The name of the caller's token. Empty if the API asks for none.
+    /// The name of the caller's token. Empty if the API requires no token.
     pub by: String,
     /// The signature of the member's transport key, in hex.
     pub signature: String,
 }
 
-/// The last backup that this member has heard of.
+/// The last backup that was reported to this member.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[schemars(rename = "Last")]
 #[non_exhaustive]
@@ -115,21 +115,21 @@ pub struct LastBackup {
     pub saved: Option<UnixSeconds>,
 }
 
-/// The body of `POST /v1/store/backup`, and its answer once the copy is there.
+/// The body of `POST /v1/store/backup`, and its response once the copy is complete.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "BackUp")]
 #[non_exhaustive]
 pub struct StoreCopy {
-    /// A new folder in the signer's file system.
+    /// The absolute path of a new directory in the signer's file system.
     pub folder: PathBuf,
 }
 
-/// The answer to `POST /v1/store/compact`.
+/// The response to `POST /v1/store/compact`.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[schemars(rename = "Compacts")]
 #[non_exhaustive]
 pub struct Compaction {
-    /// It has begun. The answer does not wait for its end.
+    /// True if compaction has started. The response does not wait for it to finish.
     pub compacts: bool,
 }

@@ -12,38 +12,38 @@ use crate::values::is_default;
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct AuditQuery {
-    /// The `next` of the page before
+    /// The `next` value of the previous page
     #[serde(default, skip_serializing_if = "is_default")]
     pub after: u64,
     /// Only entries from this time on, in seconds since 1970
     #[new(default)]
     pub since: Option<u64>,
-    /// Only entries about the event with this key
+    /// Only entries about the payment request with this event key
     #[new(default)]
     pub event: Option<String>,
-    /// With `event`: those that earlier pages have shown as approved, between commas
+    /// With `event`: the comma-separated ids of the proposals that earlier pages showed as approved
     #[serde(default, skip_serializing_if = "is_default")]
     #[new(default)]
     pub proposals: String,
 }
 
-/// A part of this member's audit log.
+/// A page of this member's audit log.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[non_exhaustive]
 pub struct AuditPage {
     pub member: String,
     pub entries: Vec<AuditItem>,
-    /// The `after` of the next page. A page may be empty although there is a next one.
+    /// The value of `after` for the next page. A page can be empty even if more pages follow.
     pub next: Option<u64>,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[non_exhaustive]
 pub struct AuditItem {
-    /// The entry as the copies of the log have it.
+    /// The entry, in the same JSON form as in the copies of the audit log.
     #[schemars(with = "Value")]
     pub line: Box<RawValue>,
-    /// The same for people.
+    /// The entry as human-readable text.
     pub text: String,
 }
 

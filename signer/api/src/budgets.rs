@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{events::Denial, values::Amount};
 
-/// The volumes as this signer counts them.
+/// The usage of each spending limit (`volumes`), as this signer counts it.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[non_exhaustive]
 pub struct Budgets {
@@ -36,7 +36,7 @@ pub struct Budget {
     pub frees_at: Option<UnixSeconds>,
 }
 
-/// As in the policy's file.
+/// The time window of a spending limit, as written in the policy.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
@@ -45,7 +45,7 @@ pub enum Window {
     UtcDay(bool),
 }
 
-/// The answer to a simulated payment.
+/// The result of a simulated payment.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
@@ -70,7 +70,7 @@ pub enum Fate {
     Known { state: SessionState },
 }
 
-/// A volume without room.
+/// A spending limit whose remaining amount is too small for the payment.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]

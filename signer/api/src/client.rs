@@ -70,11 +70,11 @@ pub enum Error {
     Refused(Refusal),
     #[error(transparent)]
     Connection(Cause),
-    #[error("no answer in time")]
+    #[error("the request timed out")]
     Timeout,
-    #[error("the response has the status {0}, and does not come from a signer")]
+    #[error("the response has status {0} and does not come from a signer")]
     Foreign(StatusCode),
-    #[error("could not read the response: is it from a signer, and of a known version?")]
+    #[error("could not parse the response: check that it comes from a signer of a supported version")]
     Unreadable(#[from] serde_json::Error),
 }
 
@@ -175,7 +175,9 @@ impl Client {
         let is_complete = replies.iter().map(|reply| reply.id).eq(0..params.len());
         let result = |reply: Reply<Out>| reply.result.map(Ok).or(reply.error.map(|fault| Err(fault.data)));
         let results = replies.into_iter().map(result).collect::<Option<_>>().filter(|_| is_complete);
-        results.ok_or_else(|| Error::Unreadable(serde::de::Error::custom("a call has no result of its own")))
+        results.ok_or_else(|| {
+            Error::Unreadable(serde::de::Error::custom("a call in the batch has no matching result"))
+        })
     }
 
     async fn send(&mut self, request: &Outgoing) -> Result<Response, Error> {

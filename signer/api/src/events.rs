@@ -18,14 +18,14 @@ use crate::{
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct EventQuery {
-    /// The `next` of the page before
+    /// The `next` value of the previous page
     pub after: Option<String>,
-    /// 1 to 500, and 50 without it
+    /// The page size, from 1 to 500. The default is 50
     pub limit: Option<usize>,
-    /// `true`: only those that have not ended
+    /// If `true`, only payment requests that are still open
     #[serde(default, skip_serializing_if = "is_default")]
     pub open: bool,
-    /// `true`: only those that are held
+    /// If `true`, only payment requests that are held
     #[serde(default, skip_serializing_if = "is_default")]
     pub held: bool,
 }
@@ -41,7 +41,7 @@ pub struct RequestQuery {
     pub id: String,
 }
 
-/// The answer to a sent event.
+/// The response to a submitted payment request or bridge message.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[non_exhaustive]
 pub struct Receipt {
@@ -52,7 +52,7 @@ pub struct Receipt {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub id: Option<String>,
     pub state: SessionState,
-    /// Whether the state can never change, which is so only for `paid` and `void`.
+    /// True if the state can never change. Only `paid` and `void` are final.
     #[serde(rename = "final")]
     #[schemars(with = "bool")]
     #[new(value = "Some(is_final(state))")]
@@ -61,7 +61,7 @@ pub struct Receipt {
     pub transaction: Option<TransactionId>,
 }
 
-/// A page of events.
+/// A page of payment requests.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[schemars(rename = "Page")]
 #[non_exhaustive]
@@ -72,32 +72,32 @@ pub struct EventPage {
     pub next: Option<EventKey>,
 }
 
-/// One event.
+/// A payment request or bridge message, as this member sees it.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct EventAnswer {
     pub event: EventKey,
     pub state: SessionState,
-    /// Whether the state can never change, which is so only for `paid` and `void`.
+    /// True if the state can never change. Only `paid` and `void` are final.
     #[serde(rename = "final")]
     #[schemars(with = "bool")]
     pub is_final: Option<bool>,
     pub source: Option<SourceName>,
-    /// The id that the client gave a request. Null for a bridge's message, and if this member never had the request.
+    /// The id that the client gave the request. Null for a bridge message, or if this member never received the request.
     pub id: Option<String>,
     pub amount_sompi: Option<Amount>,
     pub recipient: Option<String>,
     /// The name that the policy gives the recipient.
     pub recipient_name: Option<String>,
     pub memo: Option<String>,
-    /// The hash of recipient, amount, deadline and memo. Null if this member knows the event only from the chain.
+    /// The hash of recipient, amount, deadline and memo. Null if this member knows the payment only from the chain.
     pub payload_hash: Option<PayloadHash>,
     pub first_seen: Option<UnixSeconds>,
     pub deadline: Option<UnixSeconds>,
-    /// The deadline that the request itself has. It is part of the payload.
+    /// The deadline specified in the request itself. It is part of the payload.
     pub own_deadline: Option<UnixSeconds>,
-    /// The lines of the policy's `above` that it must meet, while it waits.
+    /// While the payment is waiting: the approval tiers (`above`) that it must satisfy.
     #[serde(default)]
     pub above: Vec<AboveView>,
     pub denial: Option<Denial>,
@@ -110,7 +110,7 @@ pub struct EventAnswer {
     pub transaction: Option<TransactionId>,
     /// The fee of that whole transaction. Null if this member neither approved it nor saw it signed.
     pub fee_sompi: Option<Amount>,
-    /// The number of events that share this fee.
+    /// The number of payment requests that share this fee.
     pub fee_shared_by: Option<u32>,
     #[serde(default)]
     pub approvals: Vec<String>,
@@ -122,13 +122,13 @@ pub struct EventAnswer {
     pub refusals: Vec<RefusalAnswer>,
     #[serde(default)]
     pub missing_coins: Vec<String>,
-    /// For how many blocks the node has shown none of them.
+    /// For how many blocks the Kaspa node has shown none of the UTXOs that may be lost (see `missingCoins`).
     pub missing_for: Option<u64>,
-    /// A transaction that may have paid the event while this member's node showed nothing.
+    /// A transaction that may have paid the request in a part of the chain that this member's Kaspa node did not show.
     pub maybe_paid_by: Option<TransactionId>,
     pub accepted_daa: Option<u64>,
     pub depth: Option<u64>,
-    /// Explains what the payment waits for. Only in the answer for one event.
+    /// Explains what the payment is waiting for. Present only in the response for a single payment request.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub explanation: Option<Explanation>,
 }
@@ -138,7 +138,7 @@ pub struct EventAnswer {
 pub struct RefusalAnswer {
     pub member: String,
     pub code: Open<RefusalCode>,
-    /// The cause, as that member gave it.
+    /// The cause, as that member reported it.
     #[serde(default)]
     pub detail: String,
 }
@@ -147,23 +147,23 @@ pub struct RefusalAnswer {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Denial {
-    /// The reason, for programs.
+    /// The machine-readable reason.
     pub code: Open<DenialCode>,
-    /// The rule's place in the policy, for example `amount.max`.
+    /// The rule's path in the policy, for example `amount.max`.
     pub rule: String,
-    /// The value that the event asks for.
+    /// The actual value, for example the requested amount.
     pub actual: String,
     /// The value that the rule allows.
     pub allowed: String,
 }
 
-/// Why a payment is where it is.
+/// Why a payment is in its current state.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Explanation {
-    /// For programs. It stays the same when the wording of the text changes.
+    /// The machine-readable reason. It stays the same when the wording of `text` changes.
     pub reason: Open<Reason>,
-    /// One sentence: the reason with its details, and what would move the payment.
+    /// The human-readable reason with its details, and what would let the payment continue.
     pub text: String,
 }
 

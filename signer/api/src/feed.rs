@@ -13,41 +13,41 @@ use crate::values::{Amount, Open, is_default};
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct FeedQuery {
-    /// The `next` of the page before, from any member
+    /// The `next` cursor of the previous page, from any member
     pub after: Option<String>,
-    /// Without `after`: begin at this time, in seconds since 1970
+    /// If `after` is omitted, start at this time, in seconds since 1970
     pub since: Option<u64>,
-    /// End before this time
+    /// Only items before this time, in seconds since 1970
     pub until: Option<u64>,
-    /// 0 to 2 000, and 100 without it. A page has all items of its last transaction
+    /// The page size, from 0 to 2 000. The default is 100. A page always includes all items of its last transaction
     pub limit: Option<usize>,
-    /// Wait up to so many seconds for news, at most 8
+    /// How many seconds to wait for new items, at most 8
     #[serde(default, skip_serializing_if = "is_default")]
     pub wait: u64,
-    /// `true`: go on through times for which this member cannot account
+    /// If `true`, continue past gaps, which are periods that this member cannot account for
     #[serde(default, skip_serializing_if = "is_default")]
     pub gaps: bool,
 }
 
-/// A part of the feed.
+/// A page of the feed.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct FeedPage {
     pub items: Vec<FeedItem>,
-    /// The `after` of the next page, at any member. Keep it together with what you made of the items.
+    /// The value of `after` for the next page, valid at any member. Save it together with the processed items.
     pub next: String,
-    /// Whether the next page is there already.
+    /// Whether the next page is already available.
     pub more: bool,
-    /// The balance after the items. Null within a gap, and where this member has not come yet.
+    /// The balance after the items. Null within a gap, or at a position that this member has not reached yet.
     pub balance_sompi: Option<Amount>,
-    /// The times for which this member cannot account, from this page on and before `until`.
+    /// The periods that this member cannot account for, from this page up to `until`.
     pub gaps: Vec<FeedGap>,
-    /// Everything before this time is final, was compared with the coins of this member's node, and is in the feed.
+    /// Everything before this time is final, is in the feed, and was checked against the UTXOs at this member's Kaspa node.
     pub through: UnixSeconds,
 }
 
-/// Items of this time may be missing.
+/// A period in which items may be missing.
 #[derive(Clone, Debug, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema, new)]
 #[non_exhaustive]
 pub struct FeedGap {
@@ -55,24 +55,24 @@ pub struct FeedGap {
     pub to: UnixSeconds,
 }
 
-/// One final fact about the group's money. It never changes.
+/// One final entry in the group's ledger. It never changes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, new)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct FeedItem {
-    /// No other item has this key, and every member gives it the same one.
+    /// The item's unique key. It is the same at every member.
     pub key: String,
     pub kind: FeedItemKind,
-    /// The latest time of a block of the chain, up to the one that accepted the transaction. It never goes back.
+    /// The latest timestamp of any chain block up to the block that accepted the transaction. It never decreases.
     pub time: UnixSeconds,
     pub daa_score: u64,
     pub transaction: TransactionId,
-    /// How much came for a deposit, and otherwise how much left. Null if this member does not know.
+    /// The amount received for a deposit, and otherwise the amount spent. Null if this member does not know it.
     pub amount_sompi: Option<Amount>,
-    /// The event that is paid or void.
+    /// The event key of the payment request that was paid or voided.
     #[new(default)]
     pub event: Option<EventKey>,
-    /// Null if this member never had the request.
+    /// The source of the request. Null if this member never received the request.
     #[new(default)]
     pub source: Option<String>,
     /// The id that the client gave the request.
@@ -82,7 +82,7 @@ pub struct FeedItem {
     pub recipient: Option<String>,
     #[new(default)]
     pub memo: Option<String>,
-    /// Where a deposit came from, if it is not new money. Do not credit such a deposit to a customer.
+    /// Where a deposit came from, if it is not new funds. Do not credit such a deposit to a customer.
     #[new(default)]
     pub origin: Option<Open<FeedOrigin>>,
 }
@@ -100,15 +100,15 @@ pub enum FeedOrigin {
 #[strum(serialize_all = "snake_case")]
 #[non_exhaustive]
 pub enum FeedItemKind {
-    /// An event is paid.
+    /// A payment request was paid.
     Paid,
-    /// An event can never be paid.
+    /// A payment request was voided, and can never be paid.
     Void,
-    /// Somebody paid the group.
+    /// The group received funds.
     Deposit,
     /// The fee of one transaction of the group.
     Fee,
-    /// Coins left without an event: to the successor, or because the keys were used elsewhere.
+    /// Funds left the wallet without a payment request: to the successor, or because the keys were used elsewhere.
     Transfer,
 }
 

@@ -29,22 +29,22 @@ pub struct Identity<Version = String> {
     pub member: String,
     /// The member's public key in the group's script, in hex.
     pub public_key: String,
-    /// The Ed25519 public key by which peers check the member's messages.
+    /// The Ed25519 public key with which the other members verify this member's messages.
     pub transport_id: TransportId,
     /// The Kaspa network that the group pays on. Approvers sign it with each request.
     pub network: Network,
     /// The id of the group. Approvers sign it with each request.
     pub group: GroupId,
-    /// The address at which the group can be paid.
+    /// The group's Kaspa address, at which it receives deposits.
     pub address: String,
-    /// The version of the signer's program.
+    /// The signer's version.
     pub version: Version,
     /// Names of the members in script order.
     #[serde(skip)]
     names: Vec<String>,
 }
 
-/// The group.
+/// The group, as this member sees it.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
@@ -70,15 +70,15 @@ pub struct GroupAnswer {
     pub live_sessions: usize,
     pub held_sessions: usize,
     pub final_events: u64,
-    /// The sources that the policy has or had. The member looks for a new id under each of them.
+    /// The current and former sources of the policy. The member checks whether any of them has already used a new id.
     #[schemars(with = "Vec<SourceName>")]
     pub known_sources: Option<Vec<SourceName>>,
     /// The tags that the group's transactions carry for members in quarantine.
     pub tags: BTreeSet<Tag>,
-    /// The public keys whose signed commands this member obeys now.
+    /// The public keys of the policy administrators whose signed commands this member currently accepts.
     #[serde(default)]
     pub administrators: BTreeSet<String>,
-    /// The address for which each name stands. During a delay it has only those on which both policies agree.
+    /// The address of each named recipient. During a timelock, only those on which the new and previous policy agree.
     #[serde(default)]
     pub recipient_names: BTreeMap<String, String>,
     #[serde(flatten)]
@@ -104,7 +104,7 @@ pub struct MemberAnswer {
     pub quarantined: bool,
     /// The first reason why the member would not sign a payment now. Null if it would.
     pub trouble: Option<Open<Trouble>>,
-    /// The newest entry of the member's audit log, as far as the member has said so.
+    /// The newest entry of the member's audit log that the member has reported.
     pub audit: Option<AuditHead>,
     pub equivocations: Vec<Equivocation>,
 }

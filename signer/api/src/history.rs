@@ -15,30 +15,30 @@ use crate::values::is_default;
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct HistoryQuery {
-    /// The `next` of the page before
+    /// The `next` value of the previous page
     pub after: Option<String>,
-    /// 1 to 2 000, and 100 without it
+    /// The page size, from 1 to 2 000. The default is 100
     pub limit: Option<usize>,
-    /// `true`: with the amount and the recipient of each payment
+    /// If `true`, include the amount and the recipient of each payment
     #[serde(default, skip_serializing_if = "is_default")]
     pub amounts: bool,
 }
 
-/// A page of what ended in this group.
+/// A page of the group's payment history.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[schemars(rename = "History")]
 #[non_exhaustive]
 pub struct HistoryPage {
     pub group: GroupId,
-    /// The DAA score up to which this signer knows everything that ended. None if it does not know everything.
+    /// The DAA score up to which this signer's payment history is complete. Null if the history is incomplete.
     pub through: Option<u64>,
-    /// Why it does not know everything.
+    /// Why the payment history is incomplete.
     pub incomplete: Option<Incomplete>,
     pub events: Vec<PastEvent>,
-    /// The events that were cancelled or came to nothing, in the same range of keys.
+    /// The payment requests that were cancelled, denied or expired, in the same range of event keys.
     #[serde(default)]
     pub closed: Vec<ClosedEvent>,
-    /// The names of all sources that the group has or had.
+    /// The names of all current and former sources of the group.
     #[serde(default)]
     pub sources: Vec<SourceName>,
     /// Whether the chain has accepted a migration to the successor.
@@ -60,7 +60,7 @@ pub struct HistoryUpload {
     #[serde(default, skip_serializing_if = "is_default")]
     #[new(default)]
     pub sources: Vec<String>,
-    /// Whether this group has moved to its successor. The member then pays nothing more.
+    /// Whether this group has moved to its successor. If true, the member makes no more payments.
     #[serde(default, skip_serializing_if = "is_default")]
     #[new(default)]
     pub moved: bool,
@@ -72,7 +72,7 @@ pub struct HistoryUpload {
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct HistoryComplete {
-    /// The group whose history it is. Without it, the predecessor.
+    /// The group to which the payment history belongs. The default is the predecessor.
     pub group: Option<GroupId>,
     pub through: u64,
     pub reason: String,
@@ -92,7 +92,7 @@ pub struct RequestImport {
 #[schemars(rename = "Imported")]
 #[non_exhaustive]
 pub struct ImportReceipt {
-    /// The number of requests that were stored. One whose source and id do not give its key is left out.
+    /// The number of requests that were stored. A request is skipped if its source and id do not match its event key.
     pub imported: usize,
 }
 

@@ -20,63 +20,63 @@ pub struct MemberState {
     pub stopped: bool,
     /// Why the signer is halted.
     pub halt: Option<Halt>,
-    /// Why this member's store may have lost promises, and what the recovery sweep waits for.
+    /// Why this member's database may have lost signing records, and what the recovery sweep is waiting for.
     pub quarantine: Option<Open<QuarantineView>>,
-    /// Whether this member goes on without its history, and holds the requests that nobody has called unpaid.
+    /// Whether this member runs without its payment history, and so holds every request that is not declared unpaid.
     pub lacks_history: bool,
-    /// The address to which the coins shall move by the policy, and whether this member's administrator confirmed it.
+    /// The address to which the policy moves the funds, and whether this member's administrator has confirmed it.
     pub successor: Option<SuccessorView>,
-    /// The group whose coins move here, and what this signer still waits for.
+    /// The group whose funds move to this group, and what this signer is still waiting for.
     pub predecessor: Option<Predecessor>,
-    /// The decisions that administrators made on their own word.
+    /// The admin commands that overrode a safety check.
     pub interventions: Vec<Intervention>,
-    /// The policy of this member's owners. Null if its key is not pinned to any.
+    /// The policy signed by this member's owners. Null if the member's key is not pinned to owners.
     pub signed_policy: Option<SignedPolicyView>,
-    /// The guardians' stops that are in force at this member, the freezes first.
+    /// The guardians' freezes and vetoes that are in force at this member. Freezes come first.
     pub stops: Vec<StopView>,
-    /// What this member knows of the group's past.
+    /// The state of this member's payment history.
     #[schemars(with = "HistoryView")]
     pub history: Option<Open<HistoryView>>,
 }
 
-/// The reason why a signer promises nothing. It is on disk until it is cleared.
+/// Why a signer is halted, and so approves and signs nothing. A halt persists across restarts until it is cleared.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Halt {
-    /// The first alarm, or an administrator if there was none.
+    /// The first alarm, or an administrator if no alarm was raised.
     pub cause: Open<HaltCause>,
-    /// The alarm in words, or the administrator's reason. Later alarms and orders are added to it.
+    /// A description of the alarm, or the administrator's reason. Later alarms and halt reasons are appended.
     pub text: String,
-    /// When the signer stopped. Later reasons do not change it.
+    /// When the signer halted. Later reasons do not change this time.
     pub since: UnixSeconds,
 }
 
-/// An order of an administrator that removed a protection. It is never deleted.
+/// The permanent record of an admin command that overrode a safety check.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Intervention {
-    /// When the order came.
+    /// When the command was received.
     pub utc: UnixSeconds,
-    /// The kind of order.
+    /// The kind of command.
     pub kind: Open<InterventionKind>,
-    /// The subject of the order in words, for example the text of the halt.
+    /// What the command applied to, for example the text of the halt.
     pub about: String,
     /// The administrator's reason.
     pub reason: String,
 }
 
-/// The state of the predecessor's move, as the API shows it.
+/// The state of the move from the predecessor to this group.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "PredecessorView")]
 #[non_exhaustive]
 pub struct Predecessor {
     /// The predecessor's id.
     pub group: GroupId,
-    /// The address that the coins come from.
+    /// The address that the funds come from.
     pub address: String,
-    /// When this signer was first allowed to make promises.
+    /// When this signer was first allowed to approve and sign.
     pub begun: Option<UnixSeconds>,
-    /// Everything that it still waits for. If the list is empty, it begins with the next update from its node.
+    /// What the signer is still waiting for. If the list is empty, it starts at the next update from its Kaspa node.
     pub awaited: Vec<Open<Awaited>>,
 }
 

@@ -36,26 +36,29 @@ pub fn document() -> Value {
     plain::name_tagged(&mut schemas);
     schemas.insert("Refusal".to_owned(), refusal());
     // Generators would call it `RefusalCode`, which is the name of the members' refusals of a proposal.
-    let code = json!({ "type": "string", "enum": codes(), "description": "Stable: programs decide by it" });
+    let code =
+        json!({ "type": "string", "enum": codes(), "description": "A stable, machine-readable error code" });
     schemas.insert("ErrorCode".to_owned(), code);
     json!({
         "openapi": "3.1.0",
         "info": {
             "title": "Igra signer",
             "version": env!("CARGO_PKG_VERSION"),
-            "description": "The HTTP API of one member of a signing group. Amounts are sompi, times are seconds since 1970 in UTC.",
+            "description": "The HTTP API of one member of an Igra group. Amounts are in \
+                            sompi, and times are in seconds since 1970 (UTC). Paths and \
+                            fields call a payment request an event.",
             "license": { "name": "Apache-2.0", "identifier": "Apache-2.0" },
         },
         "paths": paths,
         "components": {
             "schemas": schemas,
             "responses": { "Refusal": {
-                "description": "Why nothing was done",
+                "description": "An error response",
                 "content": { "application/json": { "schema": { "$ref": "#/components/schemas/Refusal" } } },
             } },
             "securitySchemes": {
                 "token": { "type": "http", "scheme": "bearer" },
-                "password": { "type": "http", "scheme": "basic", "description": "Any name, and a token as the password" },
+                "password": { "type": "http", "scheme": "basic", "description": "Any user name, with a token as the password" },
             },
         },
     })
@@ -66,7 +69,7 @@ fn operation(route: &Description, answers: &mut SchemaGenerator, bodies: &mut Sc
         Some(_) => json!({ "$ref": "#/components/responses/Refusal" }),
         // The refusals of the page itself are pages, too.
         None => json!({
-            "description": "Why nothing is shown",
+            "description": "An error page or an error response",
             "content": {
                 "text/html": {},
                 "application/json": { "schema": { "$ref": "#/components/schemas/Refusal" } },
@@ -99,7 +102,9 @@ fn operation(route: &Description, answers: &mut SchemaGenerator, bodies: &mut Sc
         }
         Callers::AtTheSocket => {
             operation["description"] =
-                "Only over the socket `api.sock` in the signer's data folder. No token is enough.".into();
+                "Available only over the Unix socket `api.sock` in the signer's data directory. No token \
+                 grants access over the network."
+                    .into();
         }
     }
     if let Some(schema) = route.body {
@@ -118,7 +123,7 @@ fn operation_id(route: &Description) -> String {
 fn parameters(route: &Description, schemas: &mut SchemaGenerator) -> Vec<Value> {
     let parts = route.path.split('/').filter_map(|part| part.strip_prefix('{')?.strip_suffix('}'));
     let of_path = parts.map(|name| {
-        json!({ "name": name, "in": "path", "required": true, "schema": { "type": "string" }, "description": "The key of an event" })
+        json!({ "name": name, "in": "path", "required": true, "schema": { "type": "string" }, "description": "The event key of a payment request" })
     });
     let query = route.query.map(|schema| schema(schemas).to_value()).unwrap_or_default();
     let of_query = query["properties"].as_object().into_iter().flatten().map(|(name, field)| {
@@ -135,17 +140,17 @@ fn refusal() -> Value {
     let details = Map::from_iter(DETAILS.iter().copied().map(detail));
     json!({
         "type": "object",
-        "description": "Every refusal has this shape",
+        "description": "The body of every error response",
         "required": ["code", "message", "timestamp", "requestId", "details"],
         "additionalProperties": false,
         "properties": {
             "code": { "$ref": "#/components/schemas/ErrorCode" },
-            "message": { "type": "string", "description": "For people" },
+            "message": { "type": "string", "description": "A human-readable description of the error" },
             "timestamp": { "type": "string", "format": "date-time" },
-            "requestId": { "type": "string", "description": "Also in the header `x-request-id` and in the signer's log" },
+            "requestId": { "type": "string", "description": "The id of the HTTP request. It is also in the header `x-request-id` and in the signer's log" },
             "details": {
                 "type": "object",
-                "description": "What a program needs to act on it. Which of them are there depends on the code",
+                "description": "Machine-readable details. The error code determines which fields are present",
                 "additionalProperties": false,
                 "properties": details,
             },

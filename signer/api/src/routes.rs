@@ -35,83 +35,83 @@ macro_rules! routes {
 }
 
 routes! {
-    /// The group on one page, for people
+    /// Shows the group's status page in HTML
     PAGE: GET "/", With(Read), () => ();
-    /// Asks for a payment. Asking again is harmless
+    /// Requests a payment. Repeating the request is safe
     SUBMIT: POST "/v1/events", With(Submit), Submission => Receipt;
-    /// Asks for a payment without a token
+    /// Requests a payment without a token, for a source with `withoutToken`
     SUBMIT_SIGNED: POST "/v1/signed-requests", Everybody, RequestJson => EventAnswer;
-    /// What became of a request
+    /// Returns the state of a payment request without submitting it
     SIGNED_STATE: POST "/v1/signed-requests/state", Everybody, RequestJson => EventAnswer;
-    /// JSON-RPC 2.0: one call, or a batch
+    /// Runs one JSON-RPC 2.0 call, or a batch of calls
     RPC: POST "/rpc", With(Submit), Value => Value;
-    /// Events in the order of their keys
+    /// Lists payment requests, ordered by event key
     EVENTS: GET "/v1/events", With(Read), EventQuery => EventPage;
-    /// One event
+    /// Returns a payment request by its event key
     EVENT: GET "/v1/events/{key}", With(Read), () => EventAnswer;
-    /// The event of a request, by its source and id
+    /// Returns a payment request by its source and id
     REQUEST: GET "/v1/request", With(Read), RequestQuery => EventAnswer;
-    /// Final payments, fees and deposits, in the order of the chain
+    /// Lists final payments, fees and deposits, in chain order
     FEED: GET "/v1/feed", With(Read), FeedQuery => FeedPage;
-    /// Asks the group never to pay an event
+    /// Cancels a payment request, unless it is too late to prevent the payment
     CANCEL: POST "/v1/events/{key}/cancel", With(Admin), AdminRequest => EventAnswer;
-    /// Cancels an event, also before it comes
+    /// Cancels a payment request, even if this member has not received it yet
     FORBID: POST "/v1/events/{key}/forbid", With(Admin), AdminRequest => EventAnswer;
-    /// Gives up coins that an event needs
+    /// Declares that the missing UTXOs of a payment are permanently lost
     LOST: POST "/v1/events/{key}/lost", With(Admin), AdminRequest => EventAnswer;
-    /// Says that an event was paid unseen
+    /// Declares that the transaction in `maybePaidBy` paid the request
     PAID: POST "/v1/events/{key}/paid", With(Admin), AdminRequest => EventAnswer;
-    /// Takes a signed yes to a held payment, or a stop
+    /// Submits an approver's approval of a held payment, or a guardian's veto or freeze
     RULE: POST "/v1/rulings", Everybody, Ruling => RulingReceipt;
-    /// The stops, and which members have them
+    /// Lists the vetoes and freezes in force, and which members have them
     STOPS: GET "/v1/rulings", With(Read), () => Stops;
-    /// A nonce for one signed command
+    /// Issues a nonce for one signed command
     CHALLENGE: POST "/v1/commands/challenge", Everybody, () => Challenge;
-    /// Cancels a request or clears a halt, by a signature
+    /// Runs a signed command, which cancels a payment request or clears a halt
     COMMAND: POST "/v1/commands", Everybody, SignedCommand => CommandReceipt;
-    /// Halts this member: it approves and signs nothing
+    /// Halts this member, so that it approves and signs nothing
     HALT: POST "/v1/halt", With(Halt), AdminRequest => HaltAnswer;
-    /// Lets this member go on after a halt
+    /// Clears a halt, so that this member resumes
     CLEAR_HALT: POST "/v1/halt/clear", With(Admin), ClearHalt => GroupAnswer;
-    /// Ends a quarantine by hand
+    /// Releases this member from quarantine manually
     RELEASE_QUARANTINE: POST "/v1/quarantine/release", With(Admin), AdminRequest => GroupAnswer;
-    /// Names ids that the lost history did not pay
+    /// Declares that request ids were not paid in the lost payment history
     UNPAID: POST "/v1/unpaid", With(Admin), UnpaidIds => GroupAnswer;
-    /// What ended in this group
+    /// Lists the group's payment history
     HISTORY: GET "/v1/history", With(Read), HistoryQuery => HistoryPage;
     /// Confirms the successor's address
     CONFIRM_SUCCESSOR: POST "/v1/successor/confirm", With(Admin), SuccessorConfirmation => GroupAnswer;
-    /// Takes a page of a history
+    /// Uploads a page of the payment history of the predecessor or of this group
     GIVE_HISTORY: POST "/v1/predecessor/history", With(Admin), HistoryUpload => GroupAnswer;
-    /// Says that the history was complete
+    /// Declares that the uploaded payment history is complete
     HISTORY_KNOWN: POST "/v1/predecessor/known", With(Admin), HistoryComplete => GroupAnswer;
-    /// Ends the wait for coins
+    /// Stops waiting for the predecessor's funds
     RELEASE_PREDECESSOR: POST "/v1/predecessor/release", With(Admin), AdminRequest => GroupAnswer;
-    /// Confirms the policy of the owners
+    /// Confirms that this member has the latest policy that the owners signed
     CONFIRM_POLICY: POST "/v1/policy/confirm", AtTheSocket, PolicyConfirmation => GroupAnswer;
     /// Signs the hash of a backup of the group
     SEAL_BACKUP: POST "/v1/backups/seal", With(Read), SealRequest => Seal;
-    /// Says that a backup of the group is saved
+    /// Records that a backup of the group was saved
     NOTE_BACKUP: POST "/v1/backups", With(Read), () => LastBackup;
-    /// When the last backup of the group was saved
+    /// Returns the time of the group's last backup
     LAST_BACKUP: GET "/v1/backups", With(Read), () => LastBackup;
-    /// Gives the feed the ids of earlier requests
+    /// Imports earlier payment requests, so that the feed can show their ids
     IMPORT_REQUESTS: POST "/v1/requests/import", AtTheSocket, RequestImport => ImportReceipt;
-    /// Copies the store into a new folder
+    /// Copies the database into a new directory
     COPY_STORE: POST "/v1/store/backup", AtTheSocket, StoreCopy => StoreCopy;
-    /// Compacts the store
+    /// Compacts the database
     COMPACT_STORE: POST "/v1/store/compact", AtTheSocket, () => Compaction;
-    /// The group as this member sees it
+    /// Returns the state of the group, as this member sees it
     GROUP: GET "/v1/group", With(Read), () => GroupAnswer;
-    /// Which member this is
+    /// Returns this member's identity
     IDENTITY: GET "/v1/identity", With(Read), () => Identity;
-    /// What each volume of the policy has left
+    /// Returns the used and the remaining amount of each spending limit
     BUDGETS: GET "/v1/budget", With(Read), () => Budgets;
-    /// This member's audit log, the oldest entry first
+    /// Lists this member's audit log, oldest entry first
     AUDIT: GET "/v1/audit", With(Read), AuditQuery => AuditPage;
-    /// What would happen to a payment now
+    /// Simulates a payment request without submitting it
     SIMULATE: POST "/v1/simulate", With(Submit), Submission => Simulated;
-    /// This description
+    /// Returns this OpenAPI document
     OPENAPI: GET "/openapi.json", Everybody, () => Value;
 }
 

@@ -6,28 +6,28 @@ use igra_group::Digest;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// The answer to a ruling.
+/// The response to an approval, veto or freeze.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[schemars(rename = "Taken")]
 #[non_exhaustive]
 pub struct RulingReceipt {
-    /// The hash of what it says. A policy lifts a stop by it.
+    /// The hash that was signed. A policy lifts a veto or freeze by listing this hash.
     pub hash: Digest,
-    /// False if this member had it already.
+    /// False if this member already had this approval, veto or freeze.
     #[serde(rename = "new")]
     pub is_new: bool,
-    /// For a stop that was just signed: the response of `GET /v1/rulings`, so that its guardian needs no token.
+    /// For a recently signed veto or freeze: the response of `GET /v1/rulings`, so that the guardian needs no token.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub shown: Option<Stops>,
 }
 
-/// The stops that are in force at this member.
+/// The vetoes and freezes that are in force at this member.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[non_exhaustive]
 pub struct Stops {
     /// The name of this member.
     pub member: String,
     pub stops: Vec<StopView>,
-    /// The members' own signed messages that carried these stops, in hex. They prove which member has which.
+    /// The members' signed messages that carried these vetoes and freezes, in hex. They prove which members have each one.
     pub messages: Vec<String>,
 }

@@ -23,7 +23,7 @@ pub(super) async fn caught_up(api: &Api) -> Result<(Arc<Books>, GroupView), ApiE
     let group = api.handle.group().await?;
     let head = group.members.iter().find(|member| member.index == group.me).and_then(|me| me.audit);
     timeout(BOOKS_WITHIN, books.until_entry(head.map_or(0, |head| head.number))).await.map_err(|_| {
-        let message = "the member's books have not read all of its audit log yet";
+        let message = "the member's ledger has not caught up with its audit log yet: try again";
         ApiError::new(StatusCode::SERVICE_UNAVAILABLE, ErrorCode::Late, message)
             .with("withinMs", BOOKS_WITHIN.as_millis() as u64)
     })?;

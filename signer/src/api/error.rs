@@ -48,7 +48,11 @@ impl ApiError {
     }
 
     pub fn unknown_event() -> Self {
-        Self::new(StatusCode::NOT_FOUND, ErrorCode::UnknownEvent, "this signer knows no event with this key")
+        Self::new(
+            StatusCode::NOT_FOUND,
+            ErrorCode::UnknownEvent,
+            "this signer has no payment request with this event key",
+        )
     }
 
     pub fn lacks_role(role: Role) -> Self {
@@ -58,7 +62,7 @@ impl ApiError {
 
     /// The signer takes no events while it is halted.
     pub fn halted(halt: &Halt) -> Self {
-        let message = "the signer is halted and takes no events";
+        let message = "the signer is halted and accepts no payment requests";
         Self::new(StatusCode::SERVICE_UNAVAILABLE, ErrorCode::Stopped, message)
             .with("cause", halt.cause.as_str())
             .with("since", halt.since.0)
@@ -76,8 +80,9 @@ impl ApiError {
 
     /// A source has as many open events as it may have. Some of them end soon, so another try is worth it.
     pub fn too_many_waiting(source: &str, allowed: usize) -> Self {
-        let message =
-            format!("{allowed} events wait, and more are not allowed: ask again when some of them are paid");
+        let message = format!(
+            "the limit of {allowed} open payment requests is reached: try again when some of them are paid"
+        );
         Self::new(StatusCode::SERVICE_UNAVAILABLE, ErrorCode::TooManyWaiting, message)
             .with("source", source)
             .with("allowed", allowed)
@@ -91,18 +96,20 @@ impl ApiError {
     /// For answers of libraries, which have only a status.
     pub fn of_status(status: StatusCode) -> Self {
         let (code, message) = match status {
-            StatusCode::NOT_FOUND => (ErrorCode::NotFound, "there is nothing at this path"),
+            StatusCode::NOT_FOUND => (ErrorCode::NotFound, "no route has this path"),
             StatusCode::METHOD_NOT_ALLOWED => {
-                (ErrorCode::MethodNotAllowed, "the path does not take this method")
+                (ErrorCode::MethodNotAllowed, "this HTTP method is not allowed for this path")
             }
             StatusCode::REQUEST_TIMEOUT => (ErrorCode::Timeout, "the request took too long"),
             StatusCode::PAYLOAD_TOO_LARGE => (ErrorCode::BodyTooLarge, "the body is larger than 32 KiB"),
             StatusCode::TOO_MANY_REQUESTS => (ErrorCode::RateLimited, "too many requests from this address"),
-            StatusCode::SERVICE_UNAVAILABLE => (ErrorCode::Unavailable, "the signer cannot answer now"),
-            status if status.is_client_error() => {
-                return Self::new(status, VerifyCode::MalformedRequest, "the request cannot be read");
+            StatusCode::SERVICE_UNAVAILABLE => {
+                (ErrorCode::Unavailable, "the signer is temporarily unavailable")
             }
-            _ => (ErrorCode::Internal, "the signer failed to answer"),
+            status if status.is_client_error() => {
+                return Self::new(status, VerifyCode::MalformedRequest, "the request is malformed");
+            }
+            _ => (ErrorCode::Internal, "the signer had an internal error"),
         };
         let error = Self::new(status, code, message);
         match status {
@@ -148,14 +155,17 @@ impl ApiError {
         let as_date = |seconds: &str| seconds.parse().map(UnixSeconds).map(date::time);
         let message = match (code, as_date(&allowed), as_date(&actual)) {
             (DenialCode::DeadlinePassed, Ok(deadline), Ok(now)) => {
-                format!("its deadline passed at {deadline}; this member's clock showed {now}")
+                format!("the request's deadline passed at {deadline}; this member's clock showed {now}")
             }
-            (DenialCode::Cancelled, Ok(time), _) => format!("it was cancelled at {time} {actual}"),
+            (DenialCode::Cancelled, Ok(time), _) => format!("the request was cancelled at {time} {actual}"),
             (DenialCode::IdOfOtherSource, _, _) => format!(
                 "the source {actual} has used this id, and may have paid it: look it up with `igra-signer debug \
                  inspect-request --source {actual} --id ID`, and give a second payment a new id"
             ),
-            _ => format!("denied by the policy's rule {rule}: it is {actual}, allowed is {allowed}"),
+            _ => format!(
+                "denied by the policy's rule {rule}: the actual value is {actual}, the \
+                 allowed value is {allowed}"
+            ),
         };
         Self::new(StatusCode::UNPROCESSABLE_ENTITY, code, message)
             .with("rule", rule)
@@ -205,7 +215,8 @@ mod tests {
         );
         assert_eq!(
             error.refusal.message,
-            "its deadline passed at 2026-09-21T14:13:20Z; this member's clock showed 2026-09-21T14:14:20Z"
+            "the request's deadline passed at 2026-09-21T14:13:20Z; this member's clock showed \
+             2026-09-21T14:14:20Z"
         );
         assert_eq!(error.refusal.details["allowed"], "1790000000");
     }
@@ -214,7 +225,7 @@ mod tests {
     fn a_cancel_is_told_with_its_date() {
         let (rule, actual, allowed) = ("cancel".into(), "by anna: twice".into(), "1790000000".into());
         let error = ApiError::denied(Denial { code: DenialCode::Cancelled, rule, actual, allowed }, None);
-        assert_eq!(error.refusal.message, "it was cancelled at 2026-09-21T14:13:20Z by anna: twice");
+        assert_eq!(error.refusal.message, "the request was cancelled at 2026-09-21T14:13:20Z by anna: twice");
     }
 
     #[test]

@@ -58,7 +58,7 @@ impl Folder {
         for name in [WORKING, DONE, REJECTED] {
             fs::create_dir_all(self.path.join(name)).await?;
             if fs::symlink_metadata(self.path.join(name)).await?.is_symlink() {
-                return Err(io::Error::other(format!("{name} in it is a link")));
+                return Err(io::Error::other(format!("its subdirectory {name} is a symbolic link")));
             }
         }
         let mut waiting = Vec::new();
@@ -89,7 +89,7 @@ impl Folder {
         let content = read(file).await?;
         let answers = match split_file(&content) {
             _ if content.len() > MAX_FILE_BYTES => {
-                vec![unreadable(format!("a file has at most {MAX_FILE_BYTES} bytes"))]
+                vec![unreadable(format!("the file is larger than {MAX_FILE_BYTES} bytes"))]
             }
             Err(error) => vec![unreadable(error.to_string())],
             Ok(submissions) => self.take_all(&submissions).await?,

@@ -83,8 +83,8 @@ fn is_paid_with_unknown_amount(session: &SessionView) -> bool {
 
 fn payment_unknown(key: EventKey, transaction: TransactionId) -> ApiError {
     let message = format!(
-        "transaction {transaction} paid this id, but this member does not know to whom and how much: ask another member, or \
-         look the transaction up"
+        "transaction {transaction} paid this id, but this member does not know the recipient and the \
+         amount: query another member, or look up the transaction"
     );
     ApiError::new(StatusCode::CONFLICT, ErrorCode::PaymentUnknown, message)
         .with("event", key.to_string())
@@ -92,7 +92,7 @@ fn payment_unknown(key: EventKey, transaction: TransactionId) -> ApiError {
 }
 
 fn replayed(key: EventKey, first: PayloadHash, session: Option<&SessionView>) -> ApiError {
-    let message = "an event with this id but another payload came before, and only that one counts";
+    let message = "this id was already used with a different payload, and only the first request counts";
     let error = ApiError::new(StatusCode::CONFLICT, ErrorCode::EventReplayed, message)
         .with("event", key.to_string())
         .with("firstPayload", first.to_string());

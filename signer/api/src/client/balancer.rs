@@ -68,9 +68,9 @@ impl Client {
             (last, reached) = (outcome, other);
         }
         last.and_then(|response| match response.status.is_success() {
-            true => {
-                Err(Error::Connection("only signers of version 0.1 respond: give each its own URL".into()))
-            }
+            true => Err(Error::Connection(
+                "only signers of version 0.1 respond at this URL: use a separate URL for each member".into(),
+            )),
             false => Ok(response),
         })
     }

@@ -46,7 +46,7 @@ pub(super) async fn connect(
     // The verifier needs at least one root.
     if roots.is_empty() && roots.add_parsable_certificates(known.clone()).0 == 0 {
         return Err(
-            "TLS failed: SSL_CERT_FILE or SSL_CERT_DIR is set, but names no certificate in PEM".into()
+            "TLS failed: SSL_CERT_FILE or SSL_CERT_DIR is set, but names no certificate in PEM format".into(),
         );
     }
     #[expect(deprecated, reason = "kube and iroh use this provider, and the tree has no other")]
@@ -92,10 +92,12 @@ fn advice(error: &io::Error) -> &'static str {
              -addext basicConstraints=critical,CA:FALSE"
         }
         Some(Error::InvalidCertificate(CertificateError::UnknownIssuer | CertificateError::BadSignature)) => {
-            "For a private CA, name the file with its certificate in SSL_CERT_FILE"
+            "For a private CA, set SSL_CERT_FILE to the file with the CA's certificate"
         }
-        Some(Error::InvalidCertificate(_)) => "Use a host name that the certificate has, and check its dates",
-        _ => "A member without TLS needs http://",
+        Some(Error::InvalidCertificate(_)) => {
+            "Use a host name that the certificate lists, and check its validity period"
+        }
+        _ => "If the member has no TLS, use http://",
     }
 }
 

@@ -25,7 +25,7 @@ pub struct Url {
 }
 
 #[derive(Debug, thiserror::Error)]
-#[error("it is http://HOST:PORT or https://HOST:PORT, and only a path may follow")]
+#[error("expected http://HOST:PORT or https://HOST:PORT, optionally followed by a path")]
 #[non_exhaustive]
 pub struct UrlError;
 
@@ -52,7 +52,7 @@ impl Url {
                 let tunnel = proxy.basic_auth().into_iter().cloned().fold(tunnel, Tunnel::with_auth);
                 let failed = |error| {
                     format!(
-                        "the proxy {} does not connect ({error}): see HTTPS_PROXY and NO_PROXY",
+                        "could not connect through the proxy {} ({error}): check HTTPS_PROXY and NO_PROXY",
                         proxy.uri()
                     )
                 };

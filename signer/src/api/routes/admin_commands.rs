@@ -65,7 +65,9 @@ pub async fn event_paid(Path(key): Path<String>, order: Admitted) -> Result<Json
 /// anything that was added after that.
 pub async fn clear_halt(Admitted { api, caller, body }: Admitted) -> Result<Json<GroupAnswer>, ApiError> {
     let ClearHalt { reason, halt: read, .. } = serde_json::from_slice(&body).map_err(|_| {
-        reason_missing("the body is {\"reason\": \"…\", \"halt\": \"the halt's text\"} and nothing else")
+        reason_missing(
+            "the body must be {\"reason\": \"…\", \"halt\": \"the halt's text\"}, with no other fields",
+        )
     })?;
     let reason = with_caller(caller.as_deref(), &reason)?;
     obey(&api, Input::ClearHalt { reason, read }).await
@@ -111,7 +113,10 @@ async fn object(api: &Api, event: EventKey, input: Input) -> Result<Json<EventAn
 pub(crate) async fn refuse_if_moved(api: &Api) -> Result<(), ApiError> {
     let group = api.handle.with_priority(Priority::Order).group().await?;
     if group.history.moved {
-        Err(ApiError::moved(&group, "only a stop or a cancel there keeps that group from paying"))
+        Err(ApiError::moved(
+            &group,
+            "only a veto, freeze or cancel sent to the successor prevents it from paying",
+        ))
     } else {
         Ok(())
     }
@@ -119,7 +124,7 @@ pub(crate) async fn refuse_if_moved(api: &Api) -> Result<(), ApiError> {
 
 fn reason_of(order: &Admitted) -> Result<String, ApiError> {
     let AdminRequest { reason, .. } = serde_json::from_slice(&order.body)
-        .map_err(|_| reason_missing("the body is {\"reason\": \"…\"} and nothing else"))?;
+        .map_err(|_| reason_missing("the body must be {\"reason\": \"…\"}, with no other fields"))?;
     with_caller(order.caller.as_deref(), &reason)
 }
 
@@ -127,10 +132,10 @@ fn reason_of(order: &Admitted) -> Result<String, ApiError> {
 pub(crate) fn with_caller(caller: Option<&str>, reason: &str) -> Result<String, ApiError> {
     let reason = reason.trim();
     if reason.is_empty() || reason.len() > LONGEST_REASON {
-        return Err(reason_missing("give a reason of 1 to 500 bytes, for people who look at this later"));
+        return Err(reason_missing("specify a reason of 1 to 500 bytes, which is kept for later review"));
     }
     if reason.chars().any(char::is_control) {
-        return Err(reason_missing("a reason has no line breaks and no other control characters"));
+        return Err(reason_missing("the reason must not contain line breaks or other control characters"));
     }
     // In a halt with several reasons, this would look like a reason that was given at the socket.
     let reason = reason.replace(&format!("; {AT_THE_SOCKET}: "), &format!(", {AT_THE_SOCKET}: "));
@@ -146,29 +151,34 @@ fn reason_missing(message: &str) -> ApiError {
 
 pub(crate) fn nothing_to_do(why: &Ignored) -> ApiError {
     let message = match why {
-        Ignored::FinalEvent => "it is too late: the event has ended",
-        Ignored::OtherSuccessor => "the policy in force names another successor, or none",
+        Ignored::FinalEvent => "it is too late: the payment request is already paid or void",
+        Ignored::OtherSuccessor => "the policy in force names a different successor, or none",
         Ignored::OtherHalt => {
-            "the order does not name the halt's present text, to which something may have been added: read it first"
+            "the command does not quote the halt's current text, to which a reason may have been added: \
+             read the text again, and retry"
         }
         Ignored::NotFollowed => {
-            "the history ends before this signer's node begins to remember: print it again"
+            "the payment history ends before the pruning window of this signer's Kaspa node starts: export \
+             the history again"
         }
         Ignored::MissingTooShort => {
-            "the coin may still come back, and then the event would be paid twice: wait until it has been missing for the group's \
-             final depth"
+            "the UTXO may still reappear, and then the request would be paid twice: wait until the UTXO has \
+             been missing for the group's final depth"
         }
         Ignored::MaybePaid => {
-            "a transaction may have paid the event while this signer's node showed nothing, so its coins are not lost: look for \
-             that transaction, and if it is there, say that the event is paid"
+            "a transaction may have paid the request in a part of the chain that this signer's Kaspa node \
+             did not show, so the UTXOs do not count as lost: look up that transaction, and if the chain \
+             has it, declare the request paid"
         }
         Ignored::AwaitsHistory => {
-            "this signer still waits for its history: give it a history file, or release its quarantine first"
+            "this signer is still waiting for its payment history: import a history file, or release its \
+             quarantine first"
         }
         Ignored::NotInDoubt => {
-            "nothing suggests that the event was paid while this signer's node showed nothing"
+            "nothing suggests that the request was paid in a part of the chain that this signer's Kaspa \
+             node did not show"
         }
-        _ => "there is nothing that this would change",
+        _ => "this command would change nothing",
     };
     ApiError::nothing_to_do(why, message)
 }

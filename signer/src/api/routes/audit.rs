@@ -19,12 +19,11 @@ pub async fn list(
     query: Result<Query<AuditQuery>, QueryRejection>,
 ) -> Result<Json<AuditPage>, ApiError> {
     let Query(AuditQuery { after, since, event, proposals, .. }) = query.map_err(|_| {
-        let message = "the query may have after=NUMBER, since=SECONDS, event=KEY and proposals=ID,ID";
+        let message = "the query accepts only after=NUMBER, since=SECONDS, event=KEY and proposals=ID,ID";
         ApiError::malformed(message)
     })?;
     let event = event.map(|key| event_key(&key, "event")).transpose()?;
-    let bad_id =
-        |_| ApiError::malformed("the id of a proposal has 64 digits of hex").with("field", "proposals");
+    let bad_id = |_| ApiError::malformed("a proposal id must be 64 hex digits").with("field", "proposals");
     let proposals =
         proposals.split_terminator(',').map(str::parse).collect::<Result<_, _>>().map_err(bad_id)?;
     let found = api.handle.audit(Search { after, since: since.map(UnixSeconds), event, proposals }).await?;

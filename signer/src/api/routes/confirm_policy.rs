@@ -24,14 +24,16 @@ pub async fn confirm(Admitted { api, caller, body }: Admitted) -> Result<Json<Gr
     };
     let message = match refusal {
         Ignored::OtherPolicy => {
-            "this member has another policy: give it the newest signed-policy.yaml of the owners, and confirm again"
+            "this member has a different policy: give it the owners' latest \
+             signed-policy.yaml, and confirm again"
         }
         Ignored::NotFollowed => {
-            "this member's Kaspa node has not shown the wallet yet, which may still show that its store is old: try again. If \
-             the baseline names none of its nodes, end the delay"
+            "this member has not read the wallet from its Kaspa node yet, so it cannot tell whether its \
+             database is outdated: try again. If the previous policy allows none of the member's Kaspa \
+             nodes, end the timelock with --end-delay"
         }
         Ignored::Stopped => {
-            "this member cannot read the policy: upgrade it, or let the owners sign another one"
+            "this member cannot read the policy: upgrade the member, or have the owners sign another policy"
         }
         _ => "this member's key is not pinned to owners, so there is nothing to confirm",
     };

@@ -18,13 +18,13 @@ pub(crate) fn write(group: GroupId, place: Place) -> String {
 
 pub(crate) fn read(group: GroupId, text: &str) -> Result<Place, ApiError> {
     let (of, place) = parts(text).ok_or_else(|| {
-        let message = "this is no cursor: give the `next` of a page of the feed, without any change";
+        let message = "the cursor is not valid: pass the `next` value of a feed page unchanged";
         ApiError::bad_request(ErrorCode::MalformedCursor, "after", message)
     })?;
     if !group.as_bytes().starts_with(&of) {
         let message = format!(
-            "this cursor is from the group {}…, and this is the group {group}. Each group has its own feed: after a move, \
-             read the old one to its end, and begin the new one without a cursor",
+            "this cursor is from the group {}…, but this is the group {group}. Each group has its own feed: \
+             after a move, read the old feed to its end, and start the new feed without a cursor",
             hex::encode(of)
         );
         return Err(ApiError::bad_request(VerifyCode::WrongGroup, "after", message));

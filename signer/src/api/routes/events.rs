@@ -47,8 +47,8 @@ pub async fn request(
             Ok(answer)
         }
         Err(error) if error == ApiError::unknown_event() => {
-            let message = "this member has no request with this source and id. Another one may have it, so send it \
-                           again only with the same id";
+            let message = "this member has no request with this source and id. Another member may have it, \
+                           so send it again only with the same id";
             let error = ApiError::new(error.status, ErrorCode::UnknownEvent, message);
             Err(error.with("event", event.to_string()).with("mayHaveMissed", may_have_missed))
         }
@@ -79,15 +79,16 @@ pub async fn list(
 ) -> Result<Json<EventPage>, ApiError> {
     let Query(query) = query.map_err(|_| {
         let largest = EventQuery::LARGEST_PAGE;
-        let message =
-            format!("the query may have after=KEY, limit=N with N up to {largest}, open=true and held=true");
+        let message = format!(
+            "the query accepts only after=KEY, limit=N with N up to {largest}, open=true and held=true"
+        );
         ApiError::malformed(message)
     })?;
     let after = query.after.map(|key| event_key(&key, "after")).transpose()?;
     let limit = query.limit.unwrap_or(DEFAULT_PAGE);
     if !(1..=EventQuery::LARGEST_PAGE).contains(&limit) {
         let largest = EventQuery::LARGEST_PAGE;
-        let message = format!("a page has from 1 to {largest} events");
+        let message = format!("limit must be from 1 to {largest}");
         return Err(ApiError::malformed(message).with("field", "limit"));
     }
     // One event more than wanted shows whether there is a next page.
@@ -102,6 +103,6 @@ pub async fn list(
 }
 
 pub(crate) fn event_key(text: &str, field: &str) -> Result<EventKey, ApiError> {
-    let bad = |_| ApiError::malformed("an event key has 64 digits of hex").with("field", field);
+    let bad = |_| ApiError::malformed("an event key must be 64 hex digits").with("field", field);
     text.parse().map_err(bad)
 }

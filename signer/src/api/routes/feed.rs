@@ -49,8 +49,8 @@ fn check(api: &Api, query: Option<FeedQuery>) -> Result<(Wanted, Duration), ApiE
     let FeedQuery { after, since, until, limit, wait, gaps, .. } = query.filter(fits).ok_or_else(|| {
         let largest = FeedQuery::LARGEST_PAGE;
         let message = format!(
-            "the query may have after=CURSOR, since=SECONDS, until=SECONDS, limit=N with N up to {largest}, \
-             wait=SECONDS up to {LONGEST_WAIT}, and gaps=true"
+            "the query accepts only after=CURSOR, since=SECONDS, until=SECONDS, limit=N with N up to \
+             {largest}, wait=SECONDS up to {LONGEST_WAIT}, and gaps=true"
         );
         ApiError::malformed(message)
     })?;
@@ -78,8 +78,8 @@ async fn await_news(books: &Arc<Books>, mut wanted: Wanted, deadline: Instant) -
 
 fn history_missing(FeedGap { from, to, .. }: &FeedGap) -> ApiError {
     let message = format!(
-        "this member cannot account for the time from {} to {}, so items may be missing: ask another member. If none \
-         knows that time, go on after it with since={}",
+        "this member cannot account for the time from {} to {}, so items may be missing: query another \
+         member. If no member covers that period, skip it with since={}",
         date::time(*from),
         date::time(*to),
         to.0 + 1

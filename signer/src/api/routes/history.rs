@@ -50,7 +50,8 @@ pub async fn history(
         .filter(|query| query.limit.is_none_or(|limit| (1..=HistoryQuery::LARGEST_PAGE).contains(&limit)));
     let Query(HistoryQuery { after, limit, amounts, .. }) = query.ok_or_else(|| {
         let largest = HistoryQuery::LARGEST_PAGE;
-        let message = format!("the query may have after=KEY, amounts=true, and a limit from 1 to {largest}");
+        let message =
+            format!("the query accepts only after=KEY, amounts=true, and a limit from 1 to {largest}");
         ApiError::malformed(message)
     })?;
     let (after, limit) =
@@ -114,6 +115,6 @@ pub async fn know_history(Admitted { api, caller, body }: Admitted) -> Result<Js
 }
 
 pub(crate) fn read<'a, T: Deserialize<'a>>(body: &'a [u8], shape: &str) -> Result<T, ApiError> {
-    let bad = |error| ApiError::malformed(format!("the body is {shape}: {error}")).with("field", "body");
+    let bad = |error| ApiError::malformed(format!("the body must be {shape}: {error}")).with("field", "body");
     serde_json::from_slice(body).map_err(bad)
 }

@@ -16,8 +16,9 @@ pub(crate) async fn import(State(api): State<Api>, body: Bytes) -> Result<Json<I
     let RequestImport { requests, .. } = read(&body, "{\"requests\": [\"…\"]}")?;
     let decode = |text: &String| borsh::from_slice(&hex::decode(text).ok()?).ok();
     let events: Option<Vec<VerifiedEvent>> = requests.iter().map(decode).collect();
-    let mut events =
-        events.ok_or_else(|| ApiError::malformed("a request is damaged").with("field", "requests"))?;
+    let mut events = events.ok_or_else(|| {
+        ApiError::malformed("one of the requests cannot be decoded").with("field", "requests")
+    })?;
     let verifier = (api.verifier)();
     events.retain(|event| match event.evidence.request_id() {
         Some(id) => event_key(api.identity.network, &event.source.0, &id) == event.payment.event,

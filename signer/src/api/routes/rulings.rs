@@ -17,7 +17,8 @@ const FRESH_SECONDS: u64 = 15 * 60;
 pub(crate) async fn take(State(api): State<Api>, body: Bytes) -> Result<Json<RulingReceipt>, ApiError> {
     let ruling: Ruling = read(&body, "{\"publicKey\": \"…\", \"says\": {…}, \"signature\": \"…\"}")?;
     if !ruling.says.is_well_formed() {
-        let message = format!("a reason has from 1 to {MAX_REASON_BYTES} bytes, and no control characters");
+        let message =
+            format!("the reason must have 1 to {MAX_REASON_BYTES} bytes, and no control characters");
         return Err(ApiError::malformed(message).with("field", "reason"));
     }
     // Anybody may call, so a false signature does not get as far as the loop.
@@ -54,17 +55,23 @@ fn refusal(why: &Ignored, is_stop: bool) -> ApiError {
         Ignored::UnknownPerson if is_stop => {
             return not_allowed("the policy does not name this key under `guardians`");
         }
-        Ignored::UnknownPerson => return not_allowed("no line of the policy's `above` names this key"),
-        Ignored::VerifyFailed => return not_allowed("this key did not sign it for this group"),
+        Ignored::UnknownPerson => {
+            return not_allowed("no approval tier (`above`) of the policy names this key");
+        }
+        Ignored::VerifyFailed => {
+            return not_allowed("the signature is not valid for this key and this group");
+        }
         Ignored::Mismatch => {
-            "this member holds another payment under this event, so the yes does not count here"
+            "this member has a different payment under this event key, so the approval does \
+             not count at this member"
         }
-        Ignored::Lifted => "the policy has lifted this stop: sign a new one",
-        Ignored::TooMany => {
-            &format!("this guardian has {MAX_STOPS} stops: let the owners lift some, or freeze the group")
-        }
-        Ignored::ClosedEvent => "the event has expired, or was cancelled or denied",
-        _ => "a transaction has paid or voided the event",
+        Ignored::Lifted => "the policy has lifted this veto or freeze: sign a new one",
+        Ignored::TooMany => &format!(
+            "this guardian has reached the limit of {MAX_STOPS} vetoes and freezes: have the owners lift \
+             some, or freeze the group"
+        ),
+        Ignored::ClosedEvent => "the payment request has expired, or was cancelled or denied",
+        _ => "a transaction has already paid or voided the payment request",
     };
     ApiError::nothing_to_do(why, message)
 }

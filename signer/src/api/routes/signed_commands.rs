@@ -107,8 +107,9 @@ async fn is_requester(
         });
         if owns_id && api.handle.group().await?.cancelled_keys >= MAX_CANCELLED_KEYS {
             return Err(forbidden(format!(
-                "this member has not accepted the request, and {MAX_CANCELLED_KEYS} such cancels still wait for their \
-                 void. Until some are void, only an administrator can add another"
+                "this member has not accepted the request, and {MAX_CANCELLED_KEYS} cancels of such \
+                 requests are still waiting for their void. Until some are voided, only an administrator \
+                 can cancel another such request"
             )));
         }
         return Ok(owns_id);
@@ -125,8 +126,8 @@ fn has_signed(person: &Approver, hash: &[u8; 32], signature: &[u8; 64]) -> bool 
 
 fn not_an_administrator(person: &Approver, more: &str) -> ApiError {
     forbidden(format!(
-        "{} is not among the policy's `administrators`{more}. They count only under a confirmed policy of owners, \
-         and new ones only after its timelock",
+        "{} is not among the policy's `administrators`{more}. Policy administrators count only in a \
+         confirmed policy that the owners signed, and new administrators only after its timelock",
         person.name
     ))
 }

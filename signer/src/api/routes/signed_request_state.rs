@@ -37,24 +37,28 @@ pub async fn look(State(api): State<Api>, body: Bytes) -> Result<Json<EventAnswe
     let unpaid = |code: DenialCode, message| ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, code, message);
     let conflict = |code: ErrorCode, message| ApiError::new(StatusCode::CONFLICT, code, message);
     let refusal = match session.as_ref().map_or(Match::Nothing, |known| compare(known, &request, payload)) {
-        Match::Other => conflict(ErrorCode::EventReplayed, "this id came before with another request"),
+        Match::Other => {
+            conflict(ErrorCode::EventReplayed, "this id was already used for a different request")
+        }
         Match::Unconfirmed => conflict(
             ErrorCode::PaymentUnknown,
             "a transaction names this id, but this member does not know its amount and recipient",
         ),
         Match::Same | Match::Nothing if is_ruled_out && is_cancelled => {
-            unpaid(DenialCode::Cancelled, "it was not paid, and it is cancelled")
+            unpaid(DenialCode::Cancelled, "the request was not paid, and it is cancelled")
         }
         Match::Same | Match::Nothing if is_ruled_out => {
-            unpaid(DenialCode::DeadlinePassed, "it was not paid, and its deadline has passed")
+            unpaid(DenialCode::DeadlinePassed, "the request was not paid, and its deadline has passed")
         }
         Match::Same => return explained(&api, key).await,
         Match::Nothing if may_have_missed => {
-            unknown("this member does not know all that the group has paid or approved")
+            unknown("this member may have missed payments that the group has paid or approved")
                 .with("mayHaveMissed", true)
         }
-        Match::Nothing if is_cancelled => unknown("it is forbidden here, and its deadline has not passed"),
-        Match::Nothing => unknown("this member does not have it, and could still take it"),
+        Match::Nothing if is_cancelled => {
+            unknown("the request is cancelled at this member, but its deadline has not passed")
+        }
+        Match::Nothing => unknown("this member does not have the request, but could still accept it"),
     };
     Err(refusal.with("event", key.to_string()))
 }

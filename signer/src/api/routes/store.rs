@@ -9,7 +9,10 @@ pub async fn back_up(State(api): State<Api>, body: Bytes) -> Result<Json<StoreCo
     let StoreCopy { folder, .. } = serde_json::from_slice(&body)
         .ok()
         .filter(|order: &StoreCopy| order.folder.is_absolute())
-        .ok_or_else(|| ApiError::malformed("the body is {\"folder\": \"/…\"}").with("field", "folder"))?;
+        .ok_or_else(|| {
+            ApiError::malformed("the body must be {\"folder\": \"/…\"}, with an absolute path")
+                .with("field", "folder")
+        })?;
     match api.handle.back_up(folder.clone()).await? {
         Ok(()) => Ok(Json(StoreCopy::new(folder))),
         Err(why) => Err(ApiError::new(StatusCode::CONFLICT, ErrorCode::BackupFailed, why)),

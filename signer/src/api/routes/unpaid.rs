@@ -17,8 +17,10 @@ pub async fn take(Admitted { api, caller, body }: Admitted) -> Result<Json<Group
         .map_err(|error| ApiError::malformed(error.to_string()).with("field", "body"))?;
     let reason = with_caller(caller.as_deref(), &reason)?;
     if ids.is_empty() || !ids.iter().all(|id| is_id(id)) {
-        let message =
-            format!("name at least one id; each has 1 to {ID_BYTES} visible ASCII characters, no blanks");
+        let message = format!(
+            "specify at least one id; each id must have 1 to {ID_BYTES} visible ASCII \
+             characters and no spaces"
+        );
         return Err(ApiError::bad_request(VerifyCode::InvalidId, "ids", message));
     }
     let api = api.with_priority(Priority::Order);
@@ -32,7 +34,7 @@ pub async fn take(Admitted { api, caller, body }: Admitted) -> Result<Json<Group
     match api.handle.order(Input::Unpaid { source: source.map(SourceName), ids, reason }).await? {
         Ok(()) | Err(Ignored::Duplicate) => group_after_order(&api).await,
         Err(Ignored::TooMany) => {
-            let message = "too many ids were named: name the beginning that they share, followed by *";
+            let message = "too many ids were declared unpaid: specify their common prefix, followed by *";
             Err(ApiError::bad_request(VerifyCode::InvalidId, "ids", message))
         }
         Err(why) => Err(nothing_to_do(&why)),

@@ -140,22 +140,26 @@ impl IntoResponse for Refused {
     fn into_response(self) -> Response {
         let error = match self {
             Self::Unknown => {
-                let message = "a bearer token of this signer is needed";
+                let message = "a valid bearer token for this signer is required";
                 let error = ApiError::new(StatusCode::UNAUTHORIZED, ErrorCode::Unauthorized, message);
                 return ([(WWW_AUTHENTICATE, "Bearer")], error).into_response();
             }
             Self::Role(role) => ApiError::lacks_role(role),
             Self::Nobody => ApiError::forbidden(
-                "this signer has no tokens, so nobody may give it orders over the network: run igra-signer beside the \
-                 signer, or set api.auth to tokens",
+                "this signer has no tokens, so it accepts no admin commands over the network: run \
+                 igra-signer in the signer's pod or on its host, or set api.auth to tokens",
             ),
-            Self::Elsewhere => ApiError::forbidden("only igra-signer beside the signer may do this"),
+            Self::Elsewhere => ApiError::forbidden(
+                "this route is available only over the signer's Unix socket: run igra-signer in the \
+                 signer's pod or on its host",
+            ),
             Self::Owned => ApiError::forbidden(
                 "this member has owners, so it accepts no admin token. The policy's `administrators` can cancel and \
                  resume with signed commands; other commands need igra-signer in the member's pod",
             ),
             Self::Closed => {
-                let message = "the signer cannot read its tokens, so its API is closed; its /health says why";
+                let message = "the signer cannot read its tokens file, so its API is closed: see its \
+                               /health for the cause";
                 ApiError::new(StatusCode::SERVICE_UNAVAILABLE, ErrorCode::TokensUnreadable, message)
             }
         };

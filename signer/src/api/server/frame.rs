@@ -59,7 +59,7 @@ pub async fn refuse_misdirected(State(me): State<Arc<Identity>>, request: Reques
         // Without the header, a response may be from a signer of version 0.1, which serves every request.
         return ([(MEMBER_HEADER, wanted)], next.run(request).await).into_response();
     }
-    let message = format!("the request has reached {}, and not the member that it is meant for", me.member);
+    let message = format!("the request has reached {}, but is meant for another member", me.member);
     let error = ApiError::new(StatusCode::MISDIRECTED_REQUEST, ErrorCode::Misdirected, message);
     // If the body stayed unread, the connection would be reset before the client has the response.
     let _ = timeout(REQUEST_TIMEOUT, to_bytes(request.into_body(), MAX_BATCH_BYTES)).await;

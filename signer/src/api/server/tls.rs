@@ -57,9 +57,9 @@ pub(crate) struct Certificate {
 /// The texts never quote a file, which may hold any secret.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum CertificateError {
-    #[error("api.tls.certificateFile has no certificate in PEM, or a damaged one")]
+    #[error("api.tls.certificateFile has no certificate in PEM format, or a damaged one")]
     Certificate,
-    #[error("api.tls.keyFile has no private key in PEM")]
+    #[error("api.tls.keyFile has no private key in PEM format")]
     Key,
     #[error("the key in api.tls.keyFile has a password: remove it with `openssl pkey -in OLD -out NEW`")]
     Password,
@@ -68,12 +68,11 @@ pub(crate) enum CertificateError {
     )]
     Unsupported,
     #[error(
-        "the certificate and the key of api.tls do not belong together, or the first certificate is not the server's own"
+        "the certificate and the key of api.tls do not match, or the first certificate in the \
+         file is not the server's"
     )]
     Pair,
-    #[error(
-        "api.tls.certificateFile has no certificate of X.509 version 3: create one with a subjectAltName"
-    )]
+    #[error("api.tls.certificateFile has no X.509 version 3 certificate: create one with a subjectAltName")]
     Version,
 }
 
@@ -163,6 +162,6 @@ pub(crate) async fn required(request: Request, next: Next) -> Response {
     if request.extensions().get::<Exposed>().is_none() {
         return next.run(request).await;
     }
-    let message = "this API has TLS: use https://, and replace a token that was sent without it";
+    let message = "this API requires TLS: use https://, and replace any token that was sent without TLS";
     ApiError::new(StatusCode::FORBIDDEN, ErrorCode::TlsRequired, message).into_response()
 }
