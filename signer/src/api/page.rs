@@ -89,20 +89,22 @@ async fn deposits(api: &Api) -> Vec<Deposit> {
 }
 
 fn unavailable(error: NoAnswer) -> Response {
-    let text = format!("The signer cannot answer now: {error}.");
-    answer(StatusCode::SERVICE_UNAVAILABLE, &notice("No answer", &text))
+    let text = format!("The signer is temporarily unavailable: {error}.");
+    answer(StatusCode::SERVICE_UNAVAILABLE, &notice("Signer unavailable", &text))
 }
 
 fn refusal(refused: &Refused) -> Response {
     if matches!(refused, Refused::Closed) {
-        let text = "The signer cannot read its tokens, so nobody may see this page. Its health says why.";
-        return answer(StatusCode::SERVICE_UNAVAILABLE, &notice("Closed", text));
+        let text = "The signer cannot read its tokens file, so nobody can log in. See /health on its admin \
+                    port for the cause.";
+        return answer(StatusCode::SERVICE_UNAVAILABLE, &notice("Login unavailable", text));
     }
     // A browser sends the same password again until it is asked for another one.
     let asks =
         (WWW_AUTHENTICATE, r#"Basic realm="Igra: any name, and a token as the password", charset="UTF-8""#);
-    let text = "This page needs a token with the role read: type any name, and the token as the password.";
-    ([asks], answer(StatusCode::UNAUTHORIZED, &notice("Who are you?", text))).into_response()
+    let text =
+        "This page needs a token with the role read. Enter any user name, and the token as the password.";
+    ([asks], answer(StatusCode::UNAUTHORIZED, &notice("Login required", text))).into_response()
 }
 
 /// A page's content, and what the browser's tab shows.
@@ -141,7 +143,7 @@ fn page(
             }
         }
         footer #foot data-part {
-            p { "As " (identity.member) " sees it, " (words::exact(now)) ". Igra " (identity.version) " on " (identity.network.as_str()) "." }
+            p { "As seen by " (identity.member) " at " (words::exact(now)) ". Igra " (identity.version) " on " (identity.network.as_str()) "." }
         }
     };
     let title = format!("{} · {} KAS", standing.level.title(), words::grouped(group.balance));

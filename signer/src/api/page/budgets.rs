@@ -32,9 +32,9 @@ impl Budgets {
         html! {
             @if !fullest.is_empty() {
                 section aria-labelledby="budgets" {
-                    h2 #budgets { "Budgets" }
+                    h2 #budgets { "Spending limits" }
                     ul.budgets { @for budget in fullest.iter().take(MOST) { li { (self.bar(budget, now)) } } }
-                    @if fullest.len() > MOST { p.soft { "and " (fullest.len() - MOST) " with more room" } }
+                    @if fullest.len() > MOST { p.soft { "and " (fullest.len() - MOST) " more with lower usage" } }
                 }
             }
         }
@@ -44,10 +44,10 @@ impl Budgets {
         let (percent, name) = (percent(budget), self.names.get(budget.rule).map_or("", String::as_str));
         html! {
             p { bdi { (name) } " " span.soft { (whose(budget)) ", " (window(budget.window)) } }
-            progress.full[percent >= NEARLY] max="100" value=(percent) aria-label={ "Used of " (name) } {}
+            progress.full[percent >= NEARLY] max="100" value=(percent) aria-label={ "Usage of " (name) } {}
             p.soft {
                 (words::kas(budget.used)) " of " (words::kas(budget.limit)) " used"
-                @if let Some(at) = budget.frees_at { ", some of it is free again " (words::relative(at, now)) }
+                @if let Some(at) = budget.frees_at { ", partly available again " (words::relative(at, now)) }
             }
         }
     }

@@ -11,19 +11,25 @@ const IN_STEP: u64 = 200;
 /// What is wrong with a member: as a label, and as the rest of a sentence after its name.
 pub(super) fn describe(trouble: Trouble) -> (&'static str, &'static str) {
     match trouble {
-        Trouble::Away => ("Away", "cannot be reached"),
+        Trouble::Away => ("Unreachable", "cannot be reached"),
         Trouble::Halted => ("Halted", "is halted"),
-        Trouble::AwaitsPolicy => ("Waits for its policy", "cannot rely on the policy of its owners"),
-        Trouble::Quarantined => ("In quarantine", "is in quarantine"),
-        Trouble::AwaitsPredecessor => ("Waits for coins", "waits for the coins of the group's predecessor"),
-        Trouble::OtherConfiguration => ("Other configuration", "has another configuration of the group"),
-        Trouble::NodeDown => ("Waits for its node", "has no synced Kaspa node"),
-        Trouble::DiskNearlyFull => ("Disk nearly full", "has a disk that is nearly full"),
-        Trouble::Starting => ("Starting", "has started, and waits for the other members or for its node"),
-        Trouble::LacksHistory => {
-            ("Lacks its history", "does not know what the group has paid, and holds every request")
+        Trouble::AwaitsPolicy => {
+            ("Waiting for policy", "has a signed policy that is unconfirmed or unreadable")
         }
-        Trouble::Other => ("Cannot sign", "says that it cannot sign now"),
+        Trouble::Quarantined => ("In quarantine", "is in quarantine"),
+        Trouble::AwaitsPredecessor => {
+            ("Waiting for funds", "is waiting for the funds of the group's predecessor")
+        }
+        Trouble::OtherConfiguration => ("Configuration differs", "has a different group configuration"),
+        Trouble::NodeDown => ("Waiting for Kaspa node", "has no synced Kaspa node"),
+        Trouble::DiskNearlyFull => ("Disk nearly full", "has a disk that is nearly full"),
+        Trouble::Starting => {
+            ("Starting", "has started, and is waiting for the other members or for its Kaspa node")
+        }
+        Trouble::LacksHistory => {
+            ("Payment history missing", "lacks the group's payment history, and holds every request")
+        }
+        Trouble::Other => ("Cannot sign", "reports that it cannot sign now"),
     }
 }
 
@@ -49,12 +55,12 @@ fn row(member: &MemberView, group: &GroupView, now: UnixSeconds) -> Markup {
             td {
                 @match group.trouble_of(member).map(describe) {
                     Some((label, _)) => strong.bad { (label) },
-                    None => span.well { "Takes part" },
+                    None => span.well { "Can sign" },
                 }
                 small {
                     @if member.index == group.me { "this signer" }
-                    @else if let Some(heard) = member.last_heard { "heard " (words::relative(heard, now)) }
-                    @else { "not heard since this signer started" }
+                    @else if let Some(heard) = member.last_heard { "last seen " (words::relative(heard, now)) }
+                    @else { "not seen since this signer started" }
                 }
             }
             td { (node(member)) }
@@ -63,7 +69,7 @@ fn row(member: &MemberView, group: &GroupView, now: UnixSeconds) -> Markup {
 }
 
 fn node(member: &MemberView) -> Markup {
-    let Some(health) = &member.health else { return html! { span.soft { "not known" } } };
+    let Some(health) = &member.health else { return html! { span.soft { "unknown" } } };
     html! {
         @if !health.node_synced { strong.bad { "Not synced" } } @else { "Synced" }
         @if health.node_behind > IN_STEP { small { (words::thousands(&health.node_behind.to_string())) " blocks behind" } }

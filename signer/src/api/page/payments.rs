@@ -68,7 +68,7 @@ impl<'a> Payments<'a> {
                 section aria-labelledby="waiting" {
                     h2 #waiting { "Waiting" }
                     table.payments {
-                        thead { tr { th scope="col" { "Payment" } th scope="col" { "Why it waits" } } }
+                        thead { tr { th scope="col" { "Payment" } th scope="col" { "Reason" } } }
                         tbody {
                             @for (view, explanation) in self.stuck.iter().take(MOST) {
                                 tr {
@@ -77,7 +77,7 @@ impl<'a> Payments<'a> {
                                         p { (words::prose(&explanation.text)) }
                                         (answers(view))
                                         @if let Some(seen) = view.first_seen {
-                                            small { "asked for " (words::relative(seen, self.now)) }
+                                            small { "requested " (words::relative(seen, self.now)) }
                                         }
                                     }
                                 }
@@ -93,12 +93,12 @@ impl<'a> Payments<'a> {
     pub(super) fn under_way(&self) -> Markup {
         html! {
             section aria-labelledby="under-way" {
-                h2 #under-way { "Under way" }
+                h2 #under-way { "In progress" }
                 @if self.moving.is_empty() {
-                    p.soft { "No payment is under way." }
+                    p.soft { "No payment is in progress." }
                 } @else {
                     table.payments {
-                        thead { tr { th scope="col" { "Payment" } th scope="col" { "Where it stands" } } }
+                        thead { tr { th scope="col" { "Payment" } th scope="col" { "State" } } }
                         tbody {
                             @for view in self.moving.iter().take(MOST) {
                                 tr { (payment(view)) td { (self.stands(view)) } }
@@ -114,16 +114,16 @@ impl<'a> Payments<'a> {
     fn stands(&self, view: &SessionView) -> Markup {
         let text = match view.state {
             SessionState::Verified | SessionState::Held | SessionState::Denied | SessionState::Expired => {
-                "Members check it"
+                "Being checked by the members"
             }
-            SessionState::Approved => "Approved here",
-            SessionState::Signed => "Signed here",
+            SessionState::Approved => "Approved by this member",
+            SessionState::Signed => "Signed by this member",
             SessionState::Assembled => "Signed by enough members",
-            SessionState::Submitted => "With the Kaspa network",
-            SessionState::Accepted => "In the chain",
+            SessionState::Submitted => "Submitted to the Kaspa network",
+            SessionState::Accepted => "Accepted by the chain",
             SessionState::Settled => "Settled",
-            SessionState::Paid => "Paid for good",
-            SessionState::Void => "Can never be paid",
+            SessionState::Paid => "Paid and final",
+            SessionState::Void => "Void: can never be paid",
         };
         html! {
             p { (text) }
@@ -143,7 +143,7 @@ impl<'a> Payments<'a> {
         let given = |index| match (view.partials.contains(&index), view.approvals.contains(&index)) {
             (true, _) => ("signed", "has signed"),
             (false, true) => ("approved", "has approved"),
-            (false, false) => ("open", "has not answered"),
+            (false, false) => ("open", "has not responded"),
         };
         html! {
             ul.hands {
@@ -169,7 +169,7 @@ pub(super) fn ended(ended: &[(UnixSeconds, SessionView)], now: UnixSeconds) -> M
                             tr {
                                 (payment(view))
                                 td {
-                                    @if view.state == SessionState::Void { p { "Can never be paid" } }
+                                    @if view.state == SessionState::Void { p { "Void: can never be paid" } }
                                     @if let Some(transaction) = view.transaction { (words::id(&transaction.to_string())) }
                                     small { "final " (words::relative(*at, now)) }
                                 }
@@ -245,7 +245,7 @@ fn answers(view: &SessionView) -> Markup {
     html! {
         @for line in view.above.iter().filter(|line| line.approvals > 0) {
             ul.hands {
-                @for (names, class, text) in [(&line.answered, "signed", "has said yes"), (&line.unanswered, "open", "has not answered")] {
+                @for (names, class, text) in [(&line.answered, "signed", "has approved"), (&line.unanswered, "open", "has not responded")] {
                     @for name in names { li class=(class) title=(text) { (visible(name)) span.spoken { " " (text) } } }
                 }
             }
@@ -276,9 +276,9 @@ pub(super) fn refused(
     let me = group.members.iter().find(|member| member.index == group.me);
     html! {
         section aria-labelledby="refused" {
-            h2 #refused { "Recently refused" }
+            h2 #refused { "Recently denied" }
             @if rows.is_empty() {
-                p.soft { "Nothing was refused" @if let Some(me) = me { " by " (me.name) } "." }
+                p.soft { "No request was denied" @if let Some(me) = me { " by " (me.name) } "." }
             } @else {
                 ul.refused {
                     @for (at, why, view) in rows.iter().take(MAX_OVER) {
@@ -303,20 +303,21 @@ fn sentence(denial: &Denial, network: Network, recipient: Option<&str>) -> Marku
             DenialCode::SourceUnknown => { "The policy has no source " bdi { (actual) } "." },
             DenialCode::AmountZero => { "The amount is zero." },
             DenialCode::AmountUnpayable => { "No transaction can pay " (actual) "." },
-            DenialCode::AmountBelowMin => { (actual) " is less than " (allowed) ", the least that may be paid." },
-            DenialCode::AmountAboveMax => { (actual) " is more than " (allowed) ", the most that may be paid at once." },
+            DenialCode::AmountBelowMin => { (actual) " is less than " (allowed) ", the minimum amount of a payment." },
+            DenialCode::AmountAboveMax => { (actual) " is more than " (allowed) ", the maximum amount of a payment." },
             DenialCode::DestinationNotAllowed | DenialCode::DestinationDenied => {
                 "The policy does not allow the recipient "
                 (words::id(&recipient.map_or_else(|| address(&denial.actual, network), str::to_owned)))
             },
-            DenialCode::VolumeExceeded => { (actual) " is more than a budget of " (allowed) " allows." },
-            DenialCode::DeadlinePassed => { "Its deadline had passed." },
-            DenialCode::Cancelled => { "It was cancelled " bdi { (actual) } "." },
-            DenialCode::Unproven => { "It lacks signatures of approvers (" (actual) ")." },
-            DenialCode::HistoryMissing => { "It may have been paid in a part of the history that this member lacks, or by the group's successor." },
+            DenialCode::VolumeExceeded => { (actual) " is more than a spending limit of " (allowed) " allows." },
+            DenialCode::DeadlinePassed => { "The request's deadline had passed." },
+            DenialCode::Cancelled => { "The request was cancelled " bdi { (actual) } "." },
+            DenialCode::Unproven => { "The request lacks valid signatures of approvers (" (actual) ")." },
+            DenialCode::HistoryMissing => { "The request may have been paid in a part of the payment \
+                                             history that this member lacks, or by the group's successor." },
             DenialCode::IdOfOtherSource => { "The source " bdi { (actual) } " has used the same id." },
-            DenialCode::Disputed => { "It may have been paid while this member was away." },
-            code if code.only_holds() => { "It is held." },
+            DenialCode::Disputed => { "The request may have been paid while this member was offline." },
+            code if code.only_holds() => { "The request is held." },
             _ => { "The policy's rule " (denial.rule) " allows " (allowed) ", and not " bdi { (actual) } "." },
         }
     }

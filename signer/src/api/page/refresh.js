@@ -33,7 +33,7 @@ async function refresh() {
     answered = new Date();
     stale.hidden = true;
   } catch {
-    stale.textContent = `No answer from this signer since ${answered.toLocaleTimeString()}. What you see is from then.`;
+    stale.textContent = `No response from this signer since ${answered.toLocaleTimeString()}. This page shows the state at that time.`;
     stale.hidden = false;
   }
 }

@@ -28,7 +28,7 @@ impl Level {
     /// For the browser's tab.
     pub(super) fn title(self) -> &'static str {
         match self {
-            Self::Well => "Well",
+            Self::Well => "Healthy",
             Self::Attention => "Attention",
             Self::Down => "Cannot pay",
         }
@@ -58,25 +58,27 @@ impl Standing {
             group.members.iter().flat_map(|member| about_member(member, group)).collect();
         if let Some(successor) = group.successor.as_ref().filter(|successor| !successor.confirmed) {
             concerns.push(format!(
-                "The policy wants the coins to move to {}, but nobody has confirmed that address here.",
+                "The policy moves the funds to {}, but no administrator has confirmed that \
+                 address at this member.",
                 successor.address
             ));
         }
         concerns.extend(group.freezes().map(|stop| format!("{}.", visible(&stop.to_string()))));
         if let Some(until) = group.signed_policy.as_ref().and_then(|signed| signed.delayed_until) {
             concerns.push(format!(
-                "The owners have signed a new policy. What it loosens is held until {}.",
+                "The owners have signed a new policy. Payments that only the new policy \
+                 allows are held until {}.",
                 crate::date::time(until)
             ));
         }
         if payments.stuck_total > 0 {
-            let waits = if payments.stuck_total == 1 { "waits" } else { "wait" };
+            let waits = if payments.stuck_total == 1 { "is waiting" } else { "are waiting" };
             concerns.push(format!("{} {waits}.", words::count(payments.stuck_total, "payment")));
         }
         let full = budgets.nearly_used();
         if full > 0 {
             let is = if full == 1 { "is" } else { "are" };
-            concerns.push(format!("{} {is} nearly used.", words::count(full, "budget")));
+            concerns.push(format!("{} {is} nearly reached.", words::count(full, "spending limit")));
         }
         let pays = group.members_able() >= usize::from(group.quorum) && group.freezes().next().is_none();
         let level = match (pays, concerns.is_empty()) {
@@ -90,7 +92,7 @@ impl Standing {
     pub(super) fn headline(&self, group: &GroupView) -> Markup {
         let (able, members) = (group.members_able(), group.members.len());
         let headline = match self.level {
-            Level::Well => "All is well",
+            Level::Well => "The group is healthy",
             Level::Attention => "Something needs attention",
             Level::Down => "The group cannot pay now",
         };
@@ -99,7 +101,7 @@ impl Standing {
                 h1 { (headline) }
                 @if !self.concerns.is_empty() { ul { @for concern in &self.concerns { li { (concern) } } } }
                 p {
-                    (able) " of " (members) " members take part, " (group.quorum) " are needed."
+                    (able) " of " (members) " members can sign; the quorum is " (group.quorum) "."
                 }
             }
         }
@@ -114,9 +116,9 @@ pub(super) fn funds(group: &GroupView) -> Markup {
         section.funds aria-label="Funds" {
             p.balance { (whole) span { (fraction) " KAS" } }
             p.soft {
-                @if all && group.coins > 0 { "All of it can be spent now. " }
+                @if all && group.coins > 0 { "The whole balance can be spent now. " }
                 @else if group.coins > 0 { (words::kas(group.spendable)) " can be spent now. " }
-                @else { "Pay the group at this address: " }
+                @else { "Send funds to the group at this address: " }
             }
             p { (words::id(&group.address)) }
         }
@@ -134,11 +136,11 @@ fn about_member(member: &MemberView, group: &GroupView) -> Vec<String> {
         });
     }
     if member.policy.is_some_and(|policy| policy != group.policy) {
-        concerns.push(format!("{name} has another policy than this member."));
+        concerns.push(format!("{name} has a different policy from this member."));
     }
     if !member.equivocations.is_empty() {
         concerns.push(format!(
-            "{name} contradicted itself with two approvals, so its key or its program cannot be trusted."
+            "{name} contradicted itself with two approvals, so its key or its software cannot be trusted."
         ));
     }
     concerns

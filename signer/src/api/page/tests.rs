@@ -158,7 +158,7 @@ async fn a_browser_is_asked_for_a_token_and_sees_the_page_with_one_that_may_read
     for allowed in [typed(READ), format!("Bearer {READ}")] {
         let answer = served.get("/", &allowed).await;
         assert_eq!(answer.status, StatusCode::OK);
-        assert!(answer.text.contains("All is well"), "{}", answer.text);
+        assert!(answer.text.contains("The group is healthy"), "{}", answer.text);
     }
 }
 
@@ -202,7 +202,7 @@ async fn all_payments_that_wait_are_counted_and_a_stuck_one_comes_before_held_on
 
     let page = serve(trio, OPEN).await.page().await;
 
-    assert!(page.contains("71 payments wait.") && page.contains("and 51 more"), "{page}");
+    assert!(page.contains("71 payments are waiting.") && page.contains("and 51 more"), "{page}");
     let place = |memo: &str| page.find(memo).unwrap_or_else(|| panic!("{memo} is not in\n{page}"));
     assert!(place("Lunch") < place("Invoice"), "{page}");
 }

@@ -130,7 +130,7 @@ async fn the_page_updates_without_scrolling_and_says_when_the_signer_is_silent()
     drop(served);
     until(&browser, "!document.getElementById('stale').hidden").await;
     let told = browser.run("return document.getElementById('stale').innerText").await;
-    assert!(told.as_str().unwrap().starts_with("No answer from this signer since"), "{told}");
+    assert!(told.as_str().unwrap().starts_with("No response from this signer since"), "{told}");
 }
 
 #[tokio::test]
