@@ -48,7 +48,7 @@ pub(crate) struct Books {
 pub(crate) enum BooksError {
     #[error(transparent)]
     Store(#[from] StoreError),
-    #[error("a row of the books is damaged, or from a newer version")]
+    #[error("a row of the ledger is corrupt, or was written by a newer version")]
     Unreadable,
 }
 

@@ -19,7 +19,7 @@ use serde_json::{Map, Value};
 /// Without a beat for this long the loop counts as dead: a commit and a full queue take far less.
 pub const DEAD_AFTER: Duration = Duration::from_secs(20);
 
-const STARTING: &str = "the signer is still reading its store";
+const STARTING: &str = "the signer is still loading its database";
 
 /// The loop beats; `/health/live` listens.
 #[derive(Clone, Debug)]

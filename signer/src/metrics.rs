@@ -129,7 +129,8 @@ impl Metrics {
     pub fn new() -> Self {
         let registry = Registry::new();
         let r = &registry;
-        let build_info = gauges(r, "build_info", "1, with the version as label.", &["version"]);
+        let build_info =
+            gauges(r, "build_info", "Always 1, with the signer's version as a label.", &["version"]);
         build_info.with_label_values(&[env!("CARGO_PKG_VERSION")]).set(1);
         let metrics = Self {
             proposals: counter(r, "proposals_total", "Proposals made by this signer."),
@@ -144,47 +145,79 @@ impl Metrics {
                 "Proposals that this signer refused.",
                 &["reason"],
             ),
-            signatures_created: counter(r, "signatures_created_total", "Partials made by this signer."),
+            signatures_created: counter(
+                r,
+                "signatures_created_total",
+                "Partial signatures created by this signer.",
+            ),
             transactions_finalized: counter(
                 r,
                 "transactions_finalized_total",
-                "Transactions of the group seen final.",
+                "Transactions of the group that this signer saw become final.",
             ),
-            policy_changes: counter(r, "policy_changes_total", "Policies taken while the signer ran."),
+            policy_changes: counter(
+                r,
+                "policy_changes_total",
+                "Policy changes applied since the signer started.",
+            ),
             errors: counters(r, "errors_total", "Errors by kind.", &["kind"]),
-            events: counters(r, "events_total", "Events by what became of them.", &["source", "outcome"]),
-            refusals: counters(r, "refusals_total", "Events that the policy denied or held.", &["code"]),
-            ignored_messages: counters(r, "ignored_messages_total", "Inputs without effect.", &["reason"]),
-            alarms: counters(r, "alarms_total", "Invariants seen broken.", &["kind"]),
+            events: counters(r, "events_total", "Payment requests, by outcome.", &["source", "outcome"]),
+            refusals: counters(
+                r,
+                "refusals_total",
+                "Payment requests that the policy denied or held.",
+                &["code"],
+            ),
+            ignored_messages: counters(
+                r,
+                "ignored_messages_total",
+                "Messages and other inputs that had no effect, by reason.",
+                &["reason"],
+            ),
+            alarms: counters(
+                r,
+                "alarms_total",
+                "Alarms raised because an invariant was violated, by kind.",
+                &["kind"],
+            ),
             last_alarm: gauges(
                 r,
                 "last_alarm_timestamp_seconds",
-                "When an invariant was last seen broken, since this signer started.",
+                "Time of the last alarm of each kind since this signer started.",
                 &["kind"],
             ),
-            rate_limited: counters(r, "rate_limited_total", "Callers told to slow down.", &["where"]),
-            view: gauge(r, "view", "The current view."),
+            rate_limited: counters(
+                r,
+                "rate_limited_total",
+                "API requests and member messages that exceeded a rate limit.",
+                &["where"],
+            ),
+            view: gauge(r, "view", "The current view number, which determines the proposer."),
             phases: Arc::new(Mutex::new(Phases::new(r))),
             group: GroupGauges::new(r),
             process: ProcessGauges::new(r),
-            pending_requests: gauge(r, "pending_requests", "Requests that wait for the loop."),
-            storage_size_bytes: gauge(r, "storage_size_bytes", "Bytes of the store on disk."),
+            pending_requests: gauge(r, "pending_requests", "API requests queued for the signer's main loop."),
+            storage_size_bytes: gauge(r, "storage_size_bytes", "Size of the database, in bytes."),
             audit_unwritten_entries: gauge(
                 r,
                 "audit_unwritten_entries",
-                "Entries of the audit log that a copy of it lacks; the store has them.",
+                "Audit log entries that are in the database but not yet in a copy of the log.",
             ),
             proposal_validation: histogram(
                 r,
                 "proposal_validation_duration_seconds",
-                "From a proposal to the verdict on it.",
+                "Time taken to validate a proposal.",
             ),
             signature_creation: histogram(
                 r,
                 "signature_creation_duration_seconds",
-                "Signing all inputs of a proposal.",
+                "Time taken to sign all inputs of a proposal.",
             ),
-            storage_commit: histogram(r, "storage_commit_duration_seconds", "Writing one batch."),
+            storage_commit: histogram(
+                r,
+                "storage_commit_duration_seconds",
+                "Time taken to write one batch to the database.",
+            ),
             registry,
         };
         metrics.start_at_zero();

@@ -10,11 +10,11 @@ use strum::IntoStaticStr;
 #[strum(serialize_all = "snake_case")]
 pub enum NodeError {
     /// The circuit breaker did not let the call through, so nothing was sent.
-    #[error("no kaspa node has answered lately, so none is asked now")]
+    #[error("no Kaspa node has responded recently, so calls are paused")]
     #[strum(serialize = "breaker_open")]
     Rejected,
     /// No connection to the node could be opened.
-    #[error("could not reach kaspa node {endpoint}: {text}")]
+    #[error("could not reach Kaspa node {endpoint}: {text}")]
     Unreachable {
         /// The URL of the node.
         endpoint: String,
@@ -22,7 +22,7 @@ pub enum NodeError {
         text: String,
     },
     /// The call timed out. The node may still have carried it out.
-    #[error("kaspa node {endpoint} did not answer {method} within {} ms", limit.as_millis())]
+    #[error("Kaspa node {endpoint} did not respond to {method} within {} ms", limit.as_millis())]
     Silent {
         /// The URL of the node.
         endpoint: String,
@@ -32,7 +32,7 @@ pub enum NodeError {
         limit: Duration,
     },
     /// The call returned an error, from the node or from a broken connection.
-    #[error("kaspa node refused {method}: {text}")]
+    #[error("Kaspa node refused {method}: {text}")]
     Refused {
         /// The name of the RPC call.
         method: &'static str,
@@ -42,7 +42,7 @@ pub enum NodeError {
         refusal: Refusal,
     },
     /// The answer lacks a field that the signer needs.
-    #[error("kaspa node's answer to {method} has no {field}")]
+    #[error("Kaspa node's response to {method} has no {field}")]
     Incomplete {
         /// The name of the RPC call.
         method: &'static str,
@@ -50,10 +50,12 @@ pub enum NodeError {
         field: &'static str,
     },
     /// No node is configured, or the node is on another network, has no UTXO index, or is behind. The value says which.
-    #[error("kaspa node is not ready: {0}")]
+    #[error("Kaspa node is not ready: {0}")]
     NotReady(&'static str),
     /// The date of this member's key is so far ahead that the signer does not read the chain yet.
-    #[error("the date of this member's key is in the future, so it waits until the chain reaches {until}")]
+    #[error(
+        "the date of this member's key is in the future, so the signer waits until the chain reaches {until}"
+    )]
     KeyFromFuture {
         /// The time of the chain at which reading begins, as text in UTC.
         until: String,

@@ -79,12 +79,16 @@ impl ChainMetrics {
     pub fn register(registry: &Registry) -> prometheus::Result<Self> {
         let counters = Opts::new("igra_rpc_requests_total", "Calls to Kaspa nodes.");
         let durations =
-            HistogramOpts::new("igra_rpc_request_duration_seconds", "Time of calls to Kaspa nodes.");
+            HistogramOpts::new("igra_rpc_request_duration_seconds", "Duration of calls to Kaspa nodes.");
         let breakers = Opts::new(
             "igra_breaker_state",
-            "Breaker of a connection to a Kaspa node: 0 closed, 1 trial, 2 open.",
+            "State of the circuit breaker of a connection to a Kaspa node: 0 closed, 1 half-open, 2 open.",
         );
-        let synced = IntGauge::new("igra_node_synced", "1 when the Kaspa node answers, fits and is synced.")?;
+        let synced = IntGauge::new(
+            "igra_node_synced",
+            "1 if the Kaspa node responds, is on the right network, has a UTXO index, is synced, and the \
+             signer has caught up with it.",
+        )?;
         let blocks =
             IntGauge::new("igra_node_virtual_daa_score", "DAA score of the Kaspa node's virtual block.")?;
         Ok(Self {
@@ -99,12 +103,13 @@ impl ChainMetrics {
             last_block: OptionalGauge::register(
                 registry,
                 "igra_node_last_block_timestamp_seconds",
-                "When the last block was made that the Kaspa node showed.",
+                "Timestamp of the Kaspa node's latest block.",
             )?,
             clock_error: OptionalGauge::register(
                 registry,
                 "igra_clock_error_seconds",
-                "How far this machine's clock is from the last block of the chain.",
+                "Absolute difference between this host's clock and the timestamp of the \
+                 chain's latest block.",
             )?,
             utxos: OptionalGauge::register(
                 registry,
@@ -114,7 +119,7 @@ impl ChainMetrics {
             utxos_limit: OptionalGauge::register(
                 registry,
                 "igra_node_utxos_limit",
-                "The most UTXOs that fit into the signer's memory.",
+                "Maximum number of UTXOs that fit into the signer's memory.",
             )?,
         })
     }
@@ -189,10 +194,10 @@ impl NodeHealth {
         }
         let endpoint = &self.endpoint;
         if let (true, Some(error)) = (self.is_of_use(), &self.coins_error) {
-            return format!("{endpoint} is synced, but the group's coins cannot be read: {error}");
+            return format!("{endpoint} is synced, but the group's UTXOs cannot be read: {error}");
         }
         match (self.answers, self.network_ok, self.utxo_index, self.synced) {
-            (false, _, _, _) => "no kaspa node has answered yet".to_owned(),
+            (false, _, _, _) => "no Kaspa node has responded yet".to_owned(),
             (true, false, _, _) => format!("{endpoint} is on another network"),
             (true, true, false, _) => format!("{endpoint} runs without --utxoindex"),
             (true, true, true, false) => format!("{endpoint} is not synced"),

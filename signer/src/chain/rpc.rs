@@ -172,7 +172,7 @@ impl Line {
         F: Future<Output = RpcResult<T>>,
     {
         if self.endpoint.is_forbidden.load(Ordering::Relaxed) {
-            return Err(NodeError::NotReady("the policy of the owners does not name it"));
+            return Err(NodeError::NotReady("the owners' policy does not list it"));
         }
         let connection = self.endpoint.connection(self.purpose);
         let Some(permit) = connection.breaker.admit() else {

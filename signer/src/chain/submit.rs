@@ -70,7 +70,9 @@ impl Submitter {
     /// again does no harm. Whatever the node answers, only the chain proves acceptance.
     pub async fn submit(&self, submission: &Submission) -> SubmitOutcome {
         let Some(transaction) = submission.transaction() else {
-            return SubmitOutcome::Refused("the stored body is not that of the transaction".to_owned());
+            return SubmitOutcome::Refused(
+                "the stored transaction body does not match the transaction".to_owned(),
+            );
         };
         let body = RpcTransaction::from(&transaction);
         let mut outcome = SubmitOutcome::Unavailable(NodeError::Rejected.to_string());

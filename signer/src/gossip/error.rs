@@ -12,7 +12,7 @@ pub enum GossipError {
     #[error("the transport id of member {} is not an ed25519 key", .0.0)]
     NotAKey(MemberIndex),
     /// iroh does not take the configured address.
-    #[error("{listen} is not an address to listen on")]
+    #[error("{listen} is not a valid address for gossip.listen")]
     Address {
         /// The address in `gossip.listen`.
         listen: SocketAddr,

@@ -50,10 +50,14 @@ pub(super) enum Dropped {
 impl GossipMetrics {
     /// Registers these metrics in the signer's registry. Call it once for each signer.
     pub fn register(signer: &Metrics) -> prometheus::Result<Self> {
-        let received =
-            Opts::new("igra_gossip_received_total", "Messages that came in, by the way they took.");
-        let dropped =
-            Opts::new("igra_gossip_dropped_total", "Messages and connections that went no further.");
+        let received = Opts::new(
+            "igra_gossip_received_total",
+            "Messages received from other members, by delivery path.",
+        );
+        let dropped = Opts::new(
+            "igra_gossip_dropped_total",
+            "Messages, datagrams and connections that were dropped, by reason.",
+        );
         let received = register(signer.registry(), IntCounterVec::new(received, &["path"])?)?;
         let dropped = register(signer.registry(), IntCounterVec::new(dropped, &["reason"])?)?;
         Ok(Self { received, dropped, signer: signer.clone() })

@@ -88,16 +88,16 @@ impl Checks {
         let mut checks =
             vec![storage, node.with(BALANCE, known.balance_sompi.to_string()), gossip.with(ABLE, known.able)];
         for (name, trouble, status, if_none) in [
-            (ALARM, known.halt, CheckStatus::Fail, "nothing has halted the signer"),
+            (ALARM, known.halt, CheckStatus::Fail, "the signer is not halted"),
             (
                 QUARANTINE,
                 known.quarantine,
                 CheckStatus::Fail,
-                "nothing says that the store has forgotten a promise",
+                "there is no sign that the database has lost a signing record",
             ),
-            ("successor", known.successor, CheckStatus::Warn, "no successor waits to be confirmed"),
+            ("successor", known.successor, CheckStatus::Warn, "no successor is waiting for confirmation"),
             // Waiting for the old group's coins is not a fault: a restart or another node would not end it.
-            (PREDECESSOR, known.predecessor, CheckStatus::Warn, "waits for no other group's coins"),
+            (PREDECESSOR, known.predecessor, CheckStatus::Warn, "not waiting for a predecessor's funds"),
         ] {
             let verdict = trouble.map_or((CheckStatus::Pass, if_none.to_owned()), |text| (status, text));
             checks.push(Check::timed(name, async { verdict }).await);
@@ -112,7 +112,8 @@ impl Checks {
             Check::timed("clock", async { clock(self.chain.get().clock_ahead) }).await,
         ]);
         if known.lacks_history {
-            let message = "holds every request that nobody has called unpaid, because it may have been paid: see igra-signer quarantine status";
+            let message = "the payment history is incomplete, so the signer holds every request that is not \
+                           declared unpaid: see igra-signer quarantine status";
             checks.push(Check::timed(HISTORY, async { (CheckStatus::Warn, message.to_owned()) }).await);
         }
         if let Some(signed) = known.signed_policy {
@@ -163,7 +164,7 @@ impl Checks {
             (true, true) => (CheckStatus::Pass, self.chain.message()),
             (true, false) => (
                 CheckStatus::Fail,
-                format!("{} has not answered for {} seconds", health.endpoint, silent.as_secs()),
+                format!("{} has not responded for {} seconds", health.endpoint, silent.as_secs()),
             ),
             (false, _) => (CheckStatus::Fail, self.chain.message()),
         };
@@ -206,22 +207,28 @@ fn clock(ahead: Option<i64>) -> Verdict {
         return (CheckStatus::Pass, format!("{seconds} seconds from the last block of the chain"));
     }
     let direction = if ahead > 0 { "ahead of" } else { "behind" };
-    let advice = "set this machine's clock by NTP, because deadlines and volumes depend on it";
+    let advice = "synchronise this host's clock with NTP, because deadlines and spending limits depend on it";
     (CheckStatus::Warn, format!("{seconds} seconds {direction} the chain: {advice}"))
 }
 
 fn owners(signed: &SignedPolicyView) -> Verdict {
     let failure = match (signed.readable, signed.confirmed) {
-        (false, _) => "it cannot read the policy of its owners: upgrade it, or let them sign another one",
+        (false, _) => {
+            "it cannot read the owners' policy: upgrade the signer, or have the owners sign another policy"
+        }
         (true, false) => {
-            "nobody has confirmed the policy of its owners: see igra-signer policy confirm --help"
+            "nobody has confirmed the policy that the owners signed: see igra-signer policy confirm --help"
         }
         (true, true) => {
             let follows = format!("follows the policy signed by {}", signed.signature.signed_by.join(", "));
             return match signed.delayed_until.map(crate::date::time) {
-                Some(until) => {
-                    (CheckStatus::Warn, format!("{follows}, and holds what it loosens until {until}"))
-                }
+                Some(until) => (
+                    CheckStatus::Warn,
+                    format!(
+                        "{follows}; payments that only this policy allows are held until its \
+                         timelock ends at {until}"
+                    ),
+                ),
                 None => (CheckStatus::Pass, follows),
             };
         }
@@ -230,7 +237,7 @@ fn owners(signed: &SignedPolicyView) -> Verdict {
 }
 
 fn as_in_file(concern: &Concern) -> Verdict {
-    concern.get().unwrap_or_else(|| (CheckStatus::Pass, "as in the file".to_owned()))
+    concern.get().unwrap_or_else(|| (CheckStatus::Pass, "the current file is in force".to_owned()))
 }
 
 /// Checks the disk, one check at a time: probes must not pile up writes on a disk that hangs.
@@ -271,7 +278,8 @@ impl Storage {
     fn judge_room(&self) -> Looked {
         let room = self.disk.room();
         if room.is_short() {
-            let message = format!("{room}: the signer takes no new events until there is more room");
+            let message =
+                format!("{room}: the signer accepts no new payment requests until more disk space is free");
             return Looked { verdict: (CheckStatus::Fail, message), error: Some("disk_nearly_full") };
         }
         let size = format!("{} bytes", self.store.size_bytes());
@@ -283,7 +291,7 @@ impl Storage {
         let store = self.store.clone();
         let running = self.running.get_or_insert_with(|| tokio::spawn(async move { store.check().await }));
         let Ok(ended) = timeout(PATIENCE, running).await else {
-            return Err(("late", format!("no answer within {} s", PATIENCE.as_secs())));
+            return Err(("late", format!("the database did not respond within {} s", PATIENCE.as_secs())));
         };
         self.running = None;
         let ended = ended.unwrap_or(Err(StoreError::Interrupted));

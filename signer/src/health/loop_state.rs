@@ -11,8 +11,8 @@ use igra_core::{
 #[derive(Clone, Default)]
 pub(crate) struct Standing(Arc<Mutex<Known>>);
 
-const STRANDED: &str = "the group has moved, but its policy names no successor, so deposits stay at the old address: name the \
-                        successor again, and run igra move";
+const STRANDED: &str = "the group has moved, but its policy names no successor, so deposits stay at the old \
+                        address: add the successor to the policy again, and run igra move";
 
 /// The state as the loop showed it last.
 #[derive(Clone, Default)]
@@ -84,46 +84,57 @@ impl Standing {
 fn told(view: &QuarantineView) -> String {
     let causes: Vec<&str> = view.causes.iter().map(|cause| cause.as_str()).collect();
     let missing: Vec<String> = view.missing.iter().map(waits_for).collect();
-    let missing =
-        if missing.is_empty() { "the next answer of its node".to_owned() } else { missing.join(", ") };
+    let missing = if missing.is_empty() {
+        "the next response from its Kaspa node".to_owned()
+    } else {
+        missing.join(", ")
+    };
     format!("quarantined ({}): waits for {missing}", causes.join(", "))
 }
 
 fn waits_for(missing: &Missing) -> String {
     match missing {
-        Missing::Hello => "hello from enough others".to_owned(),
-        Missing::Node => "its node to show the group's coins and the chain".to_owned(),
-        Missing::Tag => "a tag of its own".to_owned(),
-        Missing::Coins { of: 0, .. } => "a coin to sweep: send a few KAS to the group's address".to_owned(),
-        Missing::Coins { unswept, of } => format!("the sweeps of {unswept} of {of} coins to be final"),
-        Missing::History => "what was paid while no node remembers it".to_owned(),
-        Missing::Tombstone { event } => format!("event {event} to be final"),
+        Missing::Hello => "a handshake with enough other members".to_owned(),
+        Missing::Node => "its Kaspa node to provide the group's UTXOs and the chain".to_owned(),
+        Missing::Tag => "its recovery tag to be generated".to_owned(),
+        Missing::Coins { of: 0, .. } => "a UTXO to sweep: send a few KAS to the group's address".to_owned(),
+        Missing::Coins { unswept, of } => format!("the sweeps of {unswept} of {of} UTXOs to be final"),
+        Missing::History => "the payment history of a period that its Kaspa node has pruned".to_owned(),
+        Missing::Tombstone { event } => format!("payment request {event} to be final"),
     }
 }
 
 fn unconfirmed(view: &SuccessorView) -> String {
     let address = &view.address;
     format!(
-        "moves no coin to {address} until its administrator confirms that address with igra-signer successor confirm"
+        "moves no funds to {address} until its administrator confirms that address with igra-signer \
+         successor confirm"
     )
 }
 
 fn awaits(view: &PredecessorView) -> String {
     let awaited: Vec<String> = view.awaited.iter().map(told_of).collect();
-    let awaited =
-        if awaited.is_empty() { "the next answer of its node".to_owned() } else { awaited.join(", ") };
-    format!("promises nothing until the coins of {} have moved here: waits for {awaited}", view.address)
+    let awaited = if awaited.is_empty() {
+        "the next response from its Kaspa node".to_owned()
+    } else {
+        awaited.join(", ")
+    };
+    format!(
+        "approves and signs nothing until the funds of {} have moved to this group: waits for {awaited}",
+        view.address
+    )
 }
 
 fn told_of(awaited: &Awaited) -> String {
     match awaited {
-        Awaited::Node => "a synced node".to_owned(),
-        Awaited::Migration => "a migration at final depth".to_owned(),
-        Awaited::Elsewhere => "an administrator, because coins moved to another group".to_owned(),
-        Awaited::Coins { unmoved } => format!("{unmoved} coins to be moved at final depth"),
+        Awaited::Node => "a synced Kaspa node".to_owned(),
+        Awaited::Migration => "a migration transaction to be final".to_owned(),
+        Awaited::Elsewhere => "an administrator, because funds also moved to another group".to_owned(),
+        Awaited::Coins { unmoved } => format!("the move of {unmoved} UTXOs to be final"),
         Awaited::History => {
-            "what the old group paid and the node does not show: igra-signer successor history prints it at one of the \
-             old group's members, and igra-signer predecessor history reads it here"
+            "the part of the old group's payment history that the Kaspa node does not have: export it with \
+             igra-signer successor history at a member of the old group, and import it here with \
+             igra-signer predecessor history"
                 .to_owned()
         }
     }
@@ -142,8 +153,8 @@ mod tests {
             begun: None,
             awaited: vec![Awaited::Coins { unmoved: 2 }],
         };
-        let expected = "promises nothing until the coins of kaspasim:pq have moved here: waits for 2 coins to be \
-                        moved at final depth";
+        let expected = "approves and signs nothing until the funds of kaspasim:pq have moved to this group: \
+                        waits for the move of 2 UTXOs to be final";
         assert_eq!(awaits(&view), expected);
     }
 
@@ -156,8 +167,9 @@ mod tests {
             missing,
         };
         let told_of = told(&view(vec![Missing::Tag, Missing::Coins { unswept: 2, of: 3 }]));
-        let expected = "quarantined (store_empty, backup): waits for a tag of its own, the sweeps of 2 of 3 coins to be final";
+        let expected = "quarantined (store_empty, backup): waits for its recovery tag to be generated, the \
+                        sweeps of 2 of 3 UTXOs to be final";
         assert_eq!(told_of, expected);
-        assert!(told(&view(vec![])).ends_with("waits for the next answer of its node"));
+        assert!(told(&view(vec![])).ends_with("waits for the next response from its Kaspa node"));
     }
 }

@@ -40,18 +40,18 @@ enum Phase {
 
 impl Phases {
     pub fn new(registry: &Registry) -> Self {
-        let help = "From an event being taken here to a phase.";
+        let help = "Time from this signer's receipt of a payment request to each phase.";
         Self {
             durations: long_histograms(registry, "event_phase_duration_seconds", help, &["phase"]),
             finalization: long_histogram(
                 registry,
                 "finalization_duration_seconds",
-                "From an event being taken here to final.",
+                "Time from this signer's receipt of a payment request until it is final.",
             ),
             submission: histogram(
                 registry,
                 "submission_duration_seconds",
-                "From a transaction's last signature to the Kaspa node's answer to its submission.",
+                "Time from a transaction's last signature to the Kaspa node's response to its submission.",
             ),
             taken: BTreeMap::new(),
             transactions: BTreeMap::new(),
