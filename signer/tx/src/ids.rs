@@ -14,7 +14,7 @@ digest_type!(
     EventKey
 );
 digest_type!(
-    /// The hash of what an event asks for: recipient, amount, and everything else that its source binds.
+    /// The hash of a payment request's content: recipient, amount, and everything else that its source binds.
     PayloadHash
 );
 digest_type!(
