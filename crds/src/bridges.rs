@@ -17,43 +17,49 @@ const EVM_ADDRESS: &str = "^(0x)?[0-9a-fA-F]{40}$";
 #[x_kube(validation = rules::with_decoders("decimals", &["warp"]))]
 #[x_kube(validation = rules::with_decoders("exit", &["igra-exit"]))]
 pub struct HyperlaneSpec {
-    /// The domain of the other chain.
+    /// The Hyperlane domain id of the origin chain, from which the messages are sent.
     #[schemars(range(max = u32::MAX))]
     pub origin: u32,
-    /// The contract there that may ask for payments.
+    /// The address of the contract on the origin chain whose messages may request payments, as 40 or 64 hex digits.
     #[schemars(length(max = 66))]
     #[x_kube(validation = rules::contract())]
     pub sender: String,
-    /// The merkle tree hook there.
+    /// The address of Hyperlane's merkle tree hook on the origin chain, as 40 or 64 hex digits.
     #[schemars(length(max = 66))]
     #[x_kube(validation = rules::contract())]
     pub tree_hook: String,
-    /// The domain under which that contract knows Kaspa.
+    /// The Hyperlane domain id that the sending contract uses for Kaspa.
     #[schemars(range(max = u32::MAX))]
     pub destination: u32,
-    /// The recipient under which that contract knows this group. Not with the decoder `igra-v1`.
+    /// The value of each message's recipient field, by which the sending contract addresses this group, as 40 or 64 hex
+    /// digits. Required with the decoders `warp` and `igra-exit`, and not allowed with `igra-v1`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 66))]
     #[x_kube(validation = rules::contract())]
     pub recipient: Option<String>,
-    /// The nonce of the first message that this group pays. Old proofs stay valid, so it must be above every message that
-    /// somebody else has paid. 0 for a new bridge.
+    /// The nonce of the first message that this group pays. Messages with a lower nonce are rejected. The proofs of old
+    /// messages stay valid, so this must be higher than the nonce of every message that anyone else has already paid.
+    /// Use 0 for a new bridge. Cannot be lowered.
     #[schemars(range(max = u32::MAX))]
     #[x_kube(validation = rules::first_nonce_never_lower())]
     pub first_nonce: u32,
-    /// The validators, by their EVM addresses.
+    /// The EVM addresses of the Hyperlane validators whose signatures the group accepts.
     #[schemars(length(min = 1, max = 50), inner(length(max = 42), pattern(EVM_ADDRESS)))]
     pub validators: Vec<String>,
-    /// How many validators must sign a message. So many of them can make the group pay.
+    /// The number of validators that must sign a message. Anyone who controls this many validators can make the group
+    /// pay.
     #[schemars(range(min = 1, max = 50))]
     pub threshold: u8,
-    /// The format of the messages' bodies.
+    /// The format of the message bodies. `warp` is a transfer on a warp route to a Schnorr key. `igra-v1` is an amount
+    /// in sompi and a Kaspa address as text. `igra-exit` is an exit: a withdrawal from the Igra L2.
     pub decoder: DecoderName,
-    /// With the decoder `warp`: how many decimals the amounts in the messages have.
+    /// The number of decimals of the amounts in the messages. Required with the decoder `warp`, and not allowed with
+    /// the others.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 0, max = 24))]
     pub decimals: Option<u8>,
-    /// With the decoder `igra-exit`: the form of the transactions.
+    /// Settings for the transactions that pay exits (withdrawals from the Igra L2). Required with the decoder
+    /// `igra-exit`, and not allowed with the others.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exit: Option<ExitSpec>,
 }
@@ -74,15 +80,16 @@ pub enum DecoderName {
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ExitSpec {
-    /// The first four hex digits of each transaction id: "97b1" on mainnet, "97b4" on testnet.
+    /// The four hex digits with which the id of each exit transaction must start: "97b1" on mainnet, "97b4" on testnet.
     #[schemars(pattern("^(0x)?[0-9a-fA-F]{4}$"))]
     pub id_prefix: String,
-    /// Replaces `batch.waitMs` for these exits. Other payments do not wait with them.
+    /// How long an exit waits for other exits that can share its transaction, in milliseconds. Other payments are not
+    /// delayed. Defaults to `batch.waitMs`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 0, max = 600_000))]
     pub wait_ms: Option<u32>,
-    /// The first eight hex digits of the subnetwork that the L2 reads: "97b10000" on mainnet. Transactions then have
-    /// version 1. Without it they have version 0, on the native subnetwork.
+    /// The first eight hex digits of the id of the subnetwork on which the L2 reads exits: "97b10000" on mainnet. If it
+    /// is set, exit transactions have version 1. Otherwise they have version 0 and use the native subnetwork.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(pattern("^(0x)?[0-9a-fA-F]{8}$"))]
     pub lane: Option<String>,
@@ -92,58 +99,61 @@ pub struct ExitSpec {
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct LayerZeroSpec {
-    /// The endpoint id of the other chain.
+    /// The LayerZero endpoint id of the origin chain, from which the packets are sent.
     #[schemars(range(max = u32::MAX))]
     pub origin: u32,
-    /// The token contract there.
+    /// The address of the token contract on the origin chain whose packets may request payments, as 40 or 64 hex
+    /// digits.
     #[schemars(length(max = 66))]
     #[x_kube(validation = rules::contract())]
     pub sender: String,
-    /// The endpoint id under which that contract knows Kaspa.
+    /// The LayerZero endpoint id that the token contract uses for Kaspa.
     #[schemars(range(max = u32::MAX))]
     pub destination: u32,
-    /// The peer under which that contract knows this group.
+    /// The value of each packet's receiver field, which the token contract has as its peer for this group, as 40 or 64
+    /// hex digits.
     #[schemars(length(max = 66))]
     #[x_kube(validation = rules::contract())]
     pub receiver: String,
-    /// The nonce of the first packet that this group pays. It must be above every packet that somebody else has paid.
+    /// The nonce of the first packet that this group pays. Packets with a lower nonce are rejected. It must be higher
+    /// than the nonce of every packet that anyone else has already paid. Cannot be lowered.
     #[x_kube(validation = rules::first_nonce_never_lower())]
     pub first_nonce: u64,
     /// The token's shared decimals, usually 6.
     #[schemars(range(min = 0, max = 24))]
     pub decimals: u8,
-    /// The fewest confirmations on the other chain that an attestation may state.
+    /// The minimum number of block confirmations on the origin chain that a verifier's attestation must state.
     pub confirmations: u64,
-    /// The verifiers' id of the destination, which is part of what they sign.
+    /// The id that the verifiers use for the destination. It is part of the data that they sign.
     #[schemars(range(max = u32::MAX))]
     pub vid: u32,
-    /// The address of the receive library, which is part of what they sign.
+    /// The EVM address of the receive library. It is part of the data that the verifiers sign.
     #[schemars(pattern(EVM_ADDRESS))]
     pub target: String,
-    /// The verifiers (DVNs). Each one that is not optional must attest a packet.
+    /// The verifiers (DVNs). Every verifier that is not `optional` must attest each packet.
     #[schemars(length(min = 1, max = 16))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["name".into()]))]
     pub verifiers: Vec<VerifierSpec>,
-    /// How many optional verifiers must attest it too.
+    /// The number of optional verifiers that must also attest each packet. At least 1 if any verifier is optional.
     #[serde(default)]
     pub optional_threshold: u8,
 }
 
-/// A LayerZero verifier (DVN). It attests a packet when enough of its keys sign.
+/// A LayerZero verifier (DVN). It attests a packet when `threshold` of its keys have signed the packet.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 #[x_kube(validation = rules::threshold_at_most("signers"))]
 pub struct VerifierSpec {
-    /// The name that its attestations give.
+    /// The name by which attestations refer to this verifier.
     #[schemars(length(min = 1, max = 40))]
     pub name: String,
-    /// Its keys, by their EVM addresses. A key may belong to one verifier only.
+    /// The EVM addresses of the verifier's keys. A key may belong to only one verifier.
     #[schemars(length(min = 1, max = 50), inner(length(max = 42), pattern(EVM_ADDRESS)))]
     pub signers: Vec<String>,
-    /// How many of its keys must sign.
+    /// The number of the verifier's keys that must sign a packet.
     #[schemars(range(min = 1, max = 50))]
     pub threshold: u8,
-    /// With true, it counts towards `optionalThreshold`.
+    /// If true, the verifier counts towards `optionalThreshold`. If false, it must attest every packet.
     #[serde(default)]
     pub optional: bool,
 }

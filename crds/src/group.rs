@@ -13,7 +13,7 @@ use crate::{
     SignerGroupStatus, StorageSpec, rules,
 };
 
-/// An m-of-n Kaspa multisig wallet and its signers.
+/// The desired state of an m-of-n Kaspa multisig wallet and of the signers that run its members.
 #[derive(CustomResource, KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[kube(
     group = "igra.dev",
@@ -32,13 +32,13 @@ use crate::{
         name = "Threshold",
         type_ = "string",
         json_path = ".status.threshold",
-        description = "signatures that a payment needs, of all members"
+        description = "the signatures that a transaction needs, out of all members"
     ),
     printcolumn(
         name = "Members",
         type_ = "string",
         json_path = ".status.readyMembers",
-        description = "ready members, of all members that this cluster runs"
+        description = "the ready members, out of all members in this cluster"
     ),
     printcolumn(
         name = "Ready",
@@ -74,97 +74,108 @@ pub struct SignerGroupSpec {
     /// The Kaspa network of the wallet. Cannot be changed.
     #[x_kube(validation = rules::of_the_wallet("network"))]
     pub network: NetworkName,
-    /// The signature scheme of the wallet. Signers support only `schnorr` so far. Cannot be changed.
+    /// The signature scheme of the wallet. Signers support only `schnorr` (BIP-340): a group with `ecdsa` is invalid.
+    /// Cannot be changed.
     #[serde(default)]
     #[x_kube(validation = rules::of_the_wallet("signatureScheme"))]
     pub signature_scheme: Scheme,
-    /// m: how many signatures a payment needs. Cannot be changed.
+    /// The number of members that must sign a transaction: the m of m-of-n. At least 2 on mainnet. Cannot be changed.
     #[schemars(range(min = 1, max = 15))]
     #[x_kube(validation = rules::of_the_wallet("threshold"))]
     pub threshold: u8,
-    /// q: how many members must approve a payment before anyone signs it. By default a bare majority, or the threshold
-    /// if that is larger. Cannot be changed.
+    /// The number of members that must approve a transaction before any member signs it. This step keeps a request from
+    /// being paid twice. It must be at least `threshold` and more than half of the members. Defaults to the smallest
+    /// such number. Cannot be changed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 15))]
     pub quorum: Option<u8>,
-    /// All members of the group, also those that other clusters run. The group's address depends on them, so they
-    /// cannot be added, removed or renamed.
+    /// All members of the group (the n of m-of-n), including those that run in other clusters. The group's address
+    /// depends on the members, so they cannot be added, removed or renamed.
     #[schemars(length(min = 1, max = 15))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["name".into()]))]
     #[x_kube(validation = rules::unique_in_members("publicKey"))]
     #[x_kube(validation = rules::unique_in_members("transportId"))]
     #[x_kube(validation = rules::members_fixed())]
     pub members: Vec<MemberSpec>,
-    /// For a wallet that exists already: the names of all members, in the order of their keys in its script. By default the
-    /// keys are sorted. The address depends on the order, so it cannot be added, changed or removed later.
+    /// Only for importing an existing wallet: the names of all members, in the order of their keys in the wallet's
+    /// redeem script. By default the keys are sorted. The address depends on the order, so this field cannot be added,
+    /// changed or removed later.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 15), inner(length(max = 15)))]
     #[x_kube(merge_strategy = ListMerge::Atomic)]
     pub script_order: Vec<String>,
-    /// The address that the group must have. If its keys give another one, the group is invalid and gets no pods.
+    /// The Kaspa address that the group is expected to have, as a check against mistakes. If the keys, their order and
+    /// the threshold result in a different address, the group is invalid and the operator creates no pods for it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 90))]
     pub expected_address: Option<String>,
-    /// The GroupPolicy that the local members enforce. It is in the same namespace.
+    /// The GroupPolicy, in the same namespace, that the local members enforce. Local members are those that run in this
+    /// cluster.
     pub policy_ref: LocalRef,
-    /// The Kaspa node of all local members that do not name their own.
+    /// The Kaspa nodes from which the signers read the chain and to which they submit transactions. Required unless
+    /// every local member has its own `kaspaNode`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kaspa_node: Option<KaspaNodeSpec>,
-    /// The volume of each local member.
+    /// The PVC on which each local member keeps its database. The PVCs are kept when the group is deleted.
     #[serde(default)]
     pub storage: StorageSpec,
-    /// The signer's image. It gets the members' keys, so it must be one that the operator was installed with:
-    /// `signerImage` or one of `signerImages` in the chart's values. By default `signerImage`.
+    /// The container image of the signers. The container can read a member's keys, so the image must be one that the
+    /// operator was installed with: `signerImage` or one of `signerImages` in the Helm chart's values. Defaults to
+    /// `signerImage`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 512))]
     pub image: Option<String>,
-    /// The `imagePullPolicy` of the signer's container. An image under `igra.dev/` is never pulled.
+    /// The `imagePullPolicy` of the signer's container. An image whose name starts with `igra.dev/` is never pulled,
+    /// whatever this field says.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub image_pull_policy: Option<ImagePullPolicy>,
-    /// CPU and memory of each local member that has no `resources` of its own. By default a member requests `50m` of
-    /// CPU and `64Mi` of memory, and its memory is limited to `512Mi`.
+    /// The CPU and memory requests and limits of each local member that has no `resources` of its own. By default a
+    /// member requests `50m` of CPU and `64Mi` of memory, and has a memory limit of `512Mi` and no CPU limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resources: Option<ResourcesSpec>,
-    /// Settings of each local member's pod, for example on which machines it runs.
+    /// Settings for the pod of each local member, such as labels and scheduling constraints.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pod: Option<Box<PodSettings>>,
-    /// The signers' NetworkPolicy. They may connect only to DNS, to the ports of their Kaspa nodes, and to each other.
-    /// If the group has remote members, the signers may also reach every UDP port and the API's TCP port of any host,
-    /// and every host may reach their gossip port.
+    /// The NetworkPolicy that the operator creates for the signers. It lets them connect only to each other, to DNS and
+    /// to the ports of their Kaspa nodes. If the group has remote members, the signers may also connect to any UDP port
+    /// and to the API's TCP port on any host, and any host may connect to their gossip port.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub network_policy: Option<NetworkPolicySpec>,
-    /// The HTTP API of the members, and the Service in front of them. Set either `tokensSecretRef` or `auth: none`.
+    /// The HTTP API of the members, and the Service `GROUP-api` in front of them. Set either `tokensSecretRef` or
+    /// `auth: none`.
     pub api: ApiSpec,
-    /// The messages between the members.
+    /// The peer-to-peer network (gossip) over which the members exchange proposals, approvals and partial signatures.
     #[serde(default)]
     pub gossip: GossipSpec,
-    /// The log of each local member. A change takes effect within about a minute, without a restart.
+    /// The log level and format of the local members. A change takes effect within about a minute, without a restart.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub log: Option<LogSpec>,
-    /// Copies of each local member's audit log, on standard output or in files on its volume. After a change the
-    /// operator restarts the members one after another.
+    /// Where each local member writes copies of its audit log: to standard output, to files on its PVC, or both. A
+    /// change restarts the members one at a time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub audit: Option<AuditSpec>,
-    /// How deep in the chain a transaction must be before it counts. Cannot be changed, because members with different
-    /// depths could pay an event twice. By default `coin` is 100, `deposit` and `settled` are 1000, and `final` is
-    /// 36000. The chain grows by about ten a second.
+    /// How deep in the chain a transaction must be before the group relies on it. Depths are measured in DAA score,
+    /// which grows by about 10 per second. By default `coin` is 100, `deposit` and `settled` are 1000, and `final` is
+    /// 36000. Cannot be changed, because members with different depths could pay a request twice.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub depths: Option<DepthsSpec>,
-    /// The group whose coins move to this one. The members of this group sign nothing until the coins have moved, and
-    /// they do not pay an event that the predecessor has paid. Cannot be added, changed or removed later.
+    /// The group that this group replaces, and whose funds move to this group. This group's members sign nothing until
+    /// the funds have moved, and do not pay a request that the predecessor has already paid. Cannot be added, changed
+    /// or removed later.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub predecessor: Option<PredecessorSpec>,
-    /// Any text. When it changes, the members restart one after another, as after a change of their settings.
+    /// An arbitrary string. Change it to restart the local members one at a time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub restart_revision: Option<String>,
-    /// How new settings reach the members, which restart one after another.
+    /// Settings for rollouts, in which the operator restarts the local members one at a time to apply a change.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rollout: Option<RolloutSpec>,
-    /// While true, no local member runs. This also works if the group is invalid. When the last pod is gone,
-    /// the condition `Ready` has the reason `Suspended`.
+    /// Set to true to stop the pods of all local members. This works even if the group is invalid. When the last pod is
+    /// gone, the condition `Ready` has the reason `Suspended`.
     #[serde(default)]
     pub suspend: bool,
-    /// Deprecated: use the annotation `igra.dev/reconcile: disabled`, which does the same. `suspend` still stops members.
+    /// Deprecated: use the annotation `igra.dev/reconcile: disabled`, which has the same effect. While true, the
+    /// operator applies no changes to the group or its policy, but `suspend` still stops members.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub paused: bool,
 }
@@ -172,8 +183,8 @@ pub struct SignerGroupSpec {
 /// How new settings reach the members.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RolloutSpec {
-    /// If a member is not ready this long after it restarted with new settings, the condition `Progressing` is False. The
-    /// next member waits for it in any case. By default `5m`.
+    /// How long a restarted member may take to become ready before the condition `Progressing` becomes False with the
+    /// reason `Stalled`. The rollout keeps waiting for the member even after this deadline. Defaults to `5m`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 20))]
     #[x_kube(validation = rules::duration("deadline"))]
@@ -206,30 +217,32 @@ pub enum Scheme {
     Ecdsa,
 }
 
-/// One member of the group. This cluster or another one runs it.
+/// One member of the group. Set `local` if the member runs in this cluster, or `remote` if it runs elsewhere.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[x_kube(validation = rules::local_or_remote())]
 #[serde(rename_all = "camelCase")]
 pub struct MemberSpec {
-    /// The member's name: lower-case letters and digits.
+    /// The member's name: up to 15 lower-case letters and digits. The names `api`, `gossip`, `node` and `policy` are
+    /// reserved.
     #[schemars(length(min = 1, max = 15))]
     #[x_kube(validation = rules::member_name())]
     #[x_kube(validation = rules::member_name_free())]
     pub name: String,
-    /// The member's public signing key in lower-case hex: 64 digits (x-only) with schnorr, or 66 digits that start with
-    /// 02 or 03 with ecdsa. Cannot be changed.
+    /// The member's public signing key in lower-case hex: 64 digits (x-only) for `schnorr`, or 66 digits starting with
+    /// 02 or 03 for `ecdsa`. Cannot be changed.
     #[schemars(length(max = 66))]
     #[x_kube(validation = rules::public_key_hex())]
     #[x_kube(validation = rules::of_the_wallet("publicKey"))]
     pub public_key: String,
-    /// The member's public key for gossip: 64 digits of lower-case hex. `igra join` prints it.
+    /// The Ed25519 public key with which the other members authenticate this member's messages, as 64 lower-case hex
+    /// digits. `igra join` prints it.
     #[schemars(length(max = 64))]
     #[x_kube(validation = rules::hex64("transportId"))]
     pub transport_id: String,
-    /// Set this if this cluster runs the member.
+    /// Set this if the member runs in this cluster. Each member needs exactly one of `local` and `remote`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub local: Option<LocalMember>,
-    /// Set this if another cluster runs the member.
+    /// Set this if the member runs outside this cluster. Each member needs exactly one of `local` and `remote`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub remote: Option<RemoteMember>,
 }
@@ -238,28 +251,30 @@ pub struct MemberSpec {
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct LocalMember {
-    /// The Secret with this member's `signing.key` and `transport.key`. Each member needs its own Secret. Only the
-    /// member's pod mounts it, and the operator cannot read it.
+    /// The Secret that holds this member's private keys, `signing.key` and `transport.key`. Each member needs its own
+    /// Secret. Only the member's pod mounts the Secret, and the operator cannot read it.
     pub key_secret_ref: LocalRef,
-    /// If `signing.key` is encrypted: the Secret that has its password under the key `key.password`.
+    /// The Secret that holds the password of `signing.key` under the key `key.password`. Needed only if `signing.key`
+    /// is encrypted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key_password_secret_ref: Option<LocalRef>,
-    /// This member's Kaspa node, instead of the group's.
+    /// The Kaspa nodes of this member. Replaces `spec.kaspaNode`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kaspa_node: Option<KaspaNodeSpec>,
-    /// This member's resources, instead of the group's.
+    /// The CPU and memory requests and limits of this member. Replaces `spec.resources` as a whole.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resources: Option<ResourcesSpec>,
-    /// The fields in which this member's volume differs from the group's.
+    /// Settings for this member's PVC. Each field that is set here replaces the same field of `spec.storage`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub storage: Option<MemberStorage>,
-    /// The fields in which this member's pod differs from the group's.
+    /// Settings for this member's pod. Each field that is set here replaces the same field of `spec.pod`, except that
+    /// labels and annotations are merged.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pod: Option<Box<PodSettings>>,
-    /// Settings of the Service that `gossip.expose` makes for this member.
+    /// Settings for the Service that `spec.gossip.expose` creates for this member. Requires `spec.gossip.expose`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expose: Option<MemberExpose>,
-    /// While true, this member does not run.
+    /// Set to true to stop this member's pod.
     #[serde(default)]
     pub suspend: bool,
 }
@@ -268,7 +283,8 @@ pub struct LocalMember {
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct RemoteMember {
-    /// Addresses of the member's gossip port, as `host:port`. The host is a DNS name or an IP address.
+    /// The addresses at which the member's gossip port (UDP) can be reached, as `host:port`. The host is a DNS name or
+    /// an IP address.
     #[schemars(length(min = 1, max = 8), inner(length(max = 261)))]
     #[x_kube(merge_strategy = ListMerge::Set, validation = rules::host_ports())]
     pub addresses: Vec<String>,
@@ -277,7 +293,7 @@ pub struct RemoteMember {
 /// An object in the same namespace.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LocalRef {
-    /// The name of the object.
+    /// The name of the object, which must be in the same namespace.
     #[schemars(length(min = 1, max = 253))]
     #[x_kube(validation = rules::object_name())]
     pub name: String,
@@ -286,7 +302,8 @@ pub struct LocalRef {
 /// The Kaspa nodes from which a signer reads the chain, and to which it submits transactions.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct KaspaNodeSpec {
-    /// Endpoints, as `grpc://host:port`. With several of them, the signer prefers the healthiest.
+    /// The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the signer prefers the
+    /// healthiest.
     #[schemars(length(min = 1, max = 8), inner(length(max = 268)))]
     #[x_kube(merge_strategy = ListMerge::Set, validation = rules::endpoints())]
     pub endpoints: Vec<String>,
@@ -294,7 +311,8 @@ pub struct KaspaNodeSpec {
 
 // In a definition, kube replaces the description of an optional field with that of its enum. So this enum, `ApiAuth`,
 // `LogLevel`, `LogFormat` and `AccessMode` repeat the text of their optional field.
-/// The `imagePullPolicy` of the signer's container. An image under `igra.dev/` is never pulled.
+/// The `imagePullPolicy` of the signer's container. An image whose name starts with `igra.dev/` is never pulled,
+/// whatever this field says.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, Display)]
 pub enum ImagePullPolicy {
     /// The machine asks the registry each time the container starts.
@@ -310,28 +328,32 @@ pub enum ImagePullPolicy {
 #[x_kube(validation = rules::tokens_or_none())]
 #[serde(rename_all = "camelCase")]
 pub struct ApiSpec {
-    /// The port of the API, at the Service and at the pods.
+    /// The TCP port of the API, on both the Service and the pods. It cannot be 9090, which serves health checks and
+    /// metrics.
     #[serde(default = "default_api_port")]
     #[schemars(range(min = 1024, max = 65535))]
     #[x_kube(validation = rules::not_the_admin_port())]
     pub port: u16,
-    /// The Secret with the key `tokens.yaml`, which says who may call the API and for what.
+    /// The Secret whose key `tokens.yaml` defines the API tokens and their permissions. All pods of the group mount this
+    /// Secret, so it cannot be one that holds a member's keys.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tokens_secret_ref: Option<LocalRef>,
-    /// With `none`, everyone who can reach the port may call the API. Set either this or `tokensSecretRef`.
+    /// Set to `none` to turn off token authentication, so that anyone who can reach the port may call the API. Set
+    /// either this field or `tokensSecretRef`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub auth: Option<ApiAuth>,
-    /// How many requests each member answers from one client address. Halts, other admin commands, payment requests and
-    /// reads count separately. By default 10 a second, and 20 at once.
+    /// The rate limit that each member applies to each client address. Halts, other admin commands, payment requests
+    /// and reads are counted separately. Defaults to 10 requests per second with a burst of 20.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rate_limit: Option<RateLimitSpec>,
-    /// Networks of the proxies in front of the API, for example `10.0.0.0/8`. For requests from these networks, the
-    /// client's address is the one in `X-Forwarded-For`.
+    /// The CIDR ranges of the proxies in front of the API, for example `10.0.0.0/8`. For a request from one of these
+    /// ranges, the member takes the client's address from the `X-Forwarded-For` header.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 16), inner(length(max = 43)))]
     #[x_kube(merge_strategy = ListMerge::Set, validation = rules::networks())]
     pub trusted_proxies: Vec<String>,
-    /// A Secret of the type `kubernetes.io/tls`. With it, clients must use TLS. A renewed certificate needs no restart.
+    /// A Secret of type `kubernetes.io/tls` with the API's certificate and private key. If it is set, clients must use
+    /// TLS. Members load a renewed certificate without a restart.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tls_secret_ref: Option<LocalRef>,
 }
@@ -340,15 +362,16 @@ pub struct ApiSpec {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct RateLimitSpec {
-    /// Requests a second in the long run.
+    /// The sustained rate, in requests per second.
     #[schemars(range(min = 1, max = 1_000_000))]
     pub per_second: u32,
-    /// Requests at once.
+    /// The number of requests that a client may send in one burst.
     #[schemars(range(min = 1, max = 1_000_000))]
     pub burst: u32,
 }
 
-/// With `none`, everyone who can reach the port may call the API. Set either this or `tokensSecretRef`.
+/// Set to `none` to turn off token authentication, so that anyone who can reach the port may call the API. Set either
+/// this field or `tokensSecretRef`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum ApiAuth {
@@ -359,10 +382,11 @@ pub enum ApiAuth {
 /// The log of the signers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct LogSpec {
-    /// The least important level that is logged. By default `info`.
+    /// The lowest severity that is logged. Defaults to `info`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub level: Option<LogLevel>,
-    /// `json` writes JSON objects, `text` writes lines for people. By default `json`.
+    /// The log format: `json` writes one JSON object per line, and `text` writes human-readable lines. Defaults to
+    /// `json`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub format: Option<LogFormat>,
 }
@@ -370,17 +394,17 @@ pub struct LogSpec {
 /// Copies of the signers' audit logs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AuditSpec {
-    /// While true, each member writes every entry of its audit log to standard output too, where the cluster's log
-    /// collector takes it. The entries say who was paid, how much, and who approved it.
+    /// If true, each member also writes every audit log entry to standard output, for the cluster's log collector. The
+    /// entries show who was paid, how much, and who approved the payment.
     #[serde(default)]
     pub stdout: bool,
-    /// While true, each member writes its audit log to daily files in `/var/lib/igra/audit` too. They are on its volume,
-    /// and stay there until you move them away.
+    /// If true, each member also writes its audit log to daily files in `/var/lib/igra/audit`, on its PVC. The files
+    /// stay there until you remove them. Defaults to false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub files: bool,
 }
 
-/// The least important level that is logged. By default `info`.
+/// The lowest severity that is logged. Defaults to `info`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, Display)]
 #[serde(rename_all = "lowercase")]
 #[strum(serialize_all = "lowercase")]
@@ -397,7 +421,7 @@ pub enum LogLevel {
     Trace,
 }
 
-/// `json` writes JSON objects, `text` writes lines for people. By default `json`.
+/// The log format: `json` writes one JSON object per line, and `text` writes human-readable lines. Defaults to `json`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum LogFormat {
@@ -411,16 +435,18 @@ pub enum LogFormat {
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[x_kube(validation = rules::depths_rising())]
 pub struct DepthsSpec {
-    /// The depth at which the group may spend its own change.
+    /// The depth at which the group may spend its own change outputs. At most `settled`.
     #[schemars(range(min = 0, max = 1_000_000_000))]
     pub coin: u64,
-    /// The depth at which the group may spend a coin that came from outside.
+    /// The depth at which the group may spend a deposit, which is a UTXO that it received from outside. At most
+    /// `final`.
     #[schemars(range(min = 0, max = 1_000_000_000))]
     pub deposit: u64,
-    /// The depth at which an accepted payment is reported as settled.
+    /// The depth at which a payment is reported as `settled`. At most `final`.
     #[schemars(range(min = 1, max = 1_000_000_000))]
     pub settled: u64,
-    /// The depth at which nothing is expected to undo a transaction any more. On mainnet at least 36000.
+    /// The depth at which a transaction is final: no reorganisation of the chain is expected to undo it. At least 36000
+    /// (about an hour) on mainnet.
     #[serde(rename = "final")]
     #[schemars(range(min = 1, max = 1_000_000_000))]
     pub final_: u64,
@@ -430,17 +456,18 @@ pub struct DepthsSpec {
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct PredecessorSpec {
-    /// The signature scheme of that wallet.
+    /// The signature scheme of the predecessor's wallet.
     #[serde(default)]
     pub signature_scheme: Scheme,
-    /// m: how many signatures its payments need.
+    /// The predecessor's `threshold`: the number of its members that must sign a transaction.
     #[schemars(range(min = 1, max = 15))]
     pub threshold: u8,
-    /// The public signing keys of all members of that group, in any order.
+    /// The public signing keys of all members of the predecessor, in lower-case hex and in any order.
     #[schemars(length(min = 1, max = 15), inner(length(max = 66)))]
     #[x_kube(merge_strategy = ListMerge::Set, validation = rules::public_keys())]
     pub public_keys: Vec<String>,
-    /// If that group has a `scriptOrder`: the same public keys in that order.
+    /// Only if the predecessor has a `scriptOrder`: the same keys as in `publicKeys`, in the order of its redeem
+    /// script.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 15), inner(length(max = 66)))]
     #[x_kube(merge_strategy = ListMerge::Atomic, validation = rules::public_keys())]

@@ -13,11 +13,12 @@ use crate::{rules, schema::brief};
 /// How the local members receive messages from their peers.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct GossipSpec {
-    /// The UDP port of each local member.
+    /// The UDP port on which each local member receives messages from the other members.
     #[serde(default = "default_gossip_port")]
     #[schemars(range(min = 1024, max = 65535))]
     pub port: u16,
-    /// Gives each local member a Service through which members in other clusters reach it.
+    /// Creates a Service for each local member, through which members in other clusters can reach it. The resulting
+    /// address appears in `status.members[].gossipAddress`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expose: Option<ExposeSpec>,
 }
@@ -26,13 +27,14 @@ pub struct GossipSpec {
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ExposeSpec {
-    /// The type of the Services.
+    /// The type of the Services. With `LoadBalancer`, the load balancer must support UDP. With `NodePort`, each member
+    /// gets a UDP port on every Kubernetes node.
     #[serde(rename = "type")]
     pub type_: ExposeType,
-    /// Annotations of the Services, for example for a cloud's load balancer.
+    /// Annotations for the Services, for example to configure a cloud provider's load balancer.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub annotations: BTreeMap<String, String>,
-    /// The networks that a load balancer lets in. By default all.
+    /// The CIDR ranges from which the load balancers accept traffic. By default they accept traffic from any address.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 16), inner(length(max = 43)))]
     #[x_kube(validation = rules::networks())]
@@ -52,11 +54,11 @@ pub enum ExposeType {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct MemberExpose {
-    /// The port on the cluster's machines. By default Kubernetes chooses one.
+    /// The Service's UDP port on the Kubernetes nodes. By default Kubernetes chooses a port.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1))]
     pub node_port: Option<u16>,
-    /// More annotations of this member's Service, for example its DNS name.
+    /// Additional annotations for this member's Service, for example to give it a DNS name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub annotations: BTreeMap<String, String>,
 }
@@ -65,19 +67,21 @@ pub struct MemberExpose {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct NetworkPolicySpec {
-    /// With false, the group has no NetworkPolicy. By default true.
+    /// Set to false to create no NetworkPolicy for the group. Defaults to true.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub enabled: Option<bool>,
-    /// The clients that may connect to the API, written as `from` in a NetworkPolicy. By default everybody.
+    /// The clients that may connect to the API, in the format of `from` in a NetworkPolicy. The group's own pods are
+    /// always allowed, and so is the operator if a source has `withoutToken`. By default any client may connect.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "brief::<Vec<NetworkPolicyPeer>>")]
     pub api_from: Option<Vec<NetworkPolicyPeer>>,
-    /// The clients that may read health and metrics, besides the operator. By default everybody.
+    /// The clients that may connect to port 9090 (health checks and metrics), in the format of `from` in a
+    /// NetworkPolicy. The operator is always allowed. By default any client may connect.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "brief::<Vec<NetworkPolicyPeer>>")]
     pub metrics_from: Option<Vec<NetworkPolicyPeer>>,
-    /// More connections that signers may open, written as `egress` in a NetworkPolicy. You need this if the Service of
-    /// a Kaspa node has another port than its pods.
+    /// Additional connections that the signers may open, in the format of `egress` in a NetworkPolicy. You need a rule
+    /// here if the port of a Kaspa node's Service differs from the port of its pods.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "brief::<Vec<NetworkPolicyEgressRule>>")]
     pub extra_egress: Vec<NetworkPolicyEgressRule>,

@@ -11,7 +11,8 @@ use serde_json::{Value, json};
 
 use crate::{LocalRef, rules, schema::brief};
 
-/// A payment with the signatures of its approvers. `igra pay --manifest` makes one. Only `approvals` can be changed.
+/// A payment request with the signatures of its approvers. Create one with `igra pay --manifest`. Only `approvals` can
+/// be changed afterwards.
 #[derive(CustomResource, KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[kube(
     group = "igra.dev",
@@ -21,7 +22,8 @@ use crate::{LocalRef, rules, schema::brief};
     status = "PaymentRequestStatus",
     shortname = "payreq",
     category = "igra",
-    doc = "One payment of a SignerGroup. Deleting it does not cancel the payment",
+    doc = "A signed request for one payment by a SignerGroup. Deleting the resource does not cancel the \
+         payment",
     printcolumn(name = "Group", type_ = "string", json_path = ".spec.groupRef.name"),
     printcolumn(name = "KAS", type_ = "string", json_path = ".spec.amount"),
     printcolumn(name = "State", type_ = "string", json_path = ".status.state"),
@@ -32,28 +34,31 @@ use crate::{LocalRef, rules, schema::brief};
 #[x_kube(validation = rules::payment_immutable())]
 #[serde(rename_all = "camelCase")]
 pub struct PaymentRequestSpec {
-    /// The SignerGroup that pays. It is in the same namespace.
+    /// The SignerGroup, in the same namespace, that makes the payment.
     pub group_ref: LocalRef,
-    /// A source of the group's policy. It needs `api.withoutToken: true`.
+    /// The name of the source in the group's policy to which the request is submitted. The source must have
+    /// `api.withoutToken: true`.
     #[schemars(length(min = 1, max = 40))]
     pub source: String,
-    /// The group pays each id of a source once, on whatever way it comes.
+    /// Your identifier for the payment, for example an invoice number. The group pays each id of a source at most once,
+    /// whether the request arrives as a PaymentRequest or through the API.
     #[schemars(length(min = 1, max = 128))]
     pub id: String,
-    /// The address to pay.
+    /// The Kaspa address to pay.
     #[schemars(length(max = 90))]
     pub recipient: String,
-    /// KAS in quotes.
+    /// The amount in KAS, as a quoted string with at most 8 decimals, for example "12.5".
     #[schemars(length(max = 20))]
     #[x_kube(validation = rules::kas("amount"))]
     pub amount: String,
-    /// No member approves the payment after this time. It is required, so that an old file in Git is harmless.
+    /// The time after which no member approves the payment for the first time. A payment that members have approved by
+    /// then can still be made. The deadline is required so that an old manifest in Git cannot cause a payment.
     pub deadline: Time,
-    /// A note for people.
+    /// A free-text note about the payment.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     #[schemars(length(max = 1024), extend("default" = ""))]
     pub memo: String,
-    /// The signatures. `igra approve` adds one.
+    /// The approvers' signatures of this request. `igra approve` adds one.
     #[schemars(length(max = 32))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["approver".into()]))]
     pub approvals: Vec<ApprovalSpec>,
@@ -63,36 +68,41 @@ pub struct PaymentRequestSpec {
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ApprovalSpec {
-    /// The approver's name in the policy.
+    /// The approver's name, from `approvers` in the group's policy.
     #[schemars(length(min = 1, max = 40))]
     pub approver: String,
-    /// 128 digits of hex.
+    /// The approver's signature, as 128 lower-case hex digits.
     #[schemars(pattern("^[0-9a-f]{128}$"))]
     pub signature: String,
 }
 
-/// The payment as the local members see it.
+/// The state of the payment, as reported by the members in this cluster.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct PaymentRequestStatus {
-    /// The generation of the request that the members were asked about.
+    /// The `metadata.generation` that this status describes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub observed_generation: Option<i64>,
-    /// `pending` until a member has answered, `denied` if none took it, `refused` once none can ever pay it, `unknown` if
-    /// the members here cannot say whether it was or will be paid, `conflict` if its id came before with another
-    /// request, `voiding` while a void is not final, `moved` if only the successor can still pay it, and otherwise its state in the signers' API.
+    /// The state of the request. `pending`: no member has accepted or denied it yet. `denied`: the members deny it
+    /// under their current policy. `refused`: no member can ever pay it. `unknown`: the members in this cluster cannot
+    /// tell whether it was or will be paid. `conflict`: a different request has already used its id. `voiding`: a void,
+    /// which is a transaction that makes the request unpayable, is not final yet. `moved`: only the group's successor
+    /// can still pay it. Any other value is the request's state in the signers' API, for example `held`, `settled` or
+    /// `paid`.
     #[serde(default)]
     pub state: String,
-    /// The key of the event, once the group has one with this id.
+    /// The event key (the hash of source and id) by which the signers' API and commands identify the request. It is set
+    /// once the group has a request with this id.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub event: Option<String>,
-    /// The id of its transaction. It can change until the state is `settled`.
+    /// The id of the request's Kaspa transaction. It can change until the state is `settled`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub transaction: Option<String>,
-    /// Why the members refuse it, or the rule that holds it.
+    /// Why the members deny or refuse the request, or the policy rule that holds it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refusal: Option<Refusal>,
-    /// The condition `Paid`. Its message says what the payment waits for.
+    /// The request's conditions. `Paid` becomes True when the payment is settled. Until then, its message says what the
+    /// payment is waiting for.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "brief::<Vec<Condition>>")]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["type".into()]))]
@@ -103,9 +113,9 @@ pub struct PaymentRequestStatus {
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Refusal {
-    /// The code of the signers' API, for example `amount_above_max`.
+    /// The error code from the signers' API, for example `amount_above_max`.
     pub code: String,
-    /// The same in words, with the rule.
+    /// A human-readable explanation, which names the rule that applies.
     pub message: String,
 }
 

@@ -13,35 +13,39 @@ use crate::{rules, schema::brief};
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct PodSettings {
-    /// More labels for the pod.
+    /// Additional labels for the pod. Keys that start with `igra.dev/` are reserved, as are `app.kubernetes.io/name`
+    /// and `app.kubernetes.io/managed-by`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub labels: BTreeMap<String, String>,
-    /// More annotations for the pod.
+    /// Additional annotations for the pod. Keys that start with `igra.dev/` are reserved.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub annotations: BTreeMap<String, String>,
-    /// Secrets with which the signer's image is pulled.
+    /// The Secrets with registry credentials for pulling the signer's image.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "brief::<Vec<LocalObjectReference>>")]
     pub image_pull_secrets: Option<Vec<LocalObjectReference>>,
-    /// The pod runs only on machines with these labels.
+    /// The labels that a Kubernetes node must have for the pod to be scheduled on it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub node_selector: Option<BTreeMap<String, String>>,
-    /// See `kubectl explain pod.spec.tolerations`.
+    /// The pod's tolerations. See `kubectl explain pod.spec.tolerations`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "brief::<Vec<Toleration>>")]
     pub tolerations: Option<Vec<Toleration>>,
-    /// See `kubectl explain pod.spec.affinity`. Without `podAntiAffinity`, members prefer different machines.
+    /// The pod's affinity rules. Unless you set `podAntiAffinity`, the members prefer different Kubernetes nodes. See
+    /// `kubectl explain pod.spec.affinity`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "brief::<Affinity>")]
     pub affinity: Option<Affinity>,
-    /// See `kubectl explain pod.spec.topologySpreadConstraints`. By default members prefer different zones.
+    /// The pod's topology spread constraints. By default the members prefer different zones. See `kubectl explain
+    /// pod.spec.topologySpreadConstraints`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "brief::<Vec<TopologySpreadConstraint>>")]
     pub topology_spread_constraints: Option<Vec<TopologySpreadConstraint>>,
-    /// The PriorityClass of the pod.
+    /// The name of the pod's PriorityClass.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub priority_class_name: Option<String>,
-    /// The user and the groups of the pod. Without it, all are 65532. `{}` is only for platforms that choose them, such as OpenShift.
+    /// The user and group ids of the pod: `runAsUser`, `runAsGroup` and `fsGroup`. If this field is omitted, all three
+    /// are 65532. Set it to `{}` only on a platform that assigns the ids itself, such as OpenShift.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub security_context: Option<PodUser>,
 }
@@ -50,15 +54,16 @@ pub struct PodSettings {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct PodUser {
-    /// The user of the signer's process.
+    /// The user id of the signer's process. If it is omitted, the platform or the image chooses the id.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 2_147_483_647))]
     pub run_as_user: Option<i64>,
-    /// The group of the signer's process.
+    /// The group id of the signer's process. If it is omitted, the platform or the image chooses the id.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 0, max = 2_147_483_647))]
     pub run_as_group: Option<i64>,
-    /// The group that may read the keys and write to the volume. By default `runAsGroup`, or `runAsUser`.
+    /// The id of the group that may read the keys and write to the PVC. Defaults to `runAsGroup`, or else to
+    /// `runAsUser`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 0, max = 2_147_483_647))]
     pub fs_group: Option<i64>,
@@ -67,10 +72,10 @@ pub struct PodUser {
 /// CPU and memory of a signer's container.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ResourcesSpec {
-    /// The amounts that are reserved for the container.
+    /// The CPU and memory that are reserved for the signer's container.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub requests: Option<ResourceAmounts>,
-    /// The most that the container may use.
+    /// The maximum CPU and memory that the signer's container may use.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub limits: Option<ResourceAmounts>,
 }
@@ -78,12 +83,12 @@ pub struct ResourcesSpec {
 /// Amounts of CPU and memory, written as Kubernetes quantities.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ResourceAmounts {
-    /// For example `500m`, half of a core.
+    /// CPU as a Kubernetes quantity, for example `500m` for half a core.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 20))]
     #[x_kube(validation = rules::quantity("cpu"))]
     pub cpu: Option<String>,
-    /// For example `512Mi`.
+    /// Memory as a Kubernetes quantity, for example `512Mi`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 20))]
     #[x_kube(validation = rules::quantity("memory"))]

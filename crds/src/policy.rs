@@ -13,7 +13,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::{GroupPolicyStatus, HyperlaneSpec, LayerZeroSpec, rules};
 
-/// The rules for a group's payments: what it may pay, and who may ask.
+/// The rules for a group's payments: what the group may pay, and who may request payments. Amounts are in KAS, written
+/// as quoted strings such as "12.5". An empty policy allows no payments.
 #[derive(CustomResource, KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[kube(
     group = "igra.dev",
@@ -25,12 +26,12 @@ use crate::{GroupPolicyStatus, HyperlaneSpec, LayerZeroSpec, rules};
     derive = "PartialEq",
     shortname = "gpol",
     category = "igra",
-    doc = "The rules for a group's payments: what it may pay, and who may ask",
+    doc = "The rules for a SignerGroup's payments: what the group may pay, and who may request payments",
     printcolumn(
         name = "Max",
         type_ = "string",
         json_path = ".spec.amount.max",
-        description = "the largest payment, in KAS"
+        description = "the maximum amount of one payment, in KAS"
     ),
     printcolumn(
         name = "Accepted",
@@ -46,57 +47,62 @@ use crate::{GroupPolicyStatus, HyperlaneSpec, LayerZeroSpec, rules};
         name = "Programmed",
         type_ = "string",
         json_path = r#".status.conditions[?(@.type=="Programmed")].status"#,
-        description = "whether all local members enforce this version"
+        description = "whether all local members enforce the current generation of the policy"
     ),
     printcolumn(name = "Age", type_ = "date", json_path = ".metadata.creationTimestamp")
 )]
 #[x_kube(validation = rules::source_approvers_exist())]
 #[serde(rename_all = "camelCase")]
 pub struct GroupPolicySpec {
-    /// The smallest and the largest payment.
+    /// The minimum and maximum amount of a single payment. A request outside these bounds is denied.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub amount: Option<AmountSpec>,
-    /// Limits on how much may be paid within a time window. A payment needs room in all of them.
+    /// Spending limits: how much the group may pay within a time window. A payment is held until it fits into the
+    /// remaining amount of every limit. A payment that is larger than a whole limit is denied.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 16))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["name".into()]))]
     pub volumes: Vec<VolumeSpec>,
-    /// The addresses that the group may pay.
+    /// The addresses that the group may pay. If this field is omitted, the group pays nobody.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub destinations: Option<DestinationsSpec>,
-    /// The sources that may ask for payments.
+    /// The sources of payment requests: clients of the API, or bridges. A request from a source that is not listed here
+    /// is denied.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 16))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["name".into()]))]
     pub sources: Vec<SourceSpec>,
-    /// Keys that can approve payment requests. Each source names the approvers that count for it.
+    /// The public keys of the people and applications that can approve payment requests. An approver's signature counts
+    /// only where the policy names the approver, for example in a source.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 32))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["name".into()]), validation = rules::unique_approver_keys())]
     pub approvers: Vec<ApproverSpec>,
-    /// Limits on the fees of transactions.
+    /// Limits on the fee of each transaction, and when the group raises a fee.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub fee: Option<FeeSpec>,
-    /// How payments share a transaction.
+    /// How the group batches several payments into one transaction.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub batch: Option<BatchSpec>,
-    /// When the group makes one coin out of many. If this is absent, it never does.
+    /// Lets the group consolidate many UTXOs into one or a few while no payment is waiting. If this field is omitted,
+    /// the group consolidates UTXOs only when a payment needs it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub consolidate: Option<ConsolidateSpec>,
-    /// The address of the group that takes over this group's coins. A member moves coins there only after its
-    /// administrator has confirmed the address.
+    /// The address of the group that replaces this group and takes over its funds. A member moves funds there only
+    /// after the member's administrator has confirmed the address.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 90))]
     pub successor: Option<String>,
-    /// A limit on the fees of consolidations, of merges of coins that a payment needs, and of sweeps that spend coins
-    /// of an earlier sweep. By default 10 KAS in 24 hours.
+    /// A limit on the total fees of transactions that pay no recipient: consolidations (including those that a payment
+    /// needs), and sweeps that spend the outputs of an earlier sweep. A sweep moves the group's UTXOs to its own
+    /// address during a recovery. Defaults to 10 KAS in 24 hours.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub internal_fees: Option<InternalFeesSpec>,
     /// Further rules on payments, and the people who may approve or stop them.
     #[serde(flatten)]
     pub restrictions: Restrictions,
-    /// The same rules with the signatures of the group's owners, as `igra policy sign` writes them. A member whose key
-    /// is pinned to owners follows only this.
+    /// A copy of these rules with the signatures of the group's owners, written by `igra policy sign`. A member whose
+    /// key is pinned to owners enforces only this copy. The policy is invalid if the other fields differ from it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 400_000))]
     pub signed: Option<String>,
@@ -106,37 +112,38 @@ pub struct GroupPolicySpec {
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[x_kube(validation = rules::min_at_most_max())]
 pub struct AmountSpec {
-    /// The smallest payment, in KAS.
+    /// The minimum amount in KAS, inclusive, for example "0.5". Defaults to 0, but no transaction can pay less than
+    /// 0.02 KAS.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 20))]
     #[x_kube(validation = rules::kas("min"))]
     pub min: Option<String>,
-    /// The largest payment, in KAS.
+    /// The maximum amount in KAS, inclusive, for example "1500". By default there is no maximum.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 20))]
     #[x_kube(validation = rules::kas("max"))]
     pub max: Option<String>,
 }
 
-/// A limit on how much may be paid within a time window. A payment is held until the window has room for it.
+/// A spending limit: how much the group may pay within a time window.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct VolumeSpec {
-    /// A name for metrics and alerts.
+    /// The name of the spending limit, which appears in metrics and alerts.
     #[schemars(length(min = 1, max = 40))]
     #[x_kube(validation = rules::object_name())]
     pub name: String,
-    /// The time within which payments are added up. Set either `seconds` or `utcDay: true`.
+    /// The time window over which payments are added up. Set either `seconds` or `utcDay: true`.
     pub window: WindowSpec,
-    /// The most that may be paid within the window, in KAS.
+    /// The maximum total of the payments within the window, in KAS, for example "10000".
     #[schemars(length(max = 20))]
     #[x_kube(validation = rules::kas("limit"))]
     pub limit: String,
-    /// Which payments are added up: all payments of the group, or those of each source or to each destination by
-    /// itself.
+    /// Which payments count together. `group` applies the limit to all payments of the group, `source` to each source
+    /// separately, and `destination` to each recipient address separately.
     pub scope: ScopeName,
 }
 
-/// The time within which payments are added up. Set either `seconds` or `utcDay: true`.
+/// The time window over which payments are added up. Set either `seconds` or `utcDay: true`.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[x_kube(validation = rules::one_window())]
 #[serde(rename_all = "camelCase")]
@@ -145,7 +152,7 @@ pub struct WindowSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 60, max = 31_536_000))]
     pub seconds: Option<u32>,
-    /// With true, the window is a day from midnight to midnight, UTC.
+    /// If true, the window is the calendar day, from midnight to midnight UTC.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub utc_day: Option<bool>,
 }
@@ -166,56 +173,58 @@ pub enum ScopeName {
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[x_kube(validation = rules::anyone_or_list())]
 pub struct DestinationsSpec {
-    /// Addresses that the group may pay. Without them and without `anyone`, the group pays nobody.
+    /// The addresses that the group may pay. If this list is empty and `anyone` is not true, the group pays nobody.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 256), inner(length(max = 90)))]
     #[x_kube(merge_strategy = ListMerge::Set, validation = rules::addresses())]
     pub allow: Vec<String>,
-    /// With true, the group may pay every address. Set this instead of `allow`, and limit the loss with `volumes`.
+    /// If true, the group may pay any address that is not in `deny`. Cannot be combined with `allow`. Add a spending
+    /// limit (`volumes`) to bound what a stolen approver key can pay. Defaults to false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub anyone: bool,
-    /// Addresses that the group never pays, whatever `allow` and `anyone` say.
+    /// The addresses that the group never pays. This list takes precedence over `allow` and `anyone`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 256), inner(length(max = 90)))]
     #[x_kube(merge_strategy = ListMerge::Set, validation = rules::addresses())]
     pub deny: Vec<String>,
-    /// Names for addresses that may be paid, as `name: address`. Approvers see the name beside the address, and
-    /// `igra pay` takes it.
+    /// An address book for addresses that may be paid, as `name: address`. Approvers see the name next to the address,
+    /// and `igra pay` accepts the name in place of the address.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     #[schemars(extend("maxProperties" = 256))]
     pub names: BTreeMap<String, String>,
 }
 
-/// A source that may ask for payments. Set exactly one of `api`, `hyperlane` and `layerzero`.
+/// A source of payment requests. Set exactly one of `api`, `hyperlane` and `layerzero`.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 #[x_kube(validation = rules::one_kind_of_source())]
 pub struct SourceSpec {
-    /// Each request names its source by this name.
+    /// The name by which requests refer to this source.
     #[schemars(length(min = 1, max = 40))]
     #[x_kube(validation = rules::object_name())]
     pub name: String,
-    /// How long after first seeing an event a member may still approve it for the first time. If a request has its own
-    /// deadline, the earlier of the two counts. At most `720h`, which is the default for a bridge. For `api` the
-    /// default is `24h`.
+    /// How long after first seeing a request a member may still approve it for the first time, for example `90m`. If
+    /// the request has its own deadline, the earlier one applies. At most `720h` (30 days). Defaults to `24h` for an
+    /// `api` source, and to `720h` for a bridge.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 24))]
     #[x_kube(validation = rules::duration("deadline"))]
     #[x_kube(validation = rules::at_most_30_days("deadline"))]
     pub deadline: Option<String>,
-    /// How many events of this source may wait at the same time, by default 10000. Further requests are told to come
-    /// later.
+    /// The maximum number of this source's requests that may be waiting for payment at the same time. Further requests
+    /// get the error `too_many_waiting` and can be retried later. Defaults to 10000.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1_000_000))]
     pub max_waiting: Option<u32>,
-    /// Set this for a source of requests that clients send to the API. It says which approvers must sign them.
+    /// Makes this a source of signed requests, which clients send to the API or create as PaymentRequests, and defines
+    /// which approvers must sign them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub api: Option<ApiSourceSpec>,
-    /// Set this for a source of Hyperlane messages from one contract. Write all hex in quotes.
+    /// Makes this a bridge source that pays Hyperlane messages from one contract. Quote all hex values in YAML.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hyperlane: Option<Box<HyperlaneSpec>>,
-    /// Set this for a source of LayerZero v2 packets from one token contract. LayerZero has no endpoint for Kaspa yet.
-    /// Write all hex in quotes.
+    /// Makes this a bridge source that pays LayerZero v2 packets from one token contract. LayerZero has no endpoint for
+    /// Kaspa yet. Quote all hex values in YAML.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub layerzero: Option<Box<LayerZeroSpec>>,
 }
@@ -228,36 +237,37 @@ pub struct SourceSpec {
 #[x_kube(validation = rules::token_or_approvals())]
 #[serde(rename_all = "camelCase")]
 pub struct ApiSourceSpec {
-    /// The approvers that may sign a request: names from the policy's `approvers`.
+    /// The approvers that may sign this source's requests, as names from the policy's `approvers`.
     #[serde(default)]
     #[schemars(length(max = 32), inner(length(max = 40)))]
     #[x_kube(merge_strategy = ListMerge::Set)]
     pub approvers: Vec<String>,
-    /// How many of them must sign.
+    /// The number of these approvers that must sign each request. At least 1, unless `trustIngress` is true.
     #[serde(default)]
     #[schemars(range(min = 0, max = 32))]
     pub approvals: u8,
-    /// For development only: a valid token of one member's API is enough, and no approver signs. Not allowed together
-    /// with `approvals`, on mainnet, or with an API that is open to everyone.
+    /// For development only. If true, a request needs no approver's signature: a valid token for any one member's API
+    /// is enough. Not allowed on mainnet, together with `approvals` or `withoutToken`, or for a group with `api.auth:
+    /// none`.
     #[serde(default)]
     pub trust_ingress: bool,
-    /// With true, a request with its approvals needs no token of the API. PaymentRequests need this, because the operator
-    /// has no token.
+    /// If true, a request that has the required approvers' signatures needs no API token. PaymentRequests need this
+    /// setting, because the operator has no token. Defaults to false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub without_token: bool,
 }
 
-/// A named key that can sign payment requests. It counts only for the sources that name it.
+/// An approver: a named public key that can sign payment requests.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ApproverSpec {
-    /// Sources and requests name the approver by this name.
+    /// The name by which requests and the other fields of the policy refer to this approver.
     #[schemars(length(min = 1, max = 40))]
     #[x_kube(validation = rules::object_name())]
     pub name: String,
-    /// The signature scheme of the approver's key.
+    /// The signature scheme of the approver's key: `schnorr` (BIP-340 over secp256k1) or `ed25519`.
     pub scheme: ApproverSchemeName,
-    /// The approver's public key: 64 digits of lower-case hex in both schemes.
+    /// The approver's public key, as 64 lower-case hex digits in either scheme. No two approvers may have the same key.
     #[schemars(length(max = 64))]
     #[x_kube(validation = rules::hex64("publicKey"))]
     pub public_key: String,
@@ -277,17 +287,18 @@ pub enum ApproverSchemeName {
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct FeeSpec {
-    /// The highest fee rate: sompi for each gram of a transaction's mass. By default 1000.
+    /// The maximum fee rate, in sompi per gram of transaction mass. One KAS is 100000000 sompi. Kaspa nodes relay no
+    /// transaction that pays less than 100 sompi per gram. Defaults to 1000.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1_000_000))]
     pub max_sompi_per_gram: Option<u32>,
-    /// The highest fee of one transaction, in KAS. By default 1 KAS.
+    /// The maximum fee of one transaction, in KAS. Defaults to "1".
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 20))]
     #[x_kube(validation = rules::kas("max"))]
     pub max: Option<String>,
-    /// How long a submitted transaction may pay less than the fee rate that the Kaspa node asks for. After that, the
-    /// group raises the fee. By default `60s`.
+    /// How long a submitted transaction may stay below the fee rate that the Kaspa node currently asks for, before the
+    /// group replaces it with one that pays a higher fee. Defaults to `60s`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 24))]
     #[x_kube(validation = rules::duration("replaceAfter"))]
@@ -298,12 +309,12 @@ pub struct FeeSpec {
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct BatchSpec {
-    /// The most payments in one transaction. By default 64.
+    /// The maximum number of payments in one transaction. Defaults to 64.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 64))]
     pub most: Option<u8>,
-    /// How long a payment waits for others that can share its transaction, in milliseconds. By default 0. While the
-    /// members approve another transaction, new payments wait in any case.
+    /// How long a payment waits for other payments that can share its transaction, in milliseconds. Regardless of this
+    /// setting, new payments wait while the members approve another transaction. Defaults to 0.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 0, max = 600_000))]
     pub wait_ms: Option<u32>,
@@ -313,10 +324,11 @@ pub struct BatchSpec {
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ConsolidateSpec {
-    /// The group consolidates only if it can spend at least this many coins.
+    /// The minimum number of spendable UTXOs at which the group consolidates.
     #[schemars(range(min = 8, max = 1_000_000))]
     pub coins: u32,
-    /// The group consolidates only if the Kaspa node asks for at most this fee rate.
+    /// The group consolidates only while the Kaspa node asks for at most this fee rate, in sompi per gram of
+    /// transaction mass.
     #[schemars(range(min = 1, max = 1_000_000))]
     pub max_sompi_per_gram: u32,
 }
@@ -324,7 +336,7 @@ pub struct ConsolidateSpec {
 /// A limit on the sum of the fees of consolidations, merges and repeated sweeps within a rolling window.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct InternalFeesSpec {
-    /// The most that these transactions may cost within the window, in KAS.
+    /// The maximum total of these fees within the window, in KAS.
     #[schemars(length(max = 20))]
     #[x_kube(validation = rules::kas("max"))]
     pub max: String,

@@ -9,46 +9,51 @@ use strum::{AsRefStr, IntoStaticStr};
 
 use crate::schema::brief;
 
-/// The state of the group, as the operator sees it.
+/// The state of the group, as observed by the operator.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct SignerGroupStatus {
-    /// The generation of the specification that this status describes.
+    /// The `metadata.generation` that this status describes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub observed_generation: Option<i64>,
-    /// The group's id, in hex. It is known before any pod runs.
+    /// The group's id, in hex. The operator computes it from the spec, so it is available before any pod runs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub group_id: Option<String>,
-    /// The group's Kaspa address. It is known before any pod runs.
+    /// The Kaspa address of the group's wallet. The operator computes it from the spec, so it is available before any
+    /// pod runs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address: Option<String>,
-    /// m and n, for example `2-of-3`.
+    /// The number of signatures that a transaction needs and the number of members, for example `2-of-3`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub threshold: Option<String>,
-    /// q: how many members must approve a payment.
+    /// The number of members that must approve a transaction before any member signs it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub quorum: Option<u8>,
-    /// How many members may be stopped, and how many may lie. It follows from m, n and the quorum.
+    /// How many stopped and how many dishonest members the group tolerates. Both numbers follow from the threshold, the
+    /// quorum and the number of members.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tolerates: Option<Tolerates>,
     /// How many of the local members are ready, for example `2/3`. Members in other clusters are not counted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ready_members: Option<String>,
-    /// The group's coins as a local member saw them within the last minute, for example `12.5 KAS`.
+    /// The wallet's balance as a local member reported it within the last minute, for example `12.5 KAS`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub balance: Option<String>,
-    /// The name and generation of the last policy that all local members enforced, for example `treasury@3`.
+    /// The name and generation of the most recent GroupPolicy that all local members enforced, for example
+    /// `treasury@3`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub policy_in_force: Option<String>,
-    /// The names that the sources of its policies ever had. Members refuse the ids of a former source, also with new volumes.
+    /// The names of all sources that the group's policies have ever had. Members use the list to reject ids that were
+    /// already used under a former source name, even after their PVCs are replaced.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub known_sources: Vec<String>,
-    /// The group's conditions, for example `Ready`.
+    /// The group's conditions. `Available` is True when enough members are ready to make payments. `Ready` is True when
+    /// all local members are ready and run with the current settings and policy.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "brief::<Vec<Condition>>")]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["type".into()]))]
     pub conditions: Vec<Condition>,
-    /// One line for each local member.
+    /// The state of each member that runs in this cluster.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 15))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["name".into()]))]
@@ -58,9 +63,9 @@ pub struct SignerGroupStatus {
 /// How many faulty members the group tolerates.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tolerates {
-    /// How many members may be stopped while the group still pays.
+    /// The number of members that can be down while the group still makes payments.
     pub stopped: u8,
-    /// How many members may lie without causing a second payment.
+    /// The number of members that can be dishonest without causing a request to be paid twice.
     pub lying: u8,
 }
 
@@ -73,36 +78,41 @@ pub struct MemberStatus {
     /// Whether the member's pod is ready.
     #[serde(default)]
     pub ready: bool,
-    /// Whether the member runs with the group's present settings. Missing while it is suspended.
+    /// Whether the member runs with the group's current settings: `updated` if it does, `updating` while it is being
+    /// restarted with them, and `outdated` while it still has older settings. Omitted while the member is suspended.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub settings: Option<SettingsState>,
-    /// The member's public key for gossip.
+    /// The public key with which the other members authenticate this member's messages.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub transport_id: Option<String>,
-    /// The version of its signer.
+    /// The version of the member's signer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub version: Option<String>,
-    /// A hash of the policy file that its signer enforces.
+    /// The hash of the policy file that the member enforces.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub policy_hash: Option<String>,
-    /// Whether its signer is in quarantine.
+    /// Whether the member is in quarantine. A member is quarantined when its database may lack signing records, and
+    /// approves no payments until the quarantine ends.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub quarantined: Option<bool>,
-    /// Whether its signer is halted.
+    /// Whether the member is halted. A halted member approves and signs nothing until an administrator resumes it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub halted: Option<bool>,
-    /// The age of the last block that its Kaspa node showed, in whole minutes. Missing on simnet and devnet.
+    /// The age of the latest block that the member's Kaspa node has reported, in whole minutes. Omitted on simnet and
+    /// devnet.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub node_lag_minutes: Option<u32>,
-    /// The address at which other clusters reach it, with `gossip.expose`. `NODE` stands for any machine of the cluster.
+    /// The `host:port` at which members in other clusters can reach this member, if `spec.gossip.expose` is set. The
+    /// host `NODE` stands for the address of any Kubernetes node in this cluster.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub gossip_address: Option<String>,
-    /// Why the member is not ready, or a warning about it.
+    /// Why the member is not ready, or a warning about the member.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub message: Option<String>,
 }
 
-/// How far new settings have come at a member.
+/// Whether the member runs with the group's current settings: `updated` if it does, `updating` while it is being
+/// restarted with them, and `outdated` while it still has older settings. Omitted while the member is suspended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum SettingsState {
@@ -114,14 +124,15 @@ pub enum SettingsState {
     Outdated,
 }
 
-/// Whether signers can enforce the policy.
+/// Whether the policy is valid, and whether the members enforce it.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct GroupPolicyStatus {
-    /// The generation of the specification that this status describes.
+    /// The `metadata.generation` that this status describes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub observed_generation: Option<i64>,
-    /// The policy's conditions, for example `Accepted` and `Programmed`.
+    /// The policy's conditions. `Accepted` is True when the rules are valid. `Programmed` is True when the running
+    /// local members of every group that uses the policy enforce its current generation.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "brief::<Vec<Condition>>")]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["type".into()]))]

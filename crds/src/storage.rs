@@ -11,23 +11,23 @@ use crate::rules;
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct StorageSpec {
-    /// The size of the volume. It can grow if the storage class allows that. It never shrinks: a claim that is larger
-    /// already keeps its size.
+    /// The size of each PVC. You can increase it if the storage class allows volume expansion. A PVC never shrinks: one
+    /// that is already larger keeps its size.
     #[serde(default = "default_storage_size")]
     #[schemars(length(max = 20))]
     #[x_kube(validation = rules::quantity("size"))]
     pub size: String,
-    /// The storage class of the volume. By default the cluster's default class. A claim that exists keeps its class.
+    /// The storage class of new PVCs. An existing PVC keeps its class. Defaults to the cluster's default storage class.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253))]
     pub storage_class_name: Option<String>,
-    /// ReadWriteOncePod lets only one pod use the volume, and needs a storage driver that supports it. A claim that
-    /// exists keeps its mode.
+    /// The access mode of new PVCs. `ReadWriteOncePod` guarantees that only one pod uses the PVC, and needs a CSI
+    /// driver that supports this mode. An existing PVC keeps its mode.
     #[serde(default)]
     pub access_mode: AccessMode,
 }
 
-/// The access mode of a new claim.
+/// The access mode of this member's PVC. An existing PVC keeps its mode. Defaults to `spec.storage.accessMode`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema, Display)]
 pub enum AccessMode {
     /// Only one pod can use the volume. This is the default, and it needs a storage driver that supports it.
@@ -41,16 +41,17 @@ pub enum AccessMode {
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct MemberStorage {
-    /// The size of the volume.
+    /// The size of this member's PVC. Defaults to `spec.storage.size`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 20))]
     #[x_kube(validation = rules::quantity("size"))]
     pub size: Option<String>,
-    /// The storage class of a new claim.
+    /// The storage class of this member's PVC. An existing PVC keeps its class. Defaults to
+    /// `spec.storage.storageClassName`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253))]
     pub storage_class_name: Option<String>,
-    /// The access mode of a new claim.
+    /// The access mode of this member's PVC. An existing PVC keeps its mode. Defaults to `spec.storage.accessMode`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub access_mode: Option<AccessMode>,
 }
