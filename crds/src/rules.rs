@@ -10,8 +10,8 @@ const MAX_OF_M_AND_MAJORITY: &str = "[self.threshold, size(self.members) / 2 + 1
 /// For a field on which the group's address depends.
 pub(crate) fn of_the_wallet(field: &str) -> Rule {
     let message = format!(
-        "{field} is immutable, because the group's address depends on it. If the group never had coins, delete it and its \
-         claims, and apply it again"
+        "{field} is immutable, because the group's address depends on it. If the group has never held \
+         funds, delete the SignerGroup and its PVCs, then create the SignerGroup again"
     );
     Rule::new("self == oldSelf").message(message.as_str()).reason(Reason::FieldValueForbidden)
 }
@@ -51,7 +51,8 @@ pub(crate) fn keys_differ_beyond_sign() -> Rule {
     at(
         ".members",
         rule,
-        "two members have keys that differ only in their first byte: one secret would count twice",
+        "two members have public keys that differ only in the first byte, so one private key would count \
+         twice",
     )
 }
 
@@ -67,7 +68,11 @@ pub(crate) fn quorum_immutable() -> Rule {
 
 pub(crate) fn node_for_every_local_member() -> Rule {
     let rule = "has(self.kaspaNode) || self.members.all(m, !has(m.local) || has(m.local.kaspaNode))";
-    at(".kaspaNode", rule, "every local member needs a Kaspa node: its own, or the group's")
+    at(
+        ".kaspaNode",
+        rule,
+        "every local member needs a Kaspa node: set spec.kaspaNode, or local.kaspaNode for each member",
+    )
 }
 
 /// A pod that mounts another member's key as well could sign for both.
@@ -89,7 +94,7 @@ pub(crate) fn tokens_apart_from_keys() -> Rule {
     at(
         ".api.tokensSecretRef",
         rule,
-        "every pod mounts the tokens: they need a Secret that holds no member's keys",
+        "every pod of the group mounts the API tokens, so they need a Secret that holds no member's keys",
     )
 }
 
@@ -129,7 +134,7 @@ pub(crate) fn order_of_all_members() -> Rule {
 pub(crate) fn public_keys() -> Rule {
     each(
         "^(0[23])?[0-9a-f]{64}$",
-        "a public key is 64 digits of lower-case hex, or 66 starting with 02 or 03",
+        "a public key must be 64 digits of lower-case hex, or 66 starting with 02 or 03",
     )
 }
 
@@ -147,7 +152,8 @@ pub(crate) fn unique_in_members(field: &str) -> Rule {
 pub(crate) fn members_fixed() -> Rule {
     Rule::new("size(self) == size(oldSelf) && self.all(m, oldSelf.exists(o, o.name == m.name))")
         .message(
-            "members cannot be added, removed or renamed (the address depends on them); make a new group and migrate",
+            "members cannot be added, removed or renamed (the address depends on them); create a new group \
+             and move the funds to it",
         )
         .reason(Reason::FieldValueForbidden)
 }
@@ -161,7 +167,8 @@ pub(crate) fn local_or_remote() -> Rule {
 
 pub(crate) fn member_name() -> Rule {
     // A dash would let group a-b, member c and group a, member b-c share the name a-b-c.
-    Rule::new("self.matches('^[a-z0-9]+$')").message("a member's name has lower-case letters and digits only")
+    Rule::new("self.matches('^[a-z0-9]+$')")
+        .message("a member's name may contain lower-case letters and digits only")
 }
 
 pub(crate) fn member_name_free() -> Rule {
@@ -183,14 +190,14 @@ pub(crate) fn hex64(field: &str) -> Rule {
 pub(crate) fn host_ports() -> Rule {
     each(
         r"^(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$",
-        "an address is host:port, for example gamma.example.org:31120",
+        "an address must be host:port, for example gamma.example.org:31120",
     )
 }
 
 pub(crate) fn endpoints() -> Rule {
     each(
         r"^grpc://(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$",
-        "an endpoint is grpc://host:port",
+        "an endpoint must be grpc://host:port",
     )
 }
 
@@ -198,14 +205,16 @@ pub(crate) fn endpoints() -> Rule {
 pub(crate) fn networks() -> Rule {
     let wrong = "!isCIDR(e) || string(cidr(e)) != e";
     let message = format!(
-        "'a network is written as 10.0.0.0/8 or fd00::/8; wrong: %s'.format([self.filter(e, {wrong})])"
+        "'a network must be a canonical CIDR such as 10.0.0.0/8 or fd00::/8; wrong: \
+         %s'.format([self.filter(e, {wrong})])"
     );
     Rule::new(format!("!self.exists(e, {wrong})")).message(expression(&message))
 }
 
 pub(crate) fn object_name() -> Rule {
     Rule::new("self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')").message(
-        "a name has lower-case letters, digits, dashes and dots, and begins and ends with a letter or digit",
+        "a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a \
+         letter or digit",
     )
 }
 
@@ -220,7 +229,7 @@ pub(crate) fn tokens_or_none() -> Rule {
 }
 
 pub(crate) fn not_the_admin_port() -> Rule {
-    Rule::new("self != 9090").message("9090 is the port of health and metrics")
+    Rule::new("self != 9090").message("port 9090 is reserved for health checks and metrics")
 }
 
 pub(crate) fn depths_rising() -> Rule {
@@ -230,7 +239,11 @@ pub(crate) fn depths_rising() -> Rule {
 
 pub(crate) fn kas(field: &str) -> Rule {
     Rule::new("self.matches('^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$')").message(
-        format!("{field} is KAS in quotes with at most 8 decimals, for example \"1500\" or \"0.5\"").as_str(),
+        format!(
+            "{field} must be an amount of KAS in quotes with at most 8 decimals, for example \"1500\" or \
+             \"0.5\""
+        )
+        .as_str(),
     )
 }
 
@@ -242,18 +255,18 @@ pub(crate) fn min_at_most_max() -> Rule {
 
 pub(crate) fn one_window() -> Rule {
     Rule::new("has(self.seconds) != (has(self.utcDay) && self.utcDay)")
-        .message("exactly one of seconds and utcDay: true is needed")
+        .message("set exactly one of seconds and utcDay: true")
 }
 
 pub(crate) fn duration(field: &str) -> Rule {
     Rule::new("self.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$') && self != '' && duration(self) >= duration('1s')")
-        .message(format!("{field} is a duration, for example 30s, 90m, 24h or 1h30m").as_str())
+        .message(format!("{field} must be a duration, for example 30s, 90m, 24h or 1h30m").as_str())
 }
 
 pub(crate) fn at_most_30_days(field: &str) -> Rule {
     // A text that is not a duration breaks the rule `duration` only.
     Rule::new("!self.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$') || self == '' || duration(self) <= duration('720h')")
-        .message(format!("{field} is at most 720h, which is 30 days").as_str())
+        .message(format!("{field} must be at most 720h (30 days)").as_str())
 }
 
 pub(crate) fn approvals_at_most_approvers() -> Rule {
@@ -274,7 +287,7 @@ pub(crate) fn trust_or_approvals() -> Rule {
 pub(crate) fn source_approvers_exist() -> Rule {
     let rule = "!has(self.sources) || self.sources.all(s, !has(s.api) || s.api.approvers.all(a, \
                 has(self.approvers) && self.approvers.exists(p, p.name == a)))";
-    at(".sources", rule, "a source names an approver that is not among the approvers")
+    at(".sources", rule, "a source names an approver that is not listed in spec.approvers")
 }
 
 pub(crate) fn unique_approver_keys() -> Rule {
@@ -288,12 +301,21 @@ pub(crate) fn addresses() -> Rule {
 
 pub(crate) fn anyone_or_list() -> Rule {
     let rule = "!has(self.anyone) || !self.anyone || !has(self.allow) || size(self.allow) == 0";
-    at(".anyone", rule, "with anyone: true the list allow would limit nothing: set only one of them")
+    at(
+        ".anyone",
+        rule,
+        "anyone: true allows every address, so allow would have no effect: set only one of them",
+    )
 }
 
 pub(crate) fn token_or_approvals() -> Rule {
     let rule = "!self.trustIngress || !has(self.withoutToken) || !self.withoutToken";
-    at(".withoutToken", rule, "withoutToken needs approvers: together with trustIngress, everyone could pay")
+    at(
+        ".withoutToken",
+        rule,
+        "withoutToken cannot be combined with trustIngress: with neither a token nor an approver's \
+         signature required, everyone could pay",
+    )
 }
 
 pub(crate) fn one_kind_of_source() -> Rule {
@@ -303,7 +325,7 @@ pub(crate) fn one_kind_of_source() -> Rule {
 
 pub(crate) fn contract() -> Rule {
     Rule::new("self.matches('^(0x)?([0-9a-fA-F]{24})?[0-9a-fA-F]{40}$')")
-        .message("40 or 64 digits of hex are needed")
+        .message("must be 40 or 64 digits of hex, with or without 0x")
 }
 
 pub(crate) fn threshold_at_most(list: &str) -> Rule {
@@ -320,7 +342,8 @@ pub(crate) fn with_decoders(field: &str, decoders: &[&str]) -> Rule {
 pub(crate) fn first_nonce_never_lower() -> Rule {
     Rule::new("self >= oldSelf")
         .message(
-            "a lower firstNonce may pay old messages again. If the higher one was a mistake, remove the source, and then add it again",
+            "firstNonce cannot be lowered, because the group may pay old messages again. If the higher \
+             value was a mistake, remove the source and then add it again",
         )
         .reason(Reason::FieldValueForbidden)
 }
@@ -328,7 +351,7 @@ pub(crate) fn first_nonce_never_lower() -> Rule {
 pub(crate) fn payment_immutable() -> Rule {
     let fields = ["groupRef", "source", "id", "recipient", "amount", "deadline", "memo"];
     Rule::new(fields.map(|field| format!("self.{field} == oldSelf.{field}")).join(" && "))
-        .message("only approvals can change, because the group may have taken this request already")
+        .message("only approvals can change, because the group may already have accepted this request")
         .reason(Reason::FieldValueForbidden)
 }
 

@@ -38,7 +38,9 @@ async fn livez(State(operator): State<Arc<Operator>>) -> (StatusCode, String) {
 /// A standby is ready too.
 async fn readyz(State(operator): State<Arc<Operator>>) -> (StatusCode, String) {
     if operator.watches.open().next().is_none() {
-        return answer(Some("it has rights in none of its namespaces".to_owned()));
+        return answer(Some(
+            "the operator has permissions in none of the namespaces that it watches".to_owned(),
+        ));
     }
     answer(operator.watches.open().find_map(|watch| watch.why_not_ready(Instant::now())))
 }

@@ -21,7 +21,7 @@ use tracing_subscriber::{
 use self::check::check;
 use crate::{Election, Options, SignerImages, run};
 
-/// Runs Kaspa threshold-signing groups (SignerGroups) on Kubernetes.
+/// The Kubernetes operator for Igra: runs the signers of m-of-n Kaspa multisig wallets (SignerGroups).
 #[derive(Debug, Parser)]
 #[command(name = "igra-operator", version = igra_version::VERSION)]
 pub struct Cli {
@@ -31,45 +31,46 @@ pub struct Cli {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Run the operator, in a cluster or against the cluster of the current kubeconfig.
+    /// Run the operator, inside a cluster or against the cluster of the current kubeconfig.
     Run {
-        /// The signer image of groups that do not name one in spec.image.
+        /// The default signer image, for groups that do not set spec.image.
         #[arg(long, value_name = "IMAGE")]
         signer_image: String,
-        /// Another signer image that groups may name in spec.image. Can be given several times.
+        /// An additional image that groups may set in spec.image. Can be repeated.
         #[arg(long, value_name = "IMAGE")]
         allow_signer_image: Vec<String>,
         #[command(flatten)]
         reach: Reach,
-        /// The address for /livez, /readyz and /metrics. [::] takes IPv4 too, also on a machine without IPv6.
+        /// The listen address for /livez, /readyz and /metrics. [::] also accepts IPv4, even on a host without IPv6.
         #[arg(long, default_value = "[::]:8081")]
         admin: SocketAddr,
+        /// The format of the log.
         #[arg(long, value_enum, default_value = "json")]
         log_format: LogFormat,
-        /// A level, or a filter, for example info,igra_operator=debug.
+        /// The log level (off, error, warn, info, debug, trace), or a filter such as info,igra_operator=debug.
         #[arg(long, default_value = "info")]
         log_level: String,
-        /// This version always refuses a resource with a field that it does not know. The chart passes the flag so that a
-        /// version that would ignore such a field does not start.
+        /// Has no effect: this version always rejects resources with unknown fields. The Helm chart passes the flag so
+        /// that an older version, which would ignore such fields, fails to start.
         #[arg(long)]
         refuse_unknown_fields: bool,
     },
-    /// Test an installation: rights, definitions and leader. Run it with the operator's account.
+    /// Check an installation: permissions, CRDs and leader election. Run it with the operator's ServiceAccount.
     Check(Reach),
-    /// Print the custom resource definitions, or write them to files.
+    /// Print the CRDs, or write them to files.
     Crds {
-        /// Write one file for each definition to this folder.
+        /// Write one file per CRD to this directory.
         #[arg(long)]
         out: Option<PathBuf>,
-        /// Write them as templates to the folder templates/crds of this chart.
+        /// Write the CRDs as Helm templates to templates/crds in this chart directory.
         #[arg(long)]
         chart: Option<PathBuf>,
     },
-    /// Show the objects that the operator would create for a SignerGroup. Needs no cluster.
+    /// Print the objects that the operator would create for a SignerGroup. Needs no cluster.
     Plan {
-        /// A file with the SignerGroup and its GroupPolicy.
+        /// A YAML file that contains the SignerGroup and its GroupPolicy.
         file: PathBuf,
-        /// The signer image of groups that do not name one in spec.image.
+        /// The default signer image, for groups that do not set spec.image.
         #[arg(long, default_value = "igra-signer")]
         signer_image: String,
     },
@@ -77,10 +78,10 @@ enum Command {
 
 #[derive(Debug, Args)]
 struct Reach {
-    /// Manage only the groups in this namespace. Can be given several times. By default all namespaces.
+    /// Manage only the groups in this namespace. Can be repeated. Defaults to all namespaces.
     #[arg(long, value_name = "NAMESPACE")]
     watch_namespace: Vec<String>,
-    /// Elect a leader among several replicas with this Lease. Without it, only one replica may run.
+    /// The Lease for leader election among several replicas. Without it, run only one replica.
     #[arg(long, value_name = "NAMESPACE/NAME", value_parser = election)]
     lease: Option<Election>,
 }
@@ -129,7 +130,8 @@ impl Cli {
 }
 
 fn election(text: &str) -> Result<Election, &'static str> {
-    let (namespace, lease) = text.split_once('/').ok_or("write it like igra-system/igra-operator")?;
+    let (namespace, lease) =
+        text.split_once('/').ok_or("expected NAMESPACE/NAME, for example igra-system/igra-operator")?;
     // In a cluster this is the name of the pod.
     let host = std::env::var("HOSTNAME").unwrap_or_default();
     let identity = format!("{host}_{:016x}", rand::random::<u64>());
@@ -174,7 +176,7 @@ async fn connect() -> anyhow::Result<Client> {
     config.connect_timeout = Some(Duration::from_secs(10));
     // A watch ends sooner. Without a limit, a list over a dead connection would wait for ever.
     config.read_timeout = Some(Duration::from_secs(300));
-    Client::try_from(config).context("could not create a client")
+    Client::try_from(config).context("could not create a Kubernetes client")
 }
 
 async fn run_until_signal(options: Options) -> anyhow::Result<()> {

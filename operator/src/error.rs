@@ -18,13 +18,13 @@ pub enum Error {
         source: Box<kube::Error>,
     },
     /// The API server did not answer within [`Error::REQUEST_TIMEOUT`]. The request may still have taken effect.
-    #[error("{what}: no answer within {} s", Error::REQUEST_TIMEOUT.as_secs())]
+    #[error("{what}: the API server did not respond within {} s", Error::REQUEST_TIMEOUT.as_secs())]
     Timeout {
         /// What failed, for example `could not apply Service treasury-api`.
         what: String,
     },
     /// An object with a name that the group needs belongs to somebody else, so the operator leaves it alone.
-    #[error("{} {name} exists already and does not belong to this group", kind.as_str())]
+    #[error("{} {name} already exists and does not belong to this group", kind.as_str())]
     ForeignOwner {
         /// The kind of the object that is in the way.
         kind: Kind,

@@ -28,17 +28,26 @@ impl Metrics {
         let count = |name, help| registered(&registry, IntCounter::with_opts(opts(name, help)));
         let counts =
             |name, help, label: &str| registered(&registry, IntCounterVec::new(opts(name, help), &[label]));
-        let leader = IntGauge::with_opts(opts("leader", "Whether this replica manages the groups"));
-        let duration =
-            Histogram::with_opts(opts("reconcile_duration_seconds", "One look at one group").into());
+        let leader =
+            IntGauge::with_opts(opts("leader", "1 if this replica is the leader, 0 if it is a standby"));
+        let duration = Histogram::with_opts(
+            opts("reconcile_duration_seconds", "Time taken to reconcile one SignerGroup").into(),
+        );
         let metrics = Self {
             leader: registered(&registry, leader),
-            reconciles: count("reconciles_total", "Groups looked at"),
+            reconciles: count("reconciles_total", "Reconciles of SignerGroups"),
             duration: registered(&registry, duration),
-            errors: counts("errors_total", "Failed reconciles", "class"),
-            writes: counts("writes_total", "Objects written or deleted", "kind"),
-            status_writes: count("status_writes_total", "Statuses written"),
-            watch_errors: counts("watch_errors_total", "Watches that broke and were started again", "kind"),
+            errors: counts("errors_total", "Failed reconciles, by class of error", "class"),
+            writes: counts("writes_total", "Kubernetes objects written or deleted, by kind", "kind"),
+            status_writes: count(
+                "status_writes_total",
+                "Status updates written to SignerGroups, GroupPolicies and PaymentRequests",
+            ),
+            watch_errors: counts(
+                "watch_errors_total",
+                "Watches that failed and were restarted, by kind",
+                "kind",
+            ),
             registry,
         };
         for class in Class::ALL {
@@ -65,8 +74,16 @@ impl Metrics {
     /// All metrics in the text format of Prometheus.
     pub fn text(&self, Facts { running, refused }: &Facts) -> String {
         let mut families = self.registry.gather();
-        families.extend(by_group("signers_running", "Signers of a group that run in this cluster", running));
-        families.extend(by_group("group_refused", "Whether the group or its policy is invalid", refused));
+        families.extend(by_group(
+            "signers_running",
+            "Number of a group's signers that are running in this cluster",
+            running,
+        ));
+        families.extend(by_group(
+            "group_refused",
+            "1 if the SignerGroup or its GroupPolicy is invalid, otherwise 0",
+            refused,
+        ));
         // This fails only for a family without metrics, and there is none.
         TextEncoder::new().encode_to_string(&families).unwrap_or_default()
     }

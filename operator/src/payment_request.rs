@@ -67,7 +67,7 @@ impl Operator {
         let never = |code: &str, message| Heard::Never(Refusal { code: code.to_owned(), message });
         let body = match request.spec.body().map(serde_json::from_value) {
             Ok(Ok(body)) => body,
-            Ok(Err(_)) => return never("malformed_request", "its deadline is before 1970".to_owned()),
+            Ok(Err(_)) => return never("malformed_request", "the deadline is before 1970".to_owned()),
             Err(error) => return never("amount_invalid", error.to_string()),
         };
         let key = Key::of(request).sibling(&request.spec.group_ref.name);
@@ -86,7 +86,7 @@ impl Operator {
         }
         if !status::was_taken(request) && !self.has_policy_in_force(group) {
             return Heard::Nothing(format!(
-                "it waits for the condition PolicyProgrammed of SignerGroup {}",
+                "waiting for the condition PolicyProgrammed of SignerGroup {} to become True",
                 key.name
             ));
         }
@@ -135,7 +135,9 @@ impl Members<'_> {
                 }
             }
         }
-        unclear.or(denied).unwrap_or_else(|| Answer::Silent("no member of its group is ready".to_owned()))
+        unclear
+            .or(denied)
+            .unwrap_or_else(|| Answer::Silent("no local member of the group is ready".to_owned()))
     }
 
     /// Asks all members what they know of a request that sending has not placed. `sent` is the answer to that.
@@ -183,13 +185,13 @@ impl Members<'_> {
         let name = &member.name;
         match (&member.local, self.pods.get(name)) {
             (None, _) => Answer::Silent(format!("{name} runs in another cluster: ask its administrator")),
-            (Some(_), None) => Answer::Silent(format!("{name} does not run")),
+            (Some(_), None) => Answer::Silent(format!("{name} is not running")),
             (Some(_), Some(pod)) => self.ask(name, pod, Question::Look, body).await,
         }
     }
 
     async fn ask(&self, member: &str, pod: &Pod, question: Question, body: &RequestJson) -> Answer {
         let answer = ask(pod, self.group.spec.api.port, question, body).await;
-        answer.unwrap_or_else(|error| Answer::Silent(format!("could not ask {member}: {error:#}")))
+        answer.unwrap_or_else(|error| Answer::Silent(format!("could not query {member}: {error:#}")))
     }
 }

@@ -60,7 +60,9 @@ pub async fn run(client: Client, options: Options, stop: impl Future<Output = ()
     let operator = Arc::new(Operator { client: client.clone(), cache, metrics, images, watches });
     let admin = async {
         let Some(address) = address else { return pending().await };
-        admin::serve(operator.clone(), address).await.with_context(|| format!("could not serve on {address}"))
+        admin::serve(operator.clone(), address)
+            .await
+            .with_context(|| format!("could not serve health checks and metrics on {address}"))
     };
     let mut candidate = election.map(|election| Candidate::new(client.clone(), election));
     let work = async {
@@ -75,10 +77,10 @@ pub async fn run(client: Client, options: Options, stop: impl Future<Output = ()
     };
     let ended = tokio::select! {
         () = stop => Ok(()),
-        () = work => Err(anyhow!("the controllers ended")),
+        () = work => Err(anyhow!("the controllers stopped unexpectedly")),
         result = admin => result,
         // A watch should never end. Without it, the operator would miss changes and not notice.
-        Some(ended) = tasks.join_next() => Err(anyhow!("a watch ended: {ended:?}")),
+        Some(ended) = tasks.join_next() => Err(anyhow!("a watch stopped unexpectedly: {ended:?}")),
     };
     if let Some(candidate) = candidate {
         candidate.release().await;

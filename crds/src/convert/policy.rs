@@ -101,7 +101,7 @@ pub fn fits(file: &PolicyFile, group: &Group, problems: &mut Problems) {
 pub fn pays_nothing(spec: &GroupPolicySpec) -> Option<&'static str> {
     let fee = spec.fee.clone().unwrap_or_default();
     if spec.sources.is_empty() {
-        return Some("`sources` is empty, so nobody can ask for a payment");
+        return Some("`sources` is empty, so nobody can request a payment");
     }
     if spec
         .destinations
@@ -113,7 +113,9 @@ pub fn pays_nothing(spec: &GroupPolicySpec) -> Option<&'static str> {
     if fee.max.is_some_and(|text| text.parse() == Ok(Sompi::ZERO))
         || fee.max_sompi_per_gram.is_some_and(|rate| rate < LEAST_FEE_RATE)
     {
-        return Some("`fee` allows less than any node asks for, which is 100 sompi for each gram");
+        return Some(
+            "`fee` allows less than the minimum fee rate of Kaspa nodes, which is 100 sompi per gram",
+        );
     }
     None
 }
@@ -141,13 +143,13 @@ fn volume(at: usize, spec: &VolumeSpec, problems: &mut Problems) -> Option<Volum
             Some(Window::Rolling { seconds: u64::from(*seconds) })
         }
         WindowSpec { seconds: Some(_), utc_day: None | Some(false) } => {
-            let what = format!("a window has from {} to {} seconds", WINDOW.start(), WINDOW.end());
+            let what = format!("the window must be from {} to {} seconds", WINDOW.start(), WINDOW.end());
             problems.policy(format!("policy.spec.volumes[{at}].window.seconds"), what);
             None
         }
         WindowSpec { seconds: None, utc_day: Some(true) } => Some(Window::UtcDay),
         WindowSpec { seconds: _, utc_day: _ } => {
-            let what = "exactly one of seconds and utcDay: true is needed";
+            let what = "set exactly one of seconds and utcDay: true";
             problems.policy(format!("policy.spec.volumes[{at}].window"), what);
             None
         }
@@ -185,7 +187,7 @@ fn check_address(text: &str, field: &str, network: Option<Network>, problems: &m
         Address::try_from(text).is_ok_and(|address| prefix.is_none_or(|prefix| prefix == address.prefix));
     if !ours {
         let where_ = network.map_or("Kaspa", Network::as_str);
-        problems.policy(field, format!("\"{text}\" is not an address of {where_}"));
+        problems.policy(field, format!("\"{text}\" is not a valid {where_} address"));
     }
 }
 
@@ -232,7 +234,8 @@ fn approver(at: usize, spec: &ApproverSpec, problems: &mut Problems) -> Approver
 fn fee(spec: FeeSpec, problems: &mut Problems) -> FeeRule {
     let FeeSpec { max_sompi_per_gram, max, replace_after } = spec;
     if max_sompi_per_gram.is_some_and(|rate| !FEE_RATE.contains(&rate)) {
-        let what = format!("a fee rate is from {} to {} sompi per gram", FEE_RATE.start(), FEE_RATE.end());
+        let what =
+            format!("the fee rate must be from {} to {} sompi per gram", FEE_RATE.start(), FEE_RATE.end());
         problems.policy("policy.spec.fee.maxSompiPerGram", what);
     }
     FeeRule {
@@ -247,11 +250,12 @@ fn fee(spec: FeeSpec, problems: &mut Problems) -> FeeRule {
 fn consolidate(spec: ConsolidateSpec, problems: &mut Problems) -> ConsolidateRule {
     let ConsolidateSpec { coins, max_sompi_per_gram } = spec;
     if !FEE_RATE.contains(&max_sompi_per_gram) {
-        let what = format!("a fee rate is from {} to {} sompi per gram", FEE_RATE.start(), FEE_RATE.end());
+        let what =
+            format!("the fee rate must be from {} to {} sompi per gram", FEE_RATE.start(), FEE_RATE.end());
         problems.policy("policy.spec.consolidate.maxSompiPerGram", what);
     }
     if coins > MOST_CONSOLIDATED {
-        problems.policy("policy.spec.consolidate.coins", format!("at most {MOST_CONSOLIDATED}"));
+        problems.policy("policy.spec.consolidate.coins", format!("must be at most {MOST_CONSOLIDATED}"));
     }
     ConsolidateRule { coins, max_sompi_per_gram: u64::from(max_sompi_per_gram) }
 }
@@ -272,7 +276,7 @@ fn batch(spec: BatchSpec) -> BatchRule {
 fn duration(text: &str, parent: &str, name: &str, problems: &mut Problems) -> Option<u64> {
     let seconds = seconds(text);
     if seconds.is_none() {
-        let what = format!("{name} is a duration, for example 30s, 90m, 24h or 1h30m");
+        let what = format!("{name} must be a duration, for example 30s, 90m, 24h or 1h30m");
         problems.policy(format!("{parent}.{name}"), what);
     }
     seconds
@@ -304,7 +308,10 @@ fn check_name(name: &str, field: &str, problems: &mut Problems) {
     let inner = |b: u8| edge(Some(b)) || b == b'-' || b == b'.';
     let good = edge(name.bytes().next()) && edge(name.bytes().last()) && name.bytes().all(inner);
     if !good || name.len() > NAME_MAX {
-        let what = format!("a name has at most {NAME_MAX} lower-case letters, digits, dashes and dots");
+        let what = format!(
+            "a name must have 1 to {NAME_MAX} lower-case letters, digits, dashes and dots, and must start \
+             and end with a letter or digit"
+        );
         problems.policy(field, what);
     }
 }

@@ -43,8 +43,9 @@ pub fn says_the_same(spec: &GroupPolicySpec, rules: &PolicyFile, problems: &mut 
         Ok((0, signed)) => problems.policy(
             FIELD,
             format!(
-                "the owners signed other rules (the difference is in {}): undo the change, or let them run igra policy sign. \
-                 If `kubectl apply` has kept a field that your file lacks, use `kubectl replace`",
+                "the owners signed other rules (the difference is in {}): undo the change, or have the \
+                 owners sign it with `igra policy sign`. If `kubectl apply` has kept a field that is not in \
+                 your file, use `kubectl replace`",
                 differing_fields(&signed, rules).join(", ")
             ),
         ),
@@ -79,7 +80,7 @@ pub fn names_nodes(group: &SignerGroupSpec, spec: &GroupPolicySpec, problems: &m
     for (key, nodes) in local_nodes(group) {
         if !nodes.iter().any(|node| signed.binding().nodes.get(key).is_some_and(|named| named.contains(node)))
         {
-            let what = format!("the owners have signed for none of the Kaspa nodes {}", nodes.join(", "));
+            let what = format!("the signed policy allows none of the Kaspa nodes {}", nodes.join(", "));
             problems.spec("spec.kaspaNode.endpoints", what);
         }
     }

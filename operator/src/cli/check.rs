@@ -20,25 +20,27 @@ use crate::{
 const LEADER_SECONDS: u32 = 20;
 
 pub(crate) async fn check(client: Client, namespaces: &[String], election: Option<Election>) -> Result<()> {
-    let (one, hint) = (ListParams::default().limit(1), "are the custom resource definitions installed?");
+    let (one, hint) = (ListParams::default().limit(1), "are the CRDs installed?");
     for scope in scopes(namespaces) {
         let place = scope.unwrap_or("all namespaces");
         let missing = rights::missing(&client, scope).await?;
         ensure!(
             missing.is_empty(),
-            "the operator lacks rights in {place}. If that namespace was deleted, remove it from watchNamespaces. Missing: {missing:?}"
+            "the operator lacks permissions in {place}. If that namespace was deleted, remove it from \
+             watchNamespaces. Missing: {missing:?}"
         );
         for verb in ["get", "list", "watch"] {
             let may =
                 rights::is_granted(&client, scope, Right { group: "", resource: "secrets", verb }).await?;
             ensure!(
                 !may,
-                "the operator may {verb} Secrets in {place}, so it can read keys: remove that binding"
+                "the operator may {verb} Secrets in {place}, so it can read the members' keys: remove the \
+                 RoleBinding or ClusterRoleBinding that grants this"
             );
         }
         api::<SignerGroup>(&client, scope).list_metadata(&one).await.context(hint)?;
         api::<GroupPolicy>(&client, scope).list_metadata(&one).await.context(hint)?;
-        println!("✓ {place}: the operator has its rights, and none on Secrets");
+        println!("✓ {place}: the operator has the permissions that it needs, and cannot read Secrets");
     }
     if let Some(election) = election {
         println!("✓ the leader is {}", leader(client, &election).await?);
@@ -59,5 +61,5 @@ async fn leader(client: Client, election: &Election) -> Result<String> {
             return Ok(holder);
         }
     }
-    bail!("no replica renews the Lease {}: read the logs of the operator's pods", election.lease)
+    bail!("no replica is renewing the Lease {}: check the logs of the operator's pods", election.lease)
 }

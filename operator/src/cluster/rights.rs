@@ -87,7 +87,7 @@ pub(crate) async fn is_granted(
         ..SelfSubjectAccessReview::default()
     };
     let api: Api<SelfSubjectAccessReview> = Api::all(client.clone());
-    let what = "could not ask for our own rights".to_owned();
+    let what = "could not check the operator's permissions".to_owned();
     let answer = request(what, api.create(&PostParams::default(), &question)).await?;
     Ok(answer.status.is_some_and(|status| status.allowed))
 }

@@ -69,7 +69,7 @@ impl Applier<'_> {
         let found = match self.cache.object(kind, &self.key().sibling(name)) {
             Some(cached) => Some(cached),
             None => {
-                request(format!("could not look for {} {name}", kind.as_str()), self.api(kind).get_opt(name))
+                request(format!("could not look up {} {name}", kind.as_str()), self.api(kind).get_opt(name))
                     .await?
             }
         };
@@ -132,7 +132,7 @@ impl Applier<'_> {
 
     async fn take_back(&self, intent: &Intent) -> Result<Applied, Error> {
         let (api, name) = (self.api(intent.kind), &intent.name);
-        let what = || format!("could not take back the restored {} {name}", intent.kind.as_str());
+        let what = || format!("could not take ownership of the restored {} {name}", intent.kind.as_str());
         // The cache lacks most of the managed fields.
         let whole = request(what(), api.get(name)).await?;
         let patch = Patch::Merge(restored::takeover(&as_json(intent.kind, &whole)));

@@ -26,8 +26,9 @@ impl SignerImages {
         let known: Vec<&str> =
             std::iter::once(&self.default).chain(&self.others).map(String::as_str).collect();
         Err(format!(
-            "{named} would get the members' keys, and it is not one of the images that the operator was installed with \
-             ({}); remove the field, or add the image to signerImages in the values of the operator's chart",
+            "{named} is not one of the images that the operator was installed with ({}), and only those may \
+             read the members' keys; remove spec.image, or add the image to signerImages in the values of \
+             the operator's chart",
             known.join(", ")
         ))
     }

@@ -177,8 +177,8 @@ pub(crate) fn is_slow_to_start(pod: &Pod, now: Timestamp) -> bool {
 fn no_volume(set: &DynamicObject, event: &str) -> String {
     let event: String = event.chars().take(MESSAGE_MAX / 3).collect();
     format!(
-        "its claim has no volume yet ({event}). If storage.storageClassName, accessMode or size does not fit this cluster, \
-         change it and delete the empty claim: kubectl delete pvc {} -n {}",
+        "its PVC is not bound yet ({event}). If storage.storageClassName, accessMode or size does not suit \
+         this cluster, correct the field and delete the unbound PVC: kubectl delete pvc {} -n {}",
         set.name_any(),
         set.namespace().unwrap_or_default()
     )
@@ -251,7 +251,8 @@ fn difference(pod: &Pod, set: &DynamicObject) -> Option<&'static str> {
     let containers = &pod.spec.as_ref()?.containers;
     let image = containers.iter().find(|container| container.name == SIGNER_CONTAINER)?.image.as_deref();
     let wanted = set.data.pointer("/spec/template/spec/containers/0/image").and_then(Value::as_str);
-    (image != wanted).then_some("runs another image than its StatefulSet names, until its pod is deleted")
+    (image != wanted)
+        .then_some("runs a different image from the one in its StatefulSet, until its pod is deleted")
 }
 
 #[cfg(test)]
@@ -373,7 +374,7 @@ mod tests {
         assert!(line.ready && line.message.is_none());
 
         pod["spec"]["containers"][0]["image"] = json!("evil.example/signer");
-        assert!(told(Some(pod.clone())).message.unwrap().contains("another image"));
+        assert!(told(Some(pod.clone())).message.unwrap().contains("a different image"));
 
         pod["metadata"]["annotations"][TEMPLATE] = json!("older");
         assert!(told(Some(pod)).message.unwrap().contains("older configuration"));

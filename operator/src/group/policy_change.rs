@@ -17,7 +17,8 @@ use crate::{
     },
 };
 
-const OTHER_TRUST: &str = "it has other owners, Kaspa nodes or settings of the group, or no signatures";
+const OTHER_TRUST: &str = "the owners, the Kaspa nodes or the signed group settings have changed, or the \
+    policy is no longer signed";
 
 impl Operator {
     /// It comes before the policy is written, so a crash in between repeats the Event and does not lose it.
@@ -54,7 +55,7 @@ fn trusted(signed: &str) -> Option<Binding> {
 /// The number comes first, because a long note is cut.
 fn event(loosened: &[String]) -> Event {
     let (type_, reason, note) = match loosened.len() {
-        0 => (EventType::Normal, "PolicyChanged", "the new policy loosens nothing".to_owned()),
+        0 => (EventType::Normal, "PolicyChanged", "the new policy does not loosen any rule".to_owned()),
         count => {
             let ways = if count == 1 { "1 way".to_owned() } else { format!("{count} ways") };
             let note = format!("the new policy is looser in {ways}: {}", loosened.join("; "));

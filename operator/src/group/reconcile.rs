@@ -215,8 +215,8 @@ impl Operator {
         let key = Key::of(object);
         let what = if let Some(other) = self.cache.wallets.taken_by(wallet, object) {
             format!(
-                "SignerGroup {other} has these keys already, and two groups with the same keys could pay an event twice: \
-                 delete one of them, or make new keys for this one"
+                "SignerGroup {other} has the same keys, and two groups with the same keys could pay a \
+                 request twice: delete one of the groups, or create new keys for this one"
             )
         } else {
             // If this group runs already, it keeps the wallet.

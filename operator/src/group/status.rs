@@ -119,8 +119,10 @@ pub fn unreadable_policy(why: &InvalidObject) -> GroupPolicyStatus {
 }
 
 fn unreadable(type_: ConditionType, InvalidObject { error, metadata }: &InvalidObject) -> Condition {
-    let message =
-        format!("this version of the operator cannot read it, so the members stay as they are: {error}");
+    let message = format!(
+        "this version of the operator cannot read the resource, so the members keep their current \
+         settings and policy: {error}"
+    );
     // The old status cannot be read either. With the present time, each reconcile would change it.
     let since = metadata.creation_timestamp.clone().unwrap_or(Time(Timestamp::UNIX_EPOCH));
     condition(type_, ConditionStatus::False, Reason::Unreadable, message, metadata.generation, since)

@@ -72,12 +72,13 @@ pub fn volume(wanted: &Storage, claim: &Claim, refusal: Option<String>) -> Volum
     let Claim { asks_for, capacity: Some(capacity), messages } = claim else { return Volume::Pending };
     if let Some(refusal) = refusal.filter(|_| claim.must_grow(wanted)) {
         return Volume::CannotGrow(format!(
-            "set storage.size back to {}, or let the storage class expand volumes ({refusal})",
+            "the PVC could not be expanded: set storage.size back to {}, or allow volume expansion in the \
+             storage class ({refusal})",
             asks_for.size
         ));
     }
     if is_larger(&wanted.size, capacity) {
-        let growth = format!("grows from {capacity} to {}", wanted.size);
+        let growth = format!("the PVC is being expanded from {capacity} to {}", wanted.size);
         return Volume::Growing([vec![growth], messages.clone()].concat().join(": "));
     }
     if wanted.class.is_some() && wanted.class != asks_for.class
@@ -85,7 +86,8 @@ pub fn volume(wanted: &Storage, claim: &Claim, refusal: Option<String>) -> Volum
     {
         let (class, modes) = (asks_for.class.as_deref().unwrap_or("none"), asks_for.access_modes.join(", "));
         return Volume::Differs(format!(
-            "keeps the class {class} and the mode {modes}, because only a new claim can get others"
+            "the PVC keeps the storage class {class} and the access mode {modes}, because they cannot be \
+             changed on an existing PVC"
         ));
     }
     Volume::AsWanted

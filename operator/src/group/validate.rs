@@ -139,7 +139,8 @@ pub fn validate(
     if spec.rollout.as_ref().is_some_and(|rollout| rollout.deadline.is_some())
         && rollout_deadline(spec).is_none()
     {
-        problems.spec("spec.rollout.deadline", "deadline is a duration, for example 30s, 90m, 24h or 1h30m");
+        problems
+            .spec("spec.rollout.deadline", "deadline must be a duration, for example 30s, 90m, 24h or 1h30m");
     }
     let image = images.choose(spec.image.as_deref());
     let image = image.map_err(|what| problems.push(Reason::ImageNotAllowed, "spec.image", what)).ok();
@@ -236,7 +237,8 @@ fn check_name(object: &SignerGroup, problems: &mut Problems) {
     let begins = name.bytes().next().is_some_and(|b| b.is_ascii_lowercase());
     if !begins || name.ends_with('-') || !name.bytes().all(inner) || name.len() > GROUP_NAME_MAX {
         let what = format!(
-            "a group's name has at most {GROUP_NAME_MAX} lower-case letters, digits and dashes, and begins with a letter"
+            "a group's name must have 1 to {GROUP_NAME_MAX} lower-case letters, digits and dashes, start \
+             with a letter and not end with a dash"
         );
         problems.spec("metadata.name", what);
     }
@@ -282,7 +284,8 @@ fn rate_limit(spec: &SignerGroupSpec, problems: &mut Problems) -> Option<RateLim
     let mut checked = |field: &str, requests: u32| {
         let fits = NonZeroU32::new(requests).filter(|requests| requests.get() <= MAX_RATE);
         if fits.is_none() {
-            problems.spec(format!("spec.api.rateLimit.{field}"), format!("{field} is from 1 to {MAX_RATE}"));
+            problems
+                .spec(format!("spec.api.rateLimit.{field}"), format!("{field} must be from 1 to {MAX_RATE}"));
         }
         fits
     };
@@ -294,7 +297,10 @@ fn trusted_proxies(spec: &SignerGroupSpec, problems: &mut Problems) -> Vec<Cidr>
     let network = |text: &String| text.parse::<Cidr>().ok().filter(|network| network.to_string() == *text);
     let networks: Vec<Cidr> = spec.api.trusted_proxies.iter().filter_map(network).collect();
     if networks.len() < spec.api.trusted_proxies.len() {
-        problems.spec("spec.api.trustedProxies", "a network is written as 10.0.0.0/8 or fd00::/8");
+        problems.spec(
+            "spec.api.trustedProxies",
+            "a network must be a canonical CIDR such as 10.0.0.0/8 or fd00::/8",
+        );
     }
     networks
 }
@@ -327,11 +333,13 @@ fn keys_of_one_pod_each(spec: &SignerGroupSpec, problems: &mut Problems) {
             problems.spec(field, what);
         }
         if tokens == Some(secret) {
-            let what = "every pod mounts the tokens: they need a Secret that holds no member's keys";
+            let what = "every pod of the group mounts the API tokens, so they need a Secret that holds no member's \
+                 keys";
             problems.spec("spec.api.tokensSecretRef.name", what);
         }
         if spec.api.tls_secret_ref.as_ref().is_some_and(|tls| tls.name == secret) {
-            let what = "every pod mounts the certificate: it needs a Secret that holds no member's keys";
+            let what = "every pod of the group mounts the TLS certificate, so it needs a Secret that holds no \
+                 member's keys";
             problems.spec("spec.api.tlsSecretRef.name", what);
         }
     }
@@ -345,12 +353,14 @@ fn trust_has_bounds(spec: &SignerGroupSpec, rules: &PolicyFile, problems: &mut P
         }
         let field = format!("policy.spec.sources[{at}].api.trustIngress");
         if spec.network == NetworkName::Mainnet {
-            problems.policy(&field, "not allowed on mainnet: name approvers, and how many of them must sign");
+            problems
+                .policy(&field, "not allowed on mainnet: set approvers and approvals for the source instead");
         }
         if spec.api.auth == Some(ApiAuth::None) {
             problems.policy(
                 &field,
-                "not allowed with spec.api.auth: none, because everyone could pay: set tokens, or name approvers",
+                "not allowed with spec.api.auth: none, because everyone could pay: set \
+                 spec.api.tokensSecretRef instead, or require approvers for the source",
             );
         }
     }

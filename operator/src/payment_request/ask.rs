@@ -56,13 +56,13 @@ pub(super) async fn ask(
     body: &RequestJson,
 ) -> anyhow::Result<Answer> {
     let ip =
-        pod.status.as_ref().and_then(|status| status.pod_ip.as_ref()).context("its pod has no address")?;
+        pod.status.as_ref().and_then(|status| status.pod_ip.as_ref()).context("its pod has no IP address")?;
     let route = match question {
         Question::Take => routes::SUBMIT_SIGNED,
         Question::Look => routes::SIGNED_STATE,
     };
     let mut client = client(SocketAddr::new(ip.parse()?, port))?;
-    let refused = match timeout(PATIENCE, client.call(route, body)).await.context("no answer in time")? {
+    let refused = match timeout(PATIENCE, client.call(route, body)).await.context("no response in time")? {
         // Earlier signers show the payment of an id for every request with that id, if they do not know its amount.
         Ok(known) if known.is_paid() && known.amount_sompi.is_none() => {
             return Ok(Answer::Unconfirmed { event: known.event.to_string() });
@@ -73,12 +73,12 @@ pub(super) async fn ask(
     };
     let event = refused.event().map(str::to_owned);
     let refusal = Refusal { code: refused.code.clone(), message: refused.message.clone() };
-    let named = || event.clone().context("its answer names no event");
+    let named = || event.clone().context("its response has no event key");
     Ok(match refused.status {
         409 if refused.is(ErrorCode::PaymentUnknown) => Answer::Unconfirmed { event: named()? },
         409 => Answer::Conflict { event: named()? },
         404 if refused.is(ErrorCode::UnknownEvent) => Answer::Absent { why: refusal.message, event },
-        404 => bail!("its signer is too old for this question"),
+        404 => bail!("its signer is too old to support this query"),
         422 if question == Question::Look => Answer::Never(refusal),
         // The source may still come, and a dispute may end.
         403 => Answer::Absent { why: refusal.message, event },

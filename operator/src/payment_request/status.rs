@@ -84,7 +84,9 @@ pub fn status(request: &PaymentRequest, heard: Heard, now: Timestamp) -> Payment
     };
     let verdict = match new.state.as_str() {
         // The signer's own text counts blocks, and would change at each look.
-        SETTLED | PAID => (ConditionStatus::True, Reason::Settled, "the recipient has the coins".to_owned()),
+        SETTLED | PAID => {
+            (ConditionStatus::True, Reason::Settled, "the recipient has received the funds".to_owned())
+        }
         VOID => (ConditionStatus::False, Reason::Void, message),
         REFUSED => (ConditionStatus::False, Reason::Refused, message),
         CONFLICT => (ConditionStatus::Unknown, Reason::Conflict, message),
@@ -114,8 +116,8 @@ fn next_state(
             if event.explanation.as_ref().is_some_and(|it| it.reason == igra_api::Reason::Moved) =>
         {
             let message = format!(
-                "{} This group will not pay it, and does not see whether its successor does. Replace this resource by one \
-                 with the same id, signed for the successor",
+                "{} This group will not pay the request, and cannot see whether its successor does. Replace \
+                 this PaymentRequest with one that has the same id and is signed for the successor",
                 event.why()
             );
             (about(MOVED, event.event.to_string()), message)
@@ -131,14 +133,14 @@ fn next_state(
             (PaymentRequestStatus { state, event, transaction, refusal, ..old }, why)
         }
         Heard::Refused(refusal, event) => {
-            let doubt = "not every member has ruled it out".to_owned();
+            let doubt = "not every member has ruled out a payment".to_owned();
             next_state(request, old, Heard::Denied { refusal, event, doubt }, now)
         }
         // A member has shown a transaction for this very request, so the members of today must have lost something.
         Heard::Never(_) | Heard::Unconfirmed(_) if old.state == SETTLED => (old, String::new()),
         Heard::Never(_) if old.transaction.is_some() => (
             with(UNKNOWN, None),
-            "the members do not know its transaction any more: look for it on the chain".to_owned(),
+            "the members no longer know the request's transaction: look it up on the chain".to_owned(),
         ),
         Heard::Never(refusal) => {
             let message = format!("{}. {FOR_GOOD}", refusal.message);
@@ -146,8 +148,9 @@ fn next_state(
         }
         Heard::Conflict(event) => {
             let message = format!(
-                "the group has this id already, with another deadline or payment, and may have paid that one. \
-                 Look before you take a new id: igra-signer debug inspect-request {event}"
+                "the group already has a request with this id but a different deadline or payment, and may \
+                 have paid it. Check that request before you use a new id: igra-signer debug \
+                 inspect-request {event}"
             );
             (about(CONFLICT, event), message)
         }
@@ -155,8 +158,8 @@ fn next_state(
         Heard::Renamed(message) => (with(CONFLICT, None), message),
         Heard::Unconfirmed(event) => {
             let message = format!(
-                "this id was paid, but no member here knows with which amount and to whom. Look at its transaction: \
-                 igra-signer debug inspect-request {event}"
+                "a request with this id was paid, but no member in this cluster knows the amount or the \
+                 recipient. Check its transaction: igra-signer debug inspect-request {event}"
             );
             (about(UNKNOWN, event), message)
         }
@@ -166,17 +169,23 @@ fn next_state(
             (with(state, old.refusal.clone()), format!("this is the last known state: {why}"))
         }
         Heard::Denied { refusal, doubt, .. } if is_over => {
-            let message =
-                format!("{}. It is not known whether it was or will be paid: {doubt}", refusal.message);
+            let message = format!(
+                "{}. It is not known whether the request was or will be paid: {doubt}",
+                refusal.message
+            );
             (with(UNKNOWN, Some(refusal)), message)
         }
         Heard::Denied { refusal, event, .. } => {
             let order = event.map(|event| {
-                format!(". To end them, at each member: igra-signer forbid {event} --reason TEXT")
+                format!(
+                    ". To cancel the request, run this at each member: igra-signer forbid {event} --reason \
+                     TEXT"
+                )
             });
             let message = format!(
-                "{}. It is sent again only if its approvals change. Until its deadline, its signatures stay valid for \
-                 any member whose policy allows it, also in another cluster{}",
+                "{}. The operator resubmits the request only if its approvals change. Until the deadline, \
+                 its signatures stay valid, so any member whose policy allows the request can still accept \
+                 it, even in another cluster{}",
                 refusal.message,
                 order.unwrap_or_default()
             );
@@ -192,8 +201,11 @@ fn next_state(
 /// The status of a request that this version of the operator cannot read. It keeps all that was known.
 pub fn unreadable(why: &InvalidObject) -> PaymentRequestStatus {
     let old: PaymentRequestStatus = strict::status_of(why).unwrap_or_default();
-    let message =
-        format!("this version of the operator cannot read it, and does not ask about it: {}", why.error);
+    let message = format!(
+        "this version of the operator cannot read the PaymentRequest, so it neither submits nor tracks \
+             it: {}",
+        why.error
+    );
     let verdict = (ConditionStatus::Unknown, Reason::Unreadable, message);
     let paid =
         stamped(ConditionType::Paid, verdict, why.metadata.generation, &old.conditions, Timestamp::now());

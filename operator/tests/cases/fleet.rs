@@ -266,7 +266,7 @@ async fn new_settings_arrive_one_by_one(ground: &Ground) -> Result<()> {
     ground.merge::<SignerGroup>("treasury", json!({"spec": {"rollout": {"deadline": "1s"}}})).await?;
     let status = ground.condition("treasury", "Progressing", "False", "Stalled").await?;
     let message = condition_of(&status, "Progressing")["message"].as_str().unwrap_or_default();
-    ensure!(message.starts_with("member alpha does not get ready with the new settings"), "{message}");
+    ensure!(message.starts_with("member alpha has not become ready with the new settings"), "{message}");
     ensure!(uids(ground).await? == second, "a change that does not work went on to the next member");
 
     // A pod that is lost meanwhile comes back with the settings that work.

@@ -142,7 +142,7 @@ async fn no_namespace(stage: &Stage) -> Result<()> {
     let probe = Client::try_from(config)?;
     let says_why = async || {
         let answer = probe.request_text(Request::get("/readyz").body(Vec::new())?).await;
-        Ok(if format!("{answer:?}").contains("rights in none") { Ok(()) } else { Err(answer) })
+        Ok(if format!("{answer:?}").contains("permissions in none") { Ok(()) } else { Err(answer) })
     };
 
     tokio::select! {

@@ -149,7 +149,7 @@ fn mistakes() -> Vec<(Vec<Change>, &'static str, &'static str, &'static str)> {
         (
             vec![("/spec/kaspaNode/endpoints", json!(["http://kaspad:1"]))],
             "spec.kaspaNode.endpoints",
-            "an endpoint is grpc://host:port; wrong: [\"http://kaspad:1\"]",
+            "an endpoint must be grpc://host:port; wrong: [\"http://kaspad:1\"]",
             "spec.kaspaNode.endpoints",
         ),
         (
@@ -195,7 +195,7 @@ fn mistakes() -> Vec<(Vec<Change>, &'static str, &'static str, &'static str)> {
         (
             vec![("/spec/predecessor", json!({"threshold": 1, "publicKeys": ["F9"]}))],
             "spec.predecessor.publicKeys",
-            "a public key is 64 digits",
+            "a public key must be 64 digits",
             "spec.predecessor",
         ),
         (
@@ -274,7 +274,7 @@ async fn policy_mistakes(stage: &Stage) -> Result<()> {
         (
             ("/spec/sources/0/api", json!({"approvers": ["anna"], "approvals": 1})),
             "spec.sources",
-            "not among the approvers",
+            "not listed in spec.approvers",
         ),
         (
             ("/spec/approvers", json!([{"name": "anna", "scheme": "ed25519", "publicKey": "xy"}])),

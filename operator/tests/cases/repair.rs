@@ -212,7 +212,7 @@ async fn foreign_claim(stage: &Stage) -> Result<()> {
         .with_operator(async {
             let status = ground.condition("treasury", "Synced", "False", "ForeignOwner").await?;
             let message = condition_of(&status, "Synced")["message"].as_str().unwrap_or_default();
-            ensure!(message.contains("PersistentVolumeClaim treasury-beta exists already"), "{message}");
+            ensure!(message.contains("PersistentVolumeClaim treasury-beta already exists"), "{message}");
             let claim = ground.api::<PersistentVolumeClaim>().get("treasury-beta").await?;
             ensure!(claim.metadata.labels.is_none(), "taken over: {:?}", claim.metadata);
             // The other members have their StatefulSets, and no pod mounts the foreign claim.

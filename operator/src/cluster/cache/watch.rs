@@ -122,7 +122,7 @@ impl Watch {
 
     pub fn why_not_ready(&self, now: Instant) -> Option<String> {
         let unfilled =
-            || (!self.is_filled()).then(|| format!("the cache of {} is not filled yet", self.kind));
+            || (!self.is_filled()).then(|| format!("the cache of {} has not synced yet", self.kind));
         self.failure_longer_than(UNREADY_AFTER, now).or_else(unfilled)
     }
 
@@ -140,7 +140,7 @@ impl Watch {
         let state = locked(&self.state);
         let Failure { first, last, error, .. } = state.failure.as_ref()?;
         (now - *last < MAX_BACKOFF && *last - *first >= limit)
-            .then(|| format!("the watch of {} fails: {error}", self.kind))
+            .then(|| format!("the watch of {} keeps failing: {error}", self.kind))
     }
 }
 

@@ -33,7 +33,10 @@ pub(super) fn why_not_ready(pod: &Pod, secrets: &[Option<&str>], now: Timestamp)
 fn not_scheduled(pod: &Pod) -> String {
     match condition(pod, "PodScheduled") {
         Some(scheduled) if scheduled.status != "True" => {
-            format!("not scheduled: {}", scheduled.message.as_deref().unwrap_or("no machine has room for it"))
+            format!(
+                "not scheduled: {}",
+                scheduled.message.as_deref().unwrap_or("no Kubernetes node has room for the pod")
+            )
         }
         Some(_) | None => "its pod is being started".to_owned(),
     }
@@ -46,7 +49,7 @@ fn creating(pod: &Pod, secrets: &[Option<&str>], now: Timestamp) -> String {
         return "its container is being created".to_owned();
     }
     let names: Vec<String> = secrets.iter().flatten().map(|name| format!("Secret {name}")).collect();
-    format!("waiting for {} or its volume: see the pod's events", names.join(", "))
+    format!("waiting for {} or its PVC to be mounted: see the pod's Events", names.join(", "))
 }
 
 fn waiting(state: Option<&ContainerState>) -> Option<(&str, &str)> {
@@ -60,9 +63,9 @@ fn ended(signer: &ContainerStatus) -> Option<String> {
     let ended = terminated(signer.state.as_ref()).or_else(|| terminated(signer.last_state.as_ref()))?;
     let said = ended.message.as_deref().and_then(last_words);
     let how = match (ended.exit_code, ended.reason.as_deref()) {
-        (_, Some("OOMKilled")) => "was stopped for using too much memory".to_owned(),
+        (_, Some("OOMKilled")) => "was killed for using too much memory (OOMKilled)".to_owned(),
         (137 | 143, _) => "was killed".to_owned(),
-        (0, _) => "ended".to_owned(),
+        (0, _) => "exited".to_owned(),
         (code, _) => format!("stopped with exit code {code}"),
     };
     Some(match said {

@@ -33,19 +33,24 @@ pub(super) fn all(facts: &Facts<'_>) -> Vec<(ConditionType, Verdict)> {
 
 fn valid(facts: &Facts<'_>) -> Verdict {
     match facts.problems.first() {
-        None => (ConditionStatus::True, Reason::Valid, "the group can be run".to_owned()),
+        None => (ConditionStatus::True, Reason::Valid, "the group and its policy are valid".to_owned()),
         Some(first) => (ConditionStatus::False, first.reason, words(facts.problems)),
     }
 }
 
 fn synced(sync: &Sync) -> Verdict {
     match sync {
-        Sync::UpToDate => (ConditionStatus::True, Reason::UpToDate, "all objects are as wanted".to_owned()),
+        Sync::UpToDate => (
+            ConditionStatus::True,
+            Reason::UpToDate,
+            "all Kubernetes objects of the group are up to date".to_owned(),
+        ),
         Sync::Disabled => (
             ConditionStatus::Unknown,
             Reason::ReconcileDisabled,
             format!(
-                "no change of the group or its policy is applied until you remove the annotation {RECONCILE}"
+                "the operator applies no changes to the group or its policy until you remove the annotation \
+                 {RECONCILE}"
             ),
         ),
         Sync::Paused => (ConditionStatus::Unknown, Reason::Paused, paused::MESSAGE.to_owned()),
@@ -55,16 +60,19 @@ fn synced(sync: &Sync) -> Verdict {
             "the group is invalid, so the operator only stops suspended members and delivers a valid policy"
                 .to_owned(),
         ),
-        Sync::ForeignFields(what) => {
-            (ConditionStatus::False, Reason::ForeignFields, format!("{what}; remove that with kubectl edit"))
-        }
+        Sync::ForeignFields(what) => (
+            ConditionStatus::False,
+            Reason::ForeignFields,
+            format!("{what}; the operator cannot undo this change: remove it with kubectl edit"),
+        ),
         Sync::ForeignOwner(what) => (ConditionStatus::False, Reason::ForeignOwner, what.clone()),
         Sync::ClaimDeleted(claims) => (
             ConditionStatus::False,
             Reason::ClaimDeleted,
             format!(
-                "somebody has deleted the claims {claims}. Each store is lost when its pod ends, so the operator restarts \
-                 nobody: back the stores up now (runbook, \"A PVC was deleted by mistake\")"
+                "these PVCs are being deleted: {claims}. Each member's database is lost when its pod stops, \
+                 so the operator restarts no member. Back up the databases now (see \"A PVC was deleted by \
+                 mistake\" in the runbook)"
             ),
         ),
         Sync::Failed(what) => (ConditionStatus::False, Reason::ApplyFailed, what.clone()),
@@ -73,15 +81,13 @@ fn synced(sync: &Sync) -> Verdict {
 
 fn available(facts: &Facts<'_>) -> Verdict {
     let Some(group) = &facts.group else {
-        return (ConditionStatus::False, Reason::NothingDeployed, "the specification is invalid".to_owned());
+        return (ConditionStatus::False, Reason::NothingDeployed, "the group's spec is invalid".to_owned());
     };
     let quorum = usize::from(group.quorum().get());
     let remote = facts.spec.members.len() - facts.lines.len();
     let (ready, elsewhere) = (facts.ready_count(), facts.remote_able.unwrap_or_default());
-    let mut counted = format!(
-        "{ready} of {} local members are ready, and approvals need {quorum} members",
-        facts.lines.len()
-    );
+    let mut counted =
+        format!("{ready} of {} local members are ready, and the quorum is {quorum}", facts.lines.len());
     if remote > 0 && facts.remote_able.is_some() {
         counted += &format!("; {elsewhere} of {remote} members in other clusters can approve");
     }
@@ -97,21 +103,24 @@ fn available(facts: &Facts<'_>) -> Verdict {
         (ConditionStatus::True, Reason::QuorumReady, counted)
     } else if able >= quorum {
         let why = format!(
-            "{counted}; {holding} of the ready members hold every request, because it may have been paid. Say how new ids \
-             begin: igra-signer unpaid 'PREFIX*'"
+            "{counted}; {holding} of the ready members lack part of the payment history, so they hold every \
+             request in case it was already paid. Declare the prefix of new request ids at each member: \
+             igra-signer unpaid 'PREFIX*' --reason TEXT"
         );
         (ConditionStatus::False, Reason::LacksHistory, why)
     } else if waiting > 0 && ready + remote >= quorum {
         (
             ConditionStatus::False,
             Reason::AwaitsPredecessor,
-            format!("{counted}; {waiting} of the ready members still wait for the predecessor's coins"),
+            format!(
+                "{counted}; {waiting} of the ready members are still waiting for the predecessor's funds"
+            ),
         )
     } else if facts.remote_able.is_none() && ready + remote >= quorum {
         (
             ConditionStatus::Unknown,
             Reason::RemoteMembersUnseen,
-            format!("{counted}; {remote} members run in other clusters"),
+            format!("{counted}; the state of the {remote} members in other clusters is not known"),
         )
     } else {
         (ConditionStatus::False, Reason::BelowQuorum, counted)
@@ -127,7 +136,7 @@ fn ready(facts: &Facts<'_>) -> Verdict {
     }
     if let Some(first) = facts.problems.first() {
         let last_good =
-            "running members still use the last good policy and configuration; set suspend to stop them";
+            "running members still use the last valid policy and configuration; set suspend to stop them";
         return (ConditionStatus::False, first.reason, format!("{}; {last_good}", words(facts.problems)));
     }
     if let (Sync::Failed(_), refused @ (_, Reason::ResizeRefused, _)) = (&facts.sync, storage_resizing(facts))
@@ -167,9 +176,9 @@ fn members_not_ready(facts: &Facts<'_>) -> Verdict {
     let mut each: Vec<String> = waiting.iter().map(|line| said_of(line)).collect();
     // A group is suspended only when the pods of these members have stopped too.
     let strays = if facts.spec.suspend { facts.strays.as_slice() } else { &[] };
-    each.extend(
-        strays.iter().map(|name| format!("{name}: stopping: its pod still runs, but does not belong here")),
-    );
+    each.extend(strays.iter().map(|name| {
+        format!("{name}: stopping: its pod still runs, but the spec does not list it as a local member")
+    }));
     let reason = if waiting.iter().any(|line| line.is_wanted()) {
         Reason::MembersNotReady
     } else if !strays.is_empty() || waiting.iter().any(|line| line.suspension == Suspension::Stopping) {
@@ -189,7 +198,10 @@ fn trust_distributed(facts: &Facts<'_>) -> Verdict {
     if local < needed {
         (ConditionStatus::True, Reason::LocalMembersBelowThreshold, counted)
     } else {
-        let message = format!("{counted}: anyone who controls this cluster can pay alone");
+        let message = format!(
+            "{counted}: anyone who controls this cluster can spend the group's funds without any other \
+             member"
+        );
         (ConditionStatus::False, Reason::LocalMembersReachThreshold, message)
     }
 }
@@ -212,7 +224,7 @@ fn progressing(facts: &Facts<'_>) -> Verdict {
             (ConditionStatus::False, Reason::Stalled, format!("{}: {why}", words_of(step)))
         }
         Step::Replace(_) | Step::Await(_) if needs_all => {
-            let pause = "payments pause while a member restarts, because the group needs all of them";
+            let pause = "payments pause while a member restarts, because the quorum requires every member";
             (ConditionStatus::True, Reason::RollingOut, format!("{}; {pause}", words_of(step)))
         }
         Step::Replace(_) | Step::Await(_) | Step::Written | Step::NoneToSpare => {
@@ -223,18 +235,21 @@ fn progressing(facts: &Facts<'_>) -> Verdict {
 
 fn words_of(step: &Step) -> String {
     match step {
-        Step::Done => "every member has the present settings".to_owned(),
-        Step::Written => "new settings were written just now".to_owned(),
-        Step::Replace(member) => format!("member {member} is restarted with new settings"),
+        Step::Done => "every member has the current settings".to_owned(),
+        Step::Written => "new settings have been written, and the rollout is in progress".to_owned(),
+        Step::Replace(member) => format!("member {member} is being restarted with the new settings"),
         Step::Await(member) => {
-            format!("the change goes on when {member} has been ready for a while")
+            format!("the rollout continues once member {member} is ready and stays ready")
         }
         Step::NoneToSpare => {
-            "the next member gets the new settings when the group can pay without it".to_owned()
+            "the rollout is waiting until the group can make payments without the next member to be \
+             restarted"
+                .to_owned()
         }
         Step::Stalled(member) => format!(
-            "member {member} does not get ready with the new settings, so no other member gets them until it does, or until \
-             they are corrected (suspending the group for a moment gives them to all at once)"
+            "member {member} has not become ready with the new settings, so the rollout waits until the \
+             member is ready or the settings are corrected (to apply the settings to all members at once, \
+             suspend the group briefly)"
         ),
     }
 }
@@ -245,7 +260,9 @@ fn quarantined(facts: &Facts<'_>) -> Verdict {
         return (ConditionStatus::True, Reason::MembersQuarantined, members);
     }
     match names(facts.lines.iter().filter(|line| line.is_wanted() && line.health.is_none())) {
-        Some(silent) => (ConditionStatus::Unknown, Reason::NotReported, format!("no report from {silent}")),
+        Some(silent) => {
+            (ConditionStatus::Unknown, Reason::NotReported, format!("no health report from {silent}"))
+        }
         None => {
             (ConditionStatus::False, Reason::NoQuarantine, "no running member is in quarantine".to_owned())
         }
@@ -268,6 +285,6 @@ fn storage_resizing(facts: &Facts<'_>) -> Verdict {
         .find(|reason| reasons.contains(reason))
     {
         Some(worst) => ((worst == Reason::Resizing).into(), worst, messages.join("; ")),
-        None => (ConditionStatus::False, Reason::SizeReached, "no volume has to grow".to_owned()),
+        None => (ConditionStatus::False, Reason::SizeReached, "no PVC needs to be resized".to_owned()),
     }
 }

@@ -20,8 +20,8 @@ use crate::group::{
     validate::{self, Problem},
 };
 
-const UNLIMITED: &str = "anyone may be paid and nothing limits the total, so whoever can ask for a payment can empty the \
-                         wallet. Add a volume with `scope: group`";
+const UNLIMITED: &str = "the policy allows any destination and does not limit the total, so anyone who \
+    can request a payment can empty the wallet. Add a spending limit with `scope: group` to `volumes`";
 
 /// Builds the status of a policy. `users` are the groups that name it.
 pub fn policy_status(
@@ -49,14 +49,15 @@ pub(crate) fn policy_status_beside(
         (None, None) if validate::is_unlimited(&policy.spec) => {
             (ConditionStatus::True, Reason::Unlimited, UNLIMITED.to_owned())
         }
-        (None, None) => (ConditionStatus::True, Reason::Accepted, "its rules can be enforced".to_owned()),
+        (None, None) => (ConditionStatus::True, Reason::Accepted, "the policy's rules are valid".to_owned()),
     };
     let generation = policy.metadata.generation;
     let old = policy.status.as_ref().map(|old| old.conditions.as_slice()).unwrap_or_default();
     let programmed = match unreadable {
         Some(group) => {
-            let why =
-                format!("the operator cannot read SignerGroup {group}, whose members keep their policy");
+            let why = format!(
+                "the operator cannot read SignerGroup {group}, so its members keep their current policy"
+            );
             (ConditionStatus::False, Reason::PolicyNotInForce, why)
         }
         None => enforced_by(users, policy),
@@ -77,7 +78,7 @@ pub(super) fn programmed(facts: &Facts<'_>) -> Verdict {
         return (
             ConditionStatus::False,
             reason,
-            format!("members keep their last good policy: {}", words(facts.problems)),
+            format!("members keep their last valid policy: {}", words(facts.problems)),
         );
     };
     if let Some(members) = described(facts.lines.iter().filter(|line| line.has_trouble(POLICY))) {
@@ -86,7 +87,7 @@ pub(super) fn programmed(facts: &Facts<'_>) -> Verdict {
     let revision = revision(policy);
     if let Some(members) = names(facts.with_older_policy()) {
         let why = if facts.sync == Sync::UpToDate {
-            "that takes about a minute"
+            "delivery takes about a minute"
         } else {
             "see the condition Synced"
         };
@@ -97,9 +98,11 @@ pub(super) fn programmed(facts: &Facts<'_>) -> Verdict {
         );
     }
     match names(facts.lines.iter().filter(|line| line.is_wanted() && line.status.policy_hash.is_none())) {
-        Some(silent) => {
-            (ConditionStatus::Unknown, Reason::NotReported, format!("no report from {silent} on port 9090"))
-        }
+        Some(silent) => (
+            ConditionStatus::Unknown,
+            Reason::NotReported,
+            format!("no health report from {silent} on port 9090"),
+        ),
         None => {
             let mut message = format!("all running local members enforce policy {revision}");
             if validate::is_unlimited(&policy.spec) {
@@ -108,7 +111,10 @@ pub(super) fn programmed(facts: &Facts<'_>) -> Verdict {
             // The check of a ready member can only warn, which it does while a delay runs.
             let delayed = facts.lines.iter().filter(|line| line.status.ready && line.has_trouble(OWNERS));
             if let Some(members) = names(delayed) {
-                message = format!("{message}; {members} hold what it loosens until its delay has passed");
+                message = format!(
+                    "{message}; until the timelock ends, payments that the previous policy does not allow \
+                     are held by {members}"
+                );
             }
             (ConditionStatus::True, Reason::PolicyInForce, message)
         }
@@ -133,7 +139,11 @@ pub(super) fn known_sources(facts: &Facts<'_>) -> Vec<String> {
 
 pub(super) fn approvers_required(facts: &Facts<'_>) -> Verdict {
     let Some(policy) = facts.policy.map(|policy| &policy.spec) else {
-        return (ConditionStatus::Unknown, Reason::PolicyNotFound, "there is no policy yet".to_owned());
+        return (
+            ConditionStatus::Unknown,
+            Reason::PolicyNotFound,
+            "the group's GroupPolicy does not exist yet".to_owned(),
+        );
     };
     if let Some(why) = not_in_force(facts) {
         return (ConditionStatus::Unknown, Reason::PolicyNotInForce, why);
@@ -142,15 +152,16 @@ pub(super) fn approvers_required(facts: &Facts<'_>) -> Verdict {
         policy.sources.iter().filter(|source| source.api.as_ref().is_some_and(|api| api.trust_ingress));
     let names: Vec<&str> = trusting.map(|source| source.name.as_str()).collect();
     if policy.sources.is_empty() {
-        let message = "the policy has no source, so nobody can ask for a payment";
+        let message = "the policy has no source, so nobody can request a payment";
         return (ConditionStatus::True, Reason::PaysNothing, message.to_owned());
     }
     if names.is_empty() {
-        let message = "every source asks for signatures of its approvers or validators".to_owned();
+        let message = "every source requires signatures from its approvers or validators".to_owned();
         return (ConditionStatus::True, Reason::EverySourceHasApprovers, message);
     }
     let message = format!(
-        "source {}: anyone who may submit to one member's API can pay within the policy, without any approver",
+        "source {}: trustIngress is set, so anyone who may submit requests to one member's API can make \
+         payments within the policy, without an approver's signature",
         names.join(", ")
     );
     (ConditionStatus::False, Reason::TrustIngress, message)
@@ -160,18 +171,26 @@ pub(super) fn approvers_required(facts: &Facts<'_>) -> Verdict {
 pub(super) fn owners_required(facts: &Facts<'_>) -> Verdict {
     let silent = |line: &&Line| line.status.policy_hash.is_none();
     if let Some(members) = names(facts.lines.iter().filter(|line| !silent(line) && !line.is_pinned())) {
-        let message = format!("whoever may edit the group or its policy decides alone what {members} sign");
+        let message = format!(
+            "anyone who can edit the SignerGroup or GroupPolicy controls what these members sign, because \
+             their keys are not pinned to owners: {members}"
+        );
         return (ConditionStatus::False, Reason::NotPinned, message);
     }
     if facts.lines.is_empty() || !facts.strays.is_empty() {
-        let message = "the specification has no local member, or lacks one that runs here".to_owned();
+        let message =
+            "the spec has no local member, or a pod is running for a member that the spec does not list as \
+             local"
+                .to_owned();
         return (ConditionStatus::Unknown, Reason::NotReported, message);
     }
     match names(facts.lines.iter().filter(silent)) {
-        Some(members) => (ConditionStatus::Unknown, Reason::NotReported, format!("no report from {members}")),
+        Some(members) => {
+            (ConditionStatus::Unknown, Reason::NotReported, format!("no health report from {members}"))
+        }
         None => {
-            let message =
-                "a policy counts only with its owners' signatures. Whoever can read the keys needs no policy";
+            let message = "the local members accept only policies that the owners have signed. Anyone who can read \
+                 the members' keys can still bypass the policy";
             (ConditionStatus::True, Reason::AllPinned, message.to_owned())
         }
     }
@@ -183,7 +202,8 @@ pub(crate) fn name_other_images(mut status: SignerGroupStatus, others: &[String]
         status.conditions.iter_mut().find(|condition| condition.reason == Reason::AllPinned.as_ref());
     if let Some(pinned) = pinned.filter(|_| !others.is_empty()) {
         pinned.message += &format!(
-            ". An editor can also give the keys to {}: take each one that is older than owners off signerImages",
+            ". Anyone who can edit the SignerGroup can also give the keys to these images: {}. Remove any \
+             image that is too old to support owners from signerImages in the chart's values",
             others.join(", ")
         );
     }
@@ -201,7 +221,7 @@ fn not_in_force(facts: &Facts<'_>) -> Option<String> {
 
 fn enforced_by(users: &[&SignerGroup], policy: &GroupPolicy) -> Verdict {
     if users.is_empty() {
-        return (ConditionStatus::False, Reason::NotUsed, "no SignerGroup names this policy".to_owned());
+        return (ConditionStatus::False, Reason::NotUsed, "no SignerGroup uses this policy".to_owned());
     }
     let enforces = |group: &SignerGroup| {
         group.status.as_ref().is_some_and(|status| {
@@ -213,11 +233,16 @@ fn enforced_by(users: &[&SignerGroup], policy: &GroupPolicy) -> Verdict {
         Some(group) => (
             ConditionStatus::False,
             Reason::PolicyNotInForce,
-            format!("the condition PolicyProgrammed of SignerGroup {group} says why"),
+            format!(
+                "SignerGroup {group} does not report this version of the policy as enforced: see its \
+                 condition PolicyProgrammed"
+            ),
         ),
-        None => {
-            (ConditionStatus::True, Reason::PolicyInForce, "all running local members enforce it".to_owned())
-        }
+        None => (
+            ConditionStatus::True,
+            Reason::PolicyInForce,
+            "all running local members enforce this version of the policy".to_owned(),
+        ),
     }
 }
 

@@ -126,8 +126,10 @@ fn one(
 fn check_name(name: &str, field: &str, problems: &mut Problems) {
     let letters = name.bytes().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit());
     if name.is_empty() || name.len() > MEMBER_NAME_MAX || !letters {
-        let what =
-            format!("a member's name has lower-case letters and digits only, at most {MEMBER_NAME_MAX}");
+        let what = format!(
+            "a member's name must have 1 to {MEMBER_NAME_MAX} characters, lower-case letters and digits \
+             only"
+        );
         problems.spec(field, what);
     }
     if RESERVED_MEMBER_NAMES.contains(&name) {
@@ -138,7 +140,10 @@ fn check_name(name: &str, field: &str, problems: &mut Problems) {
 fn addresses(texts: &[String], field: &str, problems: &mut Problems) -> Option<Place> {
     let addresses: Vec<HostPort> = texts.iter().filter_map(|text| text.parse().ok()).collect();
     if addresses.len() < texts.len() || addresses.is_empty() {
-        problems.spec(field, "at least one host:port is needed, for example gamma.example.org:31120");
+        problems.spec(
+            field,
+            "at least one address is needed, and each must be host:port, for example gamma.example.org:31120",
+        );
         return None;
     }
     Some(Place::Remote { addresses })
@@ -164,7 +169,11 @@ fn local(
         (Some(own), _) => endpoints(own, &format!("{field}.kaspaNode.endpoints"), problems),
         (None, Some(groups)) => endpoints(groups, "spec.kaspaNode.endpoints", problems),
         (None, None) => {
-            problems.spec("spec.kaspaNode", "every local member needs a Kaspa node: its own, or the group's");
+            problems.spec(
+                "spec.kaspaNode",
+                "every local member needs a Kaspa node: set spec.kaspaNode, or local.kaspaNode for each \
+                 member",
+            );
             None
         }
     };
@@ -177,7 +186,8 @@ fn local(
     if expose.is_some() && spec.gossip.expose.is_none() {
         problems.spec(
             format!("{field}.expose"),
-            "this has no effect without spec.gossip.expose: set that, or remove this",
+            "this field has no effect without spec.gossip.expose: set spec.gossip.expose, or remove this \
+             field",
         );
     }
     Some(Local {
@@ -231,7 +241,8 @@ fn resources(given: &ResourcesSpec, field: &str, problems: &mut Problems) -> Res
         .iter()
         .any(|(name, amount)| *name == "memory" && quantity::is_larger(LEAST_MEMORY, amount))
     {
-        let what = format!("a signer cannot start with less than {LEAST_MEMORY}: give a unit, as in 512Mi");
+        let what =
+            format!("a signer cannot start with less than {LEAST_MEMORY}: specify a unit, as in 512Mi");
         problems.spec(format!("{field}.limits.memory"), what);
     }
     filled(given)
