@@ -1,0 +1,157 @@
+//! Checks the links of the manual, and the references to the manual in messages, alerts and comments.
+
+use std::{
+    collections::BTreeSet,
+    fs,
+    path::{Path, PathBuf},
+};
+
+use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
+use regex::Regex;
+
+const NONE: [&str; 0] = [];
+
+#[test]
+fn every_link_leads_to_a_file_and_a_heading() {
+    let broken = files(&root(), &["md"]).into_iter().flat_map(|page| {
+        broken_links(&page).into_iter().map(move |link| format!("{}: {link}", page.display()))
+    });
+
+    assert_eq!(Vec::from_iter(broken), NONE);
+}
+
+#[test]
+fn a_link_to_a_missing_file_or_heading_is_noticed() {
+    let folder = tempfile::tempdir().unwrap();
+    let page = folder.path().join("page.md");
+    let text = "# 1. A `group`'s name\n\n```sh\n# comment [a](example.md)\n```\n\n\
+                [a](#1-a-groups-name) [b](page.md#comment) [c](gone.md) ![d](gone.png) [e](https://example.org)";
+    fs::write(&page, text).unwrap();
+
+    assert_eq!(broken_links(&page), ["page.md#comment", "gone.md", "gone.png"]);
+}
+
+#[test]
+fn every_page_and_section_that_a_message_or_alert_names_exists() {
+    let mention = Regex::new(r#"(?:"([^"\n]+)" in )?(docs/[a-z0-9/-]+\.md)(#[a-z0-9-]+)?"#).unwrap();
+    let continued_literal = Regex::new(r"\\\n *").unwrap();
+    let (mut count, mut broken) = (0, Vec::new());
+
+    for file in files(&root(), &["rs", "yaml", "toml", "txt", "tpl", "json", "py", "mts"]) {
+        let text = String::from_utf8_lossy(&fs::read(&file).unwrap()).into_owned();
+        let text = continued_literal.replace_all(&text, "").replace("\\\"", "\"");
+        for found in mention.captures_iter(&text) {
+            let heading = found.get(1).map(|heading| anchor(heading.as_str()));
+            let section = heading.as_deref().or(found.get(3).map(|link| &link.as_str()[1..]));
+            count += 1;
+            if !exists(&root().join(&found[2]), section) {
+                broken.push(format!("{}: {}", file.display(), &found[0]));
+            }
+        }
+    }
+
+    assert!(count > 100, "only {count} references were found");
+    assert_eq!(broken, NONE);
+}
+
+#[test]
+fn the_index_links_to_every_page() {
+    let docs = root().join("docs");
+    let listed = |index: PathBuf| {
+        let folder = index.parent().unwrap().to_owned();
+        links(&index).into_iter().filter_map(move |link| folder.join(link).canonicalize().ok())
+    };
+    let listed = BTreeSet::from_iter(
+        ["README.md", "decisions/README.md"].into_iter().flat_map(|it| listed(docs.join(it))),
+    );
+
+    let unlisted = files(&docs, &["md"]).into_iter().filter(|page| !listed.contains(page));
+
+    assert_eq!(Vec::from_iter(unlisted), [docs.join("README.md")]);
+}
+
+#[test]
+fn only_the_page_of_releases_names_their_commits() {
+    let commits = Vec::from_iter(releases().map(|folder| folder.file_name().unwrap().to_owned()));
+    let names_a_commit = |page: &PathBuf| {
+        let text = fs::read_to_string(page).unwrap();
+        commits.iter().any(|commit| text.contains(&commit.to_str().unwrap()[..7]))
+    };
+
+    let pages = files(&root(), &["md"]).into_iter().filter(names_a_commit);
+
+    assert_eq!(
+        Vec::from_iter(pages),
+        ["docs/reference/releases.md", "releases/README.md"].map(|it| root().join(it))
+    );
+}
+
+fn root() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").canonicalize().unwrap()
+}
+
+/// The folders with the frozen files of releases.
+fn releases() -> impl Iterator<Item = PathBuf> {
+    let entries = fs::read_dir(root().join("releases")).unwrap();
+    entries.map(|entry| entry.unwrap().path()).filter(|folder| folder.join("names").is_dir())
+}
+
+/// The files with these extensions below a folder, in order, without build output and frozen files.
+fn files(folder: &Path, extensions: &[&str]) -> Vec<PathBuf> {
+    let paths = BTreeSet::from_iter(fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()));
+    let is_skipped = |path: &PathBuf| {
+        [".git", "target", "dist", "node_modules"].iter().any(|name| path.ends_with(name))
+            || releases().any(|release| release == *path)
+    };
+    let mut found = Vec::new();
+    for path in paths {
+        if path.is_dir() && !is_skipped(&path) {
+            found.extend(files(&path, extensions));
+        } else if path.extension().is_some_and(|extension| extensions.iter().any(|it| extension == *it)) {
+            found.push(path);
+        }
+    }
+    found
+}
+
+fn broken_links(page: &Path) -> Vec<String> {
+    let is_broken = |link: &String| {
+        let (file, section) = link.split_once('#').map_or((&**link, None), |(file, it)| (file, Some(it)));
+        let target = if file.is_empty() { page.to_owned() } else { page.with_file_name(file) };
+        !exists(&target, section)
+    };
+    links(page).into_iter().filter(|link| !link.contains("://")).filter(is_broken).collect()
+}
+
+fn links(page: &Path) -> Vec<String> {
+    let text = fs::read_to_string(page).unwrap();
+    let target = |event| match event {
+        Event::Start(Tag::Link { dest_url, .. } | Tag::Image { dest_url, .. }) => Some(dest_url.to_string()),
+        _ => None,
+    };
+    Parser::new_ext(&text, Options::ENABLE_TABLES).filter_map(target).collect()
+}
+
+fn exists(file: &Path, section: Option<&str>) -> bool {
+    file.exists() && section.is_none_or(|section| anchors(file).contains(section))
+}
+
+fn anchors(page: &Path) -> BTreeSet<String> {
+    let text = fs::read_to_string(page).unwrap();
+    let (mut anchors, mut heading) = (BTreeSet::new(), String::new());
+    for event in Parser::new_ext(&text, Options::ENABLE_TABLES) {
+        match event {
+            Event::Start(Tag::Heading { .. }) => heading.clear(),
+            Event::Text(words) | Event::Code(words) => heading.push_str(&words),
+            Event::End(TagEnd::Heading(_)) => anchors.extend([anchor(&heading)]),
+            _ => {}
+        }
+    }
+    anchors
+}
+
+/// A heading's anchor, as viewers of Markdown make it.
+fn anchor(heading: &str) -> String {
+    let kept = heading.chars().filter(|letter| letter.is_alphanumeric() || " -_".contains(*letter));
+    kept.collect::<String>().to_lowercase().replace(' ', "-")
+}
