@@ -1,4 +1,5 @@
-//! Follows `docs/quick-start-cli.md` as a stranger would: outside of the clone, and with nothing but the packages.
+//! Installs Igra by `docs/quick-start.md`, and follows `docs/quick-start-cli.md`, as a stranger would: outside of the
+//! clone, and with nothing but the packages.
 
 use std::{
     env, fs,
@@ -14,6 +15,7 @@ use crate::{
     node::Node,
     process,
     progress::Progress,
+    quick_start::{blocks, steps},
     recipient,
     s3::{BUCKET, S3},
 };
@@ -34,7 +36,8 @@ pub async fn play(environment: Environment, packages: &Path, from_git: &Path) ->
     let shop = recipient::new_address();
     fs::write(stranger.home.join("passphrase"), "correct horse battery staple\n")?;
     fs::write(stranger.home.join("payouts.csv"), format!("id,address,amount\nrent,{shop},2\n"))?;
-    let page = fs::read_to_string(environment.chart.join("../../docs/quick-start-cli.md"))?;
+    let read = |page: &str| fs::read_to_string(environment.chart.join("../../docs").join(page));
+    let (installation, tutorial) = (read("quick-start.md")?, read("quick-start-cli.md")?);
     let registry = stranger.run("sed -n 's|.*--signer-image=\\(.*\\)/signer:.*|\\1|p' install.yaml").await?;
     let here = [
         ("REGISTRY", registry.trim().to_owned()),
@@ -46,7 +49,7 @@ pub async fn play(environment: Environment, packages: &Path, from_git: &Path) ->
         ("igra resume", "igra resume --yes".to_owned()),
     ];
 
-    for section in page.split("\n## ").filter(|section| section.starts_with(char::is_numeric)) {
+    for section in steps(&installation).take(1).chain(steps(&tutorial)) {
         let script = here.iter().fold(commands(section), |script, (word, ours)| script.replace(word, ours));
         let title = section.lines().next().unwrap_or_default();
         let told = progress.step(title, async { Ok((stranger.run(&script).await?, String::new())) }).await?;
@@ -72,9 +75,9 @@ pub async fn play(environment: Environment, packages: &Path, from_git: &Path) ->
 
 /// The commands of a section, except those that need a registry or the real Kaspa network.
 fn commands(section: &str) -> String {
-    let blocks = section.split("```sh\n").skip(1).filter_map(|rest| rest.split("```").next());
-    let lines =
-        blocks.flat_map(str::lines).filter(|line| !line.contains("skopeo") && !line.contains("kaspad.yaml"));
+    let lines = blocks(section, "sh")
+        .flat_map(str::lines)
+        .filter(|line| !line.contains("skopeo") && !line.contains("kaspad.yaml"));
     Vec::from_iter(lines).join("\n")
 }
 

@@ -28,6 +28,7 @@ mod plain;
 pub mod process;
 pub mod progress;
 pub mod proxy;
+mod quick_start;
 pub mod recipient;
 mod recovery;
 pub mod rolling;

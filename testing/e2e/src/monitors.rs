@@ -11,7 +11,7 @@ use tokio::process::Command;
 use crate::{
     api::http_client,
     fleet::MEMBERS,
-    process, runbook,
+    process, quick_start, runbook,
     stage::{GROUP, OPERATOR_NAMESPACE, Stage},
     wait::until,
 };
@@ -54,8 +54,11 @@ pub async fn every_pod_is_scraped_once(stage: &Stage) -> Result<String> {
     stage.fleet.condition("Ready", "False", 60).await?;
 
     let scraped = async {
-        for (with_pod_monitor, job) in [(false, "serviceMonitor"), (true, "podMonitor")] {
-            upgrade_chart(stage, with_pod_monitor).await?;
+        for (job, values) in [
+            ("serviceMonitor", "serviceMonitor.interval=2s"),
+            ("podMonitor", "podMonitor.interval=2s,podMonitor.enabled=true,podMonitor.labels.release=stack"),
+        ] {
+            quick_start::enable_monitoring(stage, "stack", values).await?;
             let config = configuration(stage, job).await?;
             all_are_found(stage, &programs.join("prometheus"), &folder.join(job), config).await?;
         }
@@ -66,18 +69,6 @@ pub async fn every_pod_is_scraped_once(stage: &Stage) -> Result<String> {
     stage.fleet.condition("Ready", "True", 60).await?;
     scraped
         .map(|()| "by serviceMonitor alone, and with podMonitor; also a signer that is not ready".to_owned())
-}
-
-async fn upgrade_chart(stage: &Stage, with_pod_monitor: bool) -> Result<()> {
-    let mut helm =
-        stage.kubectl.helm(&["upgrade", "igra", "--namespace", OPERATOR_NAMESPACE, "--reuse-values"]);
-    for (part, enabled) in
-        [("serviceMonitor", true), ("podMonitor", with_pod_monitor), ("prometheusRule", true)]
-    {
-        helm.args(["--set", &format!("{part}.enabled={enabled},{part}.labels.release=stack")]);
-    }
-    helm.args(["--set", "serviceMonitor.interval=2s,podMonitor.interval=2s"]);
-    process::output(helm.arg(&stage.environment.chart)).await.map(drop)
 }
 
 /// Waits until the Prometheus operator has written a job of this kind for the signers, and none of the other kind.

@@ -13,7 +13,7 @@ use crate::{
     host::{HostProcess, Signal},
     key_holders, leader, lifecycle, mistakes, monitors, moving, owners, people, plain, process,
     progress::Progress,
-    recovery, rolling, runbook, sources,
+    quick_start, recovery, rolling, runbook, sources,
     stage::{GROUP, OPERATOR_NAMESPACE, Stage},
     timelock, tls, two_clusters,
     wait::until,
@@ -27,6 +27,7 @@ pub async fn test(environment: Environment, all: bool, only: Option<&str>) -> Re
     let mut run = Run { progress, all, only, count: 0, failed: Vec::new() };
     run.short("a new installation is healthy", a_new_installation_is_healthy(stage)).await;
     run.short("an event is paid and its coin found", an_event_is_paid(stage)).await;
+    run.short("the quick start with manifests", quick_start::leads_to_a_payment(stage)).await;
     run.short("a first hour with igra", first_hour::from_nothing_to_payouts(stage)).await;
     run.short("a kaspawallet pays under each sample policy", sources::each_sample_pays(stage)).await;
     run.long("a list of 10 000 payments", sources::a_long_list_arrives(stage)).await;
@@ -322,7 +323,10 @@ pub(crate) async fn not_paid_again(stage: &Stage, ask: &Ask<'_>, key: &str) -> R
     ensure!(first["transaction"] == second["transaction"], "first {first}, then {second}");
     let coins = stage.node.coins(&stage.recipient).await?;
     ensure!(paid(&coins) == 1, "the recipient holds {coins:?}");
-    Ok(format!("{}, one coin at the recipient 60 blocks later", answer["state"].as_str().unwrap_or("?")))
+    Ok(format!(
+        "{}, and the recipient still has one UTXO 60 blocks later",
+        answer["state"].as_str().unwrap_or("?")
+    ))
 }
 
 fn transaction_of(session: &Value) -> Result<String> {
