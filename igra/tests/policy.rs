@@ -34,10 +34,11 @@ fn each_owner_is_told_what_a_change_loosens() {
 
     assert_eq!((&first["loosens"], first["loosens"].as_array().unwrap().len()), (&second["loosens"], 3));
     assert!(first["loosens"][1].as_str().unwrap().ends_with(&format!("transport id {}", "b2".repeat(32))));
-    assert!(shown.contains(" of 1970-01-01T00:00:01Z.\n"), "the old policy is not named: {shown}");
+    assert!(shown.contains(" dated 1970-01-01T00:00:01Z.\n"), "the old policy is not named: {shown}");
     assert!(shown.contains("It loosens:\n- the largest payment rises from 5 KAS to 7 KAS\n"), "{shown}");
     assert!(
-        shown.contains("grpc://other:16510\nWarning: the member") && shown.contains("loses all its nodes"),
+        shown.contains("grpc://other:16510\nWarning: the policy removes")
+            && shown.contains("all current Kaspa nodes"),
         "{shown}"
     );
 }
@@ -54,7 +55,7 @@ fn a_group_policy_collects_signatures_until_its_rules_change() {
     sign(&folder, "resource.yaml --owners owners.yaml --config group.yaml", "anna").unwrap();
     let (first, shown) = sign(&folder, "resource.yaml", "bo").unwrap();
     let last = read(&folder, "resource.yaml");
-    assert!(first["lacks"] == 0 && shown.matches("may believe the Kaspa node").count() == 3, "{shown}");
+    assert!(first["lacks"] == 0 && shown.matches("may trust the Kaspa node").count() == 3, "{shown}");
     assert!(last.contains("signed: |") && !last.contains("resourceVersion"), "{last}");
     write(&folder, "resource.yaml", &last.replace("max: '5'", "max: '7'"));
     let refusal = sign(&folder, "resource.yaml", "bo").unwrap_err();
@@ -94,8 +95,8 @@ fn owners_are_warned_of_lines_that_hold_less_than_they_seem_to_or_that_need_a_re
     let (_, shown) = sign(&folder, "policy.yaml --old last.yaml", "anna").unwrap();
 
     for warning in [
-        "until the delay ends, a payment above 1 KAS needs 2 of anna, bo",
-        "those who sign a request of desk can meet the line above 1 KAS",
+        "until the timelock ends, a payment above 1 KAS needs 2 of anna, bo",
+        "the approvers who sign a request of the source desk can satisfy the approval tier above 1 KAS",
         "no payment may be above 5 KAS",
     ] {
         assert!(shown.contains(&format!("Warning: {warning}")), "{shown}");
@@ -129,21 +130,21 @@ fn a_mistake_is_named_and_changes_no_file() {
     write(&folder, "resource.yaml", &resource("amount: {maximum: '5'}"));
     write(&folder, "future.yaml", &dated(&folder, "signed-policy.yaml", u64::MAX).to_yaml());
     for (arguments, who, cause) in [
-        ("signed-policy.yaml", "eve", "eve.key is not the key of an owner: these are anna, bo"),
+        ("signed-policy.yaml", "eve", "eve.key is not the key of an owner: the owners are anna, bo"),
         ("altered.yaml", "bo", "anna did not sign this text"),
-        ("other.yaml --old last.yaml", "bo", "signed-policy.yaml has another policy"),
+        ("other.yaml --old last.yaml", "bo", "signed-policy.yaml already contains a different policy"),
         ("other.yaml --out new.yaml", "bo", "the owners with --owners"),
         ("other.yaml --owners owners.yaml --out new.yaml", "bo", "each member's config.yaml with --config"),
         (
             "other.yaml --old signed-policy.yaml --out new.yaml",
             "bo",
-            "lacks signatures, so it does not count",
+            "does not have enough owners' signatures",
         ),
         ("typo.yaml --old last.yaml --out new.yaml", "bo", "the policy names \"kaspasim:typo\""),
         ("open.yaml --old last.yaml --out new.yaml", "bo", "desk has trustIngress"),
         ("resource.yaml --old last.yaml --out new.yaml", "bo", "spec.amount.maximum is not a field"),
-        ("future.yaml", "bo", "its serial lies in the future"),
-        ("last.yaml --old last.yaml", "bo", "it is not later than the old policy"),
+        ("future.yaml", "bo", "serial (its creation time) is in the future"),
+        ("last.yaml --old last.yaml", "bo", "is not newer than the policy in --old"),
         ("anna.key --old last.yaml --out new.yaml", "bo", "is it the right one?"),
     ] {
         let error = sign(&folder, arguments, who).unwrap_err();

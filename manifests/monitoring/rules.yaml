@@ -1,4 +1,4 @@
-# Alerts for signers. Each one needs an administrator to act. `runbook` names the section that says what to do.
+# Igra's alerts. Each alert needs action from an administrator. Its `runbook` annotation names the section to follow.
 #
 # `cargo xtask gen` makes the chart's PrometheusRule from this file. rules.test.yaml shows when each alert fires. Alerts
 # about a whole group have the labels namespace and group. Alerts about one signer also have the label member. If a
@@ -6,8 +6,8 @@
 groups:
 - name: igra-payments
   rules:
-  # Each signer counts the members that can approve, wherever they run. So one signer that this Prometheus knows is
-  # enough. If there are several, the one that reaches most members is right.
+  # Each signer counts the members that can approve, wherever they run, so scraping one signer is enough. With several
+  # signers, the highest count is used.
   - alert: IgraBelowQuorum
     expr: max by (namespace, group) (igra_members_able - igra_members_needed) < 0
     for: 5m
@@ -15,8 +15,8 @@ groups:
     annotations:
       summary: Group {{ $labels.group }} cannot pay
       description: >-
-        Too few members of {{ $labels.namespace }}/{{ $labels.group }} can approve payments. The others are down,
-        halted, quarantined, or without a synced Kaspa node.
+        Too few members of {{ $labels.namespace }}/{{ $labels.group }} can approve payments to reach the quorum. The
+        other members are down, halted, quarantined, or without a synced Kaspa node.
       runbook: docs/runbook.md#a-group-cannot-pay
 
   - alert: IgraPaymentsStuck
@@ -26,11 +26,11 @@ groups:
     annotations:
       summary: Payments of group {{ $labels.group }} are stuck
       description: >-
-        The group {{ $labels.namespace }}/{{ $labels.group }} should be able to pay, but no transaction was accepted
-        within ten minutes. Payments waiting: {{ $value }}.
+        The policy and the funds of {{ $labels.namespace }}/{{ $labels.group }} allow these payments, but no transaction
+        for them was accepted within ten minutes. Payments waiting: {{ $value }}.
       runbook: docs/runbook.md#payments-are-stuck
 
-  # It needs three payments within the hour.
+  # Fires only if there were at least three payments in the last hour.
   - alert: IgraGroupSlow
     expr: |
       histogram_quantile(0.5,
@@ -41,10 +41,10 @@ groups:
     for: 20m
     labels: {severity: warning}
     annotations:
-      summary: Group {{ $labels.group }} pays slowly
+      summary: Payments of group {{ $labels.group }} are slow
       description: >-
-        Half of the payments of {{ $labels.namespace }}/{{ $labels.group }} take more than
-        {{ humanizeDuration $value }} from the request to the Kaspa node.
+        The median time from a payment request to the submission of its transaction is {{ humanizeDuration $value }} in
+        group {{ $labels.namespace }}/{{ $labels.group }}.
       runbook: docs/runbook.md#a-group-is-slow
 
   - alert: IgraFundsMissing
@@ -52,10 +52,10 @@ groups:
     for: 5m
     labels: {severity: warning}
     annotations:
-      summary: Group {{ $labels.group }} has too few coins
+      summary: Group {{ $labels.group }} has insufficient funds
       description: >-
-        The group {{ $labels.namespace }}/{{ $labels.group }} has payments that need more money than it has. Payments
-        waiting: {{ $value }}.
+        The group {{ $labels.namespace }}/{{ $labels.group }} does not have enough spendable funds for its payments.
+        Payments waiting: {{ $value }}.
       runbook: docs/runbook.md#funds-are-missing
 
   - alert: IgraPaymentsHeld
@@ -65,8 +65,8 @@ groups:
     annotations:
       summary: Payments of group {{ $labels.group }} are held
       description: >-
-        The policy holds payments of {{ $labels.namespace }}/{{ $labels.group }}. The oldest has waited for
-        {{ humanizeDuration $value }}. `igra held` says for what.
+        The group {{ $labels.namespace }}/{{ $labels.group }} is holding payments, and the oldest has waited for
+        {{ humanizeDuration $value }}. Run `igra held` to see why.
       runbook: docs/runbook.md#payments-are-held-or-a-spending-limit-is-nearly-reached
 
   - alert: IgraBudgetNearlyUsed
@@ -74,15 +74,15 @@ groups:
     for: 5m
     labels: {severity: warning}
     annotations:
-      summary: Volume {{ $labels.rule }} of group {{ $labels.group }} is nearly used
+      summary: Spending limit {{ $labels.rule }} of group {{ $labels.group }} is nearly reached
       description: >-
-        {{ humanizePercentage $value }} of the volume {{ $labels.rule }} of {{ $labels.namespace }}/{{ $labels.group }}
-        is used. Payments that do not fit are held.
+        The group {{ $labels.namespace }}/{{ $labels.group }} has used {{ humanizePercentage $value }} of its spending
+        limit {{ $labels.rule }}. Payments that would exceed the limit are held.
       runbook: docs/runbook.md#payments-are-held-or-a-spending-limit-is-nearly-reached
 
 - name: igra-policy
   rules:
-  # The counter shows a change that was undone between two scrapes, and the digest one that came with a restart.
+  # The counter detects a change that was reverted between two scrapes. The digest detects a change across a restart.
   - alert: IgraPolicyChanged
     expr: |
       max by (namespace, group) (
@@ -98,18 +98,18 @@ groups:
     annotations:
       summary: The policy of group {{ $labels.group }} was changed
       description: >-
-        Within the last hour, signers of {{ $labels.namespace }}/{{ $labels.group }} took a policy that no owners
-        signed. The group's Events say what it loosens.
+        Within the last hour, signers of {{ $labels.namespace }}/{{ $labels.group }} that have no owners loaded a
+        different policy. The SignerGroup's Events show which rules it loosens.
       runbook: docs/runbook.md#a-policy-was-changed
 
   - alert: IgraPolicyDelayed
     expr: min by (namespace, group) (igra_policy_delayed_until_timestamp_seconds)
     labels: {severity: warning}
     annotations:
-      summary: A new policy of group {{ $labels.group }} is in its delay
+      summary: The timelock on a new policy of group {{ $labels.group }} is running
       description: >-
-        What the newest policy of {{ $labels.namespace }}/{{ $labels.group }} loosens is allowed from
-        {{ humanizeTimestamp $value }} on. If its owners do not know it, halt the group before then.
+        Any looser rules in the newest policy of {{ $labels.namespace }}/{{ $labels.group }} take effect at
+        {{ humanizeTimestamp $value }}. If the owners do not recognise this policy, halt the group before then.
       runbook: docs/runbook.md#a-policy-was-changed
 
   - alert: IgraApproverAwaited
@@ -117,10 +117,10 @@ groups:
     for: 1m
     labels: {severity: warning}
     annotations:
-      summary: Payments of group {{ $labels.group }} wait for {{ $labels.approver }}
+      summary: Payments of group {{ $labels.group }} are waiting for approver {{ $labels.approver }}
       description: >-
         Payments of {{ $labels.namespace }}/{{ $labels.group }} need more approvals, and {{ $labels.approver }} has not
-        answered. Payments waiting: {{ $value }}.
+        approved them yet. Payments waiting: {{ $value }}.
       runbook: docs/runbook.md#payments-are-held-or-a-spending-limit-is-nearly-reached
 
   - alert: IgraGroupFrozen
@@ -129,14 +129,14 @@ groups:
     annotations:
       summary: Group {{ $labels.group }} is frozen
       description: >-
-        A guardian has frozen {{ $labels.namespace }}/{{ $labels.group }}. It pays nothing until a new policy lifts the
-        stop.
+        A guardian has frozen {{ $labels.namespace }}/{{ $labels.group }}. The group makes no payments until a new
+        policy lifts the freeze.
       runbook: docs/runbook.md#a-guardian-has-frozen-the-group
 
 - name: igra-members
   rules:
-  # The operator sees the pods that wait for a machine, which Prometheus does not know. Its labels for the group are
-  # exported_namespace and group.
+  # The operator also sees unscheduled pods, which Prometheus does not discover. The operator's metric identifies the
+  # group by the labels exported_namespace and group.
   - alert: IgraNoSignerRuns
     expr: |
       max by (namespace, group) (up{job="igra-signer"}) == 0
@@ -146,10 +146,10 @@ groups:
     for: 5m
     labels: {severity: critical}
     annotations:
-      summary: No signer of group {{ $labels.group }} runs
+      summary: No signer of group {{ $labels.group }} is running
       description: >-
-        No signer of {{ $labels.namespace }}/{{ $labels.group }} runs in this cluster. The group pays only if it has
-        enough members in other clusters.
+        No signer of {{ $labels.namespace }}/{{ $labels.group }} is running in this cluster. The group can pay only if
+        it has enough members in other clusters.
       runbook: docs/runbook.md#no-signer-is-running
 
   - alert: IgraSignerDown
@@ -159,7 +159,7 @@ groups:
     annotations:
       summary: Signer {{ $labels.member }} of group {{ $labels.group }} is down
       description: >-
-        The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} does not answer Prometheus.
+        Prometheus cannot scrape the signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }}.
       runbook: docs/runbook.md#a-signer-is-down
 
   # Fires if at most half of the signers reach the member. If Prometheus knows that its signer is down, IgraSignerDown
@@ -174,7 +174,7 @@ groups:
     annotations:
       summary: Member {{ $labels.exported_member }} of group {{ $labels.group }} cannot be reached
       description: >-
-        The other signers of {{ $labels.namespace }}/{{ $labels.group }} do not reach the member
+        The other signers of {{ $labels.namespace }}/{{ $labels.group }} cannot reach the member
         {{ $labels.exported_member }}.
       runbook: docs/runbook.md#a-member-cannot-be-reached
 
@@ -187,10 +187,10 @@ groups:
     for: 5m
     labels: {severity: warning}
     annotations:
-      summary: Member {{ $labels.exported_member }} of group {{ $labels.group }} approves nothing
+      summary: Member {{ $labels.exported_member }} of group {{ $labels.group }} is not approving payments
       description: >-
-        The last approval by the member {{ $labels.exported_member }} of {{ $labels.namespace }}/{{ $labels.group }}
-        came {{ humanizeDuration $value }} ago, and others have approved payments since.
+        The member {{ $labels.exported_member }} of {{ $labels.namespace }}/{{ $labels.group }} last approved a
+        transaction {{ humanizeDuration $value }} ago, although other members have approved transactions since.
       runbook: docs/runbook.md#a-member-approves-nothing
 
   - alert: IgraMemberDiffers
@@ -198,36 +198,38 @@ groups:
     for: 15m
     labels: {severity: warning}
     annotations:
-      summary: Member {{ $labels.exported_member }} of group {{ $labels.group }} has another {{ $labels.in }}
+      summary: Member {{ $labels.exported_member }} of group {{ $labels.group }} has a different {{ $labels.in }}
       description: >-
-        The member {{ $labels.exported_member }} of {{ $labels.namespace }}/{{ $labels.group }} has another
-        {{ $labels.in }} than the other members.
+        The {{ $labels.in }} of the member {{ $labels.exported_member }} of {{ $labels.namespace }}/{{ $labels.group }}
+        differs from that of the other members.
       runbook: docs/runbook.md#a-members-policy-differs
 
-  # The proofs stay for ever. The alert ends six hours after the newest one.
+  # Signers keep the proofs permanently. The alert resolves six hours after the newest proof.
   - alert: IgraEquivocation
     expr: |
       time() - max by (namespace, group, exported_member) (igra_member_last_equivocation_timestamp_seconds)
         < 6 * 3600
     labels: {severity: critical}
     annotations:
-      summary: Member {{ $labels.exported_member }} of group {{ $labels.group }} gave contradicting promises
+      summary: Member {{ $labels.exported_member }} of group {{ $labels.group }} signed conflicting approvals
       description: >-
-        There is proof that the member {{ $labels.exported_member }} of {{ $labels.namespace }}/{{ $labels.group }} used
-        the same promise number for two proposals. Somebody else has its key, or two copies of the signer run.
+        There is proof that the member {{ $labels.exported_member }} of {{ $labels.namespace }}/{{ $labels.group }}
+        approved two different proposals under the same sequence number. Either someone else has its key, or two copies
+        of its signer are running.
       runbook: docs/runbook.md#a-member-contradicts-itself
 
-  # It also ends after six hours. A signer that restarts forgets the time, and Prometheus still knows it.
+  # Also resolves after six hours. A restarted signer loses the timestamp, so the rule reads it from Prometheus's
+  # history.
   - alert: IgraAuditLogCut
     expr: |
       time() - max by (namespace, group) (max_over_time(igra_last_alarm_timestamp_seconds{kind="log_cut"}[6h]))
         < 6 * 3600
     labels: {severity: critical}
     annotations:
-      summary: An audit log of group {{ $labels.group }} lacks entries
+      summary: An audit log of group {{ $labels.group }} is missing entries
       description: >-
-        The audit log of a member of {{ $labels.namespace }}/{{ $labels.group }} is shorter than before, or has other
-        entries. The member was restored from a backup, or somebody changed the log.
+        The audit log of a member of {{ $labels.namespace }}/{{ $labels.group }} is shorter than before, or its entries
+        have changed. Either the member was restored from a backup, or someone modified the log.
       runbook: docs/runbook.md#an-audit-log-is-missing-entries
 
   - alert: IgraSignerHalted
@@ -236,8 +238,8 @@ groups:
     annotations:
       summary: Signer {{ $labels.member }} of group {{ $labels.group }} is halted
       description: >-
-        An alarm or an administrator has halted the signer {{ $labels.member }} of
-        {{ $labels.namespace }}/{{ $labels.group }}. It signs nothing until an administrator clears the halt.
+        The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} was halted by an administrator or
+        by a failed safety check. It signs nothing until an administrator resumes it.
       runbook: docs/runbook.md#a-signer-is-halted
 
   - alert: IgraQuarantineTooLong
@@ -245,20 +247,20 @@ groups:
     for: 5m
     labels: {severity: warning}
     annotations:
-      summary: Signer {{ $labels.member }} of group {{ $labels.group }} stays in quarantine
+      summary: Signer {{ $labels.member }} of group {{ $labels.group }} is still in quarantine
       description: >-
         The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} has been in quarantine for
-        {{ humanizeDuration $value }}. Normally that takes one to two hours.
+        {{ humanizeDuration $value }}. A quarantine normally lasts one to two hours.
       runbook: docs/runbook.md#a-member-is-quarantined
   - alert: IgraPolicyUnconfirmed
     expr: igra_awaits_policy == 1
     for: 5m
     labels: {severity: warning}
     annotations:
-      summary: Signer {{ $labels.member }} of group {{ $labels.group }} waits for its owners' policy
+      summary: Signer {{ $labels.member }} of group {{ $labels.group }} is waiting for policy confirmation
       description: >-
-        The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} signs nothing until an administrator
-        confirms the policy, or until it can read it.
+        The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} signs nothing, because no
+        administrator has confirmed the owners' policy, or because the signer cannot read that policy.
       runbook: docs/runbook.md#a-member-waits-for-policy-confirmation
   - alert: IgraOwnersLost
     expr: |
@@ -266,10 +268,10 @@ groups:
       and max by (namespace, group, member) (max_over_time(igra_pinned[7d])) == 1
     labels: {severity: critical}
     annotations:
-      summary: Signer {{ $labels.member }} of group {{ $labels.group }} has no owners any more
+      summary: Signer {{ $labels.member }} of group {{ $labels.group }} has lost its owners
       description: >-
-        The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} runs with a key that is not pinned, so
-        it follows whoever may edit its policy.
+        The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} is running with a key that is not
+        pinned to owners. Anyone who can edit its policy can change the rules without the owners' signatures.
       runbook: docs/runbook.md#a-member-has-lost-its-owners
 
 - name: igra-surroundings
@@ -281,11 +283,12 @@ groups:
     annotations:
       summary: Signer {{ $labels.member }} of group {{ $labels.group }} has no working Kaspa node
       description: >-
-        The Kaspa node of the signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} is down, not
-        synced, or shows no new blocks.
+        The Kaspa node of the signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} is down, is not
+        synced, or reports no new blocks.
       runbook: docs/runbook.md#a-kaspa-node-is-down-or-not-synced
 
-  # A node that is down altogether has the alert above. The kind api also counts the 503 of a halted or busy signer.
+  # The alert above covers a Kaspa node that is completely down. The kind api is excluded, because it also counts the
+  # 503 responses of a halted or busy signer.
   - alert: IgraErrorRateHigh
     expr: |
       60 * (
@@ -299,10 +302,10 @@ groups:
     for: 10m
     labels: {severity: warning}
     annotations:
-      summary: Signer {{ $labels.member }} of group {{ $labels.group }} has many errors
+      summary: Signer {{ $labels.member }} of group {{ $labels.group }} has a high error rate
       description: >-
-        The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} has {{ humanize $value }} errors
-        of the kind {{ $labels.kind }} a minute.
+        The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} reports {{ humanize $value }}
+        errors of kind {{ $labels.kind }} per minute.
       runbook: docs/runbook.md#a-signer-has-many-errors
 
   - alert: IgraClockWrong
@@ -312,8 +315,8 @@ groups:
     annotations:
       summary: The clock of signer {{ $labels.member }} of group {{ $labels.group }} is wrong
       description: >-
-        The clock of the machine that runs the signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }}
-        differs from the Kaspa chain by {{ humanizeDuration $value }}. Deadlines and volumes depend on it.
+        The system clock of the signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} differs from
+        the Kaspa chain's time by {{ humanizeDuration $value }}. Deadlines and spending limits depend on this clock.
       runbook: docs/runbook.md#a-clock-is-wrong
 
   - alert: IgraFileRefused
@@ -321,10 +324,10 @@ groups:
     for: 2m
     labels: {severity: warning}
     annotations:
-      summary: Signer {{ $labels.member }} of group {{ $labels.group }} refuses its new {{ $labels.file }} file
+      summary: Signer {{ $labels.member }} of group {{ $labels.group }} rejected its new {{ $labels.file }} file
       description: >-
-        The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} cannot use its new
-        {{ $labels.file }} file. It still uses the last good one.
+        The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} cannot load its new
+        {{ $labels.file }} file, and keeps using the last valid version.
       runbook: docs/runbook.md#a-policy-or-configuration-is-rejected
 
   - alert: IgraFeedStandsStill
@@ -332,8 +335,10 @@ groups:
     for: 2h
     labels: {severity: warning}
     annotations:
-      summary: The feed of signer {{ $labels.member }} of group {{ $labels.group }} stands still
-      description: Clients of {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} have got no news for two hours.
+      summary: The feed of signer {{ $labels.member }} of group {{ $labels.group }} is not advancing
+      description: >-
+        The feed of the signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} has not advanced for
+        two hours, so applications that read it receive no updates.
       runbook: docs/runbook.md#the-feed-does-not-advance
 
   - alert: IgraCertificateEnds
@@ -341,11 +346,13 @@ groups:
     for: 10m
     labels: {severity: warning}
     annotations:
-      summary: The certificate of group {{ $labels.group }} ends
-      description: The API of {{ $labels.namespace }}/{{ $labels.group }} has a certificate that has ended, or ends within a week.
+      summary: The TLS certificate of group {{ $labels.group }} is expiring
+      description: >-
+        The TLS certificate for the API of {{ $labels.namespace }}/{{ $labels.group }} has expired or expires within a
+        week.
       runbook: docs/runbook.md#the-tls-certificate-is-expiring
 
-  # Signers never get settings or rules that the operator refuses, so they cannot report them.
+  # Signers never receive a configuration or policy that the operator rejects, so only the operator can report it.
   - alert: IgraGroupRefused
     expr: |
       max by (namespace, group) (
@@ -354,13 +361,13 @@ groups:
     for: 5m
     labels: {severity: warning}
     annotations:
-      summary: The operator refuses group {{ $labels.group }} or its policy
+      summary: The operator rejected group {{ $labels.group }} or its policy
       description: >-
-        The SignerGroup {{ $labels.namespace }}/{{ $labels.group }} or its GroupPolicy is invalid. The signers still use
-        the last good settings and rules.
+        The SignerGroup {{ $labels.namespace }}/{{ $labels.group }} or its GroupPolicy is invalid. The signers keep
+        using the last valid configuration and policy.
       runbook: docs/runbook.md#a-policy-or-configuration-is-rejected
 
-  # Fires only if this Prometheus has known the operator within the last week.
+  # Fires only if this Prometheus has had the operator as a target within the last week.
   - alert: IgraOperatorDown
     expr: |
       count(max_over_time(up{job="igra-operator"}[1w])) > 0
@@ -371,20 +378,20 @@ groups:
     annotations:
       summary: The Igra operator is down
       description: >-
-        Changes of SignerGroups and GroupPolicies have no effect until the operator runs again. Signers continue to pay
-        by the rules that they have.
+        Changes to SignerGroups and GroupPolicies have no effect until the operator is running again. Signers continue
+        to pay under their current policy.
       runbook: docs/runbook.md#the-operator-is-down
 
-  # The operator stays ready if this concerns only some of its namespaces.
+  # The operator stays ready if only some of its namespaces are affected.
   - alert: IgraOperatorCannotWatch
     expr: sum(rate(igra_operator_watch_errors_total{kind="SignerGroup"}[5m])) > 0
     for: 10m
     labels: {severity: warning}
     annotations:
-      summary: The Igra operator cannot see all groups
+      summary: The Igra operator cannot watch all groups
       description: >-
-        It has lost its rights in a namespace, or the namespace was deleted. Changes of groups and policies there have no
-        effect.
+        The operator has lost its permissions in a namespace, or the namespace was deleted. Changes to SignerGroups and
+        GroupPolicies in that namespace have no effect.
       runbook: docs/runbook.md#the-operator-is-down
 
   - alert: IgraMemoryNearlyUsed
@@ -403,10 +410,10 @@ groups:
     for: 5m
     labels: {severity: warning}
     annotations:
-      summary: The wallet of group {{ $labels.group }} has very many UTXOs
+      summary: The wallet of group {{ $labels.group }} has too many UTXOs
       description: >-
         The wallet of {{ $labels.namespace }}/{{ $labels.group }} has {{ humanizePercentage $value }} of the UTXOs that
-        fit into the memory of signer {{ $labels.member }}. Beyond that limit the signer approves nothing.
+        the signer {{ $labels.member }} can hold in memory. Above that limit, the signer approves no payments.
       runbook: docs/runbook.md#the-wallet-has-too-many-utxos
 
   - alert: IgraDiskNearlyFull
@@ -414,10 +421,11 @@ groups:
     for: 10m
     labels: {severity: warning}
     annotations:
-      summary: The volume of signer {{ $labels.member }} of group {{ $labels.group }} is nearly full
+      summary: The data volume of signer {{ $labels.member }} of group {{ $labels.group }} is nearly full
       description: >-
-        Only {{ humanizePercentage $value }} of the volume of the signer {{ $labels.member }} of
-        {{ $labels.namespace }}/{{ $labels.group }} is free. With less than a tenth, the signer takes no new events.
+        Only {{ humanizePercentage $value }} of the data volume of the signer {{ $labels.member }} of
+        {{ $labels.namespace }}/{{ $labels.group }} is free. Below about 10%, the signer accepts no new payment
+        requests.
       runbook: docs/runbook.md#memory-or-disk-is-running-out
 
   - alert: IgraAuditFilesUnwritten
@@ -427,11 +435,11 @@ groups:
     annotations:
       summary: Signer {{ $labels.member }} of group {{ $labels.group }} cannot copy its audit log
       description: >-
-        The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} cannot write its audit log to
-        its daily files or to standard output. The entries are safe in its store. Entries waiting: {{ $value }}.
+        The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} cannot write its audit log to the
+        daily files or to standard output. The entries are safe in its database. Entries waiting: {{ $value }}.
       runbook: docs/runbook.md#memory-or-disk-is-running-out
 
-  # Half of what a Kaspa node remembers. The hour gives a new group time for its first backup.
+  # 15 hours is half of a Kaspa node's default pruning window. `for: 1h` gives a new group time for its first backup.
   - alert: IgraBackupOld
     expr: time() - max by (namespace, group) (igra_last_backup_timestamp_seconds) > 15 * 3600
     for: 1h
@@ -439,8 +447,8 @@ groups:
     annotations:
       summary: Group {{ $labels.group }} has no recent backup
       description: >-
-        No backup of {{ $labels.namespace }}/{{ $labels.group }} was saved for 15 hours. If the cluster is lost, a person
-        may have to find out what the group paid.
+        No backup of {{ $labels.namespace }}/{{ $labels.group }} has been saved in the last 15 hours. If the cluster is
+        lost, you may have to reconstruct the group's payment history by hand.
       runbook: docs/runbook.md#backups-are-old
 
 - name: igra-relay
@@ -449,10 +457,10 @@ groups:
     expr: max by (namespace, group) (igra_relay_trouble{kind=~"reorganisation|flag"}) == 1
     labels: {severity: critical}
     annotations:
-      summary: A relay of group {{ $labels.group }} has stopped at a reorganisation
+      summary: A relayer of group {{ $labels.group }} has stopped after a chain reorganisation
       description: >-
-        The origin of the messages for {{ $labels.namespace }}/{{ $labels.group }} has undone blocks that the relay or a
-        validator had relied on.
+        A reorganisation of the origin chain of {{ $labels.namespace }}/{{ $labels.group }} has reverted blocks that the
+        relayer or a validator relied on.
       runbook: docs/runbook.md#a-relayer-has-stopped
 
   - alert: IgraRelayStuck
@@ -468,8 +476,8 @@ groups:
     for: 10m
     labels: {severity: warning}
     annotations:
-      summary: Messages for group {{ $labels.group }} are not paid
+      summary: Bridge messages for group {{ $labels.group }} are not being paid
       description: >-
-        A relay of {{ $labels.namespace }}/{{ $labels.group }} is down or behind, cannot reach the origin, a validator or the
-        group, or has a message that cannot be paid or has waited for half an hour.
+        A relayer of {{ $labels.namespace }}/{{ $labels.group }} is down or lagging, cannot reach the origin chain, a
+        validator or the group, or has a message that is unpayable or has waited for more than 30 minutes.
       runbook: docs/runbook.md#a-bridge-message-is-not-paid

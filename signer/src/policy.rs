@@ -203,7 +203,7 @@ mod tests {
     fn a_group_is_not_its_own_successor_and_its_successor_is_on_its_network() {
         let own = format!("successor: '{}'", group().wallet().address());
         let refusal = read(&own).err().unwrap().to_string();
-        assert!(refusal.ends_with("key successor: it is this group's own address"), "{refusal}");
+        assert!(refusal.ends_with("key successor: must not be this group's own address"), "{refusal}");
         let foreign = format!("successor: '{}'", address(Network::Mainnet, 9));
         assert!(matches!(read(&foreign), Err(PolicyError::Address { .. })));
     }

@@ -39,7 +39,7 @@ pub struct BackUp {
     #[command(flatten)]
     group: GroupName,
     /// The backup location. Each group gets its own subdirectory
-    #[arg(long, value_name = "FOLDER|s3://BUCKET/PREFIX")]
+    #[arg(long, value_name = "DIR|s3://BUCKET/PREFIX")]
     to: String,
     /// How many backups to keep. Each contains the full payment history. Audit logs are never deleted
     #[arg(long, value_name = "NUMBER", default_value = "48")]

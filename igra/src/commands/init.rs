@@ -80,7 +80,7 @@ pub struct Init {
     #[arg(long, value_name = "GRPC://HOST:PORT", required_unless_present = "succeeds")]
     node: Vec<String>,
     /// The directory for the key backups
-    #[arg(long, value_name = "FOLDER", default_value = "keys")]
+    #[arg(long, value_name = "DIR", default_value = "keys")]
     backup: PathBuf,
     #[command(flatten)]
     passphrase: Passphrase,

@@ -38,7 +38,7 @@ pub struct Join {
     #[arg(long, value_name = "HOST:PORT")]
     address: Vec<HostPort>,
     /// The directory for the key backup
-    #[arg(long, value_name = "FOLDER", default_value = "keys")]
+    #[arg(long, value_name = "DIR", default_value = "keys")]
     backup: PathBuf,
     /// Pin the keys to the owners in this file, for `igra init --owners`
     #[arg(long, value_name = "FILE")]

@@ -48,7 +48,7 @@ pub struct Move {
     #[arg(long, value_name = "GROUP")]
     to: String,
     /// The directory with the successor's key backups
-    #[arg(long, value_name = "FOLDER", default_value = "keys")]
+    #[arg(long, value_name = "DIR", default_value = "keys")]
     keys: PathBuf,
     /// The output of `igra-signer successor history --incomplete` from an old member in another cluster,
     /// taken after the move began

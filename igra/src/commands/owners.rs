@@ -60,7 +60,7 @@ pub struct Set {
     #[arg(long, value_name = "NAME")]
     member: Vec<String>,
     /// The directory that contains the key backups
-    #[arg(long, value_name = "FOLDER", default_value = "keys")]
+    #[arg(long, value_name = "DIR", default_value = "keys")]
     backup: PathBuf,
     #[command(flatten)]
     passphrase: Passphrase,

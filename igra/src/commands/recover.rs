@@ -41,13 +41,13 @@ pub struct Recover {
     #[command(flatten)]
     group: GroupName,
     /// The backup location, as passed to `igra backup --to`
-    #[arg(long, value_name = "FOLDER|s3://BUCKET/PREFIX")]
+    #[arg(long, value_name = "DIR|s3://BUCKET/PREFIX")]
     from: String,
     /// The name of the backup to recover from [default: the newest]
     #[arg(long, value_name = "NAME")]
     at: Option<String>,
     /// The directory with the key backups
-    #[arg(long, value_name = "FOLDER", default_value = "keys")]
+    #[arg(long, value_name = "DIR", default_value = "keys")]
     keys: PathBuf,
     /// Your own SignerGroup manifest, instead of --keys if the members' Secrets are in the cluster. It only determines
     /// which members may have signed the backup; the settings come from the backup and --patch

@@ -50,7 +50,7 @@ async fn bounds(stage: &Stage) -> Result<()> {
         (signer("args", cat.clone()), "no other command"),
         (signer("lifecycle", json!({"postStart": {"exec": {"command": cat}}})), "no other command"),
         (signer("livenessProbe", json!({"httpGet": null, "exec": {"command": cat}})), "no other command"),
-        (signer("env", json!([{"name": "LD_PRELOAD", "value": "x"}])), "no other variables"),
+        (signer("env", json!([{"name": "LD_PRELOAD", "value": "x"}])), "environment variables"),
         (
             signer(
                 "env",
@@ -61,8 +61,8 @@ async fn bounds(stage: &Stage) -> Result<()> {
         (signer("terminationMessagePath", cat[1].clone()), "usual paths"),
         (signer("volumeMounts", json!([{"name": "config", "mountPath": "/usr/local/bin"}])), "usual paths"),
         (signer("securityContext", json!({"runAsNonRoot": false})), "no privileges"),
-        (json!({"hostAliases": [{"ip": "127.0.0.9", "hostnames": ["kaspad"]}]}), "look names up"),
-        (json!({"dnsConfig": {"searches": ["thief.example"]}}), "look names up"),
+        (json!({"hostAliases": [{"ip": "127.0.0.9", "hostnames": ["kaspad"]}]}), "DNS resolution"),
+        (json!({"dnsConfig": {"searches": ["thief.example"]}}), "DNS resolution"),
         (json!({"hostPID": true}), "no privileges"),
         (json!({"initContainers": [{"name": "first", "image": NEXT_IMAGE}]}), "one container"),
         (volume("more", "secret", json!({"secretName": "treasury-beta"})), "no other volumes"),

@@ -45,7 +45,7 @@ async fn made_twice(stage: &Stage) -> Result<()> {
     succeeds(stage, elsewhere.path(), INIT).await?;
     ensure!(secrets.get("treasury-alpha").await?.data == first.data, "the first keys are gone");
     let other = run(stage, here.path(), &INIT.replace("alpha,beta", "alpha,delta")).await?;
-    ensure!(other.is_err_and(|said| said.contains("another group")), "another group was not refused");
+    ensure!(other.is_err_and(|said| said.contains("a different group")), "another group was not refused");
 
     // The group is missing, and so is one of the Secrets.
     let ground = stage.namespace("made").await?;
@@ -100,7 +100,9 @@ async fn joined(stage: &Stage) -> Result<()> {
         "join shared -n cheated --member alpha --network testnet-10 --no-passphrase",
     )
     .await?;
-    for (namespace, words) in [("cheated", "other keys"), ("elsewhere", "none of these members")] {
+    for (namespace, words) in
+        [("cheated", "differ from its member entry"), ("elsewhere", "none of these members")]
+    {
         let said = run(stage, folder.path(), &format!("{init} {namespace}")).await?;
         ensure!(said.as_ref().is_err_and(|said| said.contains(words)), "{said:?}");
     }
@@ -135,11 +137,11 @@ async fn with_owners(stage: &Stage) -> Result<()> {
         ensure!(succeeds(stage, here, &owned).await?.contains("1 more of its owners must sign"));
     }
     succeeds(stage, here, "policy sign treasury-policy.yaml --key anna.key --yes").await?;
-    refused(&plain, "have owners: add --owners").await?;
+    refused(&plain, "are pinned to owners: add --owners").await?;
     ensure!(groups.get_opt("treasury").await?.is_none(), "a group was made without its owners' policy");
 
     // The file may be an old one by now.
-    refused(&owned, "nobody can be asked here").await?;
+    refused(&owned, "cannot ask for confirmation").await?;
     succeeds(stage, here, &format!("{owned} --yes")).await?;
     let policies: Api<GroupPolicy> = Api::namespaced(stage.admin.clone(), "owned");
     ensure!(

@@ -105,13 +105,13 @@ fn commands_that_only_read_say_what_to_do_if_there_is_nothing_to_show() {
     let group = Group::new(None);
     let alpha = group.start("alpha");
     let unknown = alpha.command(&["debug", "inspect-request", "--source", "desk", "--id", "rent"]);
-    assert!(refusal(&unknown).contains("ask the member to which it was sent"));
+    assert!(refusal(&unknown).contains("query the member that received it"));
     let short = alpha.command(&["debug", "inspect-request", "4f"]);
     assert!(refusal(&short).contains("--source and --id"));
     let (found, sessions) = alpha.json(&["debug", "list-sessions"]);
     assert_eq!((found, sessions), (true, json!([])));
     let nowhere = alpha.command(&["debug", "verify-database", "--store", "/nowhere"]);
-    assert!(refusal(&nowhere).contains("there is no store in /nowhere"));
+    assert!(refusal(&nowhere).contains("there is no database in /nowhere"));
     let taken = alpha.config.data_dir.join("store");
     assert!(
         refusal(&alpha.command(&["debug", "backup", taken.to_str().unwrap()])).contains("does not exist yet")
@@ -137,7 +137,7 @@ fn a_signer_that_may_not_make_its_socket_does_not_start() {
     let done = run.args([PROGRAM, "run", "--config"]).arg(file).output().unwrap();
 
     fs::set_permissions(&folder, Permissions::from_mode(0o700)).unwrap();
-    assert!(refusal(&done).contains("may not write to the data folder"), "{done:?}");
+    assert!(refusal(&done).contains("may not write to the data directory"), "{done:?}");
 }
 
 #[test]

@@ -55,7 +55,7 @@ fn config_validate_names_what_is_wrong_with_the_tls_files() {
         (with_key("pkcs1.key"), "has a password"),
         (with_key("good.crt"), "no private key"),
         (with_key("missing.key"), "missing.key"),
-        (TlsConfig { key_file: other.key_file, ..good.clone() }, "do not belong together"),
+        (TlsConfig { key_file: other.key_file, ..good.clone() }, "do not match"),
         (with_certificate("good.key"), "no certificate"),
         (with_certificate("expired.crt"), "expired at"),
         (with_certificate("old.crt"), if is_version_1 { "version 3" } else { "valid: member alpha" }),

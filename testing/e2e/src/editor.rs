@@ -69,7 +69,7 @@ async fn changes_the_group(vault: &Vault<'_>) -> Result<()> {
     let other_transport = &vault.shell.stage.fleet.members[0].transport_id;
     for (path, his, usual, cause) in [
         ("/spec/kaspaNode/endpoints/0", "grpc://127.0.0.1:1", &node, "none of the Kaspa nodes"),
-        ("/spec/members/2/transportId", other_transport, transport, "other transport ids"),
+        ("/spec/members/2/transportId", other_transport, transport, "different transport ids"),
     ] {
         let set = |value: &str| {
             let patch = json!([{"op": "replace", "path": path, "value": value}]);
@@ -87,7 +87,7 @@ async fn delivers_his_policy(vault: &Vault<'_>, his: &str) -> Result<()> {
     let theirs = config_map(vault, "vault-alpha").await?["data"]["signed-policy.yaml"].take();
     set_file(vault, "signed-policy.yaml", |_| his.into()).await?;
     restart(vault).await?;
-    all_say(vault, "2 owners must sign, and it has 1").await?;
+    all_say(vault, "2 owners must sign the policy, but only 1 signed").await?;
     vault.fleet.condition("Available", "True", 60).await?;
     let ask = format!(
         "{KUBECTL} replace -f his.yaml > /dev/null; igra pay {} 80 --group vault --timeout 0s",
@@ -102,8 +102,12 @@ async fn changes_peers_and_nodes(vault: &Vault<'_>) -> Result<()> {
     let node = json!(["grpc://127.0.0.1:1"]);
     let transport = json!(vault.shell.stage.fleet.members[0].transport_id);
     for (path, his, cause) in [
-        ("/kaspaNode/endpoints", node, "no node of kaspaNode.endpoints is among those that the owners allow"),
-        ("/members/2/transportId", transport, "the owners signed it for other transport ids"),
+        (
+            "/kaspaNode/endpoints",
+            node,
+            "kaspaNode.endpoints has none of the Kaspa nodes that the owners' policy allows",
+        ),
+        ("/members/2/transportId", transport, "the owners signed the policy for different transport ids"),
     ] {
         let usual = set_setting(vault, path, &his).await?;
         restart(vault).await?;

@@ -39,7 +39,7 @@ pub async fn from_nothing_to_payouts(stage: &Stage) -> Result<String> {
     runbook::run(stage, &steps.join(" &&").replace("ADDRESS", &shop), "").await?;
     // The policy is in force now, so the first try must work.
     output(&mut pay(stage, &folder, &[&shop, "1.5"])).await?;
-    refused(&mut pay(stage, &folder, &[&shop, "1.5"]), "an equal payment was paid earlier").await?;
+    refused(&mut pay(stage, &folder, &[&shop, "1.5"]), "an identical payment was paid earlier").await?;
 
     let lines = (1..=20).map(|number| format!("payout-{number},{shop},0.{},\n", 50 + number));
     let list = format!("id,address,amount,memo\n{}", lines.collect::<String>());

@@ -27,8 +27,8 @@ pub async fn each_keeps_one_key(stage: &Stage) -> Result<String> {
     let as_alpha = holder(&format!("{INIT} --backup alpha"));
     shell.refused(&as_alpha, "you cannot create the group").await?;
     let told = shell.run(&format!("{INIT} --backup beta 2>&1")).await?;
-    ensure!(told.contains("the backup of alpha is not here"), "{told}");
-    shell.refused(&holder(INIT), "name its folder with --backup").await?;
+    ensure!(told.contains("the key backup of alpha is not here"), "{told}");
+    shell.refused(&holder(INIT), "specify its directory with --backup").await?;
     shell.run(&format!("{as_alpha}; {as_alpha}; {INIT} --backup gamma")).await?;
     let fleet = shell.fleet().await?;
     for member in MEMBERS {

@@ -179,7 +179,7 @@ async fn a_member_is_replaced(bank: &Bank<'_>, client: &Client<'_>) -> Result<()
     bank.request_by_git(INHERITED, GROUP, "1h").await?;
     let told = shell.run(&format!("! {move_} 2>&1")).await?;
     ensure!(
-        told.contains("the owners' delay holds the move") && told.contains("names firm2-api too"),
+        told.contains("the owners' timelock blocks the move") && told.contains("names firm2-api too"),
         "{told}"
     );
     bank.is_paid(LARGER).await?;

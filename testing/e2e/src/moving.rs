@@ -13,8 +13,8 @@ const LINES: u64 = 300;
 const PHASES: [&str; 5] = [
     "policy of shop names the successor",
     "is confirmed at alpha",
-    "takes no new requests",
-    "alpha of shop2 has the history",
+    "accepts no new requests",
+    "alpha of shop2 has the payment history",
     "✓ the move is final",
 ];
 
@@ -102,8 +102,10 @@ async fn a_backup_from_before_the_move_loses_no_cancel(
 ) -> Result<()> {
     shell.lose_namespace().await?;
     let told = shell.run("igra recover shop2 -n shop --from early --yes").await?;
-    ensure!(told.contains("shop2 runs again, but is halted"), "{told}");
-    shell.refused("igra recover shop2 --from early --yes", "the group is in namespace shop already").await?;
+    ensure!(told.contains("shop2 is running again, but is halted"), "{told}");
+    shell
+        .refused("igra recover shop2 --from early --yes", "the group already exists in namespace shop")
+        .await?;
     shell.run(&format!("igra recover shop --from late --yes; {move_}")).await?;
     shell.stays_cancelled(&format!("igra pay {payee} 9 --group shop2 --id cancelled")).await?;
     shell.run(&format!("igra pay {payee} 2 --group shop2 --id recovered")).await?;
@@ -128,7 +130,7 @@ async fn with_owners(stage: &Stage) -> Result<String> {
     shell.run(&format!("{}; kubectl apply -f vault-move.yaml", sign("vault-move.yaml"))).await?;
     let told = shell.run(&format!("! {move_} 2>&1")).await?;
     ensure!(
-        told.contains("the owners' delay holds the move") && told.contains("a shorter timelock"),
+        told.contains("the owners' timelock blocks the move") && told.contains("a shorter timelock"),
         "{told}"
     );
     shell

@@ -85,7 +85,7 @@ async fn a_new_volume_needs_the_owners_file(stage: &Stage, shell: &Shell<'_>) ->
     shell
         .refused(
             "igra policy confirm last.yaml --group bank --timeout 0s --yes",
-            "this member has another policy",
+            "this member has a different policy",
         )
         .await?;
     follow(shell, "After a new volume or a quarantine").await?;

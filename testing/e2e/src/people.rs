@@ -36,7 +36,7 @@ pub async fn a_colleague_gets_in_and_out(stage: &Stage) -> Result<String> {
     refused(&mut bo.igra(&["budget"]), r#"cannot get resource "pods/portforward""#).await?;
     stage.kubectl.run(&["delete", "rolebinding", "view", "--namespace", GROUP]).await?;
     bo.grant("igra-user", "--role").await?;
-    refused(owner(stage, &["token", "add", "--admin"]).arg(&card), "no administrator's tokens").await?;
+    refused(owner(stage, &["token", "add", "--admin"]).arg(&card), "contains no admin tokens").await?;
     for _ in 0..2 {
         output(owner(stage, &["token", "add"]).arg(&card)).await?;
     }
@@ -55,15 +55,15 @@ pub async fn a_colleague_gets_in_and_out(stage: &Stage) -> Result<String> {
         Ok(if recent.is_empty() { Ok(()) } else { Err(recent) })
     })
     .await?;
-    refused(&mut bo.igra(&["why", "e2e-nothing"]), "no member here knows").await?;
+    refused(&mut bo.igra(&["why", "e2e-nothing"]), "none of the queried members knows").await?;
     let cancel = ["cancel", "e2e-not-bos", "--source", "treasury-api", "--reason", "mine", "--yes"];
-    refused(&mut bo.igra(&cancel), "`igra access --admin` makes it").await?;
+    refused(&mut bo.igra(&cancel), "`igra access --admin` creates it").await?;
 
     let token = output(&mut owner(stage, &["token", "new", "till", "--role", "submit"])).await?;
     refused(&mut owner(stage, &["token", "new", "till", "--role", "read"]), "has another token").await?;
     bo.grant("igra-token-keeper", "--role").await?;
     bo.eventually(&["token", "list"]).await?;
-    refused(&mut bo.igra(&["token", "remove", "Bo"]), "is no name").await?;
+    refused(&mut bo.igra(&["token", "remove", "Bo"]), "is not a valid name").await?;
     output(&mut owner(stage, &["token", "new", "bo-page", "--role", "read"])).await?;
     output(&mut bo.igra(&["token", "remove", "bo"])).await?;
     let left = output(&mut bo.igra(&["token", "list"])).await?;
@@ -150,7 +150,7 @@ async fn cancel_takes_no_guess(stage: &Stage, known_id: &str) -> Result<()> {
     );
     refused(&mut cancel(&["e2e-other", "--source", "tresury-api"]), "has no source tresury-api").await?;
     let [plain, prefixed, id] = ["5e", "5f", "6f"].map(|byte| byte.repeat(32));
-    refused(&mut cancel(&[&plain, "--source", "treasury-api"]), "give its key instead").await?;
+    refused(&mut cancel(&[&plain, "--source", "treasury-api"]), "pass its event key instead").await?;
     let of_request = cancelled_key(&[&format!("0x{id}"), "--source", "treasury-api"]).await?;
     ensure!(of_request != id, "an id was taken for a key");
     for (given, key) in [(&plain, &plain), (&format!("0x{prefixed}"), &prefixed)] {

@@ -39,7 +39,7 @@ pub async fn comes_back_from_a_locked_bucket(stage: &Stage) -> Result<String> {
     let stop = shell
         .run(&format!(
             "{WITH_S3}; {recover} > recover.log 2>&1 &
-             until grep -q 'repeat each cancel' recover.log; do kill -0 $! || {{ cat recover.log >&2; exit 1; }}; sleep 0.1; done
+             until grep -q 'repeat every cancel' recover.log; do kill -0 $! || {{ cat recover.log >&2; exit 1; }}; sleep 0.1; done
              {FREEZE} || {{ kill $!; exit 1; }}
              wait $! && grep -q 'the group is frozen' recover.log || {{ cat recover.log >&2; exit 1; }}"
         ))
@@ -117,7 +117,7 @@ async fn back_up(shell: &Shell<'_>, s3: &StrictS3) -> Result<()> {
     let first = shell.run(&format!("{by_proxy}; {backup} --output json")).await?;
     let first = serde_json::from_str::<Value>(&first)?["name"].take();
     let told = shell.run(&format!("{by_proxy}; {backup} --keep 1 2>&1")).await?;
-    ensure!(!told.contains("old backups stay"), "{told}");
+    ensure!(!told.contains("could not delete old backups"), "{told}");
     let recover =
         format!("igra recover plain --from s3://{LOCKED_BUCKET}/igra --config all.yaml --at {first}");
     shell.refused(&format!("{WITH_S3}; {recover}"), "has no finished backup").await?;

@@ -32,7 +32,10 @@ pub async fn a_lost_group_comes_back(stage: &Stage) -> Result<String> {
     shell.run("igra cancel cancelled --source desk --group till --member alpha --member beta --reason mistake --yes").await?;
     follow(&shell, "Switch backups on").await?;
     shell
-        .refused("igra backup till --to s3://mistyped/igra --schedule @daily", "the earlier schedule stays")
+        .refused(
+            "igra backup till --to s3://mistyped/igra --schedule @daily",
+            "the existing schedule is unchanged",
+        )
         .await?;
     let schedule = shell.run("kubectl get cronjob till-backup -n till -o json").await?;
     ensure!(schedule.contains("@hourly") && !schedule.contains("mistyped"), "{schedule}");
@@ -44,7 +47,7 @@ pub async fn a_lost_group_comes_back(stage: &Stage) -> Result<String> {
 
     bad_backups_change_nothing(&shell).await?;
     let began = Instant::now();
-    shell.kill_at(RECOVER, "alpha runs, and knows").await?;
+    shell.kill_at(RECOVER, "alpha is running, and has").await?;
     let halt = shell.run("kubectl exec -n till till-alpha-0 -- igra-signer halt status").await?;
     ensure!(halt.contains("repeat the cancels and stops since the backup"), "{halt}");
     follow(&shell, "Recover").await?;
@@ -65,7 +68,7 @@ pub async fn a_lost_group_comes_back(stage: &Stage) -> Result<String> {
     audit_logs_go_on(&shell).await?;
     shell.lose_namespace().await?;
     node.forget().await?;
-    shell.refused(RECOVER, "nothing shows what the group paid from about 20").await?;
+    shell.refused(RECOVER, "payment history is missing from about 20").await?;
     stage.kubectl.remove_group(GROUP, GROUP).await?;
     Ok(format!(
         "nothing was paid twice; a new payment settled {took} s after the recovery began; an old backup was noticed"
@@ -146,7 +149,10 @@ async fn bad_backups_change_nothing(shell: &Shell<'_>) -> Result<()> {
     for (damage, words) in [
         ("truncate --size -1 history.jsonl.gz", "history.jsonl.gz was changed"),
         ("sed -i 's/100/900/' policy.yaml", "policy.yaml was changed"),
-        ("sed -i 's/\"events\": 1/\"events\": 0/' backup.json", "no member of this group has sealed it"),
+        (
+            "sed -i 's/\"events\": 1/\"events\": 0/' backup.json",
+            "no valid signature from a member of this group",
+        ),
     ] {
         shell.refused(&format!("({spoil}; {damage}); {recover}"), words).await?;
     }

@@ -125,7 +125,7 @@ async fn a_service_pays_a_list(shell: &Shell<'_>) -> Result<()> {
         ("s/first/next/", "another payment with the id may-1"),
         ("s/1.5,second/2.5,first/", "--allow-doubles"),
         ("s/may/june/; s/,2.5,/,2500,/", "but the group has"),
-        ("s/may/june/; s/,[12].5,/,5000,/", "the volume each has room for 9996 KAS"),
+        ("s/may/june/; s/,[12].5,/,5000,/", "the spending limit each has 9996 KAS left"),
     ] {
         shell.refused(&changed(edit), words).await?;
     }

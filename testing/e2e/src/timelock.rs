@@ -36,8 +36,8 @@ async fn play(stage: &Stage) -> Result<String> {
     shell
         .run("igra restore keys/vault-alpha.yaml; igra restore keys/vault-gamma.yaml; mv keys elsewhere")
         .await?;
-    shell.refused(&RECOVER.replace("copy", "reverted"), "members followed the policy").await?;
-    shell.refused(RECOVER, "a recovery would end the timelock").await?;
+    shell.refused(&RECOVER.replace("copy", "reverted"), "members enforced the policy").await?;
+    shell.refused(RECOVER, "a recovery would end this policy's timelock").await?;
     // This backup knows nothing of the newer policy.
     let recover = RECOVER.replace("copy", "before");
     let advice = shell
@@ -63,7 +63,7 @@ async fn play(stage: &Stage) -> Result<String> {
     shell
         .refused(
             &recover.replace("--timeout 5m", "--timeout 20s"),
-            "in vain for alpha to get the newer policy",
+            "timed out waiting for alpha to get the newer policy",
         )
         .await?;
 

@@ -259,7 +259,7 @@ fn behind(Numbered { nonce, id }: Numbered, pending: &Pending) -> Outcome {
         return Outcome::Waits(waits, pending.why.clone());
     }
     let why = format!(
-        "the group has the message {id} with the nonce {nonce}, and this relay has not found it on the origin"
+        "the group has the message {id} with the nonce {nonce}, and this relayer has not found it on the origin chain"
     );
     Outcome::Waits(Waits::Origin, why)
 }

@@ -78,7 +78,7 @@ fn members_get_no_settings_with_which_they_would_not_start() {
         |group: &mut Value| group["spec"]["kaspaNode"]["endpoints"] = json!(["grpc://thief:16110"]);
     let other_peer = |group: &mut Value| group["spec"]["members"][1]["transportId"] = "ab".repeat(32).into();
 
-    assert!(refusal(&policy, other_peer).1.contains("signed it for other transport ids"));
+    assert!(refusal(&policy, other_peer).1.contains("signed the policy for different transport ids"));
     assert!(refusal(&policy, other_node).1.ends_with("none of the Kaspa nodes grpc://thief:16110"));
     assert!(policy_file(&samples::group(other_node).spec, Some(&policy)).is_some());
 }

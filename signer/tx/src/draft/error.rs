@@ -12,31 +12,31 @@ pub const TOO_MANY_COINS: &str = "too_many_coins";
 #[strum(serialize_all = "snake_case")]
 pub enum DraftError {
     /// There is nothing to pay, or more than one transaction can carry.
-    #[error("a proposal names from 1 to {MAX_PAYMENTS} events, not {0}")]
+    #[error("a proposal names from 1 to {MAX_PAYMENTS} requests, not {0}")]
     Payments(usize),
     /// One event is named twice.
-    #[error("event {0} is named twice")]
+    #[error("request {0} is named twice")]
     SameEvent(EventKey),
     /// There is no change to pay a higher fee from. The recipients must get what they were promised.
     #[error("no change is left to pay a higher fee from")]
     NoChange,
     /// Kaspa has no outputs of 0.
-    #[error("event {0} asks for nothing")]
+    #[error("request {0} has an amount of 0")]
     ZeroAmount(EventKey),
     /// Nodes do not relay payments to this recipient, so the transaction would not get further than the first node.
-    #[error("nodes do not relay payments to the recipient of event {0}")]
+    #[error("Kaspa nodes do not relay payments to the recipient of request {0}")]
     Recipient(EventKey),
     /// An amount is wrong, because no group can hold this much.
     #[error("the amounts of the payments add up to more money than there is")]
     Overflow,
     /// The draft must share a coin with this earlier proposal, and none of its coins can be spent now.
-    #[error("proposal {0} has no coin left that could be spent as an anchor")]
+    #[error("proposal {0} has no unspent input that a replacement could share")]
     AnchorGone(ProposalId),
     /// The draft must share a coin with each earlier proposal, and there are too many of them.
-    #[error("more than {MAX_INPUTS} coins would be needed to share one with each earlier proposal")]
+    #[error("more than {MAX_INPUTS} inputs would be needed to share one with each earlier proposal")]
     TooManyAnchors,
     /// Consolidating them would cost more than it saves.
-    #[error("{0} coins are too few to consolidate, which takes at least {LEAST_CONSOLIDATED}")]
+    #[error("{0} UTXOs are too few to consolidate, which requires at least {LEAST_CONSOLIDATED}")]
     TooFewCoins(usize),
     /// The group has too little money, or its coins do not lie deep enough yet.
     #[error("payments and fee need {needed}, the group can spend {available}")]
@@ -47,7 +47,7 @@ pub enum DraftError {
         available: Sompi,
     },
     /// The group has the money, but in coins too small for one transaction. Consolidating them helps.
-    #[error("payments and fee need {needed}, the {MAX_INPUTS} largest coins hold {available}")]
+    #[error("payments and fee need {needed}, the {MAX_INPUTS} largest UTXOs hold {available}")]
     TooManyCoins {
         /// Payments and fee together.
         needed: Sompi,

@@ -77,7 +77,10 @@ async fn a_node_that_is_slower_than_the_timeout_is_followed_and_the_status_names
     proxy.met(2).await;
 
     let status = edge.chain.health().message();
-    assert!(status.contains("did not answer get_virtual_chain_from_block_v2 within 15000 ms"), "{status}");
+    assert!(
+        status.contains("did not respond to get_virtual_chain_from_block_v2 within 15000 ms"),
+        "{status}"
+    );
     edge.chain_update(|update| update.cursor.to_string() == sink).await;
     proxy.set(Mischief::None);
     edge.ready().await;
@@ -103,7 +106,7 @@ async fn the_status_names_an_unreachable_node_also_while_its_breaker_is_open() {
     }
 
     let status = chain.health().message();
-    assert!(status.starts_with(&format!("could not reach kaspa node {url}")), "{status}");
+    assert!(status.starts_with(&format!("could not reach Kaspa node {url}")), "{status}");
     chain.shutdown().await;
 }
 

@@ -128,7 +128,7 @@ async fn a_relay_finds_logs_that_were_left_out_and_stops_at_a_flag_and_at_a_deep
     assert_eq!(await_coins(&world, |_| true).await, [0, 1, 2, 4].map(|number| LEAST + number));
     let [log, again] =
         ["only.log", "again.log"].map(|name| fs::read_to_string(world.fleet.folder().join(name)).unwrap());
-    assert!(again.contains("missing trie node") && !log.contains("on trust"), "{again}");
+    assert!(again.contains("missing trie node") && !log.contains("cannot verify that the origin"), "{again}");
     assert!(
         log.contains("has left out") && log.contains("deeper than --depth") && !log.contains("secret-key"),
         "{log}"

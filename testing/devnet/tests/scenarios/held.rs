@@ -38,7 +38,7 @@ async fn a_large_payment_is_made_once_two_people_have_said_yes_at_different_memb
     world.fleet.signers[1].start().unwrap();
     world.until("rent", 1, |view| view["state"] == "held").await;
     let held = world.shell(&format!("igra held --config beta/config.yaml {}", at(&world, 1))).await;
-    for part in ["rent: 80 KAS to", "[landlord]", "yes of   anna", "needs    1 of bo, cy"] {
+    for part in ["rent: 80 KAS to", "[landlord]", "approved by anna", "needs    1 of bo, cy"] {
         assert!(held.contains(part), "{held}");
     }
     let page = world.shell(&format!("curl --silent {}/", world.fleet.signers[2].api.url())).await;
@@ -51,7 +51,7 @@ async fn a_large_payment_is_made_once_two_people_have_said_yes_at_different_memb
     let transaction = world.paid_at("rent", 1).await;
     assert!(world.coins_of_recipient().await.contains(&(transaction, LARGE.0)));
     let audit = world.fleet.signers[1].command(&["audit"]).await.unwrap();
-    assert!(audit.contains("anna said yes") && audit.contains("bo said yes"), "{audit}");
+    assert!(audit.contains("anna approved request") && audit.contains("bo approved request"), "{audit}");
     world.stop().await;
 }
 
@@ -61,7 +61,7 @@ async fn a_freeze_at_one_member_binds_all_across_restarts_until_a_policy_lifts_i
     world.fleet.signers[2].stop().await.unwrap();
 
     let told = follow(&world, "Freeze the group", "", ("cy", 0)).await;
-    assert!(told.contains("it is sure: alpha, beta have it"), "{told}");
+    assert!(told.contains("is binding: it is confirmed by alpha, beta, so"), "{told}");
     // Two stops of the same second and reason would have one hash.
     let again =
         format!("igra freeze --reason again --config beta/config.yaml --access anna {}", at(&world, 1));
@@ -73,7 +73,7 @@ async fn a_freeze_at_one_member_binds_all_across_restarts_until_a_policy_lifts_i
     world.post("meanwhile", 2).await;
     world.post("refused", 2).await;
     let refusal = follow(&world, "Refuse one", "refused", ("anna", 2)).await;
-    assert!(refusal.contains("it is sure"), "{refusal}");
+    assert!(refusal.contains("is binding: it is confirmed by"), "{refusal}");
     for member in [1, 2] {
         world.until("meanwhile", member, |view| view["denial"]["code"] == "frozen").await;
         shows_metric(&world, member, "igra_stops{kind=\"freeze\"} 2").await;
@@ -98,7 +98,7 @@ async fn a_guardian_without_a_valid_token_learns_that_the_freeze_is_sure() {
     for guardian in ["anna", "cy"] {
         let told = follow(&world, "Freeze the group", "", (guardian, 0)).await;
 
-        assert!(told.contains("it is sure") && told.contains("lifted"), "{told}");
+        assert!(told.contains("is binding: it is confirmed by") && told.contains("lifted"), "{told}");
     }
     world.stop().await;
 }
@@ -144,7 +144,7 @@ async fn a_guardian_is_told_if_a_stop_is_not_sure_or_not_allowed_and_can_use_tls
         ("alpha/config.yaml", "--access anna", "TLS failed"),
         ("proxy.crt", "--key eve/signing.key", "does not name this key under `guardians`"),
         ("proxy.crt", "--access cy", "cy/approver.key is encrypted"),
-        ("proxy.crt", "--access anna", "it is NOT sure: it is confirmed only by alpha"),
+        ("proxy.crt", "--access anna", "is NOT binding: it is confirmed only by alpha"),
     ] {
         let told =
             world.shell(&format!("! SSL_CERT_FILE={trusted} {freeze} {options} 2>&1 </dev/null")).await;
@@ -179,7 +179,7 @@ async fn a_name_that_the_members_give_another_address_pays_nobody() {
 
     let told = world.shell(&format!("! igra pay landlord 1 --policy his.yaml {} 2>&1", at(&world, 0))).await;
 
-    assert!(told.contains("no name on which the policy and all members agree"), "{told}");
+    assert!(told.contains("not a recipient name on which the policy and all members agree"), "{told}");
     world.stop().await;
 }
 
@@ -201,7 +201,7 @@ async fn an_approver_signs_a_request_with_nothing_but_a_key() {
     world.shell("env -u HOME KUBECONFIG=/none igra approve rent.json --key bo/approver.key --yes").await;
     let told = world.shell(&format!("igra approve rent.json --yes {desk} 2>&1")).await;
 
-    assert!(told.contains("is removed: no approver of this source made it"), "{told}");
+    assert!(told.contains("was removed: it is not a valid signature by any approver"), "{told}");
     world.paid_once(&[world.paid_at("rent", 0).await]).await;
     world.stop().await;
 }

@@ -40,7 +40,7 @@ async fn a_list_is_paid_once_after_a_spreadsheet_saved_it_and_after_its_source_w
     )
     .unwrap();
     let refusal = pay_list(&world, "both.csv", &resaved(list), "").await.unwrap_err();
-    assert!(refusal.contains("the id 1-May was sent, but no member here knows it"), "{refusal}");
+    assert!(refusal.contains("the id 1-May was sent, but none of the queried members knows it"), "{refusal}");
     rename_source(&world).await;
     for file in ["may.csv", "copy.csv"] {
         assert_eq!(pay_list(&world, file, list, "").await.unwrap()["paidEarlier"], 2);
@@ -111,7 +111,7 @@ async fn a_payment_succeeds_only_if_it_is_the_one_that_was_paid() {
     world.fleet.signers[0].start().unwrap();
     world.paid_at(id, 0).await;
 
-    assert!(pay(&world, "@ 5").await.unwrap_err().contains("an equal payment was paid earlier"));
+    assert!(pay(&world, "@ 5").await.unwrap_err().contains("an identical payment was paid earlier"));
     assert!(pay(&world, &format!("@ 70 --id {id}")).await.unwrap_err().contains("another payment"));
     let again = pay(&world, &format!("@ 5 --id {id}")).await.unwrap();
 

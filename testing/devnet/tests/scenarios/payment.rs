@@ -58,7 +58,7 @@ async fn the_page_of_each_signer_shows_a_group_that_is_well_and_what_it_paid() {
             }
             tokio::time::sleep(std::time::Duration::from_millis(500)).await;
         };
-        for text in ["All is well", "3 of 3 members take part", "25\u{a0}KAS", &transaction[..56]] {
+        for text in ["The group is healthy", "3 of 3 members can sign", "25\u{a0}KAS", &transaction[..56]] {
             assert!(page.contains(text), "{} does not show {text}: {page}", signer.name);
         }
     }

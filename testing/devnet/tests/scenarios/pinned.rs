@@ -36,9 +36,10 @@ async fn a_funded_group_gets_owners_while_it_pays_and_then_follows_only_them() {
         )
         .await;
     let altered = first.replace(&AMOUNT.0.to_string(), &TOO_MUCH.0.to_string());
-    for (file, cause) in
-        [(read(&world, "his.yaml"), "2 owners must sign, and it has 1"), (altered, "did not sign")]
-    {
+    for (file, cause) in [
+        (read(&world, "his.yaml"), "2 owners must sign the policy, but only 1 signed"),
+        (altered, "did not sign"),
+    ] {
         is_refused_everywhere(&world, &file, cause).await;
     }
     let cancel = world.fleet.signers[0].api.cancel(&World::key("beside-0"), "mine now").await.unwrap();
@@ -53,7 +54,7 @@ async fn a_funded_group_gets_owners_while_it_pays_and_then_follows_only_them() {
     for member in EVERYBODY {
         world.until_group(member, |group| group["signedPolicy"]["signedBy"] == json!(["anna", "cy"])).await;
     }
-    is_refused_everywhere(&world, &first, "the owners sign the old rules again").await;
+    is_refused_everywhere(&world, &first, "the owners must sign the old rules again").await;
     world.paid_once(&paid).await;
     answer_to(&world, "too-much", TOO_MUCH).await;
     world.paid_at("too-much", 0).await;
@@ -85,8 +86,12 @@ async fn a_member_does_not_start_with_other_nodes_other_peers_or_its_key_from_be
     let no_socket: fn(&mut Config) = |config| config.data_dir = config.data_dir.join("long".repeat(40));
     for (change, key, cause) in [
         (no_socket, &pinned, "could not open the socket"),
-        (other_node, &pinned, "no node of kaspaNode.endpoints is among those that the owners allow"),
-        (other_peer, &pinned, "the owners signed it for other transport ids"),
+        (
+            other_node,
+            &pinned,
+            "kaspaNode.endpoints has none of the Kaspa nodes that the owners' policy allows",
+        ),
+        (other_peer, &pinned, "the owners signed the policy for different transport ids"),
         (no_policy, &pinned, "signed-policy.yaml: No such file"),
         (|_| (), &unpinned, "its key is not pinned"),
     ] {
@@ -130,7 +135,7 @@ async fn members_on_empty_stores_pay_nothing_under_an_old_policy() {
     world.until("old-rules", 0, |view| view["explanation"]["reason"] == "awaits_policy").await;
     let newest = ["policy", "confirm", "--reason", "asked anna", &hash(&world)];
     let refusal = world.fleet.signers[0].command(&newest).await.unwrap_err().to_string();
-    assert!(refusal.contains("this member has another policy") && old_hash != newest[4], "{refusal}");
+    assert!(refusal.contains("this member has a different policy") && old_hash != newest[4], "{refusal}");
 
     for (member, signer) in world.fleet.signers.iter().enumerate() {
         fs::copy(path(&world, SIGNED_POLICY_FILE), signer.config_file.with_file_name(SIGNED_POLICY_FILE))
@@ -194,7 +199,7 @@ async fn what_owners_loosen_waits_across_a_restart_until_administrators_end_the_
     }
     world.paid_once(&[allowed_by_both]).await;
     let health = world.fleet.signers[1].api.health().await.unwrap().body.to_string();
-    assert!(health.contains("holds what it loosens until"), "{health}");
+    assert!(health.contains("are held until its timelock ends"), "{health}");
 
     for signer in &world.fleet.signers[..2] {
         signer

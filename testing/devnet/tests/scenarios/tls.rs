@@ -38,10 +38,10 @@ async fn a_renewed_certificate_is_served_without_a_restart_and_a_broken_one_is_n
     assert_eq!(world.fleet.signers[0].api.group().await.unwrap().body["member"], "alpha");
 
     world.shell("cp second.crt tls.crt").await;
-    await_check(&world, "do not belong together").await;
+    await_check(&world, "do not match").await;
     world.shell(&trusting("first")).await;
     world.shell("cp second.key tls.key").await;
-    await_check(&world, "as in its files").await;
+    await_check(&world, "loaded from the configured files").await;
     world.shell(&trusting("second")).await;
     let end =
         world.shell("date +%s -d \"$(openssl x509 -in second.crt -noout -enddate | cut -d= -f2)\"").await;

@@ -40,7 +40,7 @@ async fn a_relayer_needs_a_url_for_each_member_if_one_may_lie() {
     ] {
         let relay = Relay::start(&world, &origin, name, 0, &urls);
 
-        relay.await_log(&world, "each needs a --url of its own").await;
+        relay.await_log(&world, "each member needs its own --url").await;
         relay.await_list(&world, |messages| messages.len() == 1, 0).await;
     }
 
