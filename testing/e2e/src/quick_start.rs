@@ -105,8 +105,8 @@ fn values_in(output: &str) -> Vec<(String, String)> {
     values
 }
 
-/// Whether a table has this row, apart from the widths of its columns and the age in the last one.
+/// Whether a table has a row with the same first five cells. The later ones, such as balance and age, change with time.
 fn has_row(table: &str, row: &str) -> bool {
-    let cells = |line: &str| Vec::from_iter(line.split_whitespace().rev().skip(1).map(str::to_owned));
+    let cells = |line: &str| Vec::from_iter(line.split_whitespace().take(5).map(str::to_owned));
     table.lines().any(|line| cells(line) == cells(row))
 }
