@@ -1,5 +1,5 @@
-# A signer's policy with the bridges of docs/reference/sources.md. It is for simnet: the contracts are made up, and
-# everybody can deliver the messages in this folder.
+# A signer's policy file with the bridges from docs/reference/sources.md. Use it only on simnet: the contract addresses
+# are made up, and the signed messages in this directory are public, so anyone could have them paid.
 destinations: {anyone: true}
 sources:
 - name: ethereum
