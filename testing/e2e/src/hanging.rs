@@ -144,7 +144,7 @@ impl Hanging {
         self.kubectl(&["annotate", "pod", &self.fleet.pod(TROUBLED), "--overwrite", &changed]).await.map(drop)
     }
 
-    /// By the words of the runbook's section "A lost machine".
+    /// By the words of the runbook's section "A Kubernetes node is lost".
     async fn lose_store(&self) -> Result<()> {
         self.kubectl(&["delete", "pvc", &format!("{NAME}-{TROUBLED}"), "--wait=false"]).await?;
         self.kubectl(&["delete", "pod", &self.fleet.pod(TROUBLED)]).await.map(drop)

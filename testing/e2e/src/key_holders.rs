@@ -40,7 +40,7 @@ pub async fn each_keeps_one_key(stage: &Stage) -> Result<String> {
     shell.run(&holder("igra restore alpha/club-alpha.yaml")).await?;
 
     name_owners(shell, None).await?;
-    shell.run(&crate::owners::commands(shell, "2. Sign the present policy")?).await?;
+    shell.run(&crate::owners::commands(shell, "2. Sign the current policy")?).await?;
     let set = |member: &str| format!("igra owners set policy.yaml --group club --backup {member} --yes");
     shell.refused(&set("alpha"), "--member").await?;
     shell.refused(&format!("{} --member alfa", set("alpha")), "runs no member alfa").await?;

@@ -74,7 +74,12 @@ async fn replace_while_paying(stage: &Stage) -> Result<String> {
         .await?;
     shell.stays_cancelled(&format!("igra pay {payee} 9 --group shop2 --id cancelled")).await?;
     shell
-        .run(&shell.commands(GUIDE, "Afterwards")?.replace("treasury", "shop").replace(".csv", ".csv --yes"))
+        .run(
+            &shell
+                .commands(GUIDE, "After the move")?
+                .replace("treasury", "shop")
+                .replace(".csv", ".csv --yes"),
+        )
         .await?;
     let mut paid = Vec::from_iter(stage.node.coins(&payee).await?.into_iter().map(|(_, sompi)| sompi));
     paid.sort_unstable();

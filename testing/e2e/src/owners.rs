@@ -25,7 +25,7 @@ async fn play(stage: &Stage) -> Result<String> {
     let events = shell.run("kubectl events -n bank --for signergroup/bank --types Warning").await?;
     ensure!(events.contains(&format!("the new policy is looser in 1 way: {shop} may be paid")), "{events}");
     name_owners(&shell, None).await?;
-    follow(&shell, "2. Sign the present policy").await?;
+    follow(&shell, "2. Sign the current policy").await?;
 
     // The command is killed while a member is stopped, and the others pay meanwhile.
     let is_stopped = "kubectl get signergroup bank -n bank -o yaml | grep -q igra.dev/pinning";
@@ -88,7 +88,7 @@ async fn a_new_volume_needs_the_owners_file(stage: &Stage, shell: &Shell<'_>) ->
             "this member has a different policy",
         )
         .await?;
-    follow(shell, "After a new volume or a quarantine").await?;
+    follow(shell, "Confirm the policy after a new PVC or a quarantine").await?;
     fleet.condition("Ready", "True", 180).await.map(drop)
 }
 

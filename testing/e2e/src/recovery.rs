@@ -30,7 +30,7 @@ pub async fn a_lost_group_comes_back(stage: &Stage) -> Result<String> {
     shell.run("igra access --admin --group till | igra token add --admin --group till -").await?;
     node.forget().await?;
     shell.run("igra cancel cancelled --source desk --group till --member alpha --member beta --reason mistake --yes").await?;
-    follow(&shell, "Switch backups on").await?;
+    follow(&shell, "Enable backups").await?;
     shell
         .refused(
             "igra backup till --to s3://mistyped/igra --schedule @daily",
@@ -170,7 +170,8 @@ async fn audit_logs_go_on(shell: &Shell<'_>) -> Result<()> {
     let folders = shell.run("ls copy/till; ls copy/till/audit/alpha").await?;
     let numbers = Vec::from_iter(folders.lines().filter_map(|name| name.split('-').next()));
     ensure!(numbers == ["000003", "audit", "000001", "000002"], "{folders}");
-    let commands = shell.commands(GUIDE, "Read an audit log")?.replace("backups/treasury", "copy/till");
+    let commands =
+        shell.commands(GUIDE, "Verify a saved audit log")?.replace("backups/treasury", "copy/till");
     shell.run(&commands).await.map(drop).context("the saved log is not whole")
 }
 

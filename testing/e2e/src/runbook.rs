@@ -14,7 +14,7 @@ use crate::{
     wait::until,
 };
 
-/// Runs every command of the section "Orders". Each one must work, or say that it has nothing to do.
+/// Runs every command of the section "Run admin commands in a pod". Each one must work, or say that it has nothing to do.
 pub async fn orders_work(stage: &Stage) -> Result<String> {
     fs::write(stage.environment.run_dir.join("halt.token"), stage.fleet.halt_token()?)?;
     let commands = commands(stage)?;
@@ -93,9 +93,9 @@ pub(crate) fn inspection(stage: &Stage) -> Result<String> {
     Ok(line.context("the section has no command that inspects a request")?.to_owned())
 }
 
-/// The commands in the section "Orders", for the source that this group has.
+/// The commands in the section "Run admin commands in a pod", for the source that this group has.
 fn commands(stage: &Stage) -> Result<Vec<String>> {
-    let section = section(stage, "guides/halt-and-cancel.md", "## Orders")?;
+    let section = section(stage, "guides/halt-and-cancel.md", "## Run admin commands in a pod")?;
     let lines = section.lines().filter(|line| line.starts_with("kubectl exec "));
     Ok(lines.map(|line| line.replace("--source desk", "--source treasury-api")).collect())
 }

@@ -33,7 +33,7 @@ async fn take_over_and_pay(stage: &Stage) -> Result<String> {
     let shell = Shell::new(stage, "vault")?;
     let address = shell.run("cat docs/examples/kaspawallet/address").await?;
     stage.node.fund(address.trim(), "1000").await?;
-    let told = shell.example("guides/import-a-kaspawallet.md", "On Kubernetes", "").await?;
+    let told = shell.example("guides/import-a-kaspawallet.md", "Import the wallet on Kubernetes", "").await?;
     ensure!(told.contains(&address), "{told}");
 
     a_treasury_pays_a_resource(&shell).await.context("treasury")?;
@@ -139,7 +139,7 @@ async fn a_bridge_pays_exits(shell: &Shell<'_>) -> Result<()> {
     let api = Forward::open(&shell.stage.kubectl, shell.group, "service/vault-api", 8080).await?;
     for _ in 0..2 {
         shell
-            .example("reference/sources.md", "Exits from Igra", &format!("API={} TOKEN={token}", api.url()))
+            .example("reference/sources.md", "Igra L2 exits", &format!("API={} TOKEN={token}", api.url()))
             .await?;
         let transactions = shell.has_coins(BRIDGE_USER, 2).await?;
         ensure!(transactions.iter().all(|id| id.starts_with("97b4")), "{transactions:?}");

@@ -34,7 +34,7 @@ impl<'a> Vault<'a> {
         let (shell, landlord) = (Shell::new(stage, VAULT)?, recipient::new_address());
         let owners = name_owners(&shell, Some("24h")).await?;
         let options = "simnet --storage 1Gi --no-passphrase --approver desk --yes";
-        let commands = commands(&shell, "A new group")?.replace("testnet-10", options);
+        let commands = commands(&shell, "Create a new group with owners")?.replace("testnet-10", options);
         let (draft, sign_and_make) = commands.split_once(EDIT).context("the guide has no editor")?;
         shell.run(draft).await?;
 

@@ -72,7 +72,8 @@ async fn each_message_that_stays_is_paid_once_and_none_that_was_undone() {
         relay.await_metric(&world, r#"igra_relay_messages{state="unpayable"} 1"#).await;
     }
     assert_eq!(await_coins(&world, |_| true).await, stay);
-    let listed = world.shell(&commands(GUIDE, "See what waits").replace("relay.json", "first.json")).await;
+    let list = commands(GUIDE, "4. List the pending messages").replace("relay.json", "first.json");
+    let listed = world.shell(&list).await;
     assert!(listed.contains(&format!("{mistyped} cannot be paid")), "{listed}");
     world.stop().await;
 }
@@ -237,7 +238,7 @@ impl Relay {
     ) -> Self {
         let (metrics, url) = (free_port().unwrap(), &origin.url);
         let depth = depth.map(|blocks| format!("--depth {blocks}")).unwrap_or_default();
-        let words = commands(GUIDE, "Start a relay").replace(
+        let words = commands(GUIDE, "3. Start a relayer").replace(
             "igra relay",
             &format!("exec igra relay --poll 300ms --calls-per-second 50 {depth} {flags}"),
         );

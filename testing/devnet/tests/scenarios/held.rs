@@ -31,7 +31,7 @@ async fn a_large_payment_is_made_once_two_people_have_said_yes_at_different_memb
     world.shell(&request).await;
     world.until("rent", 2, |view| view["denial"]["code"] == "awaits_approvers").await;
 
-    follow(&world, "Answer a held payment", "rent", ("anna", 0)).await;
+    follow(&world, "Approve a held payment", "rent", ("anna", 0)).await;
     world.until("rent", 1, |view| view["above"][0]["answered"] == json!(["anna"])).await;
     world.fleet.signers[0].kill().await.unwrap();
     world.fleet.signers[1].kill().await.unwrap();
@@ -46,7 +46,7 @@ async fn a_large_payment_is_made_once_two_people_have_said_yes_at_different_memb
     shows_metric(&world, 2, "igra_payments_awaiting{approver=\"bo\"} 1").await;
     assert_eq!(world.coins_of_recipient().await.len(), 1);
 
-    follow(&world, "Answer a held payment", "rent", ("bo", 2)).await;
+    follow(&world, "Approve a held payment", "rent", ("bo", 2)).await;
 
     let transaction = world.paid_at("rent", 1).await;
     assert!(world.coins_of_recipient().await.contains(&(transaction, LARGE.0)));
@@ -72,7 +72,7 @@ async fn a_freeze_at_one_member_binds_all_across_restarts_until_a_policy_lifts_i
     world.ready().await;
     world.post("meanwhile", 2).await;
     world.post("refused", 2).await;
-    let refusal = follow(&world, "Refuse one", "refused", ("anna", 2)).await;
+    let refusal = follow(&world, "Veto one payment", "refused", ("anna", 2)).await;
     assert!(refusal.contains("is binding: it is confirmed by"), "{refusal}");
     for member in [1, 2] {
         world.until("meanwhile", member, |view| view["denial"]["code"] == "frozen").await;

@@ -43,7 +43,7 @@ async fn both_clients_pay_and_miss_nothing_when_they_and_a_member_are_killed() {
     let _followers = [start(&world, 0), start(&world, 1)];
 
     let paid = await_payments(&world, 3).await;
-    let expected = json!({"invoice-42": ["1250000000", "rent for May"], "invoice-43": ["300000000", "coffee"], "invoice-44": ["500000000", ""]});
+    let expected = json!({"order/42+a&b": ["1250000000", "rent for May"], "invoice-43": ["300000000", "coffee"], "invoice-44": ["500000000", ""]});
     assert_eq!((json!(paid), world.coins_of_recipient().await.len()), (expected, 3));
     let refused = world
         .command(&format!("{settings} node client.mjs pay invoice-44 $RECIPIENT 600000000"))
@@ -110,7 +110,7 @@ async fn await_payments(world: &World, count: usize) -> BTreeMap<String, Value> 
 /// A group that needs a token and the key of the guide. Returns the line of a shell that sets the clients' variables.
 async fn guarded_world() -> (World, String) {
     let mut world = World::prepare(World::node().await, Plan::default()).await;
-    let public_key = world.shell(&commands(GUIDE, "Let it in")).await;
+    let public_key = world.shell(&commands(GUIDE, "Create credentials for your application")).await;
     let token = world
         .shell("igra-signer token --name shop --role submit,read --add-to tokens.yaml --output json")
         .await;

@@ -21,13 +21,13 @@ async fn each_example_of_the_reference_is_paid_once() {
     // This member learns only from the chain what was paid.
     world.fleet.signers[2].kill().await.unwrap();
 
-    let exits = run(&world, "Exits from Igra").await;
+    let exits = run(&world, "Igra L2 exits").await;
     let mut receipts = exits.clone();
     for section in ["Signed requests", "Hyperlane", "LayerZero"] {
         receipts.extend(run(&world, section).await);
     }
-    assert_eq!(run(&world, "Folder").await[0][0]["event"], receipts[2]["event"]);
-    let another = commands("Signed requests").replace("curl", "# curl") + &commands("Folder");
+    assert_eq!(run(&world, "Files in a directory").await[0][0]["event"], receipts[2]["event"]);
+    let another = commands("Signed requests").replace("curl", "# curl") + &commands("Files in a directory");
     receipts.push(run_commands(&world, &another.replace("rent", "wages")).await[0][0].take());
     let transactions = join_all(receipts.iter().map(|receipt| paid(&world, 0, receipt))).await;
 
