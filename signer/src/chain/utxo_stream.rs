@@ -74,8 +74,9 @@ pub(super) async fn request(
         }
         response => response.map_err(broken)?,
     };
-    let Entries { entries, error } =
-        response.and_then(|response| response.utxos).ok_or_else(|| broken("the node closed the stream"))?;
+    let Entries { entries, error } = response
+        .and_then(|response| response.utxos)
+        .ok_or_else(|| broken("the Kaspa node closed the stream"))?;
     *kept = (entries.len() <= KEPT_UP_TO).then_some(stream);
     match error {
         Some(error) => Err(RpcError::General(error.message)),

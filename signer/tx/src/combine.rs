@@ -41,13 +41,13 @@ pub struct SignedTransaction {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CombineError {
     /// The proposal names a wallet that is not this group's.
-    #[error("the proposal is of another group")]
+    #[error("the proposal belongs to another group")]
     Group,
     /// No transaction can be made of the proposal, even if all members sign it.
-    #[error("the proposal has no inputs, or amounts that no transaction can have")]
+    #[error("the proposal has no inputs, or has amounts that no transaction can have")]
     Impossible,
     /// Too few members have signed, or what they sent does not verify.
-    #[error("{needed} partials are needed, {verified} are there and verify")]
+    #[error("too few valid partial signatures: {verified} of the required {needed}")]
     NotEnough {
         /// m, the signatures that the script needs.
         needed: u8,
@@ -55,7 +55,7 @@ pub enum CombineError {
         verified: usize,
     },
     /// The signed transaction does not have one script for each input, or its number of signature operations is wrong.
-    #[error("{inputs} inputs need as many signature scripts, not {scripts}")]
+    #[error("the number of signature scripts ({scripts}) must equal the number of inputs ({inputs})")]
     Count {
         /// Coins that it spends.
         inputs: usize,
@@ -63,7 +63,7 @@ pub enum CombineError {
         scripts: usize,
     },
     /// Kaspa's script engine refuses the signatures, with this text.
-    #[error("kaspa's script engine refuses the transaction: {0}")]
+    #[error("Kaspa's script engine rejects the transaction: {0}")]
     Script(String),
 }
 

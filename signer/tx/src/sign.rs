@@ -32,16 +32,16 @@ pub struct Partial {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum PartialError {
     /// The proposal names a wallet that is not this group's.
-    #[error("the proposal is of another group")]
+    #[error("the proposal belongs to another group")]
     Group,
     /// The partial names another proposal. Its signatures may be good for that one.
-    #[error("the partial is for another proposal")]
+    #[error("the partial signature is for another proposal")]
     Proposal,
     /// The group has no member with this index.
     #[error("the group has no member {}", .0.0)]
     NotAMember(MemberIndex),
     /// The partial does not have one signature for each input.
-    #[error("{inputs} inputs need as many signatures, not {signatures}")]
+    #[error("the number of signatures ({signatures}) must equal the number of inputs ({inputs})")]
     Count {
         /// Coins that the proposal spends.
         inputs: usize,
@@ -49,7 +49,7 @@ pub enum PartialError {
         signatures: usize,
     },
     /// The signature was not made with the member's key, or not for this transaction.
-    #[error("the signature over input {0} does not verify")]
+    #[error("the signature for input {0} does not verify")]
     Signature(usize),
 }
 

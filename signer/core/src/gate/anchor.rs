@@ -24,7 +24,7 @@ pub struct Earlier<'a> {
 
 /// The earlier approval that forbids a proposal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("proposal {with} was approved before, is not dead and shares no input")]
+#[error("no input shared with prior proposal {with}")]
 pub struct AnchorConflict {
     /// The earlier proposal.
     pub with: ProposalId,
@@ -145,6 +145,12 @@ mod tests {
     #[test]
     fn the_first_proposal_is_allowed() {
         assert_eq!(anchor_rule(&spending(&[1]), []), Ok(()));
+    }
+
+    #[test]
+    fn peers_keep_the_whole_text_of_a_conflict() {
+        let text = AnchorConflict { with: spending(&[1]).id() }.to_string();
+        assert!(text.len() <= crate::parts::proposals::answers::MAX_DETAIL, "{text}");
     }
 
     #[test]

@@ -76,7 +76,10 @@ impl<R: Rules> Facts<'_, R> {
             proposal.tags().intersection(&self.readiness.served_tags()).copied().collect();
         let moves = self.moves(&tags, |_| true);
         if R::holds(Rule::SweepTags) && !may_sweep(&proposal.outpoints(), &tags, &moves) {
-            return Err(Refusal::new(RefusalCode::Tags, "too many of its coins have its tags already"));
+            return Err(Refusal::new(
+                RefusalCode::Tags,
+                "too many of the sweep's UTXOs already carry its tags",
+            ));
         }
         Ok(())
     }

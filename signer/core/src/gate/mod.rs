@@ -56,17 +56,20 @@ impl<R: Rules> Facts<'_, R> {
         let (code, detail) = if readiness.is_halted() {
             (RefusalCode::Stopped, "this signer is halted")
         } else if readiness.awaits_policy() {
-            (RefusalCode::Starting, "this signer cannot rely on its owners' policy yet")
+            (RefusalCode::Starting, "the owners' policy is not confirmed at this signer, or cannot be read")
         } else if R::holds(Rule::Greeted) && !readiness.handshake_done {
-            (RefusalCode::Starting, "too few others have said hello since the start")
+            (
+                RefusalCode::Starting,
+                "this signer is still waiting for the handshake with enough other members",
+            )
         } else if readiness.first_start == FirstStart::Undecided {
             (RefusalCode::Starting, "this member's Kaspa node has not shown the wallet yet")
         } else if self.awaits_predecessor() {
-            (RefusalCode::Predecessor, "the predecessor's coins have not all moved here")
+            (RefusalCode::Predecessor, "the predecessor's funds have not all moved to this group yet")
         } else if R::holds(Rule::SweepsOnly) && readiness.quarantine.is_some() && !sweeps {
             (RefusalCode::Quarantined, "this signer is in quarantine")
         } else if R::holds(Rule::MovedPaysNothing) && readiness.has_moved() && !sweeps && !migrates {
-            (RefusalCode::Moved, "the group moves to its successor")
+            (RefusalCode::Moved, "the group is moving to its successor")
         } else {
             return Ok(());
         };
@@ -74,7 +77,7 @@ impl<R: Rules> Facts<'_, R> {
     }
 
     fn refuse_without_node(&self) -> Result<(), Refusal> {
-        let refusal = || Refusal::new(RefusalCode::NodeNotSynced, "this member's node is not synced");
+        let refusal = || Refusal::new(RefusalCode::NodeNotSynced, "this member's Kaspa node is not synced");
         self.chain.synced.then_some(()).ok_or_else(refusal)
     }
 }

@@ -57,7 +57,10 @@ impl<R: Rules> Facts<'_, R> {
         }
         refused.map_or(Ok(()), Err)?;
         if events.iter().any(|event| self.exit_form(event) != self.exit_form_of_all(events)) {
-            return Err(Refusal::new(RefusalCode::Policy, "exits share no transaction with other events"));
+            return Err(Refusal::new(
+                RefusalCode::Policy,
+                "an exit cannot share a transaction with other payments",
+            ));
         }
         self.judge_lane(proposal)
     }
@@ -66,7 +69,7 @@ impl<R: Rules> Facts<'_, R> {
         if proposal.lane() != self.lane_of(&proposal.events) {
             return Err(Refusal::new(
                 RefusalCode::Policy,
-                "the transaction is not on the lane of its source",
+                "the transaction is not on the subnetwork (lane) that its source requires",
             ));
         }
         Ok(())
@@ -80,7 +83,10 @@ impl<R: Rules> Facts<'_, R> {
     ) -> Result<(EventKey, VolumeEntry), Refusal> {
         self.refuse_ended(event)?;
         if self.chain.link(event).is_some() {
-            return Err(Refusal::new(RefusalCode::Accepted, "an accepted transaction names the event"));
+            return Err(Refusal::new(
+                RefusalCode::Accepted,
+                "an accepted transaction already pays or voids the request",
+            ));
         }
         let session = self.proven(event)?;
         match self.verdict_beside(event, beside).expect("an event with a session has a verdict") {
@@ -102,7 +108,11 @@ impl<R: Rules> Facts<'_, R> {
         for event in events {
             self.refuse_ended(event)?;
             if R::holds(Rule::VoidReason) && self.void_reason(event).is_none() {
-                return Err(Refusal::new(RefusalCode::NoVoidReason, "no reason for a void").about(event));
+                return Err(Refusal::new(
+                    RefusalCode::NoVoidReason,
+                    "this signer sees no reason to void the request",
+                )
+                .about(event));
             }
         }
         Ok(())
@@ -114,16 +124,24 @@ impl<R: Rules> Facts<'_, R> {
             return Err(Refusal::new(RefusalCode::Policy, DenialCode::Cancelled.as_str()));
         }
         let session = self.events.sessions.get(event).filter(|_| !self.events.awaits_proof(event));
-        session.ok_or_else(|| Refusal::new(RefusalCode::UnknownEvent, "the event is not verified here"))
+        session.ok_or_else(|| {
+            Refusal::new(RefusalCode::UnknownEvent, "this signer has not verified the request")
+        })
     }
 
     fn refuse_ended(&self, event: &EventKey) -> Result<(), Refusal> {
         if self.archive.has_ended(event) {
-            return Err(Refusal::new(RefusalCode::Final, "a final transaction names the event"));
+            return Err(Refusal::new(
+                RefusalCode::Final,
+                "a final transaction has paid or voided the request",
+            ));
         }
         // This signer's promises for the event are only on disk.
         if self.unloaded_with(event).is_some() {
-            return Err(Refusal::new(RefusalCode::Accepted, "an accepted transaction names the event"));
+            return Err(Refusal::new(
+                RefusalCode::Accepted,
+                "an accepted transaction already pays or voids the request",
+            ));
         }
         // The event may have ended while this member's node showed nothing, so it is neither paid nor voided.
         if self.events.disputed.contains_key(event) {

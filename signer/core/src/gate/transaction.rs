@@ -22,7 +22,10 @@ impl<R: Rules> Facts<'_, R> {
         let spent: Vec<Outpoint> =
             outpoints.filter(|outpoint| self.chain.spent.contains_key(outpoint)).collect();
         if !spent.is_empty() {
-            let refusal = Refusal::new(RefusalCode::Spent, "an accepted transaction spends a coin of it");
+            let refusal = Refusal::new(
+                RefusalCode::Spent,
+                "an accepted transaction already spends one of the proposal's UTXOs",
+            );
             return Err(Refusal { outpoints: spent, ..refusal });
         }
         self.refuse_double_use(proposal)
@@ -57,7 +60,10 @@ impl<R: Rules> Facts<'_, R> {
             !same_purpose && body.transaction_id() == transaction
         });
         if other {
-            return Err(Refusal::new(RefusalCode::SameTransaction, "approved before under another proposal"));
+            return Err(Refusal::new(
+                RefusalCode::SameTransaction,
+                "this signer has already approved the same transaction for another purpose",
+            ));
         }
         Ok(())
     }
@@ -89,7 +95,10 @@ impl<R: Rules> Facts<'_, R> {
         if reserved.is_empty() {
             return Ok(());
         }
-        let refusal = Refusal::new(RefusalCode::Reserved, "a coin of it is promised to another transaction");
+        let refusal = Refusal::new(
+            RefusalCode::Reserved,
+            "one of the proposal's UTXOs is reserved for another transaction",
+        );
         Err(Refusal { outpoints: reserved, ..refusal })
     }
 

@@ -12,7 +12,10 @@ use crate::values::HaltCause;
 #[strum(serialize_all = "snake_case")]
 pub enum Alarm {
     /// One member gave two promises the same number.
-    #[error("member {} gave promise {promise} to {first} and to {second}", member.0)]
+    #[error(
+        "member {} approved both proposal {first} and proposal {second} as signing record {promise}",
+        member.0
+    )]
     Equivocation {
         /// The member.
         member: MemberIndex,
@@ -25,7 +28,7 @@ pub enum Alarm {
     },
     /// A message signed by this member proves a promise that the store does not have.
     #[error(
-        "a message under this member's signature proves promise {promise}, which the store does not have"
+        "a message signed by this member contains signing record {promise}, which its database does not have"
     )]
     OwnPromiseUnknown {
         /// The number of the promise.
@@ -33,13 +36,16 @@ pub enum Alarm {
     },
     /// A message signed by this member has an epoch that this signer did not use. So a second copy of this member is
     /// running.
-    #[error("a message under this member's signature has epoch {epoch}, which this signer did not use")]
+    #[error(
+        "a message signed by this member is from a start (epoch {epoch}) that was not this signer's, so a \
+         second copy of the signer may be running"
+    )]
     OwnEpochUnknown {
         /// The epoch of the message.
         epoch: u64,
     },
     /// The signing key made a partial that does not verify.
-    #[error("this member's partial for {proposal} does not verify: {reason}")]
+    #[error("this member's partial signature for proposal {proposal} is invalid: {reason}")]
     OwnPartialBad {
         /// The proposal that was signed.
         proposal: ProposalId,
@@ -47,7 +53,7 @@ pub enum Alarm {
         reason: String,
     },
     /// The signing key could not sign. It is not the member's key, or the proposal cannot be signed at all.
-    #[error("this member's key could not sign {proposal}: {reason}")]
+    #[error("this member's key could not sign proposal {proposal}: {reason}")]
     SignFailed {
         /// The proposal that should have been signed.
         proposal: ProposalId,
@@ -55,7 +61,10 @@ pub enum Alarm {
         reason: String,
     },
     /// Verified partials did not make a valid transaction.
-    #[error("verified partials for {proposal} do not make a valid transaction: {reason}")]
+    #[error(
+        "the verified partial signatures for proposal {proposal} do not combine into a valid \
+         transaction: {reason}"
+    )]
     CombineFailed {
         /// The proposal that was signed.
         proposal: ProposalId,
@@ -63,7 +72,7 @@ pub enum Alarm {
         reason: String,
     },
     /// A second final transaction names the event.
-    #[error("{first} and {second} are both final for event {event}")]
+    #[error("the transactions {first} and {second} are both final for the request with event key {event}")]
     PaidTwice {
         /// The event that was paid twice.
         event: EventKey,
@@ -73,7 +82,10 @@ pub enum Alarm {
         second: TransactionId,
     },
     /// Another member's audit log lacks entries that it had before.
-    #[error("the audit log of member {} had entry {had} and now ends, or differs, at entry {has}", member.0)]
+    #[error(
+        "the audit log of member {} was truncated or altered: it had entry {had}, and now ends at entry {has}",
+        member.0
+    )]
     LogCut {
         /// The member whose log it is.
         member: MemberIndex,
@@ -83,7 +95,10 @@ pub enum Alarm {
         has: u64,
     },
     /// This member's audit log lacks entries that it had before.
-    #[error("this member's audit log had another entry {had}, as others show; its newest one is {has}")]
+    #[error(
+        "this member's audit log ends at entry {has}, and another member has shown that entry {had} is \
+         missing or altered"
+    )]
     OwnLogCut {
         /// The newest entry that it had.
         had: u64,
@@ -93,7 +108,8 @@ pub enum Alarm {
     /// The group paid before the date of this member's key, if the other members are right. Only earlier releases
     /// raise it.
     #[error(
-        "the date of this member's key is too late: the members {:?} say that the group paid before DAA score {unread}",
+        "the date in this member's key file is too late: the members {:?} report that the group paid before \
+         DAA score {unread}",
         Vec::from_iter(members.iter().map(|member| member.0))
     )]
     KeyDateTooLate {

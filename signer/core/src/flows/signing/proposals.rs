@@ -78,7 +78,7 @@ impl<R: Rules> Coordinator<R> {
         }
         self.facts().may_answer(from)?;
         let (view, code) = (self.turns.views.view, RefusalCode::Accepted);
-        let detail = "an accepted transaction names the event".to_owned();
+        let detail = "an accepted transaction already pays or voids the request".to_owned();
         let refuse = Refuse { proposal: id, view, code, detail, outpoints: Vec::new(), events };
         self.out.send(To::All, &Message::Refuse(refuse));
         Ok(true)

@@ -38,7 +38,7 @@ impl<R: Rules> Coordinator<R> {
         // If the partial is bad, the key may not be the member's.
         let verified = match partial.member == self.setup.me {
             true => verify_partial(&self.setup.group, proposal, &partial).map_err(|error| error.to_string()),
-            false => Err("it is another member's".to_owned()),
+            false => Err("it belongs to another member".to_owned()),
         };
         if let Err(reason) = verified {
             self.raise(Alarm::OwnPartialBad { proposal: id, reason });
