@@ -74,10 +74,10 @@ impl Likeness {
     pub fn doubt(self, id: &str, transaction: &str) -> Option<String> {
         let doubt = match self {
             Self::Same | Self::SameMoney => return None,
-            Self::Other => "a member has another payment under it. A new payment needs a new id",
+            Self::Other => "a member has another payment with this id. A new payment needs a new id",
             Self::Unknown => {
-                "its amount and address are not known to any member here. Look at the chain: only if that was \
-                 another payment, give this one a new id"
+                "its amount and address are not known to any queried member. Look up the transaction on the \
+                 chain, and use a new id only if it made a different payment"
             }
         };
         Some(format!("the id {id} was paid by the transaction {transaction}, but {doubt}"))

@@ -99,7 +99,10 @@ impl Courier {
                     let cure = format!("igra cancel --key {id} --reason TEXT");
                     (
                         waits,
-                        format!("{why}. It is not dismissed, because it can still be paid: first run {cure}"),
+                        format!(
+                            "{why}. The message is not dismissed, because it can still be paid: first \
+                             run {cure}"
+                        ),
                     )
                 }
                 (Outcome::Waits(waits, why), false) => (waits, why),
@@ -132,7 +135,7 @@ impl Courier {
         tries.next = now + ((now - tries.first) / 4).clamp(AGAIN.0, AGAIN.1);
         let known = tries.proof.take();
         let Some(index) = pending.leaf else {
-            return Ok(Outcome::Hopeless("it is not in the tree of --tree-hook".to_owned()));
+            return Ok(Outcome::Hopeless("the message is not in the Merkle tree of --tree-hook".to_owned()));
         };
         let message = Message::parse(&pending.message.0)?;
         if let Some(unfound) = unfound {
@@ -167,7 +170,7 @@ impl Courier {
             self.signers.rotate_left(1);
         }
         self.tries.entry(id).and_modify(|tries| tries.proof = Some(proof));
-        let why = format!("the group has it as {}", Open::Known(state));
+        let why = format!("its state in the group is {}", Open::Known(state));
         Ok(match state {
             SessionState::Paid => Outcome::Over("paid"),
             SessionState::Void => Outcome::Over("cancelled"),
@@ -181,9 +184,9 @@ impl Courier {
     async fn end_at_group(&mut self, id: HexBytes<32>) -> Result<Option<Outcome>> {
         let Delivered { delivered, is_final, cancelled, .. } =
             self.call(&rpc::DELIVERED, ByMessageId::new(id)).await??;
-        let cancelled = cancelled.then(|| Outcome::Hopeless("it is cancelled".to_owned()));
-        let settled =
-            delivered.then(|| Outcome::Waits(Waits::Finality, "the group has it as settled".to_owned()));
+        let cancelled = cancelled.then(|| Outcome::Hopeless("the message is cancelled".to_owned()));
+        let settled = delivered
+            .then(|| Outcome::Waits(Waits::Finality, "its state in the group is settled".to_owned()));
         Ok(is_final.then_some(Outcome::Over("paid")).or(settled).or(cancelled))
     }
 
@@ -212,13 +215,13 @@ impl Courier {
         let lacking =
             String::from_iter(locations.iter().zip(&files).filter_map(|(place, file)| match file {
                 Ok(Some(_)) => None,
-                Ok(None) => Some(format!("; {place} does not show it")),
+                Ok(None) => Some(format!("; the checkpoint was not found at {place}")),
                 Err(error) => Some(format!("; {}", in_words(error))),
             }));
         let signed = Vec::from_iter(files.into_iter().flatten().flatten());
         Ok(leaf.prove(&signed, &validators, threshold).map_err(|count| {
             let why = format!(
-                "{count} of the {threshold} validators that it needs have signed number {}",
+                "checkpoint {} has {count} of the {threshold} required validator signatures",
                 leaf.index
             );
             Outcome::Waits(Waits::Validators, why + &lacking)
@@ -259,7 +262,8 @@ fn behind(Numbered { nonce, id }: Numbered, pending: &Pending) -> Outcome {
         return Outcome::Waits(waits, pending.why.clone());
     }
     let why = format!(
-        "the group has the message {id} with the nonce {nonce}, and this relayer has not found it on the origin chain"
+        "the group has accepted the message {id} with the nonce {nonce}, which this relayer has not found on \
+         the origin chain"
     );
     Outcome::Waits(Waits::Origin, why)
 }

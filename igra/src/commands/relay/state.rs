@@ -96,7 +96,7 @@ pub struct StateFile {
 impl Pending {
     pub fn new(message: Bytes, leaf: Option<u32>, transaction: HexBytes<32>) -> Self {
         let found = now();
-        Self { message, leaf, transaction, found, waits: None, why: "it was not tried yet".to_owned() }
+        Self { message, leaf, transaction, found, waits: None, why: "no delivery attempt yet".to_owned() }
     }
 }
 
