@@ -191,7 +191,7 @@ pub struct RolloutSpec {
     pub deadline: Option<String>,
 }
 
-/// The Kaspa network on which a wallet has its coins.
+/// The Kaspa network on which a wallet has its funds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum NetworkName {
@@ -206,7 +206,7 @@ pub enum NetworkName {
     Simnet,
 }
 
-/// The kind of signatures that spend a wallet's coins.
+/// The kind of signatures that spend a wallet's UTXOs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Scheme {

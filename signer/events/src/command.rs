@@ -12,7 +12,8 @@ use crate::request::encoded;
 
 const COMMAND_TAG: &str = "igra.dev 2026 command v1";
 
-/// An admin command for a member. The signature covers a variant's position, so new variants are added last.
+/// An admin command for a member.
+// The signature covers a variant's position, so new variants are added last.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[non_exhaustive]
@@ -57,7 +58,8 @@ pub struct SignedCommand {
     pub challenge: Challenge,
     /// The command for the member.
     pub command: Command,
-    /// The signature of [`Command::hash`], in hex.
+    /// The signature over the hash of the command, in hex.
+    // See `Command::hash`.
     #[serde(with = "hex")]
     #[schemars(with = "String")]
     pub signature: [u8; 64],

@@ -40,7 +40,8 @@ pub struct Denial {
     pub allowed: String,
 }
 
-/// The stable codes of denials. A new one goes last, because records store its position.
+/// The stable codes of denials.
+// A new one goes last, because records store its position.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[derive(Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]

@@ -3,7 +3,8 @@
 use igra_tx::{EventKey, Outpoint};
 use strum::{IntoStaticStr, VariantNames};
 
-/// Why a proposal was refused. The code is sent to peers, so names and order must not change.
+/// Why a proposal was refused.
+// The code is sent to peers, so names and order must not change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[derive(schemars::JsonSchema, serde::Serialize, serde::Deserialize)]
 #[derive(borsh::BorshSerialize, borsh::BorshDeserialize)]

@@ -22,13 +22,15 @@ pub struct Ruling {
     pub public_key: String,
     /// The approval, veto or freeze that was signed.
     pub says: Says,
-    /// The signature of [`Says::hash`], in hex.
+    /// The signature over the hash of the approval, veto or freeze, in hex.
+    // See `Says::hash`.
     #[serde(with = "hex")]
     #[schemars(with = "String")]
     pub signature: [u8; 64],
 }
 
-/// The content of an approval, veto or freeze. The order of the variants is signed, so a new one goes last.
+/// The content of an approval, veto or freeze.
+// The order of the variants is signed, so a new one goes last.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub enum Says {
