@@ -39,7 +39,8 @@ First have the owners sign the GroupPolicy, and apply it. Get the file directly 
 member's key to the owners: it writes the pin into the key backup, recreates the member's Secret and confirms the
 policy. No funds move. Afterwards, replace every older copy of the key backups.
 
-To change the owners, run the command with --replace and a policy that the new owners signed.";
+To change the owners, run the command with --replace HASH and a policy that the new owners signed. HASH is the hash
+of the current owners, which the command prints if you leave out --replace.";
 
 #[derive(Debug, Subcommand)]
 pub enum Owners {

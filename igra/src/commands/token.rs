@@ -120,7 +120,11 @@ impl Token {
                 }
                 card.entries().iter().try_for_each(|entry| tokens.file.add(entry))?;
                 tokens.write().await?;
-                let orders = if admin && !has_owners(&group) { ", and run every admin command" } else { "" };
+                let orders = if admin && !has_owners(&group) {
+                    ", and send admin commands such as cancel and resume"
+                } else {
+                    ""
+                };
                 progress.done(format!(
                     "{name} can request payments, read the group's state and halt members{orders}; {DELAY}"
                 ));

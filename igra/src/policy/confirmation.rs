@@ -83,8 +83,9 @@ pub async fn would_skip_timelock(
     let Some(end) = end_of_timelock(signed.hash(), &known) else { return Vec::new() };
     for member in &unproven {
         progress.warn(format!(
-            "{member} has a new database or does not respond, and could skip the timelock. Confirm the policy after {end}, once no member is halted. \
-             `igra policy confirm --end-delay` would end the timelock at all members"
+            "{member} has a new database or does not respond, and could skip the timelock. Confirm the \
+             policy after {end}, once no member is halted. `igra policy confirm --end-delay` would end the \
+             timelock at all members in this cluster"
         ));
     }
     unproven

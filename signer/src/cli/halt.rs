@@ -34,7 +34,7 @@ address on this signer's API port, or at the address given with --at.
 
 TLS is used for members that require it. Such a member must present either the same certificate as this signer, or a
 certificate that is valid for its address. The issuer must then be a public CA, the CA in SSL_CERT_FILE, or the CA
-in a ca.crt next to this signer's certificate.";
+in a ca.crt next to this signer's certificate. A signer's pod on Kubernetes has no such file.";
 
 const FIELDS: [&str; 3] = ["stopped", "halt", "interventions"];
 

@@ -103,7 +103,8 @@ impl Schedule {
         let job = if replaces { job.context("the existing schedule is unchanged") } else { job }?;
         progress.done(format!("a Job has saved a backup to {to}"));
         apply::<CronJob>(cluster, &cron, false).await?;
-        progress.done(format!("applied CronJob {name}, with a read-only token"));
+        let token = if group.spec.api.tokens_secret_ref.is_some() { ", with a read-only token" } else { "" };
+        progress.done(format!("applied CronJob {name}{token}"));
         if output == Output::Json {
             println!("{}", json!({"namespace": namespace, "cronJob": name, "job": job}));
         }
