@@ -12,6 +12,7 @@ use std::{
 use anyhow::{Context, Result};
 use flate2::{Compression, read::GzDecoder, write::GzEncoder};
 use igra_api::MemberState;
+use igra_config::text::plural;
 use igra_events::history::Line;
 use igra_group::{Group, GroupId};
 use igra_tx::EventKey;
@@ -89,8 +90,9 @@ impl History {
         let reaches = self.summary.through.is_some_and(|through| through >= lacks.unwrap_or(0));
         arguments.extend((!reaches).then_some("--incomplete"));
         progress.doing(format!(
-            "sending the payment history to {} ({} payments)",
-            member.member, self.summary.events
+            "sending the payment history to {} ({})",
+            member.member,
+            plural(self.summary.events, "payment", "payments")
         ));
         member.feed(&arguments, self.text()?).await?;
         look().await

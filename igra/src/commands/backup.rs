@@ -9,6 +9,7 @@ use anyhow::{Context, Result, ensure};
 use clap::Args;
 use futures::future::join_all;
 use igra_api::{GroupAnswer, Seal, SealRequest, routes};
+use igra_config::text::plural;
 use igra_core::{Incomplete, StopView};
 use igra_crds::{ConditionType, GroupPolicy, SignerGroup, convert::group_of};
 use igra_group::{Digest, Group};
@@ -129,9 +130,9 @@ impl BackUp {
         saved.write(place, async |hash| seals(&mut signers, hash).await).await?;
         let (name, summary) = (&saved.about.name, saved.history.summary);
         progress.done(format!(
-            "saved {place}/{name}: the resources, {} payments, and {} requests that were cancelled, denied \
-             or expired",
-            summary.events, summary.closed
+            "saved {place}/{name}: the resources, {}, and {} cancelled, denied or expired",
+            plural(summary.events, "payment", "payments"),
+            plural(summary.closed, "request that was", "requests that were")
         ));
         // The new backup has all that the old ones have.
         for old in names.iter().skip(self.keep.get() - 1) {

@@ -18,6 +18,7 @@ use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
 use futures::future::try_join_all;
 use igra_api::{ErrorCode, GroupAnswer};
+use igra_config::text::plural;
 use igra_core::{Awaited, Incomplete};
 use igra_crds::{ConditionType, convert::group_of};
 use igra_group::Group;
@@ -226,8 +227,10 @@ impl Moving {
                 }
             }
             progress.done(format!(
-                "{} of {} has the payment history ({} payments)",
-                view.member, new.name, history.summary.events
+                "{} of {} has the payment history ({})",
+                view.member,
+                new.name,
+                plural(history.summary.events, "payment", "payments")
             ));
         }
         if let Some(freeze) = stops.iter().find(|stop| stop.ruling.says.event().is_none()) {

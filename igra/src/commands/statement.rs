@@ -11,6 +11,7 @@ use std::{
 use anyhow::{Context, Result, bail, ensure};
 use clap::{Args, ValueEnum};
 use igra_api::{ErrorCode, FeedGap, FeedItem, FeedItemKind, FeedPage, FeedQuery, Identity, routes};
+use igra_config::text::plural;
 use igra_core::UnixSeconds;
 
 use self::{
@@ -143,7 +144,7 @@ impl Statement {
     ) -> Result<()> {
         let mut writer = Writer::begin(BufWriter::new(stdout()), self.output, &head)?;
         let mut totals = Totals::of(&head);
-        let mut unnamed = 0;
+        let mut unnamed = 0_usize;
         let closing = loop {
             let query = query(Some(start), None, Some(until), FeedQuery::LARGEST_PAGE);
             let mut page = signer.call(routes::FEED, &query).await?;
@@ -171,8 +172,8 @@ impl Statement {
         writer.end(&head, &totals, closing)?;
         if unnamed > 0 {
             progress.warn(format!(
-                "{unnamed} payments have no source, id or memo: the queried members know them only from \
-                 the chain"
+                "{} no source, id or memo: the queried members know such payments only from the chain",
+                plural(unnamed, "payment has", "payments have")
             ));
         }
         progress.done(format!(

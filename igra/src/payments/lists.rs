@@ -24,6 +24,7 @@ use std::{
 use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
 use igra_api::{EventAnswer, Receipt, Refusal, routes, rpc};
+use igra_config::text::plural;
 use igra_core::SessionState;
 use igra_events::list::DecimalMark;
 use serde_json::json;
@@ -159,14 +160,16 @@ async fn check_and_show(
     let (count, total, network, group) =
         (payments.len(), check::total(&*payments), payer.wallet.network, &payer.group);
     eprintln!(
-        "{count} payments to {addresses} addresses on {network}: {total}. The group {group} has {balance}."
+        "{} to {} on {network}: {total}. The group {group} has {balance}.",
+        plural(count, "payment", "payments"),
+        plural(addresses, "address", "addresses")
     );
     let new: Vec<&Payment> = payments.iter().filter(|payment| payment.state.is_none()).collect();
     if new.len() < count {
         eprintln!(
-            "The group has {} of these ids already. {} are new: {}.",
+            "The group has {} of these ids already. {} new: {}.",
             count - new.len(),
-            new.len(),
+            plural(new.len(), "is", "are"),
             check::total(new.clone())
         );
     }
@@ -193,7 +196,8 @@ async fn send(payer: &mut Payer, payments: &mut [Payment]) -> Result<()> {
             Ok(receipt) => payment.note(receipt.into(), payer.wallet.network),
             Err(refused) => {
                 let why = format!(
-                    "a member refuses it, and it is not known whether another one pays it: {refused}"
+                    "a member rejected the request, and it is not known whether another member will \
+                     pay it: {refused}"
                 );
                 (payment.state, payment.refused) = (None, Some(why));
             }

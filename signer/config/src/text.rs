@@ -1,6 +1,6 @@
 //! Reads text in the encodings in which people save it, and shows their text without its side effects.
 
-use std::borrow::Cow;
+use std::{borrow::Cow, fmt::Display};
 
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 
@@ -48,9 +48,21 @@ pub fn is_invisible(letter: char) -> bool {
     )
 }
 
+/// A number with the words that fit it: `1 address`, `2 addresses`.
+pub fn plural<N: Display + PartialEq + From<u8>>(number: N, one: &str, many: &str) -> String {
+    let words = if number == N::from(1_u8) { one } else { many };
+    format!("{number} {words}")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_one_is_singular() {
+        let counted = [0_usize, 1, 2].map(|number| plural(number, "address", "addresses"));
+        assert_eq!(counted, ["0 addresses", "1 address", "2 addresses"]);
+    }
 
     #[test]
     fn each_encoding_gives_the_same_text() {

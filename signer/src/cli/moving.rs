@@ -9,6 +9,7 @@ use std::{
 use anyhow::{Context, bail, ensure};
 use clap::{Args, Subcommand};
 use igra_api::{GroupAnswer, HistoryComplete, HistoryQuery, HistoryUpload, SuccessorConfirmation, routes};
+use igra_config::text::plural;
 use igra_core::{ClosedEvent, Ignored, Incomplete, PastEvent};
 use igra_events::history::Line;
 use igra_group::GroupId;
@@ -183,7 +184,7 @@ impl Predecessor {
             Self::Release(order) => return order.give(routes::RELEASE_PREDECESSOR, &fields).await,
             Self::Requests(Requests { target, file }) => {
                 let count = super::requests::import(&mut target.connect().await?, open(&file)?).await?;
-                eprintln!("{count} requests imported");
+                eprintln!("{} imported", plural(count, "request", "requests"));
                 return Ok(());
             }
             Self::Complete(Order { target, why }) => {

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use anyhow::{Context, Result, anyhow, bail, ensure};
-use igra_config::{PolicyFile, SignedPolicy};
+use igra_config::{PolicyFile, SignedPolicy, text::plural};
 use igra_crds::{
     GroupPolicy, SignerGroup, SignerGroupSpec,
     convert::{group_of, local_nodes, rules_as_signed, signed_policy},
@@ -128,7 +128,8 @@ impl Plan {
         let say = |line: &str| eprintln!("{}", lines_as_text(&line.replace('\n', " ")));
         let (address, made, events) = (&about.address, time(about.time), history.summary.events);
         say(&format!("The backup of {address} was created at {made} with the token {by:?}."));
-        say(&format!("It contains {events} payments. The members will query {nodes} for later payments."));
+        let payments = plural(events, "payment", "payments");
+        say(&format!("It contains {payments}. The members will query {nodes} for later payments."));
         for stop in &about.stops {
             say(&format!("{} has {}. This will be in force again.", stop.by, stop.ruling.says));
         }

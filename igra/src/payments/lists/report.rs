@@ -2,6 +2,7 @@
 
 use std::{collections::BTreeMap, path::Path, time::Duration};
 
+use igra_config::text::plural;
 use igra_core::SessionState;
 use igra_group::Sompi;
 use serde_json::json;
@@ -73,9 +74,10 @@ impl Report {
             fee.filter(|_| transactions > 0).map(|fee| format!(", with {fee} in fees")).unwrap_or_default();
         println!(
             "{settled} settled now, {earlier} paid earlier, {under_way} pending{held}, {void} \
-             void{not_known}.\nThat took {} and {transactions} transactions{fee}. The result of each \
+             void{not_known}.\nThat took {} and {}{fee}. The result of each \
              line is in {}.",
             humantime::format_duration(Duration::from_secs(seconds)),
+            plural(transactions, "transaction", "transactions"),
             results.display()
         );
     }

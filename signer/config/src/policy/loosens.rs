@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 
 use igra_group::{Above, ApproverScheme, Restrictions, Sompi};
 
-use crate::{ApiSource, DestinationRule, PolicyFile, Scope, SourceKind, SourceRule, VolumeRule, Window};
+use crate::{
+    ApiSource, DestinationRule, PolicyFile, Scope, SourceKind, SourceRule, VolumeRule, Window, text::plural,
+};
 
 const DAY_SECONDS: u64 = 86_400;
 
@@ -144,7 +146,8 @@ impl PolicyFile {
         if *trust_ingress && !old_api.trust_ingress {
             found.push("pays without any signature".to_owned());
         } else if *approvals < old_api.approvals {
-            found.push(format!("needs {approvals} approvals, not {}", old_api.approvals));
+            let needed = plural(*approvals, "approval", "approvals");
+            found.push(format!("needs {needed}, not {}", old_api.approvals));
         }
         found.extend((*without_token && !old_api.without_token).then(|| "needs no token".to_owned()));
         found
@@ -252,7 +255,7 @@ internalFees: {{maxSompi: 8000, seconds: 3600}}
             ("[shop, bank]", "[shop, bank, thief]", "thief may be paid"),
             (", deny: [bank]", "", "bank may be paid"),
             ("allow: [shop, bank]", "anyone: true", "anyone may be paid"),
-            ("approvals: 2", "approvals: 1", "the source desk needs 1 approvals, not 2"),
+            ("approvals: 2", "approvals: 1", "the source desk needs 1 approval, not 2"),
             (
                 "approvers: [anna, bo], approvals: 2",
                 "trustIngress: true",

@@ -2,6 +2,7 @@
 
 use anyhow::bail;
 use clap::Args;
+use igra_config::text::plural;
 use igra_core::{
     Family,
     inspect::{Fault, check},
@@ -54,7 +55,7 @@ impl Verify {
         self.output.say(&json!({"rows": counts, "faults": faults}), text)?;
         match faults.len() {
             0 => Ok(()),
-            found => bail!("{found} errors found: {WHAT_TO_DO}"),
+            found => bail!("{} found: {WHAT_TO_DO}", plural(found, "error", "errors")),
         }
     }
 }
