@@ -320,7 +320,7 @@ pub struct BatchSpec {
     pub wait_ms: Option<u32>,
 }
 
-/// When the group makes one coin, or a few, out of many. It does so only while no payment waits.
+/// When the group makes one UTXO, or a few, out of many. It does so only while no payment waits.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ConsolidateSpec {
