@@ -27,7 +27,7 @@ pub(crate) async fn serve(operator: Arc<Operator>, address: SocketAddr) -> std::
         }
         listener => listener?,
     };
-    tracing::info!(address = %listener.local_addr()?, "admin server listens");
+    tracing::info!(address = %listener.local_addr()?, "the admin server is listening");
     axum::serve(listener, router).await
 }
 

@@ -142,7 +142,7 @@ fn start_log(format: LogFormat, level: &str) -> anyhow::Result<()> {
     log(format, filter(level).context("could not read --log-level")?, std::io::stdout).init();
     if names_a_crate(level) {
         tracing::warn!(
-            "--log-level {level} is taken for the name of a crate: the levels are off, error, warn, info, debug and trace"
+            "--log-level {level} is treated as a crate name: the levels are off, error, warn, info, debug and trace"
         );
     }
     Ok(())

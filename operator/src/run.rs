@@ -102,7 +102,7 @@ async fn log_missing_rights(client: &Client, scopes: &[Option<&str>]) {
     for &namespace in scopes {
         let missing = rights::missing(client, namespace).await.inspect_err(|error| tracing::warn!(%error));
         for Right { group, resource, verb } in missing.unwrap_or_default() {
-            tracing::error!(namespace, group, resource, verb, "a right is missing");
+            tracing::error!(namespace, group, resource, verb, "an RBAC permission is missing");
         }
     }
 }

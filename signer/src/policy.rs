@@ -155,7 +155,7 @@ pub(crate) async fn watch(
                 let unread = unread.map(|error| in_one_line(&error));
                 match &unread {
                     Some(error) => tracing::error!(error, "the new policy of the owners cannot be read"),
-                    None => tracing::info!(digest = %rules.policy.digest(), "took a new policy"),
+                    None => tracing::info!(digest = %rules.policy.digest(), "loaded a new policy"),
                 }
                 concern.set(
                     unread

@@ -306,7 +306,10 @@ impl Signer {
             self.suspected = false;
             // The next start would begin another quarantine, which is safe.
             if let Err(error) = self.store.forget_signs() {
-                tracing::warn!(error = in_one_line(&error), "could not remove the warnings from the store");
+                tracing::warn!(
+                    error = in_one_line(&error),
+                    "could not remove the quarantine markers from the database"
+                );
             }
         }
     }
@@ -340,8 +343,8 @@ impl Signer {
 async fn back_up(store: Store, folder: PathBuf, answer: tokio::sync::oneshot::Sender<Result<(), String>>) {
     let done = store.back_up(&folder).await.map_err(|error| in_one_line(&error));
     match &done {
-        Ok(()) => tracing::info!(folder = %folder.display(), "made a backup of the store"),
-        Err(error) => tracing::warn!(error, "could not make a backup of the store"),
+        Ok(()) => tracing::info!(folder = %folder.display(), "created a backup of the database"),
+        Err(error) => tracing::warn!(error, "could not create a backup of the database"),
     }
     // The caller may be gone.
     let _ = answer.send(done);
@@ -350,8 +353,8 @@ async fn back_up(store: Store, folder: PathBuf, answer: tokio::sync::oneshot::Se
 async fn compact(store: Store) {
     let before = store.size_bytes();
     match store.compact().await {
-        Ok(()) => tracing::info!(before, after = store.size_bytes(), "compacted the store"),
-        Err(error) => tracing::warn!(error = in_one_line(&error), "could not compact the store"),
+        Ok(()) => tracing::info!(before, after = store.size_bytes(), "compacted the database"),
+        Err(error) => tracing::warn!(error = in_one_line(&error), "could not compact the database"),
     }
 }
 

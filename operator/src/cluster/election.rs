@@ -129,7 +129,7 @@ async fn patiently<T>(what: &str, requests: impl Future<Output = kube::Result<T>
     match timeout(PATIENCE, requests).await {
         Ok(Ok(answer)) => return Some(answer),
         Ok(Err(error)) => tracing::warn!(%error, "could not {what} the Lease"),
-        Err(_) => tracing::warn!("could not {what} the Lease: no answer in time"),
+        Err(_) => tracing::warn!("could not {what} the Lease: the request timed out"),
     }
     None
 }

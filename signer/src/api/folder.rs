@@ -105,8 +105,8 @@ impl Folder {
         result.flush().await?;
         fs::rename(file, &place).await?;
         match refused {
-            0 => tracing::info!(file = %place.display(), "took the events of a file"),
-            _ => tracing::warn!(file = %place.display(), refused, "refused events of a file"),
+            0 => tracing::info!(file = %place.display(), "accepted the payment requests in a file"),
+            _ => tracing::warn!(file = %place.display(), refused, "rejected payment requests in a file"),
         }
         Ok(())
     }

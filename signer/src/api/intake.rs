@@ -41,7 +41,7 @@ impl Api {
         };
         match intake {
             Intake::New => {
-                tracing::info!(event = %key, caller, "a client sent an event");
+                tracing::info!(event = %key, caller, "a client sent a payment request");
                 Ok((StatusCode::ACCEPTED, receipt(SessionState::Verified, None)))
             }
             Intake::Same(state) => {
@@ -57,15 +57,21 @@ impl Api {
             }
             Intake::Replayed { first } => {
                 self.metrics.event(EventOutcome::Replayed);
-                tracing::warn!(event = %key, caller, "the same event came with another payload");
+                tracing::warn!(event = %key, caller, "a client sent a known request id with different content");
                 Err(replayed(key, first, session.as_deref()))
             }
             Intake::Full { waiting } => {
-                tracing::warn!(event = %key, caller, waiting, "a client sent an event, but its source has too many open");
+                tracing::warn!(
+                    event = %key, caller, waiting,
+                    "rejected a payment request: its source has too many open requests"
+                );
                 Err(ApiError::too_many_waiting(&source.0, waiting))
             }
             Intake::Denied(denial) => {
-                tracing::info!(event = %key, caller, code = denial.code.as_str(), "a client sent an event that is denied");
+                tracing::info!(
+                    event = %key, caller, code = denial.code.as_str(),
+                    "a client sent a payment request that is denied"
+                );
                 Err(ApiError::denied(denial, recipient.as_deref()).with("event", key.to_string()))
             }
         }

@@ -39,7 +39,7 @@ pub(crate) async fn keep_copies(
             if !waits {
                 tracing::error!(
                     error = text,
-                    "could not write a copy of the audit log; the store has the missing lines"
+                    "could not write a copy of the audit log; the database has the missing entries"
                 );
             }
             waits = true;

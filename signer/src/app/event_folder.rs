@@ -26,7 +26,7 @@ pub(crate) async fn watch(mut folder: Folder, concern: Concern) {
             None => ((CheckStatus::Pass, "no files are waiting".to_owned()), EVERY),
         };
         if verdict.0 == CheckStatus::Warn && concern.get().as_ref() != Some(&verdict) {
-            tracing::warn!(trouble = verdict.1, "the folder of events needs a look");
+            tracing::warn!(trouble = verdict.1, "the directory events.folder needs attention");
         }
         concern.set(Some(verdict));
         sleep(pause).await;

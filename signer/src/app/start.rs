@@ -311,7 +311,7 @@ fn birthday(born: UnixSeconds, now: UnixSeconds, has_read_chain: bool) -> Option
 fn gossip_is_dropped() -> bool {
     let dropped = std::env::var_os("IGRA_TEST_DROP_GOSSIP").is_some_and(|value| value == "1");
     if dropped {
-        tracing::warn!("IGRA_TEST_DROP_GOSSIP is set: no message goes by gossip");
+        tracing::warn!("IGRA_TEST_DROP_GOSSIP is set: gossip is disabled");
     }
     dropped
 }
@@ -336,7 +336,7 @@ impl Started {
         serving.shutdown().await;
         tasks.abort().await;
         closing("gossip", gossip.shutdown()).await;
-        closing("the kaspa node", chain.shutdown()).await;
+        closing("the connection to the Kaspa node", chain.shutdown()).await;
         drop(signer);
         tracing::info!("the signer has stopped");
     }

@@ -214,7 +214,10 @@ impl Keeper {
         }
         if let Some(expected) = state.offset.filter(|expected| *expected != offset) {
             let difference_sompi = offset - expected;
-            tracing::warn!(difference_sompi, "the node's coins differ from the books, which get a gap");
+            tracing::warn!(
+                difference_sompi,
+                "the Kaspa node's UTXOs do not match the ledger, so the feed records a gap"
+            );
             state.note_gap();
         }
         // A new offset hides all that was missed since the gap. Only after unread blocks is the chain surely read without a

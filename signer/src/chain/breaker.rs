@@ -116,12 +116,15 @@ impl Breaker {
         match next {
             Phase::Open => {
                 let open_ms = self.settings.open_for.as_millis() as u64;
-                tracing::warn!(%endpoint, connection, open_ms, "the kaspa node does not answer, so it is not asked for a while");
+                tracing::warn!(
+                    %endpoint, connection, open_ms,
+                    "the Kaspa node does not respond, so the circuit breaker pauses calls to it"
+                );
             }
             Phase::Trial { .. } => {
-                tracing::info!(%endpoint, connection, "the kaspa node is asked again, one call at a time");
+                tracing::info!(%endpoint, connection, "retrying the Kaspa node, one call at a time");
             }
-            Phase::Closed => tracing::info!(%endpoint, connection, "the kaspa node answers again"),
+            Phase::Closed => tracing::info!(%endpoint, connection, "the Kaspa node responds again"),
         }
     }
 
@@ -268,9 +271,7 @@ mod tests {
         let text = log.text();
         let lines: Vec<&str> = text.lines().filter(|line| line.contains("grpc://logged")).collect();
         assert_eq!(lines.len(), 3, "{text}");
-        for (line, words) in
-            lines.iter().zip(["not asked for a while", "one call at a time", "answers again"])
-        {
+        for (line, words) in lines.iter().zip(["pauses calls", "one call at a time", "responds again"]) {
             assert!(line.contains(words), "{line}");
         }
     }

@@ -188,7 +188,7 @@ impl Coins {
                 self.last = Some(Read { virtual_daa, at, work });
                 (self.changed_by.undone, self.uncounted) = (false, 0);
                 if self.failed.take().is_some() {
-                    tracing::info!("the group's coins can be read again");
+                    tracing::info!("the group's UTXOs can be read again");
                 }
                 let changed = (covenants != self.covenants).then(|| Input::CovenantCoins(covenants.clone()));
                 self.covenants = covenants;
@@ -219,7 +219,7 @@ impl Coins {
 
     fn fail(&mut self, failure: Failure) {
         if self.failed.is_none() {
-            tracing::warn!(error = %failure.error, "the group's coins cannot be read");
+            tracing::warn!(error = %failure.error, "the group's UTXOs cannot be read");
         }
         self.failed = Some(failure);
     }

@@ -29,7 +29,7 @@ impl History {
         self.read = ChainRead::of(daa_score.saturating_sub(self.from), virtual_daa.saturating_sub(self.from));
         if self.told.elapsed() > TOLD_EVERY {
             self.told = Instant::now();
-            tracing::info!(blocks = self.blocks, read = %self.read, "still reading the chain that the node remembers");
+            tracing::info!(blocks = self.blocks, read = %self.read, "still catching up with the Kaspa node's chain");
         }
     }
 

@@ -155,7 +155,7 @@ impl Watch {
                     self.coins.forget();
                     tracing::debug!(%error, "a round with the kaspa node failed");
                     if matches!(error, NodeError::Silent { .. }) {
-                        tracing::warn!(%error, "a call to the kaspa node timed out, so the next one may take longer");
+                        tracing::warn!(%error, "a call to the Kaspa node timed out, so the next one may take longer");
                     }
                     // An open breaker is no cause, so the status keeps the failure that opened it.
                     let error = down.take().filter(|_| error == NodeError::Rejected).unwrap_or(error);
@@ -171,13 +171,15 @@ impl Watch {
     fn pause_after(&self, error: &NodeError, patience: &mut ExponentialBackoff) -> Duration {
         self.health.down(error, self.node.latency_ms());
         if !error.is_transient() {
-            tracing::warn!(%error, "the kaspa node gives answers that cannot be used");
+            tracing::warn!(%error, "the Kaspa node's responses cannot be used");
             return patience.max_interval;
         }
         patience.next_backoff().unwrap_or_else(|| {
             match error {
-                NodeError::KeyFromFuture { .. } => tracing::warn!(%error, "the chain is not read yet"),
-                _ => tracing::warn!(%error, "the kaspa node has been down for a while"),
+                NodeError::KeyFromFuture { .. } => {
+                    tracing::warn!(%error, "waiting for the chain to reach the key's date")
+                }
+                _ => tracing::warn!(%error, "the Kaspa node has been down for a while"),
             }
             patience.reset();
             patience.max_interval
@@ -249,7 +251,7 @@ impl Watch {
             return Ok(self.caught_up(0));
         };
         if removed.len() >= DEEP_REORGANISATION {
-            tracing::warn!(blocks = removed.len(), "a deep reorganisation took blocks back");
+            tracing::warn!(blocks = removed.len(), "a deep reorganisation removed blocks from the chain");
         }
         self.concern.watched.remember(&added, last.daa_score);
         self.coins.chain_moved(&removed, &added, last.daa_score);
@@ -348,7 +350,10 @@ impl Watch {
         if since.elapsed() < UNKNOWN_FOR || !health.synced {
             return Err(error.into());
         }
-        tracing::warn!(%error, "the place on the chain is unknown to the node; starting again from what it remembers");
+        tracing::warn!(
+            %error,
+            "the Kaspa node does not know the signer's last block; starting again from the blocks that it still has"
+        );
         // If the node cannot tell what came after the beginning of its memory, its last block is taken instead.
         if self.began_at == Some(place.block) && self.cursor == Some(place.block) {
             place = accepted::place_of(line, info.sink).await?;

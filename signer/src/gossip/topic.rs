@@ -67,7 +67,7 @@ impl Topic {
     pub(super) async fn run(mut self, mut outgoing: mpsc::Receiver<Arc<[u8]>>, silent: bool) {
         loop {
             if let Err(error) = self.follow(&mut outgoing, silent).await {
-                tracing::warn!(%error, "gossip stopped; streams go on, and it is started again");
+                tracing::warn!(%error, "gossip stopped and will be restarted; the direct streams continue");
             }
             for member in self.members.values() {
                 self.tell(Change::Neighbour(*member, false)).await;

@@ -71,7 +71,7 @@ pub(crate) fn witness(books: Arc<Books>) -> Witness {
         };
         // The loop's next write fails as well, and ends the signer.
         if let Err(error) = noted {
-            tracing::warn!(error = in_one_line(&error), "could not note blocks for the books");
+            tracing::warn!(error = in_one_line(&error), "could not record blocks in the ledger");
         }
     })
 }
@@ -82,7 +82,7 @@ async fn keep(mut keeper: Keeper, mut newest: watch::Receiver<Progress>, disk: D
         disk.until_short(false).await;
         let progress = newest.borrow_and_update().clone();
         let Ok((worked, back)) = spawn_blocking(move || (keeper.work(&progress), keeper)).await else {
-            tracing::error!("the keeper of the books has failed, so the feed stands still until a restart");
+            tracing::error!("the ledger task has failed, so the feed does not advance until a restart");
             break;
         };
         keeper = back;
@@ -95,7 +95,7 @@ async fn keep(mut keeper: Keeper, mut newest: watch::Receiver<Progress>, disk: D
                 metrics.error(ErrorKind::Audit);
                 tracing::error!(
                     error = in_one_line(&error),
-                    "could not keep the books, so the feed stands still"
+                    "could not update the ledger, so the feed does not advance"
                 );
                 sleep(TRY_AGAIN).await;
             }

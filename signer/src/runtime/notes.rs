@@ -21,33 +21,41 @@ impl<T: fmt::Display> fmt::Display for List<'_, T> {
 pub fn log(note: &Note) {
     match note {
         Note::EventTaken { event, source, amount, from } => {
-            tracing::info!(%event, source = source.0, %amount, from = from.map(|member| member.0), "took an event");
+            tracing::info!(
+                %event, source = source.0, %amount, from = from.map(|member| member.0),
+                "accepted a payment request"
+            );
         }
         Note::EventDenied { event, denial, refused: _ } => {
             tracing::info!(
                 %event, code = denial.code.as_str(), rule = denial.rule, actual = denial.actual, allowed = denial.allowed,
-                "denied an event"
+                "denied a payment request"
             );
         }
         Note::EventHeld { event, denial } => {
             tracing::info!(
                 %event, code = denial.code.as_str(), rule = denial.rule, actual = denial.actual, allowed = denial.allowed,
-                "held an event"
+                "held a payment request"
             );
         }
         Note::EvidenceRejected { from, source, code } => {
-            tracing::info!(from = from.0, source = source.0, code, "refused a peer's evidence");
+            tracing::info!(
+                from = from.0,
+                source = source.0,
+                code,
+                "refused a payment request that a peer forwarded"
+            );
         }
         Note::Proposed { kind, events, proposal, view } => {
             tracing::info!(?kind, events = %List(events), %proposal, view, "proposed a transaction");
         }
         Note::Replayed { event, from } => {
             let from = from.map(|member| member.0);
-            tracing::info!(%event, from, "an event came again with another payment: the first one counts");
+            tracing::info!(%event, from, "a request id arrived again with a different payment: the first request counts");
         }
-        Note::Cancelled { event, by } => tracing::warn!(%event, by, "an event was cancelled"),
+        Note::Cancelled { event, by } => tracing::warn!(%event, by, "a payment request was cancelled"),
         Note::DraftFailed { event, reason } => {
-            tracing::warn!(%event, reason, "could not draft a transaction")
+            tracing::warn!(%event, reason, "could not build a transaction")
         }
         Note::Refused { proposal, code, detail, outpoints } => {
             tracing::info!(%proposal, code = code.as_str(), detail, outpoints = outpoints.len(), "refused a proposal");
@@ -61,8 +69,8 @@ pub fn log(note: &Note) {
         Note::PeerApproved { from, proposal } => {
             tracing::debug!(from = from.0, %proposal, "a peer approved a proposal")
         }
-        Note::Certified { proposal } => tracing::debug!(%proposal, "a proposal has its certificate"),
-        Note::PartialMade { proposal } => tracing::debug!(%proposal, "made a partial"),
+        Note::Certified { proposal } => tracing::debug!(%proposal, "a quorum has approved a proposal"),
+        Note::PartialMade { proposal } => tracing::debug!(%proposal, "created a partial signature"),
         Note::Assembled { events, proposal, transaction } => {
             tracing::info!(events = %List(events), %proposal, %transaction, "assembled a transaction");
         }
@@ -74,7 +82,7 @@ pub fn log(note: &Note) {
         }
         Note::Reorganised { events, transaction } => {
             // The last blocks are replaced all the time. The chain edge warns of a deep reorganisation.
-            tracing::info!(events = %List(events), %transaction, "a reorganisation took a transaction back");
+            tracing::info!(events = %List(events), %transaction, "a reorganisation removed a transaction from the chain");
         }
         Note::Settled { events, transaction } => {
             tracing::info!(events = %List(events), %transaction, "a transaction is settled");
@@ -83,43 +91,53 @@ pub fn log(note: &Note) {
             tracing::info!(events = %List(events), %transaction, "a transaction is final")
         }
         Note::Deposited { transaction, amount } => {
-            tracing::info!(%transaction, %amount, "the group received coins")
+            tracing::info!(%transaction, %amount, "the group received a deposit")
         }
-        Note::Dead { proposal, by } => tracing::info!(%proposal, %by, "a proposal is dead"),
+        Note::Dead { proposal, by } => {
+            tracing::info!(%proposal, %by, "a proposal can never be accepted, because a conflicting transaction is final")
+        }
         Note::Closed { event, denial } => {
-            tracing::debug!(%event, rule = denial.rule, "an event came to nothing");
+            tracing::debug!(%event, rule = denial.rule, "closed a payment request without paying it");
         }
-        Note::Expired { event } => tracing::info!(%event, "an event's deadline passed"),
+        Note::Expired { event } => tracing::info!(%event, "a payment request's deadline passed"),
         Note::ViewMoved { view, proposer } => {
             tracing::debug!(view, proposer = proposer.0, "moved to another view")
         }
         Note::Quarantined { cause } => {
-            tracing::error!(cause = cause.as_str(), "the store may have forgotten promises: quarantined");
+            tracing::error!(
+                cause = cause.as_str(),
+                "quarantined: this member may have forgotten transactions that it signed"
+            );
         }
-        Note::TagDrawn { tag } => tracing::info!(%tag, "drew a tag for the recovery sweeps"),
+        Note::TagDrawn { tag } => tracing::info!(%tag, "generated a tag for the recovery sweeps"),
         Note::GapClosed { from, to, ended, disputed } => {
             tracing::warn!(
                 from,
                 to,
                 ended,
                 disputed,
-                "other members told what ended in a part of the chain that this member's node did not show"
+                "other members reported the requests that were paid or voided in blocks that this member missed"
             );
         }
-        Note::QuarantineLeft => tracing::warn!("every coin has been moved: the quarantine is over"),
+        Note::QuarantineLeft => tracing::warn!("every UTXO has been swept: the quarantine is over"),
         Note::PaymentsEnded => tracing::warn!("the group moves to its successor: payments have ended"),
-        Note::PredecessorMoved => tracing::warn!("every coin of the predecessor has moved: payments begin"),
+        Note::PredecessorMoved => tracing::warn!("every UTXO of the predecessor has moved: payments begin"),
         Note::PolicySigned(signed) => {
-            tracing::info!(hash = %signed.hash, by = signed.signed_by.join(", "), "took a policy of the owners");
+            tracing::info!(
+                hash = %signed.hash, by = signed.signed_by.join(", "),
+                "accepted a policy that the owners signed"
+            );
         }
         Note::BaselineMoved(signed) => {
-            tracing::info!(hash = %signed.hash, "a policy of the owners is the baseline")
+            tracing::info!(hash = %signed.hash, "the owners' policy is fully in force, with no timelock pending")
         }
         Note::Ruled { by, hash, ruling } => {
             let event = ruling.says.event().map(tracing::field::display);
             match ruling.says.reason() {
-                Some(reason) => tracing::warn!(by, %hash, event, reason, "a guardian stopped payments"),
-                None => tracing::info!(by, event, "an approver said yes"),
+                Some(reason) => {
+                    tracing::warn!(by, %hash, event, reason, "a guardian vetoed a payment or froze the group")
+                }
+                None => tracing::info!(by, event, "an approver approved a payment"),
             }
         }
         Note::PolicyChanged { digest } => tracing::info!(%digest, "the policy changed"),

@@ -39,7 +39,7 @@ impl Store {
     pub(super) fn or_exit<T>(&self, result: Result<T, rocksdb::Error>) -> T {
         result.unwrap_or_else(|error| {
             let text = in_one_line(&StoreError::reading(&self.dir, error));
-            tracing::error!(error = text, "the signer stops: it cannot read its store");
+            tracing::error!(error = text, "the signer stops: it cannot read its database");
             write_last_word(&text);
             process::exit(EXIT_STORAGE.into())
         })

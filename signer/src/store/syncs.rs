@@ -64,7 +64,7 @@ impl Syncs {
             tracing::error!(
                 last,
                 ?noted,
-                "the store may have lost writes that it had synced: check its disk"
+                "the database may have lost writes that it had synced: check its disk"
             );
             create(dir, BEHIND_MARKER, &[])?;
         }

@@ -30,9 +30,9 @@ fn the_log_changes_with_the_configuration_and_a_broken_one_changes_nothing() {
     louder.log.level = "debug".to_owned();
     fs::write(&alpha.config_file, louder.to_yaml()).unwrap();
 
-    says(&alpha, "the log has changed");
+    says(&alpha, "the log settings have changed");
     assert!(alpha.command(&["halt", "status"]).status.success());
     says(&alpha, "\"level\":\"DEBUG\",\"message\":\"answered\"");
     fs::write(&alpha.config_file, "log: {level: igra_signer=loud}").unwrap();
-    says(&alpha, "the new configuration cannot be taken");
+    says(&alpha, "could not load the new configuration");
 }

@@ -36,28 +36,28 @@ pub async fn halt(order: Admitted) -> Result<Json<HaltAnswer>, ApiError> {
 /// Asks the group never to pay an event. The event ends as expired, cancelled or void, or as paid if it is too late.
 pub async fn cancel(Path(key): Path<String>, order: Admitted) -> Result<Json<EventAnswer>, ApiError> {
     let (event, by) = order_for(&order, &key).await?;
-    tracing::warn!(%event, by, "an administrator cancels an event");
+    tracing::warn!(%event, by, "an administrator cancels a request");
     object(&order.api, event, Input::Cancel { event, by }).await
 }
 
 /// Cancels an event that may be unknown here. It is an order of its own, so that a mistyped key in a cancel is noticed.
 pub async fn forbid(Path(key): Path<String>, order: Admitted) -> Result<Json<EventAnswer>, ApiError> {
     let (event, by) = (event_key(&key, "key")?, reason_of(&order)?);
-    tracing::warn!(%event, by, "an administrator forbids an event");
+    tracing::warn!(%event, by, "an administrator cancels a request that may be unknown here");
     object(&order.api, event, Input::Forbid { event, by }).await
 }
 
 /// The administrator vouches that the missing coins of the event's transactions never come back.
 pub async fn coins_lost(Path(key): Path<String>, order: Admitted) -> Result<Json<EventAnswer>, ApiError> {
     let (event, reason) = order_for(&order, &key).await?;
-    tracing::warn!(%event, reason, "an administrator gives up the missing coins of an event");
+    tracing::warn!(%event, reason, "an administrator declares the missing UTXOs of a request lost");
     obey_for(&order.api, event, Input::CoinsLost { event, reason }).await
 }
 
 /// The administrator says that an event was paid while the signer's node showed nothing.
 pub async fn event_paid(Path(key): Path<String>, order: Admitted) -> Result<Json<EventAnswer>, ApiError> {
     let (event, reason) = order_for(&order, &key).await?;
-    tracing::warn!(%event, reason, "an administrator says that an event was paid unseen");
+    tracing::warn!(%event, reason, "an administrator declares that a request with an unknown outcome was paid");
     obey_for(&order.api, event, Input::EventPaid { event, reason }).await
 }
 

@@ -81,7 +81,7 @@ pub async fn take_history(Admitted { api, caller, body }: Admitted) -> Result<Js
         ended = ended.len(),
         closed = closed.len(),
         reason,
-        "an administrator gives events not to be paid"
+        "an administrator imports payment history: these requests will not be paid"
     );
     if moved {
         let _ = obey(&api, Input::Moved).await?;
@@ -107,10 +107,10 @@ pub async fn know_history(Admitted { api, caller, body }: Admitted) -> Result<Js
         read(&body, "{\"through\": DAA score, \"reason\": \"…\"}")?;
     let reason = with_caller(caller.as_deref(), &reason)?;
     if group == Some(api.identity.group) {
-        tracing::warn!(through, reason, "an administrator vouches for the group's history");
+        tracing::warn!(through, reason, "an administrator declares the group's payment history complete");
         return obey(&api, Input::HistoryKnown { through, reason }).await;
     }
-    tracing::warn!(through, reason, "an administrator vouches for the predecessor's history");
+    tracing::warn!(through, reason, "an administrator declares the predecessor's payment history complete");
     obey(&api, Input::PredecessorKnown { through, reason }).await
 }
 

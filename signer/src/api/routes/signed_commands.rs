@@ -60,7 +60,7 @@ pub(crate) async fn execute(
                 return Err(not_an_administrator(&person, ", nor the requester of this payment"));
             }
             let by = with_caller(name, &reason)?;
-            tracing::warn!(%event, by, "a signed command cancels an event");
+            tracing::warn!(%event, by, "a signed command cancels a request");
             let obeyed = api.handle.order(Input::Forbid { event, by }).await?;
             refuse_if_moved(&api).await?;
             obeyed

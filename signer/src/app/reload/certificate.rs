@@ -56,7 +56,7 @@ impl CertificateWatch {
                 self.metrics.process.certificate_ends(certificate.ends);
                 self.newest.send_replace(Some(certificate));
                 self.concern.set(Some((CheckStatus::Pass, "loaded from the configured files".to_owned())));
-                tracing::info!("took the certificate");
+                tracing::info!("loaded the TLS certificate");
             }
             Err(error) => {
                 let (status, result) = match *self.newest.borrow() {

@@ -41,7 +41,7 @@ pub(crate) async fn watch(watched: WatchedLog, running: Config, metrics: Metrics
             Err(error) => {
                 metrics.error(ErrorKind::Config);
                 metrics.process.refused(WatchedFile::Config, true);
-                tracing::error!(error = in_one_line(&*error), "the new configuration cannot be taken");
+                tracing::error!(error = in_one_line(&*error), "could not load the new configuration");
             }
         }
     }
@@ -51,7 +51,7 @@ fn take(log: &Log, file: &Path, in_force: &LogConfig) -> Result<Config, Box<dyn 
     let found = Config::load(file)?;
     if found.log != *in_force {
         log.change(&found.log)?;
-        tracing::info!(filter = found.log.level, format = ?found.log.format, "the log has changed");
+        tracing::info!(filter = found.log.level, format = ?found.log.format, "the log settings have changed");
     }
     Ok(found)
 }

@@ -56,7 +56,7 @@ impl TokensWatch {
                 self.metrics.process.refused(WatchedFile::Tokens, false);
                 self.newest.send_replace(Some(Tokens::new(&file, &self.member)));
                 self.concern.set(in_clear.map(|in_clear| (CheckStatus::Warn, in_clear)));
-                tracing::info!(count = file.tokens.len(), "took the tokens");
+                tracing::info!(count = file.tokens.len(), "loaded the tokens file");
             }
             Err(error) => {
                 // If the check fails, clients are sent to other members. This member still signs with the others.

@@ -74,7 +74,7 @@ impl Replay {
             Err(error) => {
                 tracing::warn!(
                     code = error.code.as_str(),
-                    "the request is refused before the policy looks at it: {error}"
+                    "the request is rejected before the policy is evaluated: {error}"
                 );
                 return Ok(());
             }
@@ -102,11 +102,13 @@ impl Replay {
     fn coins(&self, exported: &Exported, amount: Sompi) -> Vec<Sompi> {
         let told = exported.sompi("spendableSompi");
         let Some(funds) = self.funds.or(told) else {
-            tracing::info!("the file does not say how much the group had, so it gets enough here");
+            tracing::info!(
+                "the file does not contain the group's balance, so the replay assumes enough funds"
+            );
             return vec![amount.saturating_add(amount).saturating_add(Sompi(igra_group::SOMPI_PER_KAS))];
         };
         let count = exported.number("coins").unwrap_or(1).clamp(1, MAX_COINS);
-        tracing::info!(%funds, coins = count, "the group has");
+        tracing::info!(%funds, coins = count, "the group's balance in the replay");
         vec![Sompi(funds.0 / count); usize::try_from(count).unwrap_or(1)]
     }
 }

@@ -44,7 +44,7 @@ async fn only_a_deep_reorganisation_is_a_warning() {
     world.until("one", 0, |view| view["state"] != "submitted").await;
 
     world.node.reorg(2, &[]).await.unwrap();
-    logs("a reorganisation took a transaction back").await;
+    logs("a reorganisation removed a transaction from the chain").await;
     assert_eq!(warnings(signer, "reorganisation"), Vec::<String>::new());
 
     // A signer reads the node's DAA score before its blocks, so it may need a later block to see the full depth.

@@ -112,7 +112,10 @@ async fn an_exported_payment_shows_elsewhere_what_it_needed() {
     };
 
     let as_it_was = replay(&[]).await;
-    assert!(as_it_was.contains("took an event") && as_it_was.contains("The group has"), "{as_it_was}");
+    assert!(
+        as_it_was.contains("accepted a payment request") && as_it_was.contains("The group has"),
+        "{as_it_was}"
+    );
     let richer = replay(&["--funds", "20000"]).await;
     assert!(
         richer.contains("a transaction is final") && richer.contains("The payment is complete"),
