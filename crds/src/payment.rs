@@ -83,12 +83,13 @@ pub struct PaymentRequestStatus {
     /// The `metadata.generation` that this status describes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub observed_generation: Option<i64>,
-    /// The state of the request. `pending`: no member has accepted or denied it yet. `denied`: the members deny it
-    /// under their current policy. `refused`: no member can ever pay it. `unknown`: the members in this cluster cannot
-    /// tell whether it was or will be paid. `conflict`: a different request has already used its id. `voiding`: a void,
-    /// which is a transaction that makes the request unpayable, is not final yet. `moved`: only the group's successor
-    /// can still pay it. Any other value is the request's state in the signers' API, for example `held`, `settled` or
-    /// `paid`.
+    /// The state of the request. `pending`: no member has accepted or denied it yet. `denied`: the members denied it
+    /// when it was submitted. After a policy change, the operator resubmits it only if its `approvals` change or the
+    /// resource is recreated, and it can then still be paid. `refused`: no member can ever pay it. `unknown`: the
+    /// members in this cluster cannot tell whether it was or will be paid. `conflict`: a different request has already
+    /// used its id. `voiding`: a void, which is a transaction that makes the request unpayable, is not final yet.
+    /// `moved`: only the group's successor can still pay it. Any other value is the request's state in the signers'
+    /// API, for example `held`, `settled` or `paid`.
     #[serde(default)]
     pub state: String,
     /// The event key (the hash of source and id) by which the signers' API and commands identify the request. It is set

@@ -53,9 +53,8 @@ impl<'a> Shell<'a> {
     /// Checks that a payment fails because its id is cancelled, or void already.
     pub async fn stays_cancelled(&self, pay: &str) -> Result<()> {
         let told = self.run(&format!("! ({pay} --timeout 10s) 2>&1")).await?;
-        let is_stopped = ["the request was cancelled", "a void", "it will never be paid"]
-            .iter()
-            .any(|words| told.contains(words));
+        let is_stopped =
+            ["request was cancelled", "it will never be paid"].iter().any(|words| told.contains(words));
         ensure!(is_stopped, "{pay} should fail as cancelled: {told}");
         Ok(())
     }

@@ -44,7 +44,7 @@ async fn play(stage: &Stage) -> Result<String> {
         .run(&format!("{recover} --policy looser.yaml 2>&1 | grep -Eo -- '--await-policy \\w+'"))
         .await?;
     let recover = format!("{recover} {}", advice.trim());
-    shell.kill_at(&recover, "the owners have signed a newer policy").await?;
+    shell.kill_at(&recover, "apply it now").await?;
     let told = fs::read_to_string(shell.folder.join("killed.log"))?;
     ensure!(told.contains("suspended at the time of the backup: gamma"), "{told}");
     shell
