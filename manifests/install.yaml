@@ -97,7 +97,7 @@ spec:
   scope: Namespaced
   versions:
   - additionalPrinterColumns:
-    - description: the largest payment, in KAS
+    - description: the maximum amount of one payment, in KAS
       jsonPath: .spec.amount.max
       name: Max
       type: string
@@ -107,7 +107,7 @@ spec:
     - jsonPath: .status.conditions[?(@.type=="Accepted")].reason
       name: Reason
       type: string
-    - description: whether all local members enforce this version
+    - description: whether all local members enforce the current generation of the policy
       jsonPath: .status.conditions[?(@.type=="Programmed")].status
       name: Programmed
       type: string
@@ -117,7 +117,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: 'The rules for a group''s payments: what it may pay, and who may ask. This version has 94 fields'
+        description: 'The rules for a SignerGroup''s payments: what the group may pay, and who may request payments. This version has 94 fields'
         properties:
           metadata:
             properties:
@@ -126,25 +126,29 @@ spec:
                 type: string
             type: object
           spec:
-            description: 'The rules for a group''s payments: what it may pay, and who may ask.'
+            description: |-
+              The rules for a group's payments: what the group may pay, and who may request payments. Amounts are in KAS, written
+              as quoted strings such as "12.5". An empty policy allows no payments.
             properties:
               above:
-                description: What larger payments need besides their source's proof. A payment must meet each line whose amount it exceeds.
+                description: |-
+                  Approval tiers: what larger payments need in addition to the signatures that their source requires. A payment
+                  must satisfy every tier whose `amount` it exceeds.
                 items:
-                  description: 'What a payment of more than an amount needs: people, time, or both.'
+                  description: 'An approval tier: payments above an amount need approvals, a waiting time, or both.'
                   properties:
                     amount:
-                      description: The line concerns payments of more than this amount, in KAS and in quotes.
+                      description: The tier applies to payments of more than this amount, in KAS and in quotes.
                       pattern: ^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$
                       type: string
                     approvals:
-                      description: How many of `approvers` must say yes. The signatures of the request count too.
+                      description: How many of `approvers` must approve the payment. Their signatures on the request count as approvals.
                       format: int32
                       maximum: 32
                       minimum: 0
                       type: integer
                     approvers:
-                      description: Names from the policy's `approvers`.
+                      description: Who may approve, as names from the policy's `approvers`.
                       items:
                         maxLength: 40
                         type: string
@@ -152,8 +156,8 @@ spec:
                       type: array
                     wait:
                       description: |-
-                        How long a member holds the payment after it has first seen it, for example `12h`. It must be shorter than the
-                        deadline of each source.
+                        How long a member holds the payment after first seeing it, for example `12h`. It must be shorter than the
+                        deadline of every source.
                       pattern: ^[1-9][0-9]{0,4}(h([0-9]{1,5}m)?([0-9]{1,5}s)?|m([0-9]{1,5}s)?|s)$
                       type: string
                   required:
@@ -162,28 +166,32 @@ spec:
                 maxItems: 16
                 type: array
               administrators:
-                description: Names from `approvers`. In a group with owners, each of them alone can cancel any payment, and resume halted members.
+                description: |-
+                  The policy administrators, as names from `approvers`. In a group with owners, each of them alone can cancel any
+                  payment and resume halted members.
                 items:
                   maxLength: 40
                   type: string
                 maxItems: 32
                 type: array
               amount:
-                description: The smallest and the largest payment.
+                description: The minimum and maximum amount of a single payment. A request outside these bounds is denied.
                 properties:
                   max:
-                    description: The largest payment, in KAS.
+                    description: The maximum amount in KAS, inclusive, for example "1500". By default there is no maximum.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
-                    - message: max is KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
+                    - message: max must be an amount of KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
                       rule: self.matches('^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$')
                   min:
-                    description: The smallest payment, in KAS.
+                    description: |-
+                      The minimum amount in KAS, inclusive, for example "0.5". Defaults to 0, but no transaction can pay less than
+                      0.02 KAS.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
-                    - message: min is KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
+                    - message: min must be an amount of KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
                       rule: self.matches('^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$')
                 type: object
                 x-kubernetes-validations:
@@ -192,27 +200,29 @@ spec:
                   reason: FieldValueInvalid
                   rule: '!has(self.min) || !has(self.max) || !isQuantity(self.min) || !isQuantity(self.max) || quantity(self.min).compareTo(quantity(self.max)) <= 0'
               approvers:
-                description: Keys that can approve payment requests. Each source names the approvers that count for it.
+                description: |-
+                  The public keys of the people and applications that can approve payment requests. An approver's signature counts
+                  only where the policy names the approver, for example in a source.
                 items:
-                  description: A named key that can sign payment requests. It counts only for the sources that name it.
+                  description: 'An approver: a named public key that can sign payment requests.'
                   properties:
                     name:
-                      description: Sources and requests name the approver by this name.
+                      description: The name by which requests and the other fields of the policy refer to this approver.
                       maxLength: 40
                       minLength: 1
                       type: string
                       x-kubernetes-validations:
-                      - message: a name has lower-case letters, digits, dashes and dots, and begins and ends with a letter or digit
+                      - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
                         rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                     publicKey:
-                      description: 'The approver''s public key: 64 digits of lower-case hex in both schemes.'
+                      description: The approver's public key, as 64 lower-case hex digits in either scheme. No two approvers may have the same key.
                       maxLength: 64
                       type: string
                       x-kubernetes-validations:
                       - message: publicKey must be 64 digits of lower-case hex
                         rule: self.matches('^[0-9a-f]{64}$')
                     scheme:
-                      description: The signature scheme of the approver's key.
+                      description: 'The signature scheme of the approver''s key: `schnorr` (BIP-340 over secp256k1) or `ed25519`.'
                       enum:
                       - schnorr
                       - ed25519
@@ -231,34 +241,38 @@ spec:
                 - message: publicKey must differ between approvers
                   rule: self.all(a, self.exists_one(o, o.publicKey == a.publicKey))
               batch:
-                description: How payments share a transaction.
+                description: How the group batches several payments into one transaction.
                 properties:
                   most:
-                    description: The most payments in one transaction. By default 64.
+                    description: The maximum number of payments in one transaction. Defaults to 64.
                     format: int32
                     maximum: 64
                     minimum: 1
                     type: integer
                   waitMs:
                     description: |-
-                      How long a payment waits for others that can share its transaction, in milliseconds. By default 0. While the
-                      members approve another transaction, new payments wait in any case.
+                      How long a payment waits for other payments that can share its transaction, in milliseconds. Regardless of this
+                      setting, new payments wait while the members approve another transaction. Defaults to 0.
                     format: int64
                     maximum: 600000
                     minimum: 0
                     type: integer
                 type: object
               consolidate:
-                description: When the group makes one coin out of many. If this is absent, it never does.
+                description: |-
+                  Lets the group consolidate many UTXOs into one or a few while no payment is waiting. If this field is omitted,
+                  the group consolidates UTXOs only when a payment needs it.
                 properties:
                   coins:
-                    description: The group consolidates only if it can spend at least this many coins.
+                    description: The minimum number of spendable UTXOs at which the group consolidates.
                     format: int64
                     maximum: 1000000
                     minimum: 8
                     type: integer
                   maxSompiPerGram:
-                    description: The group consolidates only if the Kaspa node asks for at most this fee rate.
+                    description: |-
+                      The group consolidates only while the Kaspa node asks for at most this fee rate, in sompi per gram of
+                      transaction mass.
                     format: int64
                     maximum: 1000000
                     minimum: 1
@@ -268,10 +282,10 @@ spec:
                 - maxSompiPerGram
                 type: object
               destinations:
-                description: The addresses that the group may pay.
+                description: The addresses that the group may pay. If this field is omitted, the group pays nobody.
                 properties:
                   allow:
-                    description: Addresses that the group may pay. Without them and without `anyone`, the group pays nobody.
+                    description: The addresses that the group may pay. If this list is empty and `anyone` is not true, the group pays nobody.
                     items:
                       maxLength: 90
                       type: string
@@ -282,10 +296,12 @@ spec:
                     - messageExpression: '''not a Kaspa address; wrong: %s''.format([self.filter(e, !e.matches(''^(kaspa|kaspatest|kaspadev|kaspasim):[a-z0-9]{60,70}$''))])'
                       rule: self.all(e, e.matches('^(kaspa|kaspatest|kaspadev|kaspasim):[a-z0-9]{60,70}$'))
                   anyone:
-                    description: With true, the group may pay every address. Set this instead of `allow`, and limit the loss with `volumes`.
+                    description: |-
+                      If true, the group may pay any address that is not in `deny`. Cannot be combined with `allow`. Add a spending
+                      limit (`volumes`) to bound what a stolen approver key can pay. Defaults to false.
                     type: boolean
                   deny:
-                    description: Addresses that the group never pays, whatever `allow` and `anyone` say.
+                    description: The addresses that the group never pays. This list takes precedence over `allow` and `anyone`.
                     items:
                       maxLength: 90
                       type: string
@@ -299,44 +315,46 @@ spec:
                     additionalProperties:
                       type: string
                     description: |-
-                      Names for addresses that may be paid, as `name: address`. Approvers see the name beside the address, and
-                      `igra pay` takes it.
+                      An address book for addresses that may be paid, as `name: address`. Approvers see the name next to the address,
+                      and `igra pay` accepts the name in place of the address.
                     maxProperties: 256
                     type: object
                 type: object
                 x-kubernetes-validations:
                 - fieldPath: .anyone
-                  message: 'with anyone: true the list allow would limit nothing: set only one of them'
+                  message: 'anyone: true allows every address, so allow would have no effect: set only one of them'
                   reason: FieldValueInvalid
                   rule: '!has(self.anyone) || !self.anyone || !has(self.allow) || size(self.allow) == 0'
               fee:
-                description: Limits on the fees of transactions.
+                description: Limits on the fee of each transaction, and when the group raises a fee.
                 properties:
                   max:
-                    description: The highest fee of one transaction, in KAS. By default 1 KAS.
+                    description: The maximum fee of one transaction, in KAS. Defaults to "1".
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
-                    - message: max is KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
+                    - message: max must be an amount of KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
                       rule: self.matches('^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$')
                   maxSompiPerGram:
-                    description: 'The highest fee rate: sompi for each gram of a transaction''s mass. By default 1000.'
+                    description: |-
+                      The maximum fee rate, in sompi per gram of transaction mass. One KAS is 100000000 sompi. Kaspa nodes relay no
+                      transaction that pays less than 100 sompi per gram. Defaults to 1000.
                     format: int64
                     maximum: 1000000
                     minimum: 1
                     type: integer
                   replaceAfter:
                     description: |-
-                      How long a submitted transaction may pay less than the fee rate that the Kaspa node asks for. After that, the
-                      group raises the fee. By default `60s`.
+                      How long a submitted transaction may stay below the fee rate that the Kaspa node currently asks for, before the
+                      group replaces it with one that pays a higher fee. Defaults to `60s`.
                     maxLength: 24
                     type: string
                     x-kubernetes-validations:
-                    - message: replaceAfter is a duration, for example 30s, 90m, 24h or 1h30m
+                    - message: replaceAfter must be a duration, for example 30s, 90m, 24h or 1h30m
                       rule: self.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$') && self != '' && duration(self) >= duration('1s')
                 type: object
               guardians:
-                description: Names from `approvers`. Each of them alone can refuse a payment, or freeze the group.
+                description: The guardians, as names from `approvers`. Each guardian alone can veto a payment or freeze the group.
                 items:
                   maxLength: 40
                   type: string
@@ -344,29 +362,32 @@ spec:
                 type: array
               internalFees:
                 description: |-
-                  A limit on the fees of consolidations, of merges of coins that a payment needs, and of sweeps that spend coins
-                  of an earlier sweep. By default 10 KAS in 24 hours.
+                  A limit on the total fees of transactions that pay no recipient: consolidations (including those that a payment
+                  needs), and sweeps that spend the outputs of an earlier sweep. A sweep moves the group's UTXOs to its own
+                  address during a recovery. Defaults to 10 KAS in 24 hours.
                 properties:
                   max:
-                    description: The most that these transactions may cost within the window, in KAS.
+                    description: The maximum total of these fees within the window, in KAS.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
-                    - message: max is KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
+                    - message: max must be an amount of KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
                       rule: self.matches('^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$')
                   window:
                     description: The length of the rolling window, for example `24h`.
                     maxLength: 24
                     type: string
                     x-kubernetes-validations:
-                    - message: window is a duration, for example 30s, 90m, 24h or 1h30m
+                    - message: window must be a duration, for example 30s, 90m, 24h or 1h30m
                       rule: self.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$') && self != '' && duration(self) >= duration('1s')
                 required:
                 - max
                 - window
                 type: object
               lifted:
-                description: The hashes of the guardians' stops that have ended. A stop is in force again if its hash is taken off this list.
+                description: |-
+                  The hashes of the vetoes and freezes that are lifted. A veto or freeze is in force again if its hash is removed
+                  from this list.
                 items:
                   pattern: ^[0-9a-f]{64}$
                   type: string
@@ -374,28 +395,32 @@ spec:
                 type: array
               signed:
                 description: |-
-                  The same rules with the signatures of the group's owners, as `igra policy sign` writes them. A member whose key
-                  is pinned to owners follows only this.
+                  A copy of these rules with the signatures of the group's owners, written by `igra policy sign`. A member whose
+                  key is pinned to owners enforces only this copy. The policy is invalid if the other fields differ from it.
                 maxLength: 400000
                 type: string
               sources:
-                description: The sources that may ask for payments.
+                description: |-
+                  The sources of payment requests: clients of the API, or bridges. A request from a source that is not listed here
+                  is denied.
                 items:
-                  description: A source that may ask for payments. Set exactly one of `api`, `hyperlane` and `layerzero`.
+                  description: A source of payment requests. Set exactly one of `api`, `hyperlane` and `layerzero`.
                   properties:
                     api:
-                      description: Set this for a source of requests that clients send to the API. It says which approvers must sign them.
+                      description: |-
+                        Makes this a source of signed requests, which clients send to the API or create as PaymentRequests, and defines
+                        which approvers must sign them.
                       properties:
                         approvals:
                           default: 0
-                          description: How many of them must sign.
+                          description: The number of these approvers that must sign each request. At least 1, unless `trustIngress` is true.
                           format: int32
                           maximum: 32
                           minimum: 0
                           type: integer
                         approvers:
                           default: []
-                          description: 'The approvers that may sign a request: names from the policy''s `approvers`.'
+                          description: The approvers that may sign this source's requests, as names from the policy's `approvers`.
                           items:
                             maxLength: 40
                             type: string
@@ -405,13 +430,14 @@ spec:
                         trustIngress:
                           default: false
                           description: |-
-                            For development only: a valid token of one member's API is enough, and no approver signs. Not allowed together
-                            with `approvals`, on mainnet, or with an API that is open to everyone.
+                            For development only. If true, a request needs no approver's signature: a valid token for any one member's API
+                            is enough. Not allowed on mainnet, together with `approvals` or `withoutToken`, or for a group with `api.auth:
+                            none`.
                           type: boolean
                         withoutToken:
                           description: |-
-                            With true, a request with its approvals needs no token of the API. PaymentRequests need this, because the operator
-                            has no token.
+                            If true, a request that has the required approvers' signatures needs no API token. PaymentRequests need this
+                            setting, because the operator has no token. Defaults to false.
                           type: boolean
                       type: object
                       x-kubernetes-validations:
@@ -428,58 +454,66 @@ spec:
                         reason: FieldValueInvalid
                         rule: '!self.trustIngress || self.approvals == 0'
                       - fieldPath: .withoutToken
-                        message: 'withoutToken needs approvers: together with trustIngress, everyone could pay'
+                        message: 'withoutToken cannot be combined with trustIngress: with neither a token nor an approver''s signature required, everyone could pay'
                         reason: FieldValueInvalid
                         rule: '!self.trustIngress || !has(self.withoutToken) || !self.withoutToken'
                     deadline:
                       description: |-
-                        How long after first seeing an event a member may still approve it for the first time. If a request has its own
-                        deadline, the earlier of the two counts. At most `720h`, which is the default for a bridge. For `api` the
-                        default is `24h`.
+                        How long after first seeing a request a member may still approve it for the first time, for example `90m`. If
+                        the request has its own deadline, the earlier one applies. At most `720h` (30 days). Defaults to `24h` for an
+                        `api` source, and to `720h` for a bridge.
                       maxLength: 24
                       type: string
                       x-kubernetes-validations:
-                      - message: deadline is a duration, for example 30s, 90m, 24h or 1h30m
+                      - message: deadline must be a duration, for example 30s, 90m, 24h or 1h30m
                         rule: self.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$') && self != '' && duration(self) >= duration('1s')
-                      - message: deadline is at most 720h, which is 30 days
+                      - message: deadline must be at most 720h (30 days)
                         rule: '!self.matches(''^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$'') || self == '''' || duration(self) <= duration(''720h'')'
                     hyperlane:
-                      description: Set this for a source of Hyperlane messages from one contract. Write all hex in quotes.
+                      description: Makes this a bridge source that pays Hyperlane messages from one contract. Quote all hex values in YAML.
                       properties:
                         decimals:
-                          description: 'With the decoder `warp`: how many decimals the amounts in the messages have.'
+                          description: |-
+                            The number of decimals of the amounts in the messages. Required with the decoder `warp`, and not allowed with
+                            the others.
                           format: int32
                           maximum: 24
                           minimum: 0
                           type: integer
                         decoder:
-                          description: The format of the messages' bodies.
+                          description: |-
+                            The format of the message bodies. `warp` is a transfer on a warp route to a Schnorr key. `igra-v1` is an amount
+                            in sompi and a Kaspa address as text. `igra-exit` is an exit: a withdrawal from the Igra L2.
                           enum:
                           - warp
                           - igra-v1
                           - igra-exit
                           type: string
                         destination:
-                          description: The domain under which that contract knows Kaspa.
+                          description: The Hyperlane domain id that the sending contract uses for Kaspa.
                           format: int64
                           maximum: 4294967295
                           minimum: 0
                           type: integer
                         exit:
-                          description: 'With the decoder `igra-exit`: the form of the transactions.'
+                          description: |-
+                            Settings for the transactions that pay exits (withdrawals from the Igra L2). Required with the decoder
+                            `igra-exit`, and not allowed with the others.
                           properties:
                             idPrefix:
-                              description: 'The first four hex digits of each transaction id: "97b1" on mainnet, "97b4" on testnet.'
+                              description: 'The four hex digits with which the id of each exit transaction must start: "97b1" on mainnet, "97b4" on testnet.'
                               pattern: ^(0x)?[0-9a-fA-F]{4}$
                               type: string
                             lane:
                               description: |-
-                                The first eight hex digits of the subnetwork that the L2 reads: "97b10000" on mainnet. Transactions then have
-                                version 1. Without it they have version 0, on the native subnetwork.
+                                The first eight hex digits of the id of the subnetwork on which the L2 reads exits: "97b10000" on mainnet. If it
+                                is set, exit transactions have version 1. Otherwise they have version 0 and use the native subnetwork.
                               pattern: ^(0x)?[0-9a-fA-F]{8}$
                               type: string
                             waitMs:
-                              description: Replaces `batch.waitMs` for these exits. Other payments do not wait with them.
+                              description: |-
+                                How long an exit waits for other exits that can share its transaction, in milliseconds. Other payments are not
+                                delayed. Defaults to `batch.waitMs`.
                               format: int64
                               maximum: 600000
                               minimum: 0
@@ -489,51 +523,56 @@ spec:
                           type: object
                         firstNonce:
                           description: |-
-                            The nonce of the first message that this group pays. Old proofs stay valid, so it must be above every message that
-                            somebody else has paid. 0 for a new bridge.
+                            The nonce of the first message that this group pays. Messages with a lower nonce are rejected. The proofs of old
+                            messages stay valid, so this must be higher than the nonce of every message that anyone else has already paid.
+                            Use 0 for a new bridge. Cannot be lowered.
                           format: int64
                           maximum: 4294967295
                           minimum: 0
                           type: integer
                           x-kubernetes-validations:
-                          - message: a lower firstNonce may pay old messages again. If the higher one was a mistake, remove the source, and then add it again
+                          - message: firstNonce cannot be lowered, because the group may pay old messages again. If the higher value was a mistake, remove the source and then add it again
                             reason: FieldValueForbidden
                             rule: self >= oldSelf
                         origin:
-                          description: The domain of the other chain.
+                          description: The Hyperlane domain id of the origin chain, from which the messages are sent.
                           format: int64
                           maximum: 4294967295
                           minimum: 0
                           type: integer
                         recipient:
-                          description: The recipient under which that contract knows this group. Not with the decoder `igra-v1`.
+                          description: |-
+                            The value of each message's recipient field, by which the sending contract addresses this group, as 40 or 64 hex
+                            digits. Required with the decoders `warp` and `igra-exit`, and not allowed with `igra-v1`.
                           maxLength: 66
                           type: string
                           x-kubernetes-validations:
-                          - message: 40 or 64 digits of hex are needed
+                          - message: must be 40 or 64 digits of hex, with or without 0x
                             rule: self.matches('^(0x)?([0-9a-fA-F]{24})?[0-9a-fA-F]{40}$')
                         sender:
-                          description: The contract there that may ask for payments.
+                          description: The address of the contract on the origin chain whose messages may request payments, as 40 or 64 hex digits.
                           maxLength: 66
                           type: string
                           x-kubernetes-validations:
-                          - message: 40 or 64 digits of hex are needed
+                          - message: must be 40 or 64 digits of hex, with or without 0x
                             rule: self.matches('^(0x)?([0-9a-fA-F]{24})?[0-9a-fA-F]{40}$')
                         threshold:
-                          description: How many validators must sign a message. So many of them can make the group pay.
+                          description: |-
+                            The number of validators that must sign a message. Anyone who controls this many validators can make the group
+                            pay.
                           format: int32
                           maximum: 50
                           minimum: 1
                           type: integer
                         treeHook:
-                          description: The merkle tree hook there.
+                          description: The address of Hyperlane's merkle tree hook on the origin chain, as 40 or 64 hex digits.
                           maxLength: 66
                           type: string
                           x-kubernetes-validations:
-                          - message: 40 or 64 digits of hex are needed
+                          - message: must be 40 or 64 digits of hex, with or without 0x
                             rule: self.matches('^(0x)?([0-9a-fA-F]{24})?[0-9a-fA-F]{40}$')
                         validators:
-                          description: The validators, by their EVM addresses.
+                          description: The EVM addresses of the Hyperlane validators whose signatures the group accepts.
                           items:
                             maxLength: 42
                             pattern: ^(0x)?[0-9a-fA-F]{40}$
@@ -570,11 +609,11 @@ spec:
                         rule: has(self.exit) == (self.decoder in ["igra-exit"])
                     layerzero:
                       description: |-
-                        Set this for a source of LayerZero v2 packets from one token contract. LayerZero has no endpoint for Kaspa yet.
-                        Write all hex in quotes.
+                        Makes this a bridge source that pays LayerZero v2 packets from one token contract. LayerZero has no endpoint for
+                        Kaspa yet. Quote all hex values in YAML.
                       properties:
                         confirmations:
-                          description: The fewest confirmations on the other chain that an attestation may state.
+                          description: The minimum number of block confirmations on the origin chain that a verifier's attestation must state.
                           format: int64
                           minimum: 0
                           type: integer
@@ -585,67 +624,73 @@ spec:
                           minimum: 0
                           type: integer
                         destination:
-                          description: The endpoint id under which that contract knows Kaspa.
+                          description: The LayerZero endpoint id that the token contract uses for Kaspa.
                           format: int64
                           maximum: 4294967295
                           minimum: 0
                           type: integer
                         firstNonce:
-                          description: The nonce of the first packet that this group pays. It must be above every packet that somebody else has paid.
+                          description: |-
+                            The nonce of the first packet that this group pays. Packets with a lower nonce are rejected. It must be higher
+                            than the nonce of every packet that anyone else has already paid. Cannot be lowered.
                           format: int64
                           minimum: 0
                           type: integer
                           x-kubernetes-validations:
-                          - message: a lower firstNonce may pay old messages again. If the higher one was a mistake, remove the source, and then add it again
+                          - message: firstNonce cannot be lowered, because the group may pay old messages again. If the higher value was a mistake, remove the source and then add it again
                             reason: FieldValueForbidden
                             rule: self >= oldSelf
                         optionalThreshold:
                           default: 0
-                          description: How many optional verifiers must attest it too.
+                          description: The number of optional verifiers that must also attest each packet. At least 1 if any verifier is optional.
                           format: int32
                           maximum: 255
                           minimum: 0
                           type: integer
                         origin:
-                          description: The endpoint id of the other chain.
+                          description: The LayerZero endpoint id of the origin chain, from which the packets are sent.
                           format: int64
                           maximum: 4294967295
                           minimum: 0
                           type: integer
                         receiver:
-                          description: The peer under which that contract knows this group.
+                          description: |-
+                            The value of each packet's receiver field, which the token contract has as its peer for this group, as 40 or 64
+                            hex digits.
                           maxLength: 66
                           type: string
                           x-kubernetes-validations:
-                          - message: 40 or 64 digits of hex are needed
+                          - message: must be 40 or 64 digits of hex, with or without 0x
                             rule: self.matches('^(0x)?([0-9a-fA-F]{24})?[0-9a-fA-F]{40}$')
                         sender:
-                          description: The token contract there.
+                          description: |-
+                            The address of the token contract on the origin chain whose packets may request payments, as 40 or 64 hex
+                            digits.
                           maxLength: 66
                           type: string
                           x-kubernetes-validations:
-                          - message: 40 or 64 digits of hex are needed
+                          - message: must be 40 or 64 digits of hex, with or without 0x
                             rule: self.matches('^(0x)?([0-9a-fA-F]{24})?[0-9a-fA-F]{40}$')
                         target:
-                          description: The address of the receive library, which is part of what they sign.
+                          description: The EVM address of the receive library. It is part of the data that the verifiers sign.
                           pattern: ^(0x)?[0-9a-fA-F]{40}$
                           type: string
                         verifiers:
-                          description: The verifiers (DVNs). Each one that is not optional must attest a packet.
+                          description: The verifiers (DVNs). Every verifier that is not `optional` must attest each packet.
                           items:
-                            description: A LayerZero verifier (DVN). It attests a packet when enough of its keys sign.
+                            description: A LayerZero verifier (DVN). It attests a packet when `threshold` of its keys have signed the packet.
                             properties:
                               name:
-                                description: The name that its attestations give.
+                                description: The name by which attestations refer to this verifier.
                                 maxLength: 40
                                 minLength: 1
                                 type: string
                               optional:
                                 default: false
-                                description: With true, it counts towards `optionalThreshold`.
+                                description: If true, the verifier counts towards `optionalThreshold`. If false, it must attest every packet.
                                 type: boolean
                               signers:
-                                description: Its keys, by their EVM addresses. A key may belong to one verifier only.
+                                description: The EVM addresses of the verifier's keys. A key may belong to only one verifier.
                                 items:
                                   maxLength: 42
                                   pattern: ^(0x)?[0-9a-fA-F]{40}$
@@ -654,7 +699,7 @@ spec:
                                 minItems: 1
                                 type: array
                               threshold:
-                                description: How many of its keys must sign.
+                                description: The number of the verifier's keys that must sign a packet.
                                 format: int32
                                 maximum: 50
                                 minimum: 1
@@ -676,7 +721,7 @@ spec:
                           - name
                           x-kubernetes-list-type: map
                         vid:
-                          description: The verifiers' id of the destination, which is part of what they sign.
+                          description: The id that the verifiers use for the destination. It is part of the data that they sign.
                           format: int64
                           maximum: 4294967295
                           minimum: 0
@@ -695,19 +740,19 @@ spec:
                       type: object
                     maxWaiting:
                       description: |-
-                        How many events of this source may wait at the same time, by default 10000. Further requests are told to come
-                        later.
+                        The maximum number of this source's requests that may be waiting for payment at the same time. Further requests
+                        get the error `too_many_waiting` and can be retried later. Defaults to 10000.
                       format: int64
                       maximum: 1000000
                       minimum: 1
                       type: integer
                     name:
-                      description: Each request names its source by this name.
+                      description: The name by which requests refer to this source.
                       maxLength: 40
                       minLength: 1
                       type: string
                       x-kubernetes-validations:
-                      - message: a name has lower-case letters, digits, dashes and dots, and begins and ends with a letter or digit
+                      - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
                         rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                   required:
                   - name
@@ -722,41 +767,43 @@ spec:
                 x-kubernetes-list-type: map
               successor:
                 description: |-
-                  The address of the group that takes over this group's coins. A member moves coins there only after its
-                  administrator has confirmed the address.
+                  The address of the group that replaces this group and takes over its funds. A member moves funds there only
+                  after the member's administrator has confirmed the address.
                 maxLength: 90
                 type: string
               volumes:
-                description: Limits on how much may be paid within a time window. A payment needs room in all of them.
+                description: |-
+                  Spending limits: how much the group may pay within a time window. A payment is held until it fits into the
+                  remaining amount of every limit. A payment that is larger than a whole limit is denied.
                 items:
-                  description: A limit on how much may be paid within a time window. A payment is held until the window has room for it.
+                  description: 'A spending limit: how much the group may pay within a time window.'
                   properties:
                     limit:
-                      description: The most that may be paid within the window, in KAS.
+                      description: The maximum total of the payments within the window, in KAS, for example "10000".
                       maxLength: 20
                       type: string
                       x-kubernetes-validations:
-                      - message: limit is KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
+                      - message: limit must be an amount of KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
                         rule: self.matches('^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$')
                     name:
-                      description: A name for metrics and alerts.
+                      description: The name of the spending limit, which appears in metrics and alerts.
                       maxLength: 40
                       minLength: 1
                       type: string
                       x-kubernetes-validations:
-                      - message: a name has lower-case letters, digits, dashes and dots, and begins and ends with a letter or digit
+                      - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
                         rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                     scope:
                       description: |-
-                        Which payments are added up: all payments of the group, or those of each source or to each destination by
-                        itself.
+                        Which payments count together. `group` applies the limit to all payments of the group, `source` to each source
+                        separately, and `destination` to each recipient address separately.
                       enum:
                       - group
                       - source
                       - destination
                       type: string
                     window:
-                      description: 'The time within which payments are added up. Set either `seconds` or `utcDay: true`.'
+                      description: 'The time window over which payments are added up. Set either `seconds` or `utcDay: true`.'
                       properties:
                         seconds:
                           description: The length of a rolling window, in seconds.
@@ -765,11 +812,11 @@ spec:
                           minimum: 60
                           type: integer
                         utcDay:
-                          description: With true, the window is a day from midnight to midnight, UTC.
+                          description: If true, the window is the calendar day, from midnight to midnight UTC.
                           type: boolean
                       type: object
                       x-kubernetes-validations:
-                      - message: 'exactly one of seconds and utcDay: true is needed'
+                      - message: 'set exactly one of seconds and utcDay: true'
                         rule: has(self.seconds) != (has(self.utcDay) && self.utcDay)
                   required:
                   - limit
@@ -785,14 +832,16 @@ spec:
             type: object
             x-kubernetes-validations:
             - fieldPath: .sources
-              message: a source names an approver that is not among the approvers
+              message: a source names an approver that is not listed in spec.approvers
               reason: FieldValueInvalid
               rule: '!has(self.sources) || self.sources.all(s, !has(s.api) || s.api.approvers.all(a, has(self.approvers) && self.approvers.exists(p, p.name == a)))'
           status:
-            description: Whether signers can enforce the policy.
+            description: Whether the policy is valid, and whether the members enforce it.
             properties:
               conditions:
-                description: The policy's conditions, for example `Accepted` and `Programmed`.
+                description: |-
+                  The policy's conditions. `Accepted` is True when the rules are valid. `Programmed` is True when the running
+                  local members of every group that uses the policy enforce its current generation.
                 items:
                   properties:
                     lastTransitionTime:
@@ -821,7 +870,7 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               observedGeneration:
-                description: The generation of the specification that this status describes.
+                description: The `metadata.generation` that this status describes.
                 format: int64
                 type: integer
             type: object
@@ -877,7 +926,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: One payment of a SignerGroup. Deleting it does not cancel the payment. This version has 29 fields
+        description: A signed request for one payment by a SignerGroup. Deleting the resource does not cancel the payment. This version has 29 fields
         properties:
           metadata:
             properties:
@@ -885,27 +934,29 @@ spec:
                 type: string
             type: object
           spec:
-            description: A payment with the signatures of its approvers. `igra pay --manifest` makes one. Only `approvals` can be changed.
+            description: |-
+              A payment request with the signatures of its approvers. Create one with `igra pay --manifest`. Only `approvals` can
+              be changed afterwards.
             properties:
               amount:
-                description: KAS in quotes.
+                description: The amount in KAS, as a quoted string with at most 8 decimals, for example "12.5".
                 maxLength: 20
                 type: string
                 x-kubernetes-validations:
-                - message: amount is KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
+                - message: amount must be an amount of KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
                   rule: self.matches('^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$')
               approvals:
-                description: The signatures. `igra approve` adds one.
+                description: The approvers' signatures of this request. `igra approve` adds one.
                 items:
                   description: One approver's signature of the request.
                   properties:
                     approver:
-                      description: The approver's name in the policy.
+                      description: The approver's name, from `approvers` in the group's policy.
                       maxLength: 40
                       minLength: 1
                       type: string
                     signature:
-                      description: 128 digits of hex.
+                      description: The approver's signature, as 128 lower-case hex digits.
                       pattern: ^[0-9a-f]{128}$
                       type: string
                   required:
@@ -918,39 +969,45 @@ spec:
                 - approver
                 x-kubernetes-list-type: map
               deadline:
-                description: No member approves the payment after this time. It is required, so that an old file in Git is harmless.
+                description: |-
+                  The time after which no member approves the payment for the first time. A payment that members have approved by
+                  then can still be made. The deadline is required so that an old manifest in Git cannot cause a payment.
                 format: date-time
                 type: string
               groupRef:
-                description: The SignerGroup that pays. It is in the same namespace.
+                description: The SignerGroup, in the same namespace, that makes the payment.
                 properties:
                   name:
-                    description: The name of the object.
+                    description: The name of the object, which must be in the same namespace.
                     maxLength: 253
                     minLength: 1
                     type: string
                     x-kubernetes-validations:
-                    - message: a name has lower-case letters, digits, dashes and dots, and begins and ends with a letter or digit
+                    - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
                       rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                 required:
                 - name
                 type: object
               id:
-                description: The group pays each id of a source once, on whatever way it comes.
+                description: |-
+                  Your identifier for the payment, for example an invoice number. The group pays each id of a source at most once,
+                  whether the request arrives as a PaymentRequest or through the API.
                 maxLength: 128
                 minLength: 1
                 type: string
               memo:
                 default: ''
-                description: A note for people.
+                description: A free-text note about the payment.
                 maxLength: 1024
                 type: string
               recipient:
-                description: The address to pay.
+                description: The Kaspa address to pay.
                 maxLength: 90
                 type: string
               source:
-                description: 'A source of the group''s policy. It needs `api.withoutToken: true`.'
+                description: |-
+                  The name of the source in the group's policy to which the request is submitted. The source must have
+                  `api.withoutToken: true`.
                 maxLength: 40
                 minLength: 1
                 type: string
@@ -964,14 +1021,16 @@ spec:
             - source
             type: object
             x-kubernetes-validations:
-            - message: only approvals can change, because the group may have taken this request already
+            - message: only approvals can change, because the group may already have accepted this request
               reason: FieldValueForbidden
               rule: self.groupRef == oldSelf.groupRef && self.source == oldSelf.source && self.id == oldSelf.id && self.recipient == oldSelf.recipient && self.amount == oldSelf.amount && self.deadline == oldSelf.deadline && self.memo == oldSelf.memo
           status:
-            description: The payment as the local members see it.
+            description: The state of the payment, as reported by the members in this cluster.
             properties:
               conditions:
-                description: The condition `Paid`. Its message says what the payment waits for.
+                description: |-
+                  The request's conditions. `Paid` becomes True when the payment is settled. Until then, its message says what the
+                  payment is waiting for.
                 items:
                   properties:
                     lastTransitionTime:
@@ -1000,20 +1059,22 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               event:
-                description: The key of the event, once the group has one with this id.
+                description: |-
+                  The event key (the hash of source and id) by which the signers' API and commands identify the request. It is set
+                  once the group has a request with this id.
                 type: string
               observedGeneration:
-                description: The generation of the request that the members were asked about.
+                description: The `metadata.generation` that this status describes.
                 format: int64
                 type: integer
               refusal:
-                description: Why the members refuse it, or the rule that holds it.
+                description: Why the members deny or refuse the request, or the policy rule that holds it.
                 properties:
                   code:
-                    description: The code of the signers' API, for example `amount_above_max`.
+                    description: The error code from the signers' API, for example `amount_above_max`.
                     type: string
                   message:
-                    description: The same in words, with the rule.
+                    description: A human-readable explanation, which names the rule that applies.
                     type: string
                 required:
                 - code
@@ -1022,12 +1083,16 @@ spec:
               state:
                 default: ''
                 description: |-
-                  `pending` until a member has answered, `denied` if none took it, `refused` once none can ever pay it, `unknown` if
-                  the members here cannot say whether it was or will be paid, `conflict` if its id came before with another
-                  request, `voiding` while a void is not final, `moved` if only the successor can still pay it, and otherwise its state in the signers' API.
+                  The state of the request. `pending`: no member has accepted or denied it yet. `denied`: the members denied it
+                  when it was submitted. After a policy change, the operator resubmits it only if its `approvals` change or the
+                  resource is recreated, and it can then still be paid. `refused`: no member can ever pay it. `unknown`: the
+                  members in this cluster cannot tell whether it was or will be paid. `conflict`: a different request has already
+                  used its id. `voiding`: a void, which is a transaction that makes the request unpayable, is not final yet.
+                  `moved`: only the group's successor can still pay it. Any other value is the request's state in the signers'
+                  API, for example `held`, `settled` or `paid`.
                 type: string
               transaction:
-                description: The id of its transaction. It can change until the state is `settled`.
+                description: The id of the request's Kaspa transaction. It can change until the state is `settled`.
                 type: string
             type: object
         required:
@@ -1063,11 +1128,11 @@ spec:
     - jsonPath: .spec.network
       name: Network
       type: string
-    - description: signatures that a payment needs, of all members
+    - description: the signatures that a transaction needs, out of all members
       jsonPath: .status.threshold
       name: Threshold
       type: string
-    - description: ready members, of all members that this cluster runs
+    - description: the ready members, out of all members in this cluster
       jsonPath: .status.readyMembers
       name: Members
       type: string
@@ -1107,39 +1172,45 @@ spec:
                 type: string
             type: object
           spec:
-            description: An m-of-n Kaspa multisig wallet and its signers.
+            description: The desired state of an m-of-n Kaspa multisig wallet and of the signers that run its members.
             properties:
               api:
-                description: 'The HTTP API of the members, and the Service in front of them. Set either `tokensSecretRef` or `auth: none`.'
+                description: |-
+                  The HTTP API of the members, and the Service `GROUP-api` in front of them. Set either `tokensSecretRef` or
+                  `auth: none`.
                 properties:
                   auth:
-                    description: With `none`, everyone who can reach the port may call the API. Set either this or `tokensSecretRef`.
+                    description: |-
+                      Set to `none` to turn off token authentication, so that anyone who can reach the port may call the API. Set either
+                      this field or `tokensSecretRef`.
                     enum:
                     - none
                     type: string
                   port:
                     default: 8080
-                    description: The port of the API, at the Service and at the pods.
+                    description: |-
+                      The TCP port of the API, on both the Service and the pods. It cannot be 9090, which serves health checks and
+                      metrics.
                     format: int32
                     maximum: 65535
                     minimum: 1024
                     type: integer
                     x-kubernetes-validations:
-                    - message: 9090 is the port of health and metrics
+                    - message: port 9090 is reserved for health checks and metrics
                       rule: self != 9090
                   rateLimit:
                     description: |-
-                      How many requests each member answers from one client address. Halts, other admin commands, payment requests and
-                      reads count separately. By default 10 a second, and 20 at once.
+                      The rate limit that each member applies to each client address. Halts, other admin commands, payment requests
+                      and reads are counted separately. Defaults to 10 requests per second with a burst of 20.
                     properties:
                       burst:
-                        description: Requests at once.
+                        description: The number of requests that a client may send in one burst.
                         format: int64
                         maximum: 1000000
                         minimum: 1
                         type: integer
                       perSecond:
-                        description: Requests a second in the long run.
+                        description: The sustained rate, in requests per second.
                         format: int64
                         maximum: 1000000
                         minimum: 1
@@ -1149,37 +1220,41 @@ spec:
                     - perSecond
                     type: object
                   tlsSecretRef:
-                    description: A Secret of the type `kubernetes.io/tls`. With it, clients must use TLS. A renewed certificate needs no restart.
+                    description: |-
+                      A Secret of type `kubernetes.io/tls` with the API's certificate and private key. If it is set, clients must use
+                      TLS. Members load a renewed certificate without a restart.
                     properties:
                       name:
-                        description: The name of the object.
+                        description: The name of the object, which must be in the same namespace.
                         maxLength: 253
                         minLength: 1
                         type: string
                         x-kubernetes-validations:
-                        - message: a name has lower-case letters, digits, dashes and dots, and begins and ends with a letter or digit
+                        - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
                           rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                     required:
                     - name
                     type: object
                   tokensSecretRef:
-                    description: The Secret with the key `tokens.yaml`, which says who may call the API and for what.
+                    description: |-
+                      The Secret whose key `tokens.yaml` defines the API tokens and their permissions. All pods of the group mount this
+                      Secret, so it cannot be one that holds a member's keys.
                     properties:
                       name:
-                        description: The name of the object.
+                        description: The name of the object, which must be in the same namespace.
                         maxLength: 253
                         minLength: 1
                         type: string
                         x-kubernetes-validations:
-                        - message: a name has lower-case letters, digits, dashes and dots, and begins and ends with a letter or digit
+                        - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
                           rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                     required:
                     - name
                     type: object
                   trustedProxies:
                     description: |-
-                      Networks of the proxies in front of the API, for example `10.0.0.0/8`. For requests from these networks, the
-                      client's address is the one in `X-Forwarded-For`.
+                      The CIDR ranges of the proxies in front of the API, for example `10.0.0.0/8`. For a request from one of these
+                      ranges, the member takes the client's address from the `X-Forwarded-For` header.
                     items:
                       maxLength: 43
                       type: string
@@ -1187,7 +1262,7 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                     x-kubernetes-validations:
-                    - messageExpression: '''a network is written as 10.0.0.0/8 or fd00::/8; wrong: %s''.format([self.filter(e, !isCIDR(e) || string(cidr(e)) != e)])'
+                    - messageExpression: '''a network must be a canonical CIDR such as 10.0.0.0/8 or fd00::/8; wrong: %s''.format([self.filter(e, !isCIDR(e) || string(cidr(e)) != e)])'
                       rule: '!self.exists(e, !isCIDR(e) || string(cidr(e)) != e)'
                 type: object
                 x-kubernetes-validations:
@@ -1195,47 +1270,51 @@ spec:
                   rule: has(self.tokensSecretRef) != has(self.auth)
               audit:
                 description: |-
-                  Copies of each local member's audit log, on standard output or in files on its volume. After a change the
-                  operator restarts the members one after another.
+                  Where each local member writes copies of its audit log: to standard output, to files on its PVC, or both. A
+                  change restarts the members one at a time.
                 properties:
                   files:
                     description: |-
-                      While true, each member writes its audit log to daily files in `/var/lib/igra/audit` too. They are on its volume,
-                      and stay there until you move them away.
+                      If true, each member also writes its audit log to daily files in `/var/lib/igra/audit`, on its PVC. The files
+                      stay there until you remove them. Defaults to false.
                     type: boolean
                   stdout:
                     default: false
                     description: |-
-                      While true, each member writes every entry of its audit log to standard output too, where the cluster's log
-                      collector takes it. The entries say who was paid, how much, and who approved it.
+                      If true, each member also writes every audit log entry to standard output, for the cluster's log collector. The
+                      entries show who was paid, how much, and who approved the payment.
                     type: boolean
                 type: object
               depths:
                 description: |-
-                  How deep in the chain a transaction must be before it counts. Cannot be changed, because members with different
-                  depths could pay an event twice. By default `coin` is 100, `deposit` and `settled` are 1000, and `final` is
-                  36000. The chain grows by about ten a second.
+                  How deep in the chain a transaction must be before the group relies on it. Depths are measured in DAA score,
+                  which grows by about 10 per second. By default `coin` is 100, `deposit` and `settled` are 1000, and `final` is
+                  36000. Cannot be changed, because members with different depths could pay a request twice.
                 properties:
                   coin:
-                    description: The depth at which the group may spend its own change.
+                    description: The depth at which the group may spend its own change outputs. At most `settled`.
                     format: int64
                     maximum: 1000000000
                     minimum: 0
                     type: integer
                   deposit:
-                    description: The depth at which the group may spend a coin that came from outside.
+                    description: |-
+                      The depth at which the group may spend a deposit, which is a UTXO that it received from outside. At most
+                      `final`.
                     format: int64
                     maximum: 1000000000
                     minimum: 0
                     type: integer
                   final:
-                    description: The depth at which nothing is expected to undo a transaction any more. On mainnet at least 36000.
+                    description: |-
+                      The depth at which a transaction is final: no reorganisation of the chain is expected to undo it. At least 36000
+                      (about an hour) on mainnet.
                     format: int64
                     maximum: 1000000000
                     minimum: 1
                     type: integer
                   settled:
-                    description: The depth at which an accepted payment is reported as settled.
+                    description: The depth at which a payment is reported as `settled`. At most `final`.
                     format: int64
                     maximum: 1000000000
                     minimum: 1
@@ -1250,34 +1329,40 @@ spec:
                 - message: depths must satisfy coin <= settled <= final and deposit <= final
                   rule: self.coin <= self.settled && self.settled <= self.final && self.deposit <= self.final
               expectedAddress:
-                description: The address that the group must have. If its keys give another one, the group is invalid and gets no pods.
+                description: |-
+                  The Kaspa address that the group is expected to have, as a check against mistakes. If the keys, their order and
+                  the threshold result in a different address, the group is invalid and the operator creates no pods for it.
                 maxLength: 90
                 type: string
               gossip:
                 default:
                   port: 31120
-                description: The messages between the members.
+                description: The peer-to-peer network (gossip) over which the members exchange proposals, approvals and partial signatures.
                 properties:
                   expose:
-                    description: Gives each local member a Service through which members in other clusters reach it.
+                    description: |-
+                      Creates a Service for each local member, through which members in other clusters can reach it. The resulting
+                      address appears in `status.members[].gossipAddress`.
                     properties:
                       annotations:
                         additionalProperties:
                           type: string
-                        description: Annotations of the Services, for example for a cloud's load balancer.
+                        description: Annotations for the Services, for example to configure a cloud provider's load balancer.
                         type: object
                       loadBalancerSourceRanges:
-                        description: The networks that a load balancer lets in. By default all.
+                        description: The CIDR ranges from which the load balancers accept traffic. By default they accept traffic from any address.
                         items:
                           maxLength: 43
                           type: string
                         maxItems: 16
                         type: array
                         x-kubernetes-validations:
-                        - messageExpression: '''a network is written as 10.0.0.0/8 or fd00::/8; wrong: %s''.format([self.filter(e, !isCIDR(e) || string(cidr(e)) != e)])'
+                        - messageExpression: '''a network must be a canonical CIDR such as 10.0.0.0/8 or fd00::/8; wrong: %s''.format([self.filter(e, !isCIDR(e) || string(cidr(e)) != e)])'
                           rule: '!self.exists(e, !isCIDR(e) || string(cidr(e)) != e)'
                       type:
-                        description: The type of the Services.
+                        description: |-
+                          The type of the Services. With `LoadBalancer`, the load balancer must support UDP. With `NodePort`, each member
+                          gets a UDP port on every Kubernetes node.
                         enum:
                         - LoadBalancer
                         - NodePort
@@ -1287,7 +1372,7 @@ spec:
                     type: object
                   port:
                     default: 31120
-                    description: The UDP port of each local member.
+                    description: The UDP port on which each local member receives messages from the other members.
                     format: int32
                     maximum: 65535
                     minimum: 1024
@@ -1295,23 +1380,30 @@ spec:
                 type: object
               image:
                 description: |-
-                  The signer's image. It gets the members' keys, so it must be one that the operator was installed with:
-                  `signerImage` or one of `signerImages` in the chart's values. By default `signerImage`.
+                  The container image of the signers. The container can read a member's keys, so the image must be one that the
+                  operator was installed with: `signerImage` or one of `signerImages` in the Helm chart's values. Defaults to
+                  `signerImage`.
                 maxLength: 512
                 minLength: 1
                 type: string
               imagePullPolicy:
-                description: The `imagePullPolicy` of the signer's container. An image under `igra.dev/` is never pulled.
+                description: |-
+                  The `imagePullPolicy` of the signer's container. An image whose name starts with `igra.dev/` is never pulled,
+                  whatever this field says.
                 enum:
                 - Always
                 - IfNotPresent
                 - Never
                 type: string
               kaspaNode:
-                description: The Kaspa node of all local members that do not name their own.
+                description: |-
+                  The Kaspa nodes from which the signers read the chain and to which they submit transactions. Required unless
+                  every local member has its own `kaspaNode`.
                 properties:
                   endpoints:
-                    description: Endpoints, as `grpc://host:port`. With several of them, the signer prefers the healthiest.
+                    description: |-
+                      The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the signer prefers the
+                      healthiest.
                     items:
                       maxLength: 268
                       type: string
@@ -1320,22 +1412,22 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                     x-kubernetes-validations:
-                    - messageExpression: '''an endpoint is grpc://host:port; wrong: %s''.format([self.filter(e, !e.matches(''^grpc://(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$''))])'
+                    - messageExpression: '''an endpoint must be grpc://host:port; wrong: %s''.format([self.filter(e, !e.matches(''^grpc://(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$''))])'
                       rule: self.all(e, e.matches('^grpc://(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$'))
                 required:
                 - endpoints
                 type: object
               log:
-                description: The log of each local member. A change takes effect within about a minute, without a restart.
+                description: The log level and format of the local members. A change takes effect within about a minute, without a restart.
                 properties:
                   format:
-                    description: '`json` writes JSON objects, `text` writes lines for people. By default `json`.'
+                    description: 'The log format: `json` writes one JSON object per line, and `text` writes human-readable lines. Defaults to `json`.'
                     enum:
                     - json
                     - text
                     type: string
                   level:
-                    description: The least important level that is logged. By default `info`.
+                    description: The lowest severity that is logged. Defaults to `info`.
                     enum:
                     - error
                     - warn
@@ -1346,34 +1438,36 @@ spec:
                 type: object
               members:
                 description: |-
-                  All members of the group, also those that other clusters run. The group's address depends on them, so they
-                  cannot be added, removed or renamed.
+                  All members of the group (the n of m-of-n), including those that run in other clusters. The group's address
+                  depends on the members, so they cannot be added, removed or renamed.
                 items:
-                  description: One member of the group. This cluster or another one runs it.
+                  description: One member of the group. Set `local` if the member runs in this cluster, or `remote` if it runs elsewhere.
                   properties:
                     local:
-                      description: Set this if this cluster runs the member.
+                      description: Set this if the member runs in this cluster. Each member needs exactly one of `local` and `remote`.
                       properties:
                         expose:
-                          description: Settings of the Service that `gossip.expose` makes for this member.
+                          description: Settings for the Service that `spec.gossip.expose` creates for this member. Requires `spec.gossip.expose`.
                           properties:
                             annotations:
                               additionalProperties:
                                 type: string
-                              description: More annotations of this member's Service, for example its DNS name.
+                              description: Additional annotations for this member's Service, for example to give it a DNS name.
                               type: object
                             nodePort:
-                              description: The port on the cluster's machines. By default Kubernetes chooses one.
+                              description: The Service's UDP port on the Kubernetes nodes. By default Kubernetes chooses a port.
                               format: int32
                               maximum: 65535
                               minimum: 1
                               type: integer
                           type: object
                         kaspaNode:
-                          description: This member's Kaspa node, instead of the group's.
+                          description: The Kaspa nodes of this member. Replaces `spec.kaspaNode`.
                           properties:
                             endpoints:
-                              description: Endpoints, as `grpc://host:port`. With several of them, the signer prefers the healthiest.
+                              description: |-
+                                The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the signer prefers the
+                                healthiest.
                               items:
                                 maxLength: 268
                                 type: string
@@ -1382,46 +1476,52 @@ spec:
                               type: array
                               x-kubernetes-list-type: set
                               x-kubernetes-validations:
-                              - messageExpression: '''an endpoint is grpc://host:port; wrong: %s''.format([self.filter(e, !e.matches(''^grpc://(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$''))])'
+                              - messageExpression: '''an endpoint must be grpc://host:port; wrong: %s''.format([self.filter(e, !e.matches(''^grpc://(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$''))])'
                                 rule: self.all(e, e.matches('^grpc://(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$'))
                           required:
                           - endpoints
                           type: object
                         keyPasswordSecretRef:
-                          description: 'If `signing.key` is encrypted: the Secret that has its password under the key `key.password`.'
+                          description: |-
+                            The Secret that holds the password of `signing.key` under the key `key.password`. Needed only if `signing.key`
+                            is encrypted.
                           properties:
                             name:
-                              description: The name of the object.
+                              description: The name of the object, which must be in the same namespace.
                               maxLength: 253
                               minLength: 1
                               type: string
                               x-kubernetes-validations:
-                              - message: a name has lower-case letters, digits, dashes and dots, and begins and ends with a letter or digit
+                              - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
                                 rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                           required:
                           - name
                           type: object
                         keySecretRef:
                           description: |-
-                            The Secret with this member's `signing.key` and `transport.key`. Each member needs its own Secret. Only the
-                            member's pod mounts it, and the operator cannot read it.
+                            The Secret that holds this member's private keys, `signing.key` and `transport.key`. Each member needs its own
+                            Secret. Only the member's pod mounts the Secret, and the operator cannot read it.
                           properties:
                             name:
-                              description: The name of the object.
+                              description: The name of the object, which must be in the same namespace.
                               maxLength: 253
                               minLength: 1
                               type: string
                               x-kubernetes-validations:
-                              - message: a name has lower-case letters, digits, dashes and dots, and begins and ends with a letter or digit
+                              - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
                                 rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                           required:
                           - name
                           type: object
                         pod:
-                          description: The fields in which this member's pod differs from the group's.
+                          description: |-
+                            Settings for this member's pod. Each field that is set here replaces the same field of `spec.pod`, except that
+                            labels and annotations are merged.
                           properties:
                             affinity:
-                              description: See `kubectl explain pod.spec.affinity`. Without `podAntiAffinity`, members prefer different machines.
+                              description: |-
+                                The pod's affinity rules. Unless you set `podAntiAffinity`, the members prefer different Kubernetes nodes. See
+                                `kubectl explain pod.spec.affinity`.
                               properties:
                                 nodeAffinity:
                                   properties:
@@ -1810,10 +1910,10 @@ spec:
                             annotations:
                               additionalProperties:
                                 type: string
-                              description: More annotations for the pod.
+                              description: Additional annotations for the pod. Keys that start with `igra.dev/` are reserved.
                               type: object
                             imagePullSecrets:
-                              description: Secrets with which the signer's image is pulled.
+                              description: The Secrets with registry credentials for pulling the signer's image.
                               items:
                                 properties:
                                   name:
@@ -1825,40 +1925,46 @@ spec:
                             labels:
                               additionalProperties:
                                 type: string
-                              description: More labels for the pod.
+                              description: |-
+                                Additional labels for the pod. Keys that start with `igra.dev/` are reserved, as are `app.kubernetes.io/name`
+                                and `app.kubernetes.io/managed-by`.
                               type: object
                             nodeSelector:
                               additionalProperties:
                                 type: string
-                              description: The pod runs only on machines with these labels.
+                              description: The labels that a Kubernetes node must have for the pod to be scheduled on it.
                               type: object
                             priorityClassName:
-                              description: The PriorityClass of the pod.
+                              description: The name of the pod's PriorityClass.
                               type: string
                             securityContext:
-                              description: The user and the groups of the pod. Without it, all are 65532. `{}` is only for platforms that choose them, such as OpenShift.
+                              description: |-
+                                The user and group ids of the pod: `runAsUser`, `runAsGroup` and `fsGroup`. If this field is omitted, all three
+                                are 65532. Set it to `{}` only on a platform that assigns the ids itself, such as OpenShift.
                               properties:
                                 fsGroup:
-                                  description: The group that may read the keys and write to the volume. By default `runAsGroup`, or `runAsUser`.
+                                  description: |-
+                                    The id of the group that may read the keys and write to the PVC. Defaults to `runAsGroup`, or else to
+                                    `runAsUser`.
                                   format: int64
                                   maximum: 2147483647
                                   minimum: 0
                                   type: integer
                                 runAsGroup:
-                                  description: The group of the signer's process.
+                                  description: The group id of the signer's process. If it is omitted, the platform or the image chooses the id.
                                   format: int64
                                   maximum: 2147483647
                                   minimum: 0
                                   type: integer
                                 runAsUser:
-                                  description: The user of the signer's process.
+                                  description: The user id of the signer's process. If it is omitted, the platform or the image chooses the id.
                                   format: int64
                                   maximum: 2147483647
                                   minimum: 1
                                   type: integer
                               type: object
                             tolerations:
-                              description: See `kubectl explain pod.spec.tolerations`.
+                              description: The pod's tolerations. See `kubectl explain pod.spec.tolerations`.
                               items:
                                 properties:
                                   effect:
@@ -1875,7 +1981,9 @@ spec:
                                 type: object
                               type: array
                             topologySpreadConstraints:
-                              description: See `kubectl explain pod.spec.topologySpreadConstraints`. By default members prefer different zones.
+                              description: |-
+                                The pod's topology spread constraints. By default the members prefer different zones. See `kubectl explain
+                                pod.spec.topologySpreadConstraints`.
                               items:
                                 properties:
                                   labelSelector:
@@ -1927,20 +2035,20 @@ spec:
                               type: array
                           type: object
                         resources:
-                          description: This member's resources, instead of the group's.
+                          description: The CPU and memory requests and limits of this member. Replaces `spec.resources` as a whole.
                           properties:
                             limits:
-                              description: The most that the container may use.
+                              description: The maximum CPU and memory that the signer's container may use.
                               properties:
                                 cpu:
-                                  description: For example `500m`, half of a core.
+                                  description: CPU as a Kubernetes quantity, for example `500m` for half a core.
                                   maxLength: 20
                                   type: string
                                   x-kubernetes-validations:
                                   - message: cpu must be a positive quantity, for example 10Gi or 500m
                                     rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
                                 memory:
-                                  description: For example `512Mi`.
+                                  description: Memory as a Kubernetes quantity, for example `512Mi`.
                                   maxLength: 20
                                   type: string
                                   x-kubernetes-validations:
@@ -1948,17 +2056,17 @@ spec:
                                     rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
                               type: object
                             requests:
-                              description: The amounts that are reserved for the container.
+                              description: The CPU and memory that are reserved for the signer's container.
                               properties:
                                 cpu:
-                                  description: For example `500m`, half of a core.
+                                  description: CPU as a Kubernetes quantity, for example `500m` for half a core.
                                   maxLength: 20
                                   type: string
                                   x-kubernetes-validations:
                                   - message: cpu must be a positive quantity, for example 10Gi or 500m
                                     rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
                                 memory:
-                                  description: For example `512Mi`.
+                                  description: Memory as a Kubernetes quantity, for example `512Mi`.
                                   maxLength: 20
                                   type: string
                                   x-kubernetes-validations:
@@ -1967,61 +2075,67 @@ spec:
                               type: object
                           type: object
                         storage:
-                          description: The fields in which this member's volume differs from the group's.
+                          description: Settings for this member's PVC. Each field that is set here replaces the same field of `spec.storage`.
                           properties:
                             accessMode:
-                              description: The access mode of a new claim.
+                              description: The access mode of this member's PVC. An existing PVC keeps its mode. Defaults to `spec.storage.accessMode`.
                               enum:
                               - ReadWriteOncePod
                               - ReadWriteOnce
                               type: string
                             size:
-                              description: The size of the volume.
+                              description: The size of this member's PVC. Defaults to `spec.storage.size`.
                               maxLength: 20
                               type: string
                               x-kubernetes-validations:
                               - message: size must be a positive quantity, for example 10Gi or 500m
                                 rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
                             storageClassName:
-                              description: The storage class of a new claim.
+                              description: |-
+                                The storage class of this member's PVC. An existing PVC keeps its class. Defaults to
+                                `spec.storage.storageClassName`.
                               maxLength: 253
                               minLength: 1
                               type: string
                           type: object
                         suspend:
                           default: false
-                          description: While true, this member does not run.
+                          description: Set to true to stop this member's pod.
                           type: boolean
                       required:
                       - keySecretRef
                       type: object
                     name:
-                      description: 'The member''s name: lower-case letters and digits.'
+                      description: |-
+                        The member's name: up to 15 lower-case letters and digits. The names `api`, `gossip`, `node` and `policy` are
+                        reserved.
                       maxLength: 15
                       minLength: 1
                       type: string
                       x-kubernetes-validations:
-                      - message: a member's name has lower-case letters and digits only
+                      - message: a member's name may contain lower-case letters and digits only
                         rule: self.matches('^[a-z0-9]+$')
                       - message: this name is reserved (api, gossip, node, policy)
                         rule: '!(self in [''api'', ''gossip'', ''node'', ''policy''])'
                     publicKey:
                       description: |-
-                        The member's public signing key in lower-case hex: 64 digits (x-only) with schnorr, or 66 digits that start with
-                        02 or 03 with ecdsa. Cannot be changed.
+                        The member's public signing key in lower-case hex: 64 digits (x-only) for `schnorr`, or 66 digits starting with
+                        02 or 03 for `ecdsa`. Cannot be changed.
                       maxLength: 66
                       type: string
                       x-kubernetes-validations:
                       - message: 'publicKey must be lower-case hex: 64 digits (x-only, schnorr), or 66 starting with 02 or 03 (ecdsa)'
                         rule: self.matches('^(0[23])?[0-9a-f]{64}$')
-                      - message: publicKey is immutable, because the group's address depends on it. If the group never had coins, delete it and its claims, and apply it again
+                      - message: publicKey is immutable, because the group's address depends on it. If the group has never held funds, delete the SignerGroup and its PVCs, then create the SignerGroup again
                         reason: FieldValueForbidden
                         rule: self == oldSelf
                     remote:
-                      description: Set this if another cluster runs the member.
+                      description: Set this if the member runs outside this cluster. Each member needs exactly one of `local` and `remote`.
                       properties:
                         addresses:
-                          description: Addresses of the member's gossip port, as `host:port`. The host is a DNS name or an IP address.
+                          description: |-
+                            The addresses at which the member's gossip port (UDP) can be reached, as `host:port`. The host is a DNS name or
+                            an IP address.
                           items:
                             maxLength: 261
                             type: string
@@ -2030,13 +2144,15 @@ spec:
                           type: array
                           x-kubernetes-list-type: set
                           x-kubernetes-validations:
-                          - messageExpression: '''an address is host:port, for example gamma.example.org:31120; wrong: %s''.format([self.filter(e, !e.matches(''^(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$''))])'
+                          - messageExpression: '''an address must be host:port, for example gamma.example.org:31120; wrong: %s''.format([self.filter(e, !e.matches(''^(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$''))])'
                             rule: self.all(e, e.matches('^(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$'))
                       required:
                       - addresses
                       type: object
                     transportId:
-                      description: 'The member''s public key for gossip: 64 digits of lower-case hex. `igra join` prints it.'
+                      description: |-
+                        The Ed25519 public key with which the other members authenticate this member's messages, as 64 lower-case hex
+                        digits. `igra join` prints it.
                       maxLength: 64
                       type: string
                       x-kubernetes-validations:
@@ -2063,7 +2179,7 @@ spec:
                 - messageExpression: '''transportId must differ between members; these share one: %s''.format([self.filter(m, !self.exists_one(o, o.transportId == m.transportId)).map(m, m.name)])'
                   reason: FieldValueInvalid
                   rule: self.all(m, self.exists_one(o, o.transportId == m.transportId))
-                - message: members cannot be added, removed or renamed (the address depends on them); make a new group and migrate
+                - message: members cannot be added, removed or renamed (the address depends on them); create a new group and move the funds to it
                   reason: FieldValueForbidden
                   rule: size(self) == size(oldSelf) && self.all(m, oldSelf.exists(o, o.name == m.name))
               network:
@@ -2075,17 +2191,19 @@ spec:
                 - simnet
                 type: string
                 x-kubernetes-validations:
-                - message: network is immutable, because the group's address depends on it. If the group never had coins, delete it and its claims, and apply it again
+                - message: network is immutable, because the group's address depends on it. If the group has never held funds, delete the SignerGroup and its PVCs, then create the SignerGroup again
                   reason: FieldValueForbidden
                   rule: self == oldSelf
               networkPolicy:
                 description: |-
-                  The signers' NetworkPolicy. They may connect only to DNS, to the ports of their Kaspa nodes, and to each other.
-                  If the group has remote members, the signers may also reach every UDP port and the API's TCP port of any host,
-                  and every host may reach their gossip port.
+                  The NetworkPolicy that the operator creates for the signers. It lets them connect only to each other, to DNS and
+                  to the ports of their Kaspa nodes. If the group has remote members, the signers may also connect to any UDP port
+                  and to the API's TCP port on any host, and any host may connect to their gossip port.
                 properties:
                   apiFrom:
-                    description: The clients that may connect to the API, written as `from` in a NetworkPolicy. By default everybody.
+                    description: |-
+                      The clients that may connect to the API, in the format of `from` in a NetworkPolicy. The group's own pods are
+                      always allowed, and so is the operator if a source has `withoutToken`. By default any client may connect.
                     items:
                       properties:
                         ipBlock:
@@ -2148,12 +2266,12 @@ spec:
                       type: object
                     type: array
                   enabled:
-                    description: With false, the group has no NetworkPolicy. By default true.
+                    description: Set to false to create no NetworkPolicy for the group. Defaults to true.
                     type: boolean
                   extraEgress:
                     description: |-
-                      More connections that signers may open, written as `egress` in a NetworkPolicy. You need this if the Service of
-                      a Kaspa node has another port than its pods.
+                      Additional connections that the signers may open, in the format of `egress` in a NetworkPolicy. You need a rule
+                      here if the port of a Kaspa node's Service differs from the port of its pods.
                     items:
                       properties:
                         ports:
@@ -2233,7 +2351,9 @@ spec:
                       type: object
                     type: array
                   metricsFrom:
-                    description: The clients that may read health and metrics, besides the operator. By default everybody.
+                    description: |-
+                      The clients that may connect to port 9090 (health checks and metrics), in the format of `from` in a
+                      NetworkPolicy. The operator is always allowed. By default any client may connect.
                     items:
                       properties:
                         ipBlock:
@@ -2297,13 +2417,17 @@ spec:
                     type: array
                 type: object
               paused:
-                description: 'Deprecated: use the annotation `igra.dev/reconcile: disabled`, which does the same. `suspend` still stops members.'
+                description: |-
+                  Deprecated: use the annotation `igra.dev/reconcile: disabled`, which has the same effect. While true, the
+                  operator applies no changes to the group or its policy, but `suspend` still stops members.
                 type: boolean
               pod:
-                description: Settings of each local member's pod, for example on which machines it runs.
+                description: Settings for the pod of each local member, such as labels and scheduling constraints.
                 properties:
                   affinity:
-                    description: See `kubectl explain pod.spec.affinity`. Without `podAntiAffinity`, members prefer different machines.
+                    description: |-
+                      The pod's affinity rules. Unless you set `podAntiAffinity`, the members prefer different Kubernetes nodes. See
+                      `kubectl explain pod.spec.affinity`.
                     properties:
                       nodeAffinity:
                         properties:
@@ -2692,10 +2816,10 @@ spec:
                   annotations:
                     additionalProperties:
                       type: string
-                    description: More annotations for the pod.
+                    description: Additional annotations for the pod. Keys that start with `igra.dev/` are reserved.
                     type: object
                   imagePullSecrets:
-                    description: Secrets with which the signer's image is pulled.
+                    description: The Secrets with registry credentials for pulling the signer's image.
                     items:
                       properties:
                         name:
@@ -2707,40 +2831,46 @@ spec:
                   labels:
                     additionalProperties:
                       type: string
-                    description: More labels for the pod.
+                    description: |-
+                      Additional labels for the pod. Keys that start with `igra.dev/` are reserved, as are `app.kubernetes.io/name`
+                      and `app.kubernetes.io/managed-by`.
                     type: object
                   nodeSelector:
                     additionalProperties:
                       type: string
-                    description: The pod runs only on machines with these labels.
+                    description: The labels that a Kubernetes node must have for the pod to be scheduled on it.
                     type: object
                   priorityClassName:
-                    description: The PriorityClass of the pod.
+                    description: The name of the pod's PriorityClass.
                     type: string
                   securityContext:
-                    description: The user and the groups of the pod. Without it, all are 65532. `{}` is only for platforms that choose them, such as OpenShift.
+                    description: |-
+                      The user and group ids of the pod: `runAsUser`, `runAsGroup` and `fsGroup`. If this field is omitted, all three
+                      are 65532. Set it to `{}` only on a platform that assigns the ids itself, such as OpenShift.
                     properties:
                       fsGroup:
-                        description: The group that may read the keys and write to the volume. By default `runAsGroup`, or `runAsUser`.
+                        description: |-
+                          The id of the group that may read the keys and write to the PVC. Defaults to `runAsGroup`, or else to
+                          `runAsUser`.
                         format: int64
                         maximum: 2147483647
                         minimum: 0
                         type: integer
                       runAsGroup:
-                        description: The group of the signer's process.
+                        description: The group id of the signer's process. If it is omitted, the platform or the image chooses the id.
                         format: int64
                         maximum: 2147483647
                         minimum: 0
                         type: integer
                       runAsUser:
-                        description: The user of the signer's process.
+                        description: The user id of the signer's process. If it is omitted, the platform or the image chooses the id.
                         format: int64
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                     type: object
                   tolerations:
-                    description: See `kubectl explain pod.spec.tolerations`.
+                    description: The pod's tolerations. See `kubectl explain pod.spec.tolerations`.
                     items:
                       properties:
                         effect:
@@ -2757,7 +2887,9 @@ spec:
                       type: object
                     type: array
                   topologySpreadConstraints:
-                    description: See `kubectl explain pod.spec.topologySpreadConstraints`. By default members prefer different zones.
+                    description: |-
+                      The pod's topology spread constraints. By default the members prefer different zones. See `kubectl explain
+                      pod.spec.topologySpreadConstraints`.
                     items:
                       properties:
                         labelSelector:
@@ -2809,26 +2941,29 @@ spec:
                     type: array
                 type: object
               policyRef:
-                description: The GroupPolicy that the local members enforce. It is in the same namespace.
+                description: |-
+                  The GroupPolicy, in the same namespace, that the local members enforce. Local members are those that run in this
+                  cluster.
                 properties:
                   name:
-                    description: The name of the object.
+                    description: The name of the object, which must be in the same namespace.
                     maxLength: 253
                     minLength: 1
                     type: string
                     x-kubernetes-validations:
-                    - message: a name has lower-case letters, digits, dashes and dots, and begins and ends with a letter or digit
+                    - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
                       rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                 required:
                 - name
                 type: object
               predecessor:
                 description: |-
-                  The group whose coins move to this one. The members of this group sign nothing until the coins have moved, and
-                  they do not pay an event that the predecessor has paid. Cannot be added, changed or removed later.
+                  The group that this group replaces, and whose funds move to this group. This group's members sign nothing until
+                  the funds have moved, and do not pay a request that the predecessor has already paid. Cannot be added, changed
+                  or removed later.
                 properties:
                   publicKeys:
-                    description: The public signing keys of all members of that group, in any order.
+                    description: The public signing keys of all members of the predecessor, in lower-case hex and in any order.
                     items:
                       maxLength: 66
                       type: string
@@ -2837,10 +2972,12 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                     x-kubernetes-validations:
-                    - messageExpression: '''a public key is 64 digits of lower-case hex, or 66 starting with 02 or 03; wrong: %s''.format([self.filter(e, !e.matches(''^(0[23])?[0-9a-f]{64}$''))])'
+                    - messageExpression: '''a public key must be 64 digits of lower-case hex, or 66 starting with 02 or 03; wrong: %s''.format([self.filter(e, !e.matches(''^(0[23])?[0-9a-f]{64}$''))])'
                       rule: self.all(e, e.matches('^(0[23])?[0-9a-f]{64}$'))
                   scriptOrder:
-                    description: 'If that group has a `scriptOrder`: the same public keys in that order.'
+                    description: |-
+                      Only if the predecessor has a `scriptOrder`: the same keys as in `publicKeys`, in the order of its redeem
+                      script.
                     items:
                       maxLength: 66
                       type: string
@@ -2848,17 +2985,17 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                     x-kubernetes-validations:
-                    - messageExpression: '''a public key is 64 digits of lower-case hex, or 66 starting with 02 or 03; wrong: %s''.format([self.filter(e, !e.matches(''^(0[23])?[0-9a-f]{64}$''))])'
+                    - messageExpression: '''a public key must be 64 digits of lower-case hex, or 66 starting with 02 or 03; wrong: %s''.format([self.filter(e, !e.matches(''^(0[23])?[0-9a-f]{64}$''))])'
                       rule: self.all(e, e.matches('^(0[23])?[0-9a-f]{64}$'))
                   signatureScheme:
                     default: schnorr
-                    description: The signature scheme of that wallet.
+                    description: The signature scheme of the predecessor's wallet.
                     enum:
                     - schnorr
                     - ecdsa
                     type: string
                   threshold:
-                    description: 'm: how many signatures its payments need.'
+                    description: 'The predecessor''s `threshold`: the number of its members that must sign a transaction.'
                     format: int32
                     maximum: 15
                     minimum: 1
@@ -2869,29 +3006,30 @@ spec:
                 type: object
               quorum:
                 description: |-
-                  q: how many members must approve a payment before anyone signs it. By default a bare majority, or the threshold
-                  if that is larger. Cannot be changed.
+                  The number of members that must approve a transaction before any member signs it. This step keeps a request from
+                  being paid twice. It must be at least `threshold` and more than half of the members. Defaults to the smallest
+                  such number. Cannot be changed.
                 format: int32
                 maximum: 15
                 minimum: 1
                 type: integer
               resources:
                 description: |-
-                  CPU and memory of each local member that has no `resources` of its own. By default a member requests `50m` of
-                  CPU and `64Mi` of memory, and its memory is limited to `512Mi`.
+                  The CPU and memory requests and limits of each local member that has no `resources` of its own. By default a
+                  member requests `50m` of CPU and `64Mi` of memory, and has a memory limit of `512Mi` and no CPU limit.
                 properties:
                   limits:
-                    description: The most that the container may use.
+                    description: The maximum CPU and memory that the signer's container may use.
                     properties:
                       cpu:
-                        description: For example `500m`, half of a core.
+                        description: CPU as a Kubernetes quantity, for example `500m` for half a core.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
                         - message: cpu must be a positive quantity, for example 10Gi or 500m
                           rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
                       memory:
-                        description: For example `512Mi`.
+                        description: Memory as a Kubernetes quantity, for example `512Mi`.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
@@ -2899,17 +3037,17 @@ spec:
                           rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
                     type: object
                   requests:
-                    description: The amounts that are reserved for the container.
+                    description: The CPU and memory that are reserved for the signer's container.
                     properties:
                       cpu:
-                        description: For example `500m`, half of a core.
+                        description: CPU as a Kubernetes quantity, for example `500m` for half a core.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
                         - message: cpu must be a positive quantity, for example 10Gi or 500m
                           rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
                       memory:
-                        description: For example `512Mi`.
+                        description: Memory as a Kubernetes quantity, for example `512Mi`.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
@@ -2918,25 +3056,26 @@ spec:
                     type: object
                 type: object
               restartRevision:
-                description: Any text. When it changes, the members restart one after another, as after a change of their settings.
+                description: An arbitrary string. Change it to restart the local members one at a time.
                 type: string
               rollout:
-                description: How new settings reach the members, which restart one after another.
+                description: Settings for rollouts, in which the operator restarts the local members one at a time to apply a change.
                 properties:
                   deadline:
                     description: |-
-                      If a member is not ready this long after it restarted with new settings, the condition `Progressing` is False. The
-                      next member waits for it in any case. By default `5m`.
+                      How long a restarted member may take to become ready before the condition `Progressing` becomes False with the
+                      reason `Stalled`. The rollout keeps waiting for the member even after this deadline. Defaults to `5m`.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
-                    - message: deadline is a duration, for example 30s, 90m, 24h or 1h30m
+                    - message: deadline must be a duration, for example 30s, 90m, 24h or 1h30m
                       rule: self.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$') && self != '' && duration(self) >= duration('1s')
                 type: object
               scriptOrder:
                 description: |-
-                  For a wallet that exists already: the names of all members, in the order of their keys in its script. By default the
-                  keys are sorted. The address depends on the order, so it cannot be added, changed or removed later.
+                  Only for importing an existing wallet: the names of all members, in the order of their keys in the wallet's
+                  redeem script. By default the keys are sorted. The address depends on the order, so this field cannot be added,
+                  changed or removed later.
                 items:
                   maxLength: 15
                   type: string
@@ -2945,26 +3084,28 @@ spec:
                 x-kubernetes-list-type: atomic
               signatureScheme:
                 default: schnorr
-                description: The signature scheme of the wallet. Signers support only `schnorr` so far. Cannot be changed.
+                description: |-
+                  The signature scheme of the wallet. Signers support only `schnorr` (BIP-340): a group with `ecdsa` is invalid.
+                  Cannot be changed.
                 enum:
                 - schnorr
                 - ecdsa
                 type: string
                 x-kubernetes-validations:
-                - message: signatureScheme is immutable, because the group's address depends on it. If the group never had coins, delete it and its claims, and apply it again
+                - message: signatureScheme is immutable, because the group's address depends on it. If the group has never held funds, delete the SignerGroup and its PVCs, then create the SignerGroup again
                   reason: FieldValueForbidden
                   rule: self == oldSelf
               storage:
                 default:
                   accessMode: ReadWriteOncePod
                   size: 10Gi
-                description: The volume of each local member.
+                description: The PVC on which each local member keeps its database. The PVCs are kept when the group is deleted.
                 properties:
                   accessMode:
                     default: ReadWriteOncePod
                     description: |-
-                      ReadWriteOncePod lets only one pod use the volume, and needs a storage driver that supports it. A claim that
-                      exists keeps its mode.
+                      The access mode of new PVCs. `ReadWriteOncePod` guarantees that only one pod uses the PVC, and needs a CSI
+                      driver that supports this mode. An existing PVC keeps its mode.
                     enum:
                     - ReadWriteOncePod
                     - ReadWriteOnce
@@ -2972,15 +3113,15 @@ spec:
                   size:
                     default: 10Gi
                     description: |-
-                      The size of the volume. It can grow if the storage class allows that. It never shrinks: a claim that is larger
-                      already keeps its size.
+                      The size of each PVC. You can increase it if the storage class allows volume expansion. A PVC never shrinks: one
+                      that is already larger keeps its size.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
                     - message: size must be a positive quantity, for example 10Gi or 500m
                       rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
                   storageClassName:
-                    description: The storage class of the volume. By default the cluster's default class. A claim that exists keeps its class.
+                    description: The storage class of new PVCs. An existing PVC keeps its class. Defaults to the cluster's default storage class.
                     maxLength: 253
                     minLength: 1
                     type: string
@@ -2988,17 +3129,17 @@ spec:
               suspend:
                 default: false
                 description: |-
-                  While true, no local member runs. This also works if the group is invalid. When the last pod is gone,
-                  the condition `Ready` has the reason `Suspended`.
+                  Set to true to stop the pods of all local members. This works even if the group is invalid. When the last pod is
+                  gone, the condition `Ready` has the reason `Suspended`.
                 type: boolean
               threshold:
-                description: 'm: how many signatures a payment needs. Cannot be changed.'
+                description: 'The number of members that must sign a transaction: the m of m-of-n. At least 2 on mainnet. Cannot be changed.'
                 format: int32
                 maximum: 15
                 minimum: 1
                 type: integer
                 x-kubernetes-validations:
-                - message: threshold is immutable, because the group's address depends on it. If the group never had coins, delete it and its claims, and apply it again
+                - message: threshold is immutable, because the group's address depends on it. If the group has never held funds, delete the SignerGroup and its PVCs, then create the SignerGroup again
                   reason: FieldValueForbidden
                   rule: self == oldSelf
             required:
@@ -3026,7 +3167,7 @@ spec:
               reason: FieldValueInvalid
               rule: 'self.members.all(m, m.publicKey.size() == (self.signatureScheme == ''schnorr'' ? 64 : 66))'
             - fieldPath: .members
-              message: 'two members have keys that differ only in their first byte: one secret would count twice'
+              message: two members have public keys that differ only in the first byte, so one private key would count twice
               reason: FieldValueInvalid
               rule: self.signatureScheme != 'ecdsa' || self.members.all(m, m.publicKey.size() != 66 || self.members.exists_one(o, o.publicKey.size() == 66 && o.publicKey.substring(2) == m.publicKey.substring(2)))
             - fieldPath: .quorum
@@ -3034,7 +3175,7 @@ spec:
               reason: FieldValueForbidden
               rule: 'has(self.quorum) ? self.quorum == (has(oldSelf.quorum) ? oldSelf.quorum : [oldSelf.threshold, size(oldSelf.members) / 2 + 1].max()) : !has(oldSelf.quorum) || oldSelf.quorum == [oldSelf.threshold, size(oldSelf.members) / 2 + 1].max()'
             - fieldPath: .kaspaNode
-              message: 'every local member needs a Kaspa node: its own, or the group''s'
+              message: 'every local member needs a Kaspa node: set spec.kaspaNode, or local.kaspaNode for each member'
               reason: FieldValueInvalid
               rule: has(self.kaspaNode) || self.members.all(m, !has(m.local) || has(m.local.kaspaNode))
             - fieldPath: .members
@@ -3042,7 +3183,7 @@ spec:
               reason: FieldValueInvalid
               rule: self.members.all(m, !has(m.local) || self.members.exists_one(o, has(o.local) && o.local.keySecretRef.name == m.local.keySecretRef.name))
             - fieldPath: .api.tokensSecretRef
-              message: 'every pod mounts the tokens: they need a Secret that holds no member''s keys'
+              message: every pod of the group mounts the API tokens, so they need a Secret that holds no member's keys
               reason: FieldValueInvalid
               rule: '!has(self.api.tokensSecretRef) || self.members.all(m, !has(m.local) || m.local.keySecretRef.name != self.api.tokensSecretRef.name)'
             - fieldPath: .depths
@@ -3062,16 +3203,20 @@ spec:
               reason: FieldValueInvalid
               rule: '!has(self.scriptOrder) || size(self.scriptOrder) == size(self.members) && self.members.all(m, m.name in self.scriptOrder)'
           status:
-            description: The state of the group, as the operator sees it.
+            description: The state of the group, as observed by the operator.
             properties:
               address:
-                description: The group's Kaspa address. It is known before any pod runs.
+                description: |-
+                  The Kaspa address of the group's wallet. The operator computes it from the spec, so it is available before any
+                  pod runs.
                 type: string
               balance:
-                description: The group's coins as a local member saw them within the last minute, for example `12.5 KAS`.
+                description: The wallet's balance as a local member reported it within the last minute, for example `12.5 KAS`.
                 type: string
               conditions:
-                description: The group's conditions, for example `Ready`.
+                description: |-
+                  The group's conditions. `Available` is True when enough members are ready to make payments. `Ready` is True when
+                  all local members are ready and run with the current settings and policy.
                 items:
                   properties:
                     lastTransitionTime:
@@ -3100,57 +3245,67 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               groupId:
-                description: The group's id, in hex. It is known before any pod runs.
+                description: The group's id, in hex. The operator computes it from the spec, so it is available before any pod runs.
                 type: string
               knownSources:
-                description: The names that the sources of its policies ever had. Members refuse the ids of a former source, also with new volumes.
+                description: |-
+                  The names of all sources that the group's policies have ever had. Members use the list to reject ids that were
+                  already used under a former source name, even after their PVCs are replaced.
                 items:
                   type: string
                 type: array
               members:
-                description: One line for each local member.
+                description: The state of each member that runs in this cluster.
                 items:
                   description: The state of one local member, as its pod and its signer report it.
                   properties:
                     gossipAddress:
-                      description: The address at which other clusters reach it, with `gossip.expose`. `NODE` stands for any machine of the cluster.
+                      description: |-
+                        The `host:port` at which members in other clusters can reach this member, if `spec.gossip.expose` is set. The
+                        host `NODE` stands for the address of any Kubernetes node in this cluster.
                       type: string
                     halted:
-                      description: Whether its signer is halted.
+                      description: Whether the member is halted. A halted member approves and signs nothing until an administrator resumes it.
                       type: boolean
                     message:
-                      description: Why the member is not ready, or a warning about it.
+                      description: Why the member is not ready, or a warning about the member.
                       type: string
                     name:
                       description: The member's name.
                       type: string
                     nodeLagMinutes:
-                      description: The age of the last block that its Kaspa node showed, in whole minutes. Missing on simnet and devnet.
+                      description: |-
+                        The age of the latest block that the member's Kaspa node has reported, in whole minutes. Omitted on simnet and
+                        devnet.
                       format: int64
                       minimum: 0
                       type: integer
                     policyHash:
-                      description: A hash of the policy file that its signer enforces.
+                      description: The hash of the policy file that the member enforces.
                       type: string
                     quarantined:
-                      description: Whether its signer is in quarantine.
+                      description: |-
+                        Whether the member is in quarantine. A member is quarantined when its database may lack signing records, and
+                        approves no payments until the quarantine ends.
                       type: boolean
                     ready:
                       default: false
                       description: Whether the member's pod is ready.
                       type: boolean
                     settings:
-                      description: How far new settings have come at a member.
+                      description: |-
+                        Whether the member runs with the group's current settings: `updated` if it does, `updating` while it is being
+                        restarted with them, and `outdated` while it still has older settings. Omitted while the member is suspended.
                       enum:
                       - updated
                       - updating
                       - outdated
                       type: string
                     transportId:
-                      description: The member's public key for gossip.
+                      description: The public key with which the other members authenticate this member's messages.
                       type: string
                     version:
-                      description: The version of its signer.
+                      description: The version of the member's signer.
                       type: string
                   required:
                   - name
@@ -3161,14 +3316,16 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               observedGeneration:
-                description: The generation of the specification that this status describes.
+                description: The `metadata.generation` that this status describes.
                 format: int64
                 type: integer
               policyInForce:
-                description: The name and generation of the last policy that all local members enforced, for example `treasury@3`.
+                description: |-
+                  The name and generation of the most recent GroupPolicy that all local members enforced, for example
+                  `treasury@3`.
                 type: string
               quorum:
-                description: 'q: how many members must approve a payment.'
+                description: The number of members that must approve a transaction before any member signs it.
                 format: int32
                 maximum: 255
                 minimum: 0
@@ -3177,19 +3334,21 @@ spec:
                 description: How many of the local members are ready, for example `2/3`. Members in other clusters are not counted.
                 type: string
               threshold:
-                description: m and n, for example `2-of-3`.
+                description: The number of signatures that a transaction needs and the number of members, for example `2-of-3`.
                 type: string
               tolerates:
-                description: How many members may be stopped, and how many may lie. It follows from m, n and the quorum.
+                description: |-
+                  How many stopped and how many dishonest members the group tolerates. Both numbers follow from the threshold, the
+                  quorum and the number of members.
                 properties:
                   lying:
-                    description: How many members may lie without causing a second payment.
+                    description: The number of members that can be dishonest without causing a request to be paid twice.
                     format: int32
                     maximum: 255
                     minimum: 0
                     type: integer
                   stopped:
-                    description: How many members may be stopped while the group still pays.
+                    description: The number of members that can be down while the group still makes payments.
                     format: int32
                     maximum: 255
                     minimum: 0
@@ -3434,7 +3593,7 @@ spec:
   - {name: pod, expression: dyn(object.spec.template.spec)}
   - {name: signer, expression: "variables.pod.containers[0]"}
   validations:
-  - message: a member has one pod with one container
+  - message: a member may have only one pod, with one container
     expression: >-
       object.spec.replicas <= 1 && size(variables.pod.containers) == 1 && !has(variables.pod.initContainers)
   - message: the image must be signerImage or one of signerImages in the values of the operator's chart
@@ -3446,12 +3605,12 @@ spec:
       variables.signer.?args.orValue([]) == ['run', '--config', '/etc/igra/config/config.yaml'] &&
       !variables.signer.?startupProbe.?exec.hasValue() && !variables.signer.?livenessProbe.?exec.hasValue() &&
       !variables.signer.?readinessProbe.?exec.hasValue()
-  - message: the container may have no other variables than the signer's, and none from a Secret
+  - message: the container may have no other environment variables than the signer's own, and none from a Secret
     expression: >-
       !has(variables.signer.envFrom) && variables.signer.?env.orValue([]).all(e,
       e.name in ['IGRA_LOG_SETTINGS_FILE', 'IGRA_VOLUME_ID'] &&
       (!has(e.valueFrom) || has(e.valueFrom.configMapKeyRef)))
-  - message: the pod may have no other volumes than its settings, its keys, its tokens, its certificate and its own claim
+  - message: the pod may have no other volumes than its configuration, keys, tokens, TLS certificate and own PVC
     expression: >-
       !has(object.spec.volumeClaimTemplates) && variables.pod.?volumes.orValue([]).all(v,
       v.name == 'config' ? has(v.projected) && v.projected.sources.all(s, has(s.configMap)) :
@@ -3465,10 +3624,10 @@ spec:
       variables.signer.terminationMessagePath == '/dev/termination-log' &&
       variables.signer.?volumeMounts.orValue([]).all(m, !has(m.subPath) && !has(m.subPathExpr) &&
       m.mountPath == (m.name == 'data' ? '/var/lib/igra' : '/etc/igra/' + m.name))
-  - message: the pod may not look names up in another way, because owners name the Kaspa nodes
+  - message: the pod may not change DNS resolution, because the owners identify Kaspa nodes by host name
     expression: >-
       !has(variables.pod.hostAliases) && !has(variables.pod.dnsConfig) && variables.pod.dnsPolicy == 'ClusterFirst'
-  - message: the pod may have no privileges, no token and no access to its machine
+  - message: the pod may have no privileges, no service account token and no access to its Kubernetes node
     expression: >-
       !variables.pod.?automountServiceAccountToken.orValue(true) &&
       variables.pod.?serviceAccountName.orValue('') == object.metadata.name &&
@@ -3526,11 +3685,11 @@ spec:
   - name: by-the-operator
     expression: request.userInfo.username == 'system:serviceaccount:igra-system:igra-operator'
   validations:
-  - message: the operator may not give a claim an owner, because the claim would be deleted with it
+  - message: the operator may not change the owner references of a PVC, because a PVC is deleted with its owner
     expression: >-
       object.metadata.?ownerReferences.orValue([]) ==
       (oldObject == null ? [] : oldObject.metadata.?ownerReferences.orValue([]))
-  - message: the operator may not choose the content of a volume
+  - message: the operator may not set the dataSource, dataSourceRef or volumeName of a PVC
     expression: >-
       oldObject == null ? !has(object.spec.dataSource) && !has(object.spec.dataSourceRef) && !has(object.spec.volumeName) :
       object.spec.?volumeName == oldObject.spec.?volumeName
@@ -3555,8 +3714,8 @@ spec:
   - expression: oldObject.metadata.?annotations[?'igra.dev/confirm-delete'].orValue('') == oldObject.metadata.name
     reason: Forbidden
     messageExpression: >-
-      ('this would stop the signers of the group; its keys and volumes would stay. To confirm, first run: ' +
-      'kubectl annotate signergroup %s -n %s --overwrite igra.dev/confirm-delete=%s')
+      ('deleting this SignerGroup would stop its signers; its key Secrets and PVCs would be kept. ' +
+      'To confirm, first run: kubectl annotate signergroup %s -n %s --overwrite igra.dev/confirm-delete=%s')
       .format([oldObject.metadata.name, request.namespace, oldObject.metadata.name])
 ---
 # Source: igra-operator/templates/admission-deletion.yaml
@@ -3584,8 +3743,8 @@ spec:
       oldObject.metadata.?annotations[?'igra.dev/confirm-delete'].orValue('') == oldObject.metadata.name
     reason: Forbidden
     messageExpression: >-
-      ('this would destroy the keys and volumes of SignerGroup %s (balance: %s). Without backups of the keys, ' +
-      'its coins would be lost. To confirm, first run: ' +
+      ('deleting this namespace would destroy the keys and PVCs of SignerGroup %s (balance: %s). ' +
+      'Without key backups, its funds would be lost. To confirm, first run: ' +
       'kubectl annotate signergroup %s -n %s --overwrite igra.dev/confirm-delete=%s && ' +
       'kubectl annotate namespace %s --overwrite igra.dev/confirm-delete=%s')
       .format([params.metadata.name, params.?status.?balance.orValue('unknown'), params.metadata.name,
@@ -3614,7 +3773,8 @@ spec:
   - expression: oldObject.metadata.?annotations[?'igra.dev/confirm-delete'].orValue('') == oldObject.metadata.name
     reason: Forbidden
     messageExpression: >-
-      ('this would destroy the keys and volumes of signers. Without backups of the keys, their coins would be lost. ' +
+      ('deleting this namespace would destroy the keys and PVCs of Igra signers. ' +
+      'Without key backups, the funds of their group would be lost. ' +
       'To confirm, first run: kubectl annotate namespace %s --overwrite igra.dev/confirm-delete=%s')
       .format([oldObject.metadata.name, oldObject.metadata.name])
 ---
@@ -3643,8 +3803,8 @@ spec:
       namespaceObject.status.phase == 'Terminating'
     reason: Forbidden
     messageExpression: >-
-      ('this Secret has the keys of a member, and only a backup can bring them back. To confirm, first run: ' +
-      'kubectl annotate secret %s -n %s --overwrite igra.dev/confirm-delete=%s')
+      ('this Secret holds the keys of a member, which can only be restored from a key backup. ' +
+      'To confirm, first run: kubectl annotate secret %s -n %s --overwrite igra.dev/confirm-delete=%s')
       .format([oldObject.metadata.name, request.namespace, oldObject.metadata.name])
 ---
 # Source: igra-operator/templates/admission-deletion.yaml
@@ -3671,7 +3831,7 @@ spec:
   - expression: oldObject.metadata.?annotations[?'igra.dev/confirm-delete'].orValue('') == oldObject.metadata.name
     reason: Forbidden
     messageExpression: >-
-      ('this would delete all objects of this kind in all namespaces. To confirm, first run: ' +
+      ('deleting this CRD would delete all objects of its kind in all namespaces. To confirm, first run: ' +
       'kubectl annotate crd %s --overwrite igra.dev/confirm-delete=%s')
       .format([oldObject.metadata.name, oldObject.metadata.name])
 ---
@@ -3705,8 +3865,8 @@ spec:
   - expression: variables.fields[1] >= variables.fields[0]
     reason: Forbidden
     message: >-
-      this definition is older than the installed one, so the API server would erase the fields that it lacks, limits
-      among them. Read "Go back" in docs/guides/upgrade.md. To accept the loss, first run: kubectl delete validatingadmissionpolicybinding older-definition.igra-operator.igra-system
+      this CRD is older than the installed one, so the API server would erase the fields that it does not define,
+      including policy limits. Before you roll back, read docs/guides/upgrade.md. To accept this risk, first run: kubectl delete validatingadmissionpolicybinding older-definition.igra-operator.igra-system
 ---
 # Source: igra-operator/templates/admission-rollback.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -3740,8 +3900,8 @@ spec:
   - expression: object.spec.template.spec.containers.exists(it, '--refuse-unknown-fields' in it.?args.orValue([]))
     reason: Forbidden
     message: >-
-      this older operator ignores the fields of a policy that it does not know, so limits would stop working.
-      Read "Go back" in docs/guides/upgrade.md. To accept the loss, first run: kubectl delete validatingadmissionpolicybinding older-operator.igra-operator.igra-system
+      this older operator ignores GroupPolicy fields that it does not know, so their limits would not be enforced.
+      Before you roll back, read docs/guides/upgrade.md. To accept this risk, first run: kubectl delete validatingadmissionpolicybinding older-operator.igra-operator.igra-system
 ---
 # Source: igra-operator/templates/admission-bounds.yaml
 apiVersion: admissionregistration.k8s.io/v1

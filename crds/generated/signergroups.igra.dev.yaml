@@ -19,11 +19,11 @@ spec:
     - jsonPath: .spec.network
       name: Network
       type: string
-    - description: signatures that a payment needs, of all members
+    - description: the signatures that a transaction needs, out of all members
       jsonPath: .status.threshold
       name: Threshold
       type: string
-    - description: ready members, of all members that this cluster runs
+    - description: the ready members, out of all members in this cluster
       jsonPath: .status.readyMembers
       name: Members
       type: string
@@ -63,39 +63,45 @@ spec:
                 type: string
             type: object
           spec:
-            description: An m-of-n Kaspa multisig wallet and its signers.
+            description: The desired state of an m-of-n Kaspa multisig wallet and of the signers that run its members.
             properties:
               api:
-                description: 'The HTTP API of the members, and the Service in front of them. Set either `tokensSecretRef` or `auth: none`.'
+                description: |-
+                  The HTTP API of the members, and the Service `GROUP-api` in front of them. Set either `tokensSecretRef` or
+                  `auth: none`.
                 properties:
                   auth:
-                    description: With `none`, everyone who can reach the port may call the API. Set either this or `tokensSecretRef`.
+                    description: |-
+                      Set to `none` to turn off token authentication, so that anyone who can reach the port may call the API. Set either
+                      this field or `tokensSecretRef`.
                     enum:
                     - none
                     type: string
                   port:
                     default: 8080
-                    description: The port of the API, at the Service and at the pods.
+                    description: |-
+                      The TCP port of the API, on both the Service and the pods. It cannot be 9090, which serves health checks and
+                      metrics.
                     format: int32
                     maximum: 65535
                     minimum: 1024
                     type: integer
                     x-kubernetes-validations:
-                    - message: 9090 is the port of health and metrics
+                    - message: port 9090 is reserved for health checks and metrics
                       rule: self != 9090
                   rateLimit:
                     description: |-
-                      How many requests each member answers from one client address. Halts, other admin commands, payment requests and
-                      reads count separately. By default 10 a second, and 20 at once.
+                      The rate limit that each member applies to each client address. Halts, other admin commands, payment requests
+                      and reads are counted separately. Defaults to 10 requests per second with a burst of 20.
                     properties:
                       burst:
-                        description: Requests at once.
+                        description: The number of requests that a client may send in one burst.
                         format: int64
                         maximum: 1000000
                         minimum: 1
                         type: integer
                       perSecond:
-                        description: Requests a second in the long run.
+                        description: The sustained rate, in requests per second.
                         format: int64
                         maximum: 1000000
                         minimum: 1
@@ -105,37 +111,41 @@ spec:
                     - perSecond
                     type: object
                   tlsSecretRef:
-                    description: A Secret of the type `kubernetes.io/tls`. With it, clients must use TLS. A renewed certificate needs no restart.
+                    description: |-
+                      A Secret of type `kubernetes.io/tls` with the API's certificate and private key. If it is set, clients must use
+                      TLS. Members load a renewed certificate without a restart.
                     properties:
                       name:
-                        description: The name of the object.
+                        description: The name of the object, which must be in the same namespace.
                         maxLength: 253
                         minLength: 1
                         type: string
                         x-kubernetes-validations:
-                        - message: a name has lower-case letters, digits, dashes and dots, and begins and ends with a letter or digit
+                        - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
                           rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                     required:
                     - name
                     type: object
                   tokensSecretRef:
-                    description: The Secret with the key `tokens.yaml`, which says who may call the API and for what.
+                    description: |-
+                      The Secret whose key `tokens.yaml` defines the API tokens and their permissions. All pods of the group mount this
+                      Secret, so it cannot be one that holds a member's keys.
                     properties:
                       name:
-                        description: The name of the object.
+                        description: The name of the object, which must be in the same namespace.
                         maxLength: 253
                         minLength: 1
                         type: string
                         x-kubernetes-validations:
-                        - message: a name has lower-case letters, digits, dashes and dots, and begins and ends with a letter or digit
+                        - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
                           rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                     required:
                     - name
                     type: object
                   trustedProxies:
                     description: |-
-                      Networks of the proxies in front of the API, for example `10.0.0.0/8`. For requests from these networks, the
-                      client's address is the one in `X-Forwarded-For`.
+                      The CIDR ranges of the proxies in front of the API, for example `10.0.0.0/8`. For a request from one of these
+                      ranges, the member takes the client's address from the `X-Forwarded-For` header.
                     items:
                       maxLength: 43
                       type: string
@@ -143,7 +153,7 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                     x-kubernetes-validations:
-                    - messageExpression: '''a network is written as 10.0.0.0/8 or fd00::/8; wrong: %s''.format([self.filter(e, !isCIDR(e) || string(cidr(e)) != e)])'
+                    - messageExpression: '''a network must be a canonical CIDR such as 10.0.0.0/8 or fd00::/8; wrong: %s''.format([self.filter(e, !isCIDR(e) || string(cidr(e)) != e)])'
                       rule: '!self.exists(e, !isCIDR(e) || string(cidr(e)) != e)'
                 type: object
                 x-kubernetes-validations:
@@ -151,47 +161,51 @@ spec:
                   rule: has(self.tokensSecretRef) != has(self.auth)
               audit:
                 description: |-
-                  Copies of each local member's audit log, on standard output or in files on its volume. After a change the
-                  operator restarts the members one after another.
+                  Where each local member writes copies of its audit log: to standard output, to files on its PVC, or both. A
+                  change restarts the members one at a time.
                 properties:
                   files:
                     description: |-
-                      While true, each member writes its audit log to daily files in `/var/lib/igra/audit` too. They are on its volume,
-                      and stay there until you move them away.
+                      If true, each member also writes its audit log to daily files in `/var/lib/igra/audit`, on its PVC. The files
+                      stay there until you remove them. Defaults to false.
                     type: boolean
                   stdout:
                     default: false
                     description: |-
-                      While true, each member writes every entry of its audit log to standard output too, where the cluster's log
-                      collector takes it. The entries say who was paid, how much, and who approved it.
+                      If true, each member also writes every audit log entry to standard output, for the cluster's log collector. The
+                      entries show who was paid, how much, and who approved the payment.
                     type: boolean
                 type: object
               depths:
                 description: |-
-                  How deep in the chain a transaction must be before it counts. Cannot be changed, because members with different
-                  depths could pay an event twice. By default `coin` is 100, `deposit` and `settled` are 1000, and `final` is
-                  36000. The chain grows by about ten a second.
+                  How deep in the chain a transaction must be before the group relies on it. Depths are measured in DAA score,
+                  which grows by about 10 per second. By default `coin` is 100, `deposit` and `settled` are 1000, and `final` is
+                  36000. Cannot be changed, because members with different depths could pay a request twice.
                 properties:
                   coin:
-                    description: The depth at which the group may spend its own change.
+                    description: The depth at which the group may spend its own change outputs. At most `settled`.
                     format: int64
                     maximum: 1000000000
                     minimum: 0
                     type: integer
                   deposit:
-                    description: The depth at which the group may spend a coin that came from outside.
+                    description: |-
+                      The depth at which the group may spend a deposit, which is a UTXO that it received from outside. At most
+                      `final`.
                     format: int64
                     maximum: 1000000000
                     minimum: 0
                     type: integer
                   final:
-                    description: The depth at which nothing is expected to undo a transaction any more. On mainnet at least 36000.
+                    description: |-
+                      The depth at which a transaction is final: no reorganisation of the chain is expected to undo it. At least 36000
+                      (about an hour) on mainnet.
                     format: int64
                     maximum: 1000000000
                     minimum: 1
                     type: integer
                   settled:
-                    description: The depth at which an accepted payment is reported as settled.
+                    description: The depth at which a payment is reported as `settled`. At most `final`.
                     format: int64
                     maximum: 1000000000
                     minimum: 1
@@ -206,34 +220,40 @@ spec:
                 - message: depths must satisfy coin <= settled <= final and deposit <= final
                   rule: self.coin <= self.settled && self.settled <= self.final && self.deposit <= self.final
               expectedAddress:
-                description: The address that the group must have. If its keys give another one, the group is invalid and gets no pods.
+                description: |-
+                  The Kaspa address that the group is expected to have, as a check against mistakes. If the keys, their order and
+                  the threshold result in a different address, the group is invalid and the operator creates no pods for it.
                 maxLength: 90
                 type: string
               gossip:
                 default:
                   port: 31120
-                description: The messages between the members.
+                description: The peer-to-peer network (gossip) over which the members exchange proposals, approvals and partial signatures.
                 properties:
                   expose:
-                    description: Gives each local member a Service through which members in other clusters reach it.
+                    description: |-
+                      Creates a Service for each local member, through which members in other clusters can reach it. The resulting
+                      address appears in `status.members[].gossipAddress`.
                     properties:
                       annotations:
                         additionalProperties:
                           type: string
-                        description: Annotations of the Services, for example for a cloud's load balancer.
+                        description: Annotations for the Services, for example to configure a cloud provider's load balancer.
                         type: object
                       loadBalancerSourceRanges:
-                        description: The networks that a load balancer lets in. By default all.
+                        description: The CIDR ranges from which the load balancers accept traffic. By default they accept traffic from any address.
                         items:
                           maxLength: 43
                           type: string
                         maxItems: 16
                         type: array
                         x-kubernetes-validations:
-                        - messageExpression: '''a network is written as 10.0.0.0/8 or fd00::/8; wrong: %s''.format([self.filter(e, !isCIDR(e) || string(cidr(e)) != e)])'
+                        - messageExpression: '''a network must be a canonical CIDR such as 10.0.0.0/8 or fd00::/8; wrong: %s''.format([self.filter(e, !isCIDR(e) || string(cidr(e)) != e)])'
                           rule: '!self.exists(e, !isCIDR(e) || string(cidr(e)) != e)'
                       type:
-                        description: The type of the Services.
+                        description: |-
+                          The type of the Services. With `LoadBalancer`, the load balancer must support UDP. With `NodePort`, each member
+                          gets a UDP port on every Kubernetes node.
                         enum:
                         - LoadBalancer
                         - NodePort
@@ -243,7 +263,7 @@ spec:
                     type: object
                   port:
                     default: 31120
-                    description: The UDP port of each local member.
+                    description: The UDP port on which each local member receives messages from the other members.
                     format: int32
                     maximum: 65535
                     minimum: 1024
@@ -251,23 +271,30 @@ spec:
                 type: object
               image:
                 description: |-
-                  The signer's image. It gets the members' keys, so it must be one that the operator was installed with:
-                  `signerImage` or one of `signerImages` in the chart's values. By default `signerImage`.
+                  The container image of the signers. The container can read a member's keys, so the image must be one that the
+                  operator was installed with: `signerImage` or one of `signerImages` in the Helm chart's values. Defaults to
+                  `signerImage`.
                 maxLength: 512
                 minLength: 1
                 type: string
               imagePullPolicy:
-                description: The `imagePullPolicy` of the signer's container. An image under `igra.dev/` is never pulled.
+                description: |-
+                  The `imagePullPolicy` of the signer's container. An image whose name starts with `igra.dev/` is never pulled,
+                  whatever this field says.
                 enum:
                 - Always
                 - IfNotPresent
                 - Never
                 type: string
               kaspaNode:
-                description: The Kaspa node of all local members that do not name their own.
+                description: |-
+                  The Kaspa nodes from which the signers read the chain and to which they submit transactions. Required unless
+                  every local member has its own `kaspaNode`.
                 properties:
                   endpoints:
-                    description: Endpoints, as `grpc://host:port`. With several of them, the signer prefers the healthiest.
+                    description: |-
+                      The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the signer prefers the
+                      healthiest.
                     items:
                       maxLength: 268
                       type: string
@@ -276,22 +303,22 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                     x-kubernetes-validations:
-                    - messageExpression: '''an endpoint is grpc://host:port; wrong: %s''.format([self.filter(e, !e.matches(''^grpc://(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$''))])'
+                    - messageExpression: '''an endpoint must be grpc://host:port; wrong: %s''.format([self.filter(e, !e.matches(''^grpc://(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$''))])'
                       rule: self.all(e, e.matches('^grpc://(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$'))
                 required:
                 - endpoints
                 type: object
               log:
-                description: The log of each local member. A change takes effect within about a minute, without a restart.
+                description: The log level and format of the local members. A change takes effect within about a minute, without a restart.
                 properties:
                   format:
-                    description: '`json` writes JSON objects, `text` writes lines for people. By default `json`.'
+                    description: 'The log format: `json` writes one JSON object per line, and `text` writes human-readable lines. Defaults to `json`.'
                     enum:
                     - json
                     - text
                     type: string
                   level:
-                    description: The least important level that is logged. By default `info`.
+                    description: The lowest severity that is logged. Defaults to `info`.
                     enum:
                     - error
                     - warn
@@ -302,34 +329,36 @@ spec:
                 type: object
               members:
                 description: |-
-                  All members of the group, also those that other clusters run. The group's address depends on them, so they
-                  cannot be added, removed or renamed.
+                  All members of the group (the n of m-of-n), including those that run in other clusters. The group's address
+                  depends on the members, so they cannot be added, removed or renamed.
                 items:
-                  description: One member of the group. This cluster or another one runs it.
+                  description: One member of the group. Set `local` if the member runs in this cluster, or `remote` if it runs elsewhere.
                   properties:
                     local:
-                      description: Set this if this cluster runs the member.
+                      description: Set this if the member runs in this cluster. Each member needs exactly one of `local` and `remote`.
                       properties:
                         expose:
-                          description: Settings of the Service that `gossip.expose` makes for this member.
+                          description: Settings for the Service that `spec.gossip.expose` creates for this member. Requires `spec.gossip.expose`.
                           properties:
                             annotations:
                               additionalProperties:
                                 type: string
-                              description: More annotations of this member's Service, for example its DNS name.
+                              description: Additional annotations for this member's Service, for example to give it a DNS name.
                               type: object
                             nodePort:
-                              description: The port on the cluster's machines. By default Kubernetes chooses one.
+                              description: The Service's UDP port on the Kubernetes nodes. By default Kubernetes chooses a port.
                               format: int32
                               maximum: 65535
                               minimum: 1
                               type: integer
                           type: object
                         kaspaNode:
-                          description: This member's Kaspa node, instead of the group's.
+                          description: The Kaspa nodes of this member. Replaces `spec.kaspaNode`.
                           properties:
                             endpoints:
-                              description: Endpoints, as `grpc://host:port`. With several of them, the signer prefers the healthiest.
+                              description: |-
+                                The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the signer prefers the
+                                healthiest.
                               items:
                                 maxLength: 268
                                 type: string
@@ -338,46 +367,52 @@ spec:
                               type: array
                               x-kubernetes-list-type: set
                               x-kubernetes-validations:
-                              - messageExpression: '''an endpoint is grpc://host:port; wrong: %s''.format([self.filter(e, !e.matches(''^grpc://(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$''))])'
+                              - messageExpression: '''an endpoint must be grpc://host:port; wrong: %s''.format([self.filter(e, !e.matches(''^grpc://(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$''))])'
                                 rule: self.all(e, e.matches('^grpc://(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$'))
                           required:
                           - endpoints
                           type: object
                         keyPasswordSecretRef:
-                          description: 'If `signing.key` is encrypted: the Secret that has its password under the key `key.password`.'
+                          description: |-
+                            The Secret that holds the password of `signing.key` under the key `key.password`. Needed only if `signing.key`
+                            is encrypted.
                           properties:
                             name:
-                              description: The name of the object.
+                              description: The name of the object, which must be in the same namespace.
                               maxLength: 253
                               minLength: 1
                               type: string
                               x-kubernetes-validations:
-                              - message: a name has lower-case letters, digits, dashes and dots, and begins and ends with a letter or digit
+                              - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
                                 rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                           required:
                           - name
                           type: object
                         keySecretRef:
                           description: |-
-                            The Secret with this member's `signing.key` and `transport.key`. Each member needs its own Secret. Only the
-                            member's pod mounts it, and the operator cannot read it.
+                            The Secret that holds this member's private keys, `signing.key` and `transport.key`. Each member needs its own
+                            Secret. Only the member's pod mounts the Secret, and the operator cannot read it.
                           properties:
                             name:
-                              description: The name of the object.
+                              description: The name of the object, which must be in the same namespace.
                               maxLength: 253
                               minLength: 1
                               type: string
                               x-kubernetes-validations:
-                              - message: a name has lower-case letters, digits, dashes and dots, and begins and ends with a letter or digit
+                              - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
                                 rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                           required:
                           - name
                           type: object
                         pod:
-                          description: The fields in which this member's pod differs from the group's.
+                          description: |-
+                            Settings for this member's pod. Each field that is set here replaces the same field of `spec.pod`, except that
+                            labels and annotations are merged.
                           properties:
                             affinity:
-                              description: See `kubectl explain pod.spec.affinity`. Without `podAntiAffinity`, members prefer different machines.
+                              description: |-
+                                The pod's affinity rules. Unless you set `podAntiAffinity`, the members prefer different Kubernetes nodes. See
+                                `kubectl explain pod.spec.affinity`.
                               properties:
                                 nodeAffinity:
                                   properties:
@@ -766,10 +801,10 @@ spec:
                             annotations:
                               additionalProperties:
                                 type: string
-                              description: More annotations for the pod.
+                              description: Additional annotations for the pod. Keys that start with `igra.dev/` are reserved.
                               type: object
                             imagePullSecrets:
-                              description: Secrets with which the signer's image is pulled.
+                              description: The Secrets with registry credentials for pulling the signer's image.
                               items:
                                 properties:
                                   name:
@@ -781,40 +816,46 @@ spec:
                             labels:
                               additionalProperties:
                                 type: string
-                              description: More labels for the pod.
+                              description: |-
+                                Additional labels for the pod. Keys that start with `igra.dev/` are reserved, as are `app.kubernetes.io/name`
+                                and `app.kubernetes.io/managed-by`.
                               type: object
                             nodeSelector:
                               additionalProperties:
                                 type: string
-                              description: The pod runs only on machines with these labels.
+                              description: The labels that a Kubernetes node must have for the pod to be scheduled on it.
                               type: object
                             priorityClassName:
-                              description: The PriorityClass of the pod.
+                              description: The name of the pod's PriorityClass.
                               type: string
                             securityContext:
-                              description: The user and the groups of the pod. Without it, all are 65532. `{}` is only for platforms that choose them, such as OpenShift.
+                              description: |-
+                                The user and group ids of the pod: `runAsUser`, `runAsGroup` and `fsGroup`. If this field is omitted, all three
+                                are 65532. Set it to `{}` only on a platform that assigns the ids itself, such as OpenShift.
                               properties:
                                 fsGroup:
-                                  description: The group that may read the keys and write to the volume. By default `runAsGroup`, or `runAsUser`.
+                                  description: |-
+                                    The id of the group that may read the keys and write to the PVC. Defaults to `runAsGroup`, or else to
+                                    `runAsUser`.
                                   format: int64
                                   maximum: 2147483647
                                   minimum: 0
                                   type: integer
                                 runAsGroup:
-                                  description: The group of the signer's process.
+                                  description: The group id of the signer's process. If it is omitted, the platform or the image chooses the id.
                                   format: int64
                                   maximum: 2147483647
                                   minimum: 0
                                   type: integer
                                 runAsUser:
-                                  description: The user of the signer's process.
+                                  description: The user id of the signer's process. If it is omitted, the platform or the image chooses the id.
                                   format: int64
                                   maximum: 2147483647
                                   minimum: 1
                                   type: integer
                               type: object
                             tolerations:
-                              description: See `kubectl explain pod.spec.tolerations`.
+                              description: The pod's tolerations. See `kubectl explain pod.spec.tolerations`.
                               items:
                                 properties:
                                   effect:
@@ -831,7 +872,9 @@ spec:
                                 type: object
                               type: array
                             topologySpreadConstraints:
-                              description: See `kubectl explain pod.spec.topologySpreadConstraints`. By default members prefer different zones.
+                              description: |-
+                                The pod's topology spread constraints. By default the members prefer different zones. See `kubectl explain
+                                pod.spec.topologySpreadConstraints`.
                               items:
                                 properties:
                                   labelSelector:
@@ -883,20 +926,20 @@ spec:
                               type: array
                           type: object
                         resources:
-                          description: This member's resources, instead of the group's.
+                          description: The CPU and memory requests and limits of this member. Replaces `spec.resources` as a whole.
                           properties:
                             limits:
-                              description: The most that the container may use.
+                              description: The maximum CPU and memory that the signer's container may use.
                               properties:
                                 cpu:
-                                  description: For example `500m`, half of a core.
+                                  description: CPU as a Kubernetes quantity, for example `500m` for half a core.
                                   maxLength: 20
                                   type: string
                                   x-kubernetes-validations:
                                   - message: cpu must be a positive quantity, for example 10Gi or 500m
                                     rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
                                 memory:
-                                  description: For example `512Mi`.
+                                  description: Memory as a Kubernetes quantity, for example `512Mi`.
                                   maxLength: 20
                                   type: string
                                   x-kubernetes-validations:
@@ -904,17 +947,17 @@ spec:
                                     rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
                               type: object
                             requests:
-                              description: The amounts that are reserved for the container.
+                              description: The CPU and memory that are reserved for the signer's container.
                               properties:
                                 cpu:
-                                  description: For example `500m`, half of a core.
+                                  description: CPU as a Kubernetes quantity, for example `500m` for half a core.
                                   maxLength: 20
                                   type: string
                                   x-kubernetes-validations:
                                   - message: cpu must be a positive quantity, for example 10Gi or 500m
                                     rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
                                 memory:
-                                  description: For example `512Mi`.
+                                  description: Memory as a Kubernetes quantity, for example `512Mi`.
                                   maxLength: 20
                                   type: string
                                   x-kubernetes-validations:
@@ -923,61 +966,67 @@ spec:
                               type: object
                           type: object
                         storage:
-                          description: The fields in which this member's volume differs from the group's.
+                          description: Settings for this member's PVC. Each field that is set here replaces the same field of `spec.storage`.
                           properties:
                             accessMode:
-                              description: The access mode of a new claim.
+                              description: The access mode of this member's PVC. An existing PVC keeps its mode. Defaults to `spec.storage.accessMode`.
                               enum:
                               - ReadWriteOncePod
                               - ReadWriteOnce
                               type: string
                             size:
-                              description: The size of the volume.
+                              description: The size of this member's PVC. Defaults to `spec.storage.size`.
                               maxLength: 20
                               type: string
                               x-kubernetes-validations:
                               - message: size must be a positive quantity, for example 10Gi or 500m
                                 rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
                             storageClassName:
-                              description: The storage class of a new claim.
+                              description: |-
+                                The storage class of this member's PVC. An existing PVC keeps its class. Defaults to
+                                `spec.storage.storageClassName`.
                               maxLength: 253
                               minLength: 1
                               type: string
                           type: object
                         suspend:
                           default: false
-                          description: While true, this member does not run.
+                          description: Set to true to stop this member's pod.
                           type: boolean
                       required:
                       - keySecretRef
                       type: object
                     name:
-                      description: 'The member''s name: lower-case letters and digits.'
+                      description: |-
+                        The member's name: up to 15 lower-case letters and digits. The names `api`, `gossip`, `node` and `policy` are
+                        reserved.
                       maxLength: 15
                       minLength: 1
                       type: string
                       x-kubernetes-validations:
-                      - message: a member's name has lower-case letters and digits only
+                      - message: a member's name may contain lower-case letters and digits only
                         rule: self.matches('^[a-z0-9]+$')
                       - message: this name is reserved (api, gossip, node, policy)
                         rule: '!(self in [''api'', ''gossip'', ''node'', ''policy''])'
                     publicKey:
                       description: |-
-                        The member's public signing key in lower-case hex: 64 digits (x-only) with schnorr, or 66 digits that start with
-                        02 or 03 with ecdsa. Cannot be changed.
+                        The member's public signing key in lower-case hex: 64 digits (x-only) for `schnorr`, or 66 digits starting with
+                        02 or 03 for `ecdsa`. Cannot be changed.
                       maxLength: 66
                       type: string
                       x-kubernetes-validations:
                       - message: 'publicKey must be lower-case hex: 64 digits (x-only, schnorr), or 66 starting with 02 or 03 (ecdsa)'
                         rule: self.matches('^(0[23])?[0-9a-f]{64}$')
-                      - message: publicKey is immutable, because the group's address depends on it. If the group never had coins, delete it and its claims, and apply it again
+                      - message: publicKey is immutable, because the group's address depends on it. If the group has never held funds, delete the SignerGroup and its PVCs, then create the SignerGroup again
                         reason: FieldValueForbidden
                         rule: self == oldSelf
                     remote:
-                      description: Set this if another cluster runs the member.
+                      description: Set this if the member runs outside this cluster. Each member needs exactly one of `local` and `remote`.
                       properties:
                         addresses:
-                          description: Addresses of the member's gossip port, as `host:port`. The host is a DNS name or an IP address.
+                          description: |-
+                            The addresses at which the member's gossip port (UDP) can be reached, as `host:port`. The host is a DNS name or
+                            an IP address.
                           items:
                             maxLength: 261
                             type: string
@@ -986,13 +1035,15 @@ spec:
                           type: array
                           x-kubernetes-list-type: set
                           x-kubernetes-validations:
-                          - messageExpression: '''an address is host:port, for example gamma.example.org:31120; wrong: %s''.format([self.filter(e, !e.matches(''^(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$''))])'
+                          - messageExpression: '''an address must be host:port, for example gamma.example.org:31120; wrong: %s''.format([self.filter(e, !e.matches(''^(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$''))])'
                             rule: self.all(e, e.matches('^(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$'))
                       required:
                       - addresses
                       type: object
                     transportId:
-                      description: 'The member''s public key for gossip: 64 digits of lower-case hex. `igra join` prints it.'
+                      description: |-
+                        The Ed25519 public key with which the other members authenticate this member's messages, as 64 lower-case hex
+                        digits. `igra join` prints it.
                       maxLength: 64
                       type: string
                       x-kubernetes-validations:
@@ -1019,7 +1070,7 @@ spec:
                 - messageExpression: '''transportId must differ between members; these share one: %s''.format([self.filter(m, !self.exists_one(o, o.transportId == m.transportId)).map(m, m.name)])'
                   reason: FieldValueInvalid
                   rule: self.all(m, self.exists_one(o, o.transportId == m.transportId))
-                - message: members cannot be added, removed or renamed (the address depends on them); make a new group and migrate
+                - message: members cannot be added, removed or renamed (the address depends on them); create a new group and move the funds to it
                   reason: FieldValueForbidden
                   rule: size(self) == size(oldSelf) && self.all(m, oldSelf.exists(o, o.name == m.name))
               network:
@@ -1031,17 +1082,19 @@ spec:
                 - simnet
                 type: string
                 x-kubernetes-validations:
-                - message: network is immutable, because the group's address depends on it. If the group never had coins, delete it and its claims, and apply it again
+                - message: network is immutable, because the group's address depends on it. If the group has never held funds, delete the SignerGroup and its PVCs, then create the SignerGroup again
                   reason: FieldValueForbidden
                   rule: self == oldSelf
               networkPolicy:
                 description: |-
-                  The signers' NetworkPolicy. They may connect only to DNS, to the ports of their Kaspa nodes, and to each other.
-                  If the group has remote members, the signers may also reach every UDP port and the API's TCP port of any host,
-                  and every host may reach their gossip port.
+                  The NetworkPolicy that the operator creates for the signers. It lets them connect only to each other, to DNS and
+                  to the ports of their Kaspa nodes. If the group has remote members, the signers may also connect to any UDP port
+                  and to the API's TCP port on any host, and any host may connect to their gossip port.
                 properties:
                   apiFrom:
-                    description: The clients that may connect to the API, written as `from` in a NetworkPolicy. By default everybody.
+                    description: |-
+                      The clients that may connect to the API, in the format of `from` in a NetworkPolicy. The group's own pods are
+                      always allowed, and so is the operator if a source has `withoutToken`. By default any client may connect.
                     items:
                       properties:
                         ipBlock:
@@ -1104,12 +1157,12 @@ spec:
                       type: object
                     type: array
                   enabled:
-                    description: With false, the group has no NetworkPolicy. By default true.
+                    description: Set to false to create no NetworkPolicy for the group. Defaults to true.
                     type: boolean
                   extraEgress:
                     description: |-
-                      More connections that signers may open, written as `egress` in a NetworkPolicy. You need this if the Service of
-                      a Kaspa node has another port than its pods.
+                      Additional connections that the signers may open, in the format of `egress` in a NetworkPolicy. You need a rule
+                      here if the port of a Kaspa node's Service differs from the port of its pods.
                     items:
                       properties:
                         ports:
@@ -1189,7 +1242,9 @@ spec:
                       type: object
                     type: array
                   metricsFrom:
-                    description: The clients that may read health and metrics, besides the operator. By default everybody.
+                    description: |-
+                      The clients that may connect to port 9090 (health checks and metrics), in the format of `from` in a
+                      NetworkPolicy. The operator is always allowed. By default any client may connect.
                     items:
                       properties:
                         ipBlock:
@@ -1253,13 +1308,17 @@ spec:
                     type: array
                 type: object
               paused:
-                description: 'Deprecated: use the annotation `igra.dev/reconcile: disabled`, which does the same. `suspend` still stops members.'
+                description: |-
+                  Deprecated: use the annotation `igra.dev/reconcile: disabled`, which has the same effect. While true, the
+                  operator applies no changes to the group or its policy, but `suspend` still stops members.
                 type: boolean
               pod:
-                description: Settings of each local member's pod, for example on which machines it runs.
+                description: Settings for the pod of each local member, such as labels and scheduling constraints.
                 properties:
                   affinity:
-                    description: See `kubectl explain pod.spec.affinity`. Without `podAntiAffinity`, members prefer different machines.
+                    description: |-
+                      The pod's affinity rules. Unless you set `podAntiAffinity`, the members prefer different Kubernetes nodes. See
+                      `kubectl explain pod.spec.affinity`.
                     properties:
                       nodeAffinity:
                         properties:
@@ -1648,10 +1707,10 @@ spec:
                   annotations:
                     additionalProperties:
                       type: string
-                    description: More annotations for the pod.
+                    description: Additional annotations for the pod. Keys that start with `igra.dev/` are reserved.
                     type: object
                   imagePullSecrets:
-                    description: Secrets with which the signer's image is pulled.
+                    description: The Secrets with registry credentials for pulling the signer's image.
                     items:
                       properties:
                         name:
@@ -1663,40 +1722,46 @@ spec:
                   labels:
                     additionalProperties:
                       type: string
-                    description: More labels for the pod.
+                    description: |-
+                      Additional labels for the pod. Keys that start with `igra.dev/` are reserved, as are `app.kubernetes.io/name`
+                      and `app.kubernetes.io/managed-by`.
                     type: object
                   nodeSelector:
                     additionalProperties:
                       type: string
-                    description: The pod runs only on machines with these labels.
+                    description: The labels that a Kubernetes node must have for the pod to be scheduled on it.
                     type: object
                   priorityClassName:
-                    description: The PriorityClass of the pod.
+                    description: The name of the pod's PriorityClass.
                     type: string
                   securityContext:
-                    description: The user and the groups of the pod. Without it, all are 65532. `{}` is only for platforms that choose them, such as OpenShift.
+                    description: |-
+                      The user and group ids of the pod: `runAsUser`, `runAsGroup` and `fsGroup`. If this field is omitted, all three
+                      are 65532. Set it to `{}` only on a platform that assigns the ids itself, such as OpenShift.
                     properties:
                       fsGroup:
-                        description: The group that may read the keys and write to the volume. By default `runAsGroup`, or `runAsUser`.
+                        description: |-
+                          The id of the group that may read the keys and write to the PVC. Defaults to `runAsGroup`, or else to
+                          `runAsUser`.
                         format: int64
                         maximum: 2147483647
                         minimum: 0
                         type: integer
                       runAsGroup:
-                        description: The group of the signer's process.
+                        description: The group id of the signer's process. If it is omitted, the platform or the image chooses the id.
                         format: int64
                         maximum: 2147483647
                         minimum: 0
                         type: integer
                       runAsUser:
-                        description: The user of the signer's process.
+                        description: The user id of the signer's process. If it is omitted, the platform or the image chooses the id.
                         format: int64
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                     type: object
                   tolerations:
-                    description: See `kubectl explain pod.spec.tolerations`.
+                    description: The pod's tolerations. See `kubectl explain pod.spec.tolerations`.
                     items:
                       properties:
                         effect:
@@ -1713,7 +1778,9 @@ spec:
                       type: object
                     type: array
                   topologySpreadConstraints:
-                    description: See `kubectl explain pod.spec.topologySpreadConstraints`. By default members prefer different zones.
+                    description: |-
+                      The pod's topology spread constraints. By default the members prefer different zones. See `kubectl explain
+                      pod.spec.topologySpreadConstraints`.
                     items:
                       properties:
                         labelSelector:
@@ -1765,26 +1832,29 @@ spec:
                     type: array
                 type: object
               policyRef:
-                description: The GroupPolicy that the local members enforce. It is in the same namespace.
+                description: |-
+                  The GroupPolicy, in the same namespace, that the local members enforce. Local members are those that run in this
+                  cluster.
                 properties:
                   name:
-                    description: The name of the object.
+                    description: The name of the object, which must be in the same namespace.
                     maxLength: 253
                     minLength: 1
                     type: string
                     x-kubernetes-validations:
-                    - message: a name has lower-case letters, digits, dashes and dots, and begins and ends with a letter or digit
+                    - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
                       rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                 required:
                 - name
                 type: object
               predecessor:
                 description: |-
-                  The group whose coins move to this one. The members of this group sign nothing until the coins have moved, and
-                  they do not pay an event that the predecessor has paid. Cannot be added, changed or removed later.
+                  The group that this group replaces, and whose funds move to this group. This group's members sign nothing until
+                  the funds have moved, and do not pay a request that the predecessor has already paid. Cannot be added, changed
+                  or removed later.
                 properties:
                   publicKeys:
-                    description: The public signing keys of all members of that group, in any order.
+                    description: The public signing keys of all members of the predecessor, in lower-case hex and in any order.
                     items:
                       maxLength: 66
                       type: string
@@ -1793,10 +1863,12 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                     x-kubernetes-validations:
-                    - messageExpression: '''a public key is 64 digits of lower-case hex, or 66 starting with 02 or 03; wrong: %s''.format([self.filter(e, !e.matches(''^(0[23])?[0-9a-f]{64}$''))])'
+                    - messageExpression: '''a public key must be 64 digits of lower-case hex, or 66 starting with 02 or 03; wrong: %s''.format([self.filter(e, !e.matches(''^(0[23])?[0-9a-f]{64}$''))])'
                       rule: self.all(e, e.matches('^(0[23])?[0-9a-f]{64}$'))
                   scriptOrder:
-                    description: 'If that group has a `scriptOrder`: the same public keys in that order.'
+                    description: |-
+                      Only if the predecessor has a `scriptOrder`: the same keys as in `publicKeys`, in the order of its redeem
+                      script.
                     items:
                       maxLength: 66
                       type: string
@@ -1804,17 +1876,17 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                     x-kubernetes-validations:
-                    - messageExpression: '''a public key is 64 digits of lower-case hex, or 66 starting with 02 or 03; wrong: %s''.format([self.filter(e, !e.matches(''^(0[23])?[0-9a-f]{64}$''))])'
+                    - messageExpression: '''a public key must be 64 digits of lower-case hex, or 66 starting with 02 or 03; wrong: %s''.format([self.filter(e, !e.matches(''^(0[23])?[0-9a-f]{64}$''))])'
                       rule: self.all(e, e.matches('^(0[23])?[0-9a-f]{64}$'))
                   signatureScheme:
                     default: schnorr
-                    description: The signature scheme of that wallet.
+                    description: The signature scheme of the predecessor's wallet.
                     enum:
                     - schnorr
                     - ecdsa
                     type: string
                   threshold:
-                    description: 'm: how many signatures its payments need.'
+                    description: 'The predecessor''s `threshold`: the number of its members that must sign a transaction.'
                     format: int32
                     maximum: 15
                     minimum: 1
@@ -1825,29 +1897,30 @@ spec:
                 type: object
               quorum:
                 description: |-
-                  q: how many members must approve a payment before anyone signs it. By default a bare majority, or the threshold
-                  if that is larger. Cannot be changed.
+                  The number of members that must approve a transaction before any member signs it. This step keeps a request from
+                  being paid twice. It must be at least `threshold` and more than half of the members. Defaults to the smallest
+                  such number. Cannot be changed.
                 format: int32
                 maximum: 15
                 minimum: 1
                 type: integer
               resources:
                 description: |-
-                  CPU and memory of each local member that has no `resources` of its own. By default a member requests `50m` of
-                  CPU and `64Mi` of memory, and its memory is limited to `512Mi`.
+                  The CPU and memory requests and limits of each local member that has no `resources` of its own. By default a
+                  member requests `50m` of CPU and `64Mi` of memory, and has a memory limit of `512Mi` and no CPU limit.
                 properties:
                   limits:
-                    description: The most that the container may use.
+                    description: The maximum CPU and memory that the signer's container may use.
                     properties:
                       cpu:
-                        description: For example `500m`, half of a core.
+                        description: CPU as a Kubernetes quantity, for example `500m` for half a core.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
                         - message: cpu must be a positive quantity, for example 10Gi or 500m
                           rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
                       memory:
-                        description: For example `512Mi`.
+                        description: Memory as a Kubernetes quantity, for example `512Mi`.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
@@ -1855,17 +1928,17 @@ spec:
                           rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
                     type: object
                   requests:
-                    description: The amounts that are reserved for the container.
+                    description: The CPU and memory that are reserved for the signer's container.
                     properties:
                       cpu:
-                        description: For example `500m`, half of a core.
+                        description: CPU as a Kubernetes quantity, for example `500m` for half a core.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
                         - message: cpu must be a positive quantity, for example 10Gi or 500m
                           rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
                       memory:
-                        description: For example `512Mi`.
+                        description: Memory as a Kubernetes quantity, for example `512Mi`.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
@@ -1874,25 +1947,26 @@ spec:
                     type: object
                 type: object
               restartRevision:
-                description: Any text. When it changes, the members restart one after another, as after a change of their settings.
+                description: An arbitrary string. Change it to restart the local members one at a time.
                 type: string
               rollout:
-                description: How new settings reach the members, which restart one after another.
+                description: Settings for rollouts, in which the operator restarts the local members one at a time to apply a change.
                 properties:
                   deadline:
                     description: |-
-                      If a member is not ready this long after it restarted with new settings, the condition `Progressing` is False. The
-                      next member waits for it in any case. By default `5m`.
+                      How long a restarted member may take to become ready before the condition `Progressing` becomes False with the
+                      reason `Stalled`. The rollout keeps waiting for the member even after this deadline. Defaults to `5m`.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
-                    - message: deadline is a duration, for example 30s, 90m, 24h or 1h30m
+                    - message: deadline must be a duration, for example 30s, 90m, 24h or 1h30m
                       rule: self.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$') && self != '' && duration(self) >= duration('1s')
                 type: object
               scriptOrder:
                 description: |-
-                  For a wallet that exists already: the names of all members, in the order of their keys in its script. By default the
-                  keys are sorted. The address depends on the order, so it cannot be added, changed or removed later.
+                  Only for importing an existing wallet: the names of all members, in the order of their keys in the wallet's
+                  redeem script. By default the keys are sorted. The address depends on the order, so this field cannot be added,
+                  changed or removed later.
                 items:
                   maxLength: 15
                   type: string
@@ -1901,26 +1975,28 @@ spec:
                 x-kubernetes-list-type: atomic
               signatureScheme:
                 default: schnorr
-                description: The signature scheme of the wallet. Signers support only `schnorr` so far. Cannot be changed.
+                description: |-
+                  The signature scheme of the wallet. Signers support only `schnorr` (BIP-340): a group with `ecdsa` is invalid.
+                  Cannot be changed.
                 enum:
                 - schnorr
                 - ecdsa
                 type: string
                 x-kubernetes-validations:
-                - message: signatureScheme is immutable, because the group's address depends on it. If the group never had coins, delete it and its claims, and apply it again
+                - message: signatureScheme is immutable, because the group's address depends on it. If the group has never held funds, delete the SignerGroup and its PVCs, then create the SignerGroup again
                   reason: FieldValueForbidden
                   rule: self == oldSelf
               storage:
                 default:
                   accessMode: ReadWriteOncePod
                   size: 10Gi
-                description: The volume of each local member.
+                description: The PVC on which each local member keeps its database. The PVCs are kept when the group is deleted.
                 properties:
                   accessMode:
                     default: ReadWriteOncePod
                     description: |-
-                      ReadWriteOncePod lets only one pod use the volume, and needs a storage driver that supports it. A claim that
-                      exists keeps its mode.
+                      The access mode of new PVCs. `ReadWriteOncePod` guarantees that only one pod uses the PVC, and needs a CSI
+                      driver that supports this mode. An existing PVC keeps its mode.
                     enum:
                     - ReadWriteOncePod
                     - ReadWriteOnce
@@ -1928,15 +2004,15 @@ spec:
                   size:
                     default: 10Gi
                     description: |-
-                      The size of the volume. It can grow if the storage class allows that. It never shrinks: a claim that is larger
-                      already keeps its size.
+                      The size of each PVC. You can increase it if the storage class allows volume expansion. A PVC never shrinks: one
+                      that is already larger keeps its size.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
                     - message: size must be a positive quantity, for example 10Gi or 500m
                       rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
                   storageClassName:
-                    description: The storage class of the volume. By default the cluster's default class. A claim that exists keeps its class.
+                    description: The storage class of new PVCs. An existing PVC keeps its class. Defaults to the cluster's default storage class.
                     maxLength: 253
                     minLength: 1
                     type: string
@@ -1944,17 +2020,17 @@ spec:
               suspend:
                 default: false
                 description: |-
-                  While true, no local member runs. This also works if the group is invalid. When the last pod is gone,
-                  the condition `Ready` has the reason `Suspended`.
+                  Set to true to stop the pods of all local members. This works even if the group is invalid. When the last pod is
+                  gone, the condition `Ready` has the reason `Suspended`.
                 type: boolean
               threshold:
-                description: 'm: how many signatures a payment needs. Cannot be changed.'
+                description: 'The number of members that must sign a transaction: the m of m-of-n. At least 2 on mainnet. Cannot be changed.'
                 format: int32
                 maximum: 15
                 minimum: 1
                 type: integer
                 x-kubernetes-validations:
-                - message: threshold is immutable, because the group's address depends on it. If the group never had coins, delete it and its claims, and apply it again
+                - message: threshold is immutable, because the group's address depends on it. If the group has never held funds, delete the SignerGroup and its PVCs, then create the SignerGroup again
                   reason: FieldValueForbidden
                   rule: self == oldSelf
             required:
@@ -1982,7 +2058,7 @@ spec:
               reason: FieldValueInvalid
               rule: 'self.members.all(m, m.publicKey.size() == (self.signatureScheme == ''schnorr'' ? 64 : 66))'
             - fieldPath: .members
-              message: 'two members have keys that differ only in their first byte: one secret would count twice'
+              message: two members have public keys that differ only in the first byte, so one private key would count twice
               reason: FieldValueInvalid
               rule: self.signatureScheme != 'ecdsa' || self.members.all(m, m.publicKey.size() != 66 || self.members.exists_one(o, o.publicKey.size() == 66 && o.publicKey.substring(2) == m.publicKey.substring(2)))
             - fieldPath: .quorum
@@ -1990,7 +2066,7 @@ spec:
               reason: FieldValueForbidden
               rule: 'has(self.quorum) ? self.quorum == (has(oldSelf.quorum) ? oldSelf.quorum : [oldSelf.threshold, size(oldSelf.members) / 2 + 1].max()) : !has(oldSelf.quorum) || oldSelf.quorum == [oldSelf.threshold, size(oldSelf.members) / 2 + 1].max()'
             - fieldPath: .kaspaNode
-              message: 'every local member needs a Kaspa node: its own, or the group''s'
+              message: 'every local member needs a Kaspa node: set spec.kaspaNode, or local.kaspaNode for each member'
               reason: FieldValueInvalid
               rule: has(self.kaspaNode) || self.members.all(m, !has(m.local) || has(m.local.kaspaNode))
             - fieldPath: .members
@@ -1998,7 +2074,7 @@ spec:
               reason: FieldValueInvalid
               rule: self.members.all(m, !has(m.local) || self.members.exists_one(o, has(o.local) && o.local.keySecretRef.name == m.local.keySecretRef.name))
             - fieldPath: .api.tokensSecretRef
-              message: 'every pod mounts the tokens: they need a Secret that holds no member''s keys'
+              message: every pod of the group mounts the API tokens, so they need a Secret that holds no member's keys
               reason: FieldValueInvalid
               rule: '!has(self.api.tokensSecretRef) || self.members.all(m, !has(m.local) || m.local.keySecretRef.name != self.api.tokensSecretRef.name)'
             - fieldPath: .depths
@@ -2018,16 +2094,20 @@ spec:
               reason: FieldValueInvalid
               rule: '!has(self.scriptOrder) || size(self.scriptOrder) == size(self.members) && self.members.all(m, m.name in self.scriptOrder)'
           status:
-            description: The state of the group, as the operator sees it.
+            description: The state of the group, as observed by the operator.
             properties:
               address:
-                description: The group's Kaspa address. It is known before any pod runs.
+                description: |-
+                  The Kaspa address of the group's wallet. The operator computes it from the spec, so it is available before any
+                  pod runs.
                 type: string
               balance:
-                description: The group's coins as a local member saw them within the last minute, for example `12.5 KAS`.
+                description: The wallet's balance as a local member reported it within the last minute, for example `12.5 KAS`.
                 type: string
               conditions:
-                description: The group's conditions, for example `Ready`.
+                description: |-
+                  The group's conditions. `Available` is True when enough members are ready to make payments. `Ready` is True when
+                  all local members are ready and run with the current settings and policy.
                 items:
                   properties:
                     lastTransitionTime:
@@ -2056,57 +2136,67 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               groupId:
-                description: The group's id, in hex. It is known before any pod runs.
+                description: The group's id, in hex. The operator computes it from the spec, so it is available before any pod runs.
                 type: string
               knownSources:
-                description: The names that the sources of its policies ever had. Members refuse the ids of a former source, also with new volumes.
+                description: |-
+                  The names of all sources that the group's policies have ever had. Members use the list to reject ids that were
+                  already used under a former source name, even after their PVCs are replaced.
                 items:
                   type: string
                 type: array
               members:
-                description: One line for each local member.
+                description: The state of each member that runs in this cluster.
                 items:
                   description: The state of one local member, as its pod and its signer report it.
                   properties:
                     gossipAddress:
-                      description: The address at which other clusters reach it, with `gossip.expose`. `NODE` stands for any machine of the cluster.
+                      description: |-
+                        The `host:port` at which members in other clusters can reach this member, if `spec.gossip.expose` is set. The
+                        host `NODE` stands for the address of any Kubernetes node in this cluster.
                       type: string
                     halted:
-                      description: Whether its signer is halted.
+                      description: Whether the member is halted. A halted member approves and signs nothing until an administrator resumes it.
                       type: boolean
                     message:
-                      description: Why the member is not ready, or a warning about it.
+                      description: Why the member is not ready, or a warning about the member.
                       type: string
                     name:
                       description: The member's name.
                       type: string
                     nodeLagMinutes:
-                      description: The age of the last block that its Kaspa node showed, in whole minutes. Missing on simnet and devnet.
+                      description: |-
+                        The age of the latest block that the member's Kaspa node has reported, in whole minutes. Omitted on simnet and
+                        devnet.
                       format: int64
                       minimum: 0
                       type: integer
                     policyHash:
-                      description: A hash of the policy file that its signer enforces.
+                      description: The hash of the policy file that the member enforces.
                       type: string
                     quarantined:
-                      description: Whether its signer is in quarantine.
+                      description: |-
+                        Whether the member is in quarantine. A member is quarantined when its database may lack signing records, and
+                        approves no payments until the quarantine ends.
                       type: boolean
                     ready:
                       default: false
                       description: Whether the member's pod is ready.
                       type: boolean
                     settings:
-                      description: How far new settings have come at a member.
+                      description: |-
+                        Whether the member runs with the group's current settings: `updated` if it does, `updating` while it is being
+                        restarted with them, and `outdated` while it still has older settings. Omitted while the member is suspended.
                       enum:
                       - updated
                       - updating
                       - outdated
                       type: string
                     transportId:
-                      description: The member's public key for gossip.
+                      description: The public key with which the other members authenticate this member's messages.
                       type: string
                     version:
-                      description: The version of its signer.
+                      description: The version of the member's signer.
                       type: string
                   required:
                   - name
@@ -2117,14 +2207,16 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               observedGeneration:
-                description: The generation of the specification that this status describes.
+                description: The `metadata.generation` that this status describes.
                 format: int64
                 type: integer
               policyInForce:
-                description: The name and generation of the last policy that all local members enforced, for example `treasury@3`.
+                description: |-
+                  The name and generation of the most recent GroupPolicy that all local members enforced, for example
+                  `treasury@3`.
                 type: string
               quorum:
-                description: 'q: how many members must approve a payment.'
+                description: The number of members that must approve a transaction before any member signs it.
                 format: int32
                 maximum: 255
                 minimum: 0
@@ -2133,19 +2225,21 @@ spec:
                 description: How many of the local members are ready, for example `2/3`. Members in other clusters are not counted.
                 type: string
               threshold:
-                description: m and n, for example `2-of-3`.
+                description: The number of signatures that a transaction needs and the number of members, for example `2-of-3`.
                 type: string
               tolerates:
-                description: How many members may be stopped, and how many may lie. It follows from m, n and the quorum.
+                description: |-
+                  How many stopped and how many dishonest members the group tolerates. Both numbers follow from the threshold, the
+                  quorum and the number of members.
                 properties:
                   lying:
-                    description: How many members may lie without causing a second payment.
+                    description: The number of members that can be dishonest without causing a request to be paid twice.
                     format: int32
                     maximum: 255
                     minimum: 0
                     type: integer
                   stopped:
-                    description: How many members may be stopped while the group still pays.
+                    description: The number of members that can be down while the group still makes payments.
                     format: int32
                     maximum: 255
                     minimum: 0

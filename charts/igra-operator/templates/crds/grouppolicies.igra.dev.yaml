@@ -21,7 +21,7 @@ spec:
   scope: Namespaced
   versions:
   - additionalPrinterColumns:
-    - description: the largest payment, in KAS
+    - description: the maximum amount of one payment, in KAS
       jsonPath: .spec.amount.max
       name: Max
       type: string
@@ -31,7 +31,7 @@ spec:
     - jsonPath: .status.conditions[?(@.type=="Accepted")].reason
       name: Reason
       type: string
-    - description: whether all local members enforce this version
+    - description: whether all local members enforce the current generation of the policy
       jsonPath: .status.conditions[?(@.type=="Programmed")].status
       name: Programmed
       type: string
@@ -41,7 +41,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: 'The rules for a group''s payments: what it may pay, and who may ask. This version has 94 fields'
+        description: 'The rules for a SignerGroup''s payments: what the group may pay, and who may request payments. This version has 94 fields'
         properties:
           metadata:
             properties:
@@ -50,25 +50,29 @@ spec:
                 type: string
             type: object
           spec:
-            description: 'The rules for a group''s payments: what it may pay, and who may ask.'
+            description: |-
+              The rules for a group's payments: what the group may pay, and who may request payments. Amounts are in KAS, written
+              as quoted strings such as "12.5". An empty policy allows no payments.
             properties:
               above:
-                description: What larger payments need besides their source's proof. A payment must meet each line whose amount it exceeds.
+                description: |-
+                  Approval tiers: what larger payments need in addition to the signatures that their source requires. A payment
+                  must satisfy every tier whose `amount` it exceeds.
                 items:
-                  description: 'What a payment of more than an amount needs: people, time, or both.'
+                  description: 'An approval tier: payments above an amount need approvals, a waiting time, or both.'
                   properties:
                     amount:
-                      description: The line concerns payments of more than this amount, in KAS and in quotes.
+                      description: The tier applies to payments of more than this amount, in KAS and in quotes.
                       pattern: ^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$
                       type: string
                     approvals:
-                      description: How many of `approvers` must say yes. The signatures of the request count too.
+                      description: How many of `approvers` must approve the payment. Their signatures on the request count as approvals.
                       format: int32
                       maximum: 32
                       minimum: 0
                       type: integer
                     approvers:
-                      description: Names from the policy's `approvers`.
+                      description: Who may approve, as names from the policy's `approvers`.
                       items:
                         maxLength: 40
                         type: string
@@ -76,8 +80,8 @@ spec:
                       type: array
                     wait:
                       description: |-
-                        How long a member holds the payment after it has first seen it, for example `12h`. It must be shorter than the
-                        deadline of each source.
+                        How long a member holds the payment after first seeing it, for example `12h`. It must be shorter than the
+                        deadline of every source.
                       pattern: ^[1-9][0-9]{0,4}(h([0-9]{1,5}m)?([0-9]{1,5}s)?|m([0-9]{1,5}s)?|s)$
                       type: string
                   required:
@@ -86,28 +90,32 @@ spec:
                 maxItems: 16
                 type: array
               administrators:
-                description: Names from `approvers`. In a group with owners, each of them alone can cancel any payment, and resume halted members.
+                description: |-
+                  The policy administrators, as names from `approvers`. In a group with owners, each of them alone can cancel any
+                  payment and resume halted members.
                 items:
                   maxLength: 40
                   type: string
                 maxItems: 32
                 type: array
               amount:
-                description: The smallest and the largest payment.
+                description: The minimum and maximum amount of a single payment. A request outside these bounds is denied.
                 properties:
                   max:
-                    description: The largest payment, in KAS.
+                    description: The maximum amount in KAS, inclusive, for example "1500". By default there is no maximum.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
-                    - message: max is KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
+                    - message: max must be an amount of KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
                       rule: self.matches('^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$')
                   min:
-                    description: The smallest payment, in KAS.
+                    description: |-
+                      The minimum amount in KAS, inclusive, for example "0.5". Defaults to 0, but no transaction can pay less than
+                      0.02 KAS.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
-                    - message: min is KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
+                    - message: min must be an amount of KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
                       rule: self.matches('^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$')
                 type: object
                 x-kubernetes-validations:
@@ -116,27 +124,29 @@ spec:
                   reason: FieldValueInvalid
                   rule: '!has(self.min) || !has(self.max) || !isQuantity(self.min) || !isQuantity(self.max) || quantity(self.min).compareTo(quantity(self.max)) <= 0'
               approvers:
-                description: Keys that can approve payment requests. Each source names the approvers that count for it.
+                description: |-
+                  The public keys of the people and applications that can approve payment requests. An approver's signature counts
+                  only where the policy names the approver, for example in a source.
                 items:
-                  description: A named key that can sign payment requests. It counts only for the sources that name it.
+                  description: 'An approver: a named public key that can sign payment requests.'
                   properties:
                     name:
-                      description: Sources and requests name the approver by this name.
+                      description: The name by which requests and the other fields of the policy refer to this approver.
                       maxLength: 40
                       minLength: 1
                       type: string
                       x-kubernetes-validations:
-                      - message: a name has lower-case letters, digits, dashes and dots, and begins and ends with a letter or digit
+                      - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
                         rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                     publicKey:
-                      description: 'The approver''s public key: 64 digits of lower-case hex in both schemes.'
+                      description: The approver's public key, as 64 lower-case hex digits in either scheme. No two approvers may have the same key.
                       maxLength: 64
                       type: string
                       x-kubernetes-validations:
                       - message: publicKey must be 64 digits of lower-case hex
                         rule: self.matches('^[0-9a-f]{64}$')
                     scheme:
-                      description: The signature scheme of the approver's key.
+                      description: 'The signature scheme of the approver''s key: `schnorr` (BIP-340 over secp256k1) or `ed25519`.'
                       enum:
                       - schnorr
                       - ed25519
@@ -155,34 +165,38 @@ spec:
                 - message: publicKey must differ between approvers
                   rule: self.all(a, self.exists_one(o, o.publicKey == a.publicKey))
               batch:
-                description: How payments share a transaction.
+                description: How the group batches several payments into one transaction.
                 properties:
                   most:
-                    description: The most payments in one transaction. By default 64.
+                    description: The maximum number of payments in one transaction. Defaults to 64.
                     format: int32
                     maximum: 64
                     minimum: 1
                     type: integer
                   waitMs:
                     description: |-
-                      How long a payment waits for others that can share its transaction, in milliseconds. By default 0. While the
-                      members approve another transaction, new payments wait in any case.
+                      How long a payment waits for other payments that can share its transaction, in milliseconds. Regardless of this
+                      setting, new payments wait while the members approve another transaction. Defaults to 0.
                     format: int64
                     maximum: 600000
                     minimum: 0
                     type: integer
                 type: object
               consolidate:
-                description: When the group makes one coin out of many. If this is absent, it never does.
+                description: |-
+                  Lets the group consolidate many UTXOs into one or a few while no payment is waiting. If this field is omitted,
+                  the group consolidates UTXOs only when a payment needs it.
                 properties:
                   coins:
-                    description: The group consolidates only if it can spend at least this many coins.
+                    description: The minimum number of spendable UTXOs at which the group consolidates.
                     format: int64
                     maximum: 1000000
                     minimum: 8
                     type: integer
                   maxSompiPerGram:
-                    description: The group consolidates only if the Kaspa node asks for at most this fee rate.
+                    description: |-
+                      The group consolidates only while the Kaspa node asks for at most this fee rate, in sompi per gram of
+                      transaction mass.
                     format: int64
                     maximum: 1000000
                     minimum: 1
@@ -192,10 +206,10 @@ spec:
                 - maxSompiPerGram
                 type: object
               destinations:
-                description: The addresses that the group may pay.
+                description: The addresses that the group may pay. If this field is omitted, the group pays nobody.
                 properties:
                   allow:
-                    description: Addresses that the group may pay. Without them and without `anyone`, the group pays nobody.
+                    description: The addresses that the group may pay. If this list is empty and `anyone` is not true, the group pays nobody.
                     items:
                       maxLength: 90
                       type: string
@@ -206,10 +220,12 @@ spec:
                     - messageExpression: '''not a Kaspa address; wrong: %s''.format([self.filter(e, !e.matches(''^(kaspa|kaspatest|kaspadev|kaspasim):[a-z0-9]{60,70}$''))])'
                       rule: self.all(e, e.matches('^(kaspa|kaspatest|kaspadev|kaspasim):[a-z0-9]{60,70}$'))
                   anyone:
-                    description: With true, the group may pay every address. Set this instead of `allow`, and limit the loss with `volumes`.
+                    description: |-
+                      If true, the group may pay any address that is not in `deny`. Cannot be combined with `allow`. Add a spending
+                      limit (`volumes`) to bound what a stolen approver key can pay. Defaults to false.
                     type: boolean
                   deny:
-                    description: Addresses that the group never pays, whatever `allow` and `anyone` say.
+                    description: The addresses that the group never pays. This list takes precedence over `allow` and `anyone`.
                     items:
                       maxLength: 90
                       type: string
@@ -223,44 +239,46 @@ spec:
                     additionalProperties:
                       type: string
                     description: |-
-                      Names for addresses that may be paid, as `name: address`. Approvers see the name beside the address, and
-                      `igra pay` takes it.
+                      An address book for addresses that may be paid, as `name: address`. Approvers see the name next to the address,
+                      and `igra pay` accepts the name in place of the address.
                     maxProperties: 256
                     type: object
                 type: object
                 x-kubernetes-validations:
                 - fieldPath: .anyone
-                  message: 'with anyone: true the list allow would limit nothing: set only one of them'
+                  message: 'anyone: true allows every address, so allow would have no effect: set only one of them'
                   reason: FieldValueInvalid
                   rule: '!has(self.anyone) || !self.anyone || !has(self.allow) || size(self.allow) == 0'
               fee:
-                description: Limits on the fees of transactions.
+                description: Limits on the fee of each transaction, and when the group raises a fee.
                 properties:
                   max:
-                    description: The highest fee of one transaction, in KAS. By default 1 KAS.
+                    description: The maximum fee of one transaction, in KAS. Defaults to "1".
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
-                    - message: max is KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
+                    - message: max must be an amount of KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
                       rule: self.matches('^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$')
                   maxSompiPerGram:
-                    description: 'The highest fee rate: sompi for each gram of a transaction''s mass. By default 1000.'
+                    description: |-
+                      The maximum fee rate, in sompi per gram of transaction mass. One KAS is 100000000 sompi. Kaspa nodes relay no
+                      transaction that pays less than 100 sompi per gram. Defaults to 1000.
                     format: int64
                     maximum: 1000000
                     minimum: 1
                     type: integer
                   replaceAfter:
                     description: |-
-                      How long a submitted transaction may pay less than the fee rate that the Kaspa node asks for. After that, the
-                      group raises the fee. By default `60s`.
+                      How long a submitted transaction may stay below the fee rate that the Kaspa node currently asks for, before the
+                      group replaces it with one that pays a higher fee. Defaults to `60s`.
                     maxLength: 24
                     type: string
                     x-kubernetes-validations:
-                    - message: replaceAfter is a duration, for example 30s, 90m, 24h or 1h30m
+                    - message: replaceAfter must be a duration, for example 30s, 90m, 24h or 1h30m
                       rule: self.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$') && self != '' && duration(self) >= duration('1s')
                 type: object
               guardians:
-                description: Names from `approvers`. Each of them alone can refuse a payment, or freeze the group.
+                description: The guardians, as names from `approvers`. Each guardian alone can veto a payment or freeze the group.
                 items:
                   maxLength: 40
                   type: string
@@ -268,29 +286,32 @@ spec:
                 type: array
               internalFees:
                 description: |-
-                  A limit on the fees of consolidations, of merges of coins that a payment needs, and of sweeps that spend coins
-                  of an earlier sweep. By default 10 KAS in 24 hours.
+                  A limit on the total fees of transactions that pay no recipient: consolidations (including those that a payment
+                  needs), and sweeps that spend the outputs of an earlier sweep. A sweep moves the group's UTXOs to its own
+                  address during a recovery. Defaults to 10 KAS in 24 hours.
                 properties:
                   max:
-                    description: The most that these transactions may cost within the window, in KAS.
+                    description: The maximum total of these fees within the window, in KAS.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
-                    - message: max is KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
+                    - message: max must be an amount of KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
                       rule: self.matches('^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$')
                   window:
                     description: The length of the rolling window, for example `24h`.
                     maxLength: 24
                     type: string
                     x-kubernetes-validations:
-                    - message: window is a duration, for example 30s, 90m, 24h or 1h30m
+                    - message: window must be a duration, for example 30s, 90m, 24h or 1h30m
                       rule: self.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$') && self != '' && duration(self) >= duration('1s')
                 required:
                 - max
                 - window
                 type: object
               lifted:
-                description: The hashes of the guardians' stops that have ended. A stop is in force again if its hash is taken off this list.
+                description: |-
+                  The hashes of the vetoes and freezes that are lifted. A veto or freeze is in force again if its hash is removed
+                  from this list.
                 items:
                   pattern: ^[0-9a-f]{64}$
                   type: string
@@ -298,28 +319,32 @@ spec:
                 type: array
               signed:
                 description: |-
-                  The same rules with the signatures of the group's owners, as `igra policy sign` writes them. A member whose key
-                  is pinned to owners follows only this.
+                  A copy of these rules with the signatures of the group's owners, written by `igra policy sign`. A member whose
+                  key is pinned to owners enforces only this copy. The policy is invalid if the other fields differ from it.
                 maxLength: 400000
                 type: string
               sources:
-                description: The sources that may ask for payments.
+                description: |-
+                  The sources of payment requests: clients of the API, or bridges. A request from a source that is not listed here
+                  is denied.
                 items:
-                  description: A source that may ask for payments. Set exactly one of `api`, `hyperlane` and `layerzero`.
+                  description: A source of payment requests. Set exactly one of `api`, `hyperlane` and `layerzero`.
                   properties:
                     api:
-                      description: Set this for a source of requests that clients send to the API. It says which approvers must sign them.
+                      description: |-
+                        Makes this a source of signed requests, which clients send to the API or create as PaymentRequests, and defines
+                        which approvers must sign them.
                       properties:
                         approvals:
                           default: 0
-                          description: How many of them must sign.
+                          description: The number of these approvers that must sign each request. At least 1, unless `trustIngress` is true.
                           format: int32
                           maximum: 32
                           minimum: 0
                           type: integer
                         approvers:
                           default: []
-                          description: 'The approvers that may sign a request: names from the policy''s `approvers`.'
+                          description: The approvers that may sign this source's requests, as names from the policy's `approvers`.
                           items:
                             maxLength: 40
                             type: string
@@ -329,13 +354,14 @@ spec:
                         trustIngress:
                           default: false
                           description: |-
-                            For development only: a valid token of one member's API is enough, and no approver signs. Not allowed together
-                            with `approvals`, on mainnet, or with an API that is open to everyone.
+                            For development only. If true, a request needs no approver's signature: a valid token for any one member's API
+                            is enough. Not allowed on mainnet, together with `approvals` or `withoutToken`, or for a group with `api.auth:
+                            none`.
                           type: boolean
                         withoutToken:
                           description: |-
-                            With true, a request with its approvals needs no token of the API. PaymentRequests need this, because the operator
-                            has no token.
+                            If true, a request that has the required approvers' signatures needs no API token. PaymentRequests need this
+                            setting, because the operator has no token. Defaults to false.
                           type: boolean
                       type: object
                       x-kubernetes-validations:
@@ -352,58 +378,66 @@ spec:
                         reason: FieldValueInvalid
                         rule: '!self.trustIngress || self.approvals == 0'
                       - fieldPath: .withoutToken
-                        message: 'withoutToken needs approvers: together with trustIngress, everyone could pay'
+                        message: 'withoutToken cannot be combined with trustIngress: with neither a token nor an approver''s signature required, everyone could pay'
                         reason: FieldValueInvalid
                         rule: '!self.trustIngress || !has(self.withoutToken) || !self.withoutToken'
                     deadline:
                       description: |-
-                        How long after first seeing an event a member may still approve it for the first time. If a request has its own
-                        deadline, the earlier of the two counts. At most `720h`, which is the default for a bridge. For `api` the
-                        default is `24h`.
+                        How long after first seeing a request a member may still approve it for the first time, for example `90m`. If
+                        the request has its own deadline, the earlier one applies. At most `720h` (30 days). Defaults to `24h` for an
+                        `api` source, and to `720h` for a bridge.
                       maxLength: 24
                       type: string
                       x-kubernetes-validations:
-                      - message: deadline is a duration, for example 30s, 90m, 24h or 1h30m
+                      - message: deadline must be a duration, for example 30s, 90m, 24h or 1h30m
                         rule: self.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$') && self != '' && duration(self) >= duration('1s')
-                      - message: deadline is at most 720h, which is 30 days
+                      - message: deadline must be at most 720h (30 days)
                         rule: '!self.matches(''^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$'') || self == '''' || duration(self) <= duration(''720h'')'
                     hyperlane:
-                      description: Set this for a source of Hyperlane messages from one contract. Write all hex in quotes.
+                      description: Makes this a bridge source that pays Hyperlane messages from one contract. Quote all hex values in YAML.
                       properties:
                         decimals:
-                          description: 'With the decoder `warp`: how many decimals the amounts in the messages have.'
+                          description: |-
+                            The number of decimals of the amounts in the messages. Required with the decoder `warp`, and not allowed with
+                            the others.
                           format: int32
                           maximum: 24
                           minimum: 0
                           type: integer
                         decoder:
-                          description: The format of the messages' bodies.
+                          description: |-
+                            The format of the message bodies. `warp` is a transfer on a warp route to a Schnorr key. `igra-v1` is an amount
+                            in sompi and a Kaspa address as text. `igra-exit` is an exit: a withdrawal from the Igra L2.
                           enum:
                           - warp
                           - igra-v1
                           - igra-exit
                           type: string
                         destination:
-                          description: The domain under which that contract knows Kaspa.
+                          description: The Hyperlane domain id that the sending contract uses for Kaspa.
                           format: int64
                           maximum: 4294967295
                           minimum: 0
                           type: integer
                         exit:
-                          description: 'With the decoder `igra-exit`: the form of the transactions.'
+                          description: |-
+                            Settings for the transactions that pay exits (withdrawals from the Igra L2). Required with the decoder
+                            `igra-exit`, and not allowed with the others.
                           properties:
                             idPrefix:
-                              description: 'The first four hex digits of each transaction id: "97b1" on mainnet, "97b4" on testnet.'
+                              description: 'The four hex digits with which the id of each exit transaction must start: "97b1" on mainnet, "97b4" on testnet.'
                               pattern: ^(0x)?[0-9a-fA-F]{4}$
                               type: string
                             lane:
                               description: |-
-                                The first eight hex digits of the subnetwork that the L2 reads: "97b10000" on mainnet. Transactions then have
-                                version 1. Without it they have version 0, on the native subnetwork.
+                                The first eight hex digits of the id of the subnetwork on which the L2 reads exits: "97b10000" on mainnet. If it
+                                is set, exit transactions have version 1. Otherwise they have version 0 and use the native subnetwork.
                               pattern: ^(0x)?[0-9a-fA-F]{8}$
                               type: string
                             waitMs:
-                              description: Replaces `batch.waitMs` for these exits. Other payments do not wait with them.
+                              description: |-
+                                How long an exit waits for other exits that can share its transaction, in milliseconds. Other payments are not
+                                delayed. Defaults to `batch.waitMs`.
                               format: int64
                               maximum: 600000
                               minimum: 0
@@ -413,51 +447,56 @@ spec:
                           type: object
                         firstNonce:
                           description: |-
-                            The nonce of the first message that this group pays. Old proofs stay valid, so it must be above every message that
-                            somebody else has paid. 0 for a new bridge.
+                            The nonce of the first message that this group pays. Messages with a lower nonce are rejected. The proofs of old
+                            messages stay valid, so this must be higher than the nonce of every message that anyone else has already paid.
+                            Use 0 for a new bridge. Cannot be lowered.
                           format: int64
                           maximum: 4294967295
                           minimum: 0
                           type: integer
                           x-kubernetes-validations:
-                          - message: a lower firstNonce may pay old messages again. If the higher one was a mistake, remove the source, and then add it again
+                          - message: firstNonce cannot be lowered, because the group may pay old messages again. If the higher value was a mistake, remove the source and then add it again
                             reason: FieldValueForbidden
                             rule: self >= oldSelf
                         origin:
-                          description: The domain of the other chain.
+                          description: The Hyperlane domain id of the origin chain, from which the messages are sent.
                           format: int64
                           maximum: 4294967295
                           minimum: 0
                           type: integer
                         recipient:
-                          description: The recipient under which that contract knows this group. Not with the decoder `igra-v1`.
+                          description: |-
+                            The value of each message's recipient field, by which the sending contract addresses this group, as 40 or 64 hex
+                            digits. Required with the decoders `warp` and `igra-exit`, and not allowed with `igra-v1`.
                           maxLength: 66
                           type: string
                           x-kubernetes-validations:
-                          - message: 40 or 64 digits of hex are needed
+                          - message: must be 40 or 64 digits of hex, with or without 0x
                             rule: self.matches('^(0x)?([0-9a-fA-F]{24})?[0-9a-fA-F]{40}$')
                         sender:
-                          description: The contract there that may ask for payments.
+                          description: The address of the contract on the origin chain whose messages may request payments, as 40 or 64 hex digits.
                           maxLength: 66
                           type: string
                           x-kubernetes-validations:
-                          - message: 40 or 64 digits of hex are needed
+                          - message: must be 40 or 64 digits of hex, with or without 0x
                             rule: self.matches('^(0x)?([0-9a-fA-F]{24})?[0-9a-fA-F]{40}$')
                         threshold:
-                          description: How many validators must sign a message. So many of them can make the group pay.
+                          description: |-
+                            The number of validators that must sign a message. Anyone who controls this many validators can make the group
+                            pay.
                           format: int32
                           maximum: 50
                           minimum: 1
                           type: integer
                         treeHook:
-                          description: The merkle tree hook there.
+                          description: The address of Hyperlane's merkle tree hook on the origin chain, as 40 or 64 hex digits.
                           maxLength: 66
                           type: string
                           x-kubernetes-validations:
-                          - message: 40 or 64 digits of hex are needed
+                          - message: must be 40 or 64 digits of hex, with or without 0x
                             rule: self.matches('^(0x)?([0-9a-fA-F]{24})?[0-9a-fA-F]{40}$')
                         validators:
-                          description: The validators, by their EVM addresses.
+                          description: The EVM addresses of the Hyperlane validators whose signatures the group accepts.
                           items:
                             maxLength: 42
                             pattern: ^(0x)?[0-9a-fA-F]{40}$
@@ -494,11 +533,11 @@ spec:
                         rule: has(self.exit) == (self.decoder in ["igra-exit"])
                     layerzero:
                       description: |-
-                        Set this for a source of LayerZero v2 packets from one token contract. LayerZero has no endpoint for Kaspa yet.
-                        Write all hex in quotes.
+                        Makes this a bridge source that pays LayerZero v2 packets from one token contract. LayerZero has no endpoint for
+                        Kaspa yet. Quote all hex values in YAML.
                       properties:
                         confirmations:
-                          description: The fewest confirmations on the other chain that an attestation may state.
+                          description: The minimum number of block confirmations on the origin chain that a verifier's attestation must state.
                           format: int64
                           minimum: 0
                           type: integer
@@ -509,67 +548,73 @@ spec:
                           minimum: 0
                           type: integer
                         destination:
-                          description: The endpoint id under which that contract knows Kaspa.
+                          description: The LayerZero endpoint id that the token contract uses for Kaspa.
                           format: int64
                           maximum: 4294967295
                           minimum: 0
                           type: integer
                         firstNonce:
-                          description: The nonce of the first packet that this group pays. It must be above every packet that somebody else has paid.
+                          description: |-
+                            The nonce of the first packet that this group pays. Packets with a lower nonce are rejected. It must be higher
+                            than the nonce of every packet that anyone else has already paid. Cannot be lowered.
                           format: int64
                           minimum: 0
                           type: integer
                           x-kubernetes-validations:
-                          - message: a lower firstNonce may pay old messages again. If the higher one was a mistake, remove the source, and then add it again
+                          - message: firstNonce cannot be lowered, because the group may pay old messages again. If the higher value was a mistake, remove the source and then add it again
                             reason: FieldValueForbidden
                             rule: self >= oldSelf
                         optionalThreshold:
                           default: 0
-                          description: How many optional verifiers must attest it too.
+                          description: The number of optional verifiers that must also attest each packet. At least 1 if any verifier is optional.
                           format: int32
                           maximum: 255
                           minimum: 0
                           type: integer
                         origin:
-                          description: The endpoint id of the other chain.
+                          description: The LayerZero endpoint id of the origin chain, from which the packets are sent.
                           format: int64
                           maximum: 4294967295
                           minimum: 0
                           type: integer
                         receiver:
-                          description: The peer under which that contract knows this group.
+                          description: |-
+                            The value of each packet's receiver field, which the token contract has as its peer for this group, as 40 or 64
+                            hex digits.
                           maxLength: 66
                           type: string
                           x-kubernetes-validations:
-                          - message: 40 or 64 digits of hex are needed
+                          - message: must be 40 or 64 digits of hex, with or without 0x
                             rule: self.matches('^(0x)?([0-9a-fA-F]{24})?[0-9a-fA-F]{40}$')
                         sender:
-                          description: The token contract there.
+                          description: |-
+                            The address of the token contract on the origin chain whose packets may request payments, as 40 or 64 hex
+                            digits.
                           maxLength: 66
                           type: string
                           x-kubernetes-validations:
-                          - message: 40 or 64 digits of hex are needed
+                          - message: must be 40 or 64 digits of hex, with or without 0x
                             rule: self.matches('^(0x)?([0-9a-fA-F]{24})?[0-9a-fA-F]{40}$')
                         target:
-                          description: The address of the receive library, which is part of what they sign.
+                          description: The EVM address of the receive library. It is part of the data that the verifiers sign.
                           pattern: ^(0x)?[0-9a-fA-F]{40}$
                           type: string
                         verifiers:
-                          description: The verifiers (DVNs). Each one that is not optional must attest a packet.
+                          description: The verifiers (DVNs). Every verifier that is not `optional` must attest each packet.
                           items:
-                            description: A LayerZero verifier (DVN). It attests a packet when enough of its keys sign.
+                            description: A LayerZero verifier (DVN). It attests a packet when `threshold` of its keys have signed the packet.
                             properties:
                               name:
-                                description: The name that its attestations give.
+                                description: The name by which attestations refer to this verifier.
                                 maxLength: 40
                                 minLength: 1
                                 type: string
                               optional:
                                 default: false
-                                description: With true, it counts towards `optionalThreshold`.
+                                description: If true, the verifier counts towards `optionalThreshold`. If false, it must attest every packet.
                                 type: boolean
                               signers:
-                                description: Its keys, by their EVM addresses. A key may belong to one verifier only.
+                                description: The EVM addresses of the verifier's keys. A key may belong to only one verifier.
                                 items:
                                   maxLength: 42
                                   pattern: ^(0x)?[0-9a-fA-F]{40}$
@@ -578,7 +623,7 @@ spec:
                                 minItems: 1
                                 type: array
                               threshold:
-                                description: How many of its keys must sign.
+                                description: The number of the verifier's keys that must sign a packet.
                                 format: int32
                                 maximum: 50
                                 minimum: 1
@@ -600,7 +645,7 @@ spec:
                           - name
                           x-kubernetes-list-type: map
                         vid:
-                          description: The verifiers' id of the destination, which is part of what they sign.
+                          description: The id that the verifiers use for the destination. It is part of the data that they sign.
                           format: int64
                           maximum: 4294967295
                           minimum: 0
@@ -619,19 +664,19 @@ spec:
                       type: object
                     maxWaiting:
                       description: |-
-                        How many events of this source may wait at the same time, by default 10000. Further requests are told to come
-                        later.
+                        The maximum number of this source's requests that may be waiting for payment at the same time. Further requests
+                        get the error `too_many_waiting` and can be retried later. Defaults to 10000.
                       format: int64
                       maximum: 1000000
                       minimum: 1
                       type: integer
                     name:
-                      description: Each request names its source by this name.
+                      description: The name by which requests refer to this source.
                       maxLength: 40
                       minLength: 1
                       type: string
                       x-kubernetes-validations:
-                      - message: a name has lower-case letters, digits, dashes and dots, and begins and ends with a letter or digit
+                      - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
                         rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                   required:
                   - name
@@ -646,41 +691,43 @@ spec:
                 x-kubernetes-list-type: map
               successor:
                 description: |-
-                  The address of the group that takes over this group's coins. A member moves coins there only after its
-                  administrator has confirmed the address.
+                  The address of the group that replaces this group and takes over its funds. A member moves funds there only
+                  after the member's administrator has confirmed the address.
                 maxLength: 90
                 type: string
               volumes:
-                description: Limits on how much may be paid within a time window. A payment needs room in all of them.
+                description: |-
+                  Spending limits: how much the group may pay within a time window. A payment is held until it fits into the
+                  remaining amount of every limit. A payment that is larger than a whole limit is denied.
                 items:
-                  description: A limit on how much may be paid within a time window. A payment is held until the window has room for it.
+                  description: 'A spending limit: how much the group may pay within a time window.'
                   properties:
                     limit:
-                      description: The most that may be paid within the window, in KAS.
+                      description: The maximum total of the payments within the window, in KAS, for example "10000".
                       maxLength: 20
                       type: string
                       x-kubernetes-validations:
-                      - message: limit is KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
+                      - message: limit must be an amount of KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
                         rule: self.matches('^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$')
                     name:
-                      description: A name for metrics and alerts.
+                      description: The name of the spending limit, which appears in metrics and alerts.
                       maxLength: 40
                       minLength: 1
                       type: string
                       x-kubernetes-validations:
-                      - message: a name has lower-case letters, digits, dashes and dots, and begins and ends with a letter or digit
+                      - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
                         rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                     scope:
                       description: |-
-                        Which payments are added up: all payments of the group, or those of each source or to each destination by
-                        itself.
+                        Which payments count together. `group` applies the limit to all payments of the group, `source` to each source
+                        separately, and `destination` to each recipient address separately.
                       enum:
                       - group
                       - source
                       - destination
                       type: string
                     window:
-                      description: 'The time within which payments are added up. Set either `seconds` or `utcDay: true`.'
+                      description: 'The time window over which payments are added up. Set either `seconds` or `utcDay: true`.'
                       properties:
                         seconds:
                           description: The length of a rolling window, in seconds.
@@ -689,11 +736,11 @@ spec:
                           minimum: 60
                           type: integer
                         utcDay:
-                          description: With true, the window is a day from midnight to midnight, UTC.
+                          description: If true, the window is the calendar day, from midnight to midnight UTC.
                           type: boolean
                       type: object
                       x-kubernetes-validations:
-                      - message: 'exactly one of seconds and utcDay: true is needed'
+                      - message: 'set exactly one of seconds and utcDay: true'
                         rule: has(self.seconds) != (has(self.utcDay) && self.utcDay)
                   required:
                   - limit
@@ -709,14 +756,16 @@ spec:
             type: object
             x-kubernetes-validations:
             - fieldPath: .sources
-              message: a source names an approver that is not among the approvers
+              message: a source names an approver that is not listed in spec.approvers
               reason: FieldValueInvalid
               rule: '!has(self.sources) || self.sources.all(s, !has(s.api) || s.api.approvers.all(a, has(self.approvers) && self.approvers.exists(p, p.name == a)))'
           status:
-            description: Whether signers can enforce the policy.
+            description: Whether the policy is valid, and whether the members enforce it.
             properties:
               conditions:
-                description: The policy's conditions, for example `Accepted` and `Programmed`.
+                description: |-
+                  The policy's conditions. `Accepted` is True when the rules are valid. `Programmed` is True when the running
+                  local members of every group that uses the policy enforce its current generation.
                 items:
                   properties:
                     lastTransitionTime:
@@ -745,7 +794,7 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               observedGeneration:
-                description: The generation of the specification that this status describes.
+                description: The `metadata.generation` that this status describes.
                 format: int64
                 type: integer
             type: object

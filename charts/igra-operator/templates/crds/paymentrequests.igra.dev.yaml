@@ -43,7 +43,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: One payment of a SignerGroup. Deleting it does not cancel the payment. This version has 29 fields
+        description: A signed request for one payment by a SignerGroup. Deleting the resource does not cancel the payment. This version has 29 fields
         properties:
           metadata:
             properties:
@@ -51,27 +51,29 @@ spec:
                 type: string
             type: object
           spec:
-            description: A payment with the signatures of its approvers. `igra pay --manifest` makes one. Only `approvals` can be changed.
+            description: |-
+              A payment request with the signatures of its approvers. Create one with `igra pay --manifest`. Only `approvals` can
+              be changed afterwards.
             properties:
               amount:
-                description: KAS in quotes.
+                description: The amount in KAS, as a quoted string with at most 8 decimals, for example "12.5".
                 maxLength: 20
                 type: string
                 x-kubernetes-validations:
-                - message: amount is KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
+                - message: amount must be an amount of KAS in quotes with at most 8 decimals, for example "1500" or "0.5"
                   rule: self.matches('^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$')
               approvals:
-                description: The signatures. `igra approve` adds one.
+                description: The approvers' signatures of this request. `igra approve` adds one.
                 items:
                   description: One approver's signature of the request.
                   properties:
                     approver:
-                      description: The approver's name in the policy.
+                      description: The approver's name, from `approvers` in the group's policy.
                       maxLength: 40
                       minLength: 1
                       type: string
                     signature:
-                      description: 128 digits of hex.
+                      description: The approver's signature, as 128 lower-case hex digits.
                       pattern: ^[0-9a-f]{128}$
                       type: string
                   required:
@@ -84,39 +86,45 @@ spec:
                 - approver
                 x-kubernetes-list-type: map
               deadline:
-                description: No member approves the payment after this time. It is required, so that an old file in Git is harmless.
+                description: |-
+                  The time after which no member approves the payment for the first time. A payment that members have approved by
+                  then can still be made. The deadline is required so that an old manifest in Git cannot cause a payment.
                 format: date-time
                 type: string
               groupRef:
-                description: The SignerGroup that pays. It is in the same namespace.
+                description: The SignerGroup, in the same namespace, that makes the payment.
                 properties:
                   name:
-                    description: The name of the object.
+                    description: The name of the object, which must be in the same namespace.
                     maxLength: 253
                     minLength: 1
                     type: string
                     x-kubernetes-validations:
-                    - message: a name has lower-case letters, digits, dashes and dots, and begins and ends with a letter or digit
+                    - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
                       rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                 required:
                 - name
                 type: object
               id:
-                description: The group pays each id of a source once, on whatever way it comes.
+                description: |-
+                  Your identifier for the payment, for example an invoice number. The group pays each id of a source at most once,
+                  whether the request arrives as a PaymentRequest or through the API.
                 maxLength: 128
                 minLength: 1
                 type: string
               memo:
                 default: ''
-                description: A note for people.
+                description: A free-text note about the payment.
                 maxLength: 1024
                 type: string
               recipient:
-                description: The address to pay.
+                description: The Kaspa address to pay.
                 maxLength: 90
                 type: string
               source:
-                description: 'A source of the group''s policy. It needs `api.withoutToken: true`.'
+                description: |-
+                  The name of the source in the group's policy to which the request is submitted. The source must have
+                  `api.withoutToken: true`.
                 maxLength: 40
                 minLength: 1
                 type: string
@@ -130,14 +138,16 @@ spec:
             - source
             type: object
             x-kubernetes-validations:
-            - message: only approvals can change, because the group may have taken this request already
+            - message: only approvals can change, because the group may already have accepted this request
               reason: FieldValueForbidden
               rule: self.groupRef == oldSelf.groupRef && self.source == oldSelf.source && self.id == oldSelf.id && self.recipient == oldSelf.recipient && self.amount == oldSelf.amount && self.deadline == oldSelf.deadline && self.memo == oldSelf.memo
           status:
-            description: The payment as the local members see it.
+            description: The state of the payment, as reported by the members in this cluster.
             properties:
               conditions:
-                description: The condition `Paid`. Its message says what the payment waits for.
+                description: |-
+                  The request's conditions. `Paid` becomes True when the payment is settled. Until then, its message says what the
+                  payment is waiting for.
                 items:
                   properties:
                     lastTransitionTime:
@@ -166,20 +176,22 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               event:
-                description: The key of the event, once the group has one with this id.
+                description: |-
+                  The event key (the hash of source and id) by which the signers' API and commands identify the request. It is set
+                  once the group has a request with this id.
                 type: string
               observedGeneration:
-                description: The generation of the request that the members were asked about.
+                description: The `metadata.generation` that this status describes.
                 format: int64
                 type: integer
               refusal:
-                description: Why the members refuse it, or the rule that holds it.
+                description: Why the members deny or refuse the request, or the policy rule that holds it.
                 properties:
                   code:
-                    description: The code of the signers' API, for example `amount_above_max`.
+                    description: The error code from the signers' API, for example `amount_above_max`.
                     type: string
                   message:
-                    description: The same in words, with the rule.
+                    description: A human-readable explanation, which names the rule that applies.
                     type: string
                 required:
                 - code
@@ -188,12 +200,16 @@ spec:
               state:
                 default: ''
                 description: |-
-                  `pending` until a member has answered, `denied` if none took it, `refused` once none can ever pay it, `unknown` if
-                  the members here cannot say whether it was or will be paid, `conflict` if its id came before with another
-                  request, `voiding` while a void is not final, `moved` if only the successor can still pay it, and otherwise its state in the signers' API.
+                  The state of the request. `pending`: no member has accepted or denied it yet. `denied`: the members denied it
+                  when it was submitted. After a policy change, the operator resubmits it only if its `approvals` change or the
+                  resource is recreated, and it can then still be paid. `refused`: no member can ever pay it. `unknown`: the
+                  members in this cluster cannot tell whether it was or will be paid. `conflict`: a different request has already
+                  used its id. `voiding`: a void, which is a transaction that makes the request unpayable, is not final yet.
+                  `moved`: only the group's successor can still pay it. Any other value is the request's state in the signers'
+                  API, for example `held`, `settled` or `paid`.
                 type: string
               transaction:
-                description: The id of its transaction. It can change until the state is `settled`.
+                description: The id of the request's Kaspa transaction. It can change until the state is `settled`.
                 type: string
             type: object
         required:
