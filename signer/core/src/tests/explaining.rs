@@ -81,7 +81,8 @@ fn a_rule_that_holds_a_payment_is_named_with_its_numbers() {
     signer.hear(0, &propose(0, &payment));
     let explanation = explained(&signer, &event(2));
     assert_eq!(explanation.reason, Reason::Held);
-    assert!(explanation.text.contains("10 KAS") && explanation.text.contains("6 KAS"), "{explanation}");
+    let numbers = "the total (3600 seconds) to 10 KAS, and the spending limit is 6 KAS";
+    assert!(explanation.text.contains(numbers), "{explanation}");
 }
 
 #[test]

@@ -61,10 +61,10 @@ fn percent(budget: &BudgetView) -> u64 {
 fn whose(budget: &BudgetView) -> Markup {
     html! {
         @match &budget.of {
-            BudgetOf::Group => "the whole group",
+            BudgetOf::Group => "for the whole group",
             BudgetOf::Source(name) => { "from " bdi { (name.0) } },
             BudgetOf::Destination(Some(address)) => { "to " (words::id(address)) },
-            BudgetOf::Destination(None) => "each recipient",
+            BudgetOf::Destination(None) => "for each recipient",
         }
     }
 }

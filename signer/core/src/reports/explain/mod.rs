@@ -245,9 +245,11 @@ impl Case<'_> {
             DenialCode::VolumeExceeded if self.event.state == SessionState::Held => (
                 Reason::Held,
                 format!(
-                    "{me}'s policy holds the payment because it would bring the {rule} to {actual}, and the \
+                    "{me}'s policy holds the payment because it would bring the {} to {actual}, and the \
                      spending limit is {allowed}: the payment continues automatically when earlier payments \
-                     have left the limit's window, or when the limit is raised."
+                     have left the limit's window, or when the limit is raised.",
+                    // Programs and stored denials know the rule as `volume (WINDOW)`.
+                    rule.replacen("volume", "total", 1)
                 ),
             ),
             DenialCode::DestinationNotAllowed | DenialCode::DestinationDenied => (
