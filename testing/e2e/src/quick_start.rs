@@ -29,14 +29,16 @@ pub async fn leads_to_a_payment(stage: &Stage) -> Result<String> {
 
     let follow = async {
         let mut printed = String::new();
-        for step in steps(&page).skip(1).take_while(|step| !step.starts_with(MONITORING)) {
-            let step =
-                placeholders.iter().fold(step.to_owned(), |step, (word, ours)| step.replace(word, ours));
-            for manifest in blocks(&step, "yaml") {
+        let steps = steps(&page).skip(1).take_while(|step| !step.starts_with(MONITORING));
+        for block in steps.flat_map(|step| step.split("```")) {
+            let block =
+                placeholders.iter().fold(block.to_owned(), |block, (word, ours)| block.replace(word, ours));
+            if let Some(manifest) = block.strip_prefix("yaml\n") {
                 let name = manifest.lines().next().and_then(|line| line.strip_prefix("# "));
                 fs::write(shell.folder.join(name.context("a manifest does not name its file")?), manifest)?;
             }
-            let told = shell.run(&String::from_iter(blocks(&step, "sh"))).await?;
+            let Some(commands) = block.strip_prefix("sh\n") else { continue };
+            let told = shell.run(commands).await?;
             placeholders.extend(values_in(&told));
             if let Some(address) = told.lines().find(|line| line.starts_with("kaspasim:")) {
                 stage.node.fund(address, "10").await?;
