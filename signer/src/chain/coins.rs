@@ -25,6 +25,9 @@ const AGAIN: Duration = Duration::from_secs(1);
 /// The way to the node and back does not count.
 const SHARE: u32 = 10;
 
+/// The least pause between two reads, for each coin. However fast the node is, each read takes time from the payments.
+const PAUSE_PER_COIN: Duration = Duration::from_micros(100);
+
 /// The chain waits this long for the coins, because most wallets are read quickly.
 const CHAIN_WAITS: Duration = Duration::from_millis(200);
 
@@ -81,8 +84,8 @@ struct Found {
 struct Read {
     virtual_daa: u64,
     at: Instant,
-    /// How long it kept the node busy.
-    work: Duration,
+    /// How long the next read waits.
+    pause: Duration,
 }
 
 struct Failure {
@@ -178,7 +181,8 @@ impl Coins {
         let (at, took) = (Instant::now(), since.elapsed());
         match ended {
             Ok(Ok(Found { update, covenants, work })) => {
-                self.last = Some(Read { virtual_daa, at, work });
+                self.last =
+                    Some(Read::of(update.coins.len() + update.predecessor.len(), work, virtual_daa, at));
                 (self.changed_by.undone, self.uncounted) = (false, 0);
                 if self.failed.take().is_some() {
                     tracing::info!("the group's UTXOs can be read again");
@@ -247,9 +251,13 @@ impl Wallet {
 }
 
 impl Read {
+    fn of(coins: usize, work: Duration, virtual_daa: u64, at: Instant) -> Self {
+        Self { virtual_daa, at, pause: (work * SHARE).max(PAUSE_PER_COIN * coins as u32) }
+    }
+
     fn is_fresh(&self, virtual_daa: u64) -> bool {
         let age = self.at.elapsed();
-        age < self.work * SHARE || (self.virtual_daa == virtual_daa && age < AGAIN)
+        age < self.pause || (self.virtual_daa == virtual_daa && age < AGAIN)
     }
 }
 
@@ -276,6 +284,17 @@ mod tests {
 
     fn under_way() -> Reading {
         Reading { task: JoinSet::new(), since: Instant::now(), virtual_daa: 100, endpoint: String::new() }
+    }
+
+    #[test]
+    fn the_pause_after_a_read_grows_with_the_wallet_and_with_the_work_of_the_node() {
+        for (coins, work_ms, pause_ms) in
+            [(100, 0, 10), (100, 5, 50), (90_000, 200, 9_000), (90_000, 2_000, 20_000)]
+        {
+            let read = Read::of(coins, Duration::from_millis(work_ms), 100, Instant::now());
+
+            assert_eq!(read.pause, Duration::from_millis(pause_ms));
+        }
     }
 
     #[test]

@@ -25,7 +25,7 @@ use super::{
     metrics::CallOutcome,
     purpose::Purpose,
     timeouts::{LONGEST, Timeouts},
-    utxo_stream::{self, UtxoStream},
+    utxo_stream::{self, Accepted, UtxoStream},
 };
 
 /// The time limit of the client itself, in milliseconds. It is longer than any limit of ours.
@@ -71,6 +71,8 @@ struct Endpoint {
     unfit_since: AtomicU64,
     /// A policy of the owners does not name the node.
     is_forbidden: AtomicBool,
+    /// How long its quickest response took, in microseconds.
+    round_trip_us: AtomicU64,
 }
 
 struct Connection {
@@ -99,6 +101,7 @@ impl Node {
                 connections: Purpose::ALL.map(connection),
                 unfit_since: AtomicU64::new(0),
                 is_forbidden: AtomicBool::new(false),
+                round_trip_us: AtomicU64::new(u64::MAX),
             })
         };
         for (url, purpose) in urls.iter().flat_map(|url| Purpose::ALL.map(|purpose| (url, purpose))) {
@@ -208,7 +211,10 @@ impl Line {
         }
         let took = start.elapsed();
         match &result {
-            Ok(_) => connection.timeouts.answered(method, limit, took),
+            Ok(_) => {
+                connection.timeouts.answered(method, limit, took);
+                self.endpoint.round_trip_us.fetch_min(took.as_micros() as u64, Ordering::Relaxed);
+            }
             Err(NodeError::Silent { limit, .. }) => connection.timeouts.expired(method, *limit),
             Err(_) => {}
         }
@@ -233,9 +239,11 @@ impl Line {
     ) -> Result<Vec<Bytes>, NodeError> {
         let connection = self.endpoint.connection(self.purpose);
         let most = self.most_utxos();
+        let round_trip = Duration::from_micros(self.endpoint.round_trip_us.load(Ordering::Relaxed));
+        let accepted = Accepted::new(most, round_trip);
         let call = move |_: GrpcClient| async move {
             let mut stream = connection.utxo_slot().take();
-            let entries = utxo_stream::request(&mut stream, self.endpoint(), addresses, most).await;
+            let entries = utxo_stream::request(&mut stream, self.endpoint(), addresses, accepted).await;
             *connection.utxo_slot() = stream;
             entries
         };

@@ -3,7 +3,7 @@
 //! Anybody can add UTXOs to a wallet, and the node sends all of them in one message. Kaspa's client accepts 1 GiB, and
 //! holds the message in three forms at once.
 
-use std::fmt::Display;
+use std::{fmt::Display, time::Duration};
 
 use futures::channel::mpsc::{UnboundedSender, unbounded};
 use kaspa_addresses::Address;
@@ -28,12 +28,28 @@ const ENTRY_BYTES: usize = 320;
 const REST_BYTES: usize = 4_096;
 /// A stream keeps the buffer of its largest response, so it is closed after one with more entries.
 const KEPT_UP_TO: usize = 20_000;
+/// A node that can respond this quickly is on the local network, where compressing takes longer than sending.
+const NEAR: Duration = Duration::from_millis(5);
+
+/// What a stream accepts as a response.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct Accepted {
+    most: usize,
+    gzip: bool,
+}
+
+impl Accepted {
+    /// At most this many UTXOs, from a node whose quickest response took this long.
+    pub(super) fn new(most: usize, round_trip: Duration) -> Self {
+        Self { most, gzip: round_trip > NEAR }
+    }
+}
 
 /// A stream with one request at a time. Dropping it closes the connection.
 pub(super) struct UtxoStream {
     requests: UnboundedSender<KaspadRequest>,
     responses: Streaming<Response>,
-    most: usize,
+    accepted: Accepted,
 }
 
 /// The part of `protowire::KaspadResponse` that is needed here.
@@ -52,17 +68,17 @@ struct Entries {
     error: Option<protowire::RpcError>,
 }
 
-/// The encoded UTXOs at these addresses, or None if they are more than `most`. It uses the stream in `kept`, and leaves
+/// The encoded UTXOs at these addresses, or None if they are too many. It uses the stream in `kept`, and leaves
 /// one there that can be used again.
 pub(super) async fn request(
     kept: &mut Option<UtxoStream>,
     url: &str,
     addresses: &[Address],
-    most: usize,
+    accepted: Accepted,
 ) -> RpcResult<Option<Vec<Bytes>>> {
-    let mut stream = match kept.take().filter(|stream| stream.most == most) {
+    let mut stream = match kept.take().filter(|stream| stream.accepted == accepted) {
         Some(stream) => stream,
-        None => open(url, most).await?,
+        None => open(url, accepted).await?,
     };
     let addresses = addresses.iter().map(ToString::to_string).collect();
     let payload = Some(Payload::GetUtxosByAddressesRequest(GetUtxosByAddressesRequestMessage { addresses }));
@@ -80,7 +96,7 @@ pub(super) async fn request(
     *kept = (entries.len() <= KEPT_UP_TO).then_some(stream);
     match error {
         Some(error) => Err(RpcError::General(error.message)),
-        None => Ok((entries.len() <= most).then_some(entries)),
+        None => Ok((entries.len() <= accepted.most).then_some(entries)),
     }
 }
 
@@ -92,17 +108,19 @@ pub(super) fn decode(entry: &[u8]) -> Option<(TransactionOutpoint, UtxoEntry)> {
     Some((outpoint.into(), utxo.into()))
 }
 
-async fn open(url: &str, most: usize) -> RpcResult<UtxoStream> {
+async fn open(url: &str, accepted: Accepted) -> RpcResult<UtxoStream> {
     let endpoint = Channel::builder(url.parse::<Uri>().map_err(broken)?);
     let mut grpc = Grpc::new(endpoint.connect().await.map_err(broken)?)
-        .accept_compressed(CompressionEncoding::Gzip)
-        .max_decoding_message_size(most.saturating_mul(ENTRY_BYTES).saturating_add(REST_BYTES));
+        .max_decoding_message_size(accepted.most.saturating_mul(ENTRY_BYTES).saturating_add(REST_BYTES));
+    if accepted.gzip {
+        grpc = grpc.accept_compressed(CompressionEncoding::Gzip);
+    }
     grpc.ready().await.map_err(broken)?;
     let (requests, outgoing) = unbounded::<KaspadRequest>();
     let path = PathAndQuery::from_static("/protowire.RPC/MessageStream");
     let codec = ProstCodec::<KaspadRequest, Response>::default();
     let responses = grpc.streaming(Request::new(outgoing), path, codec).await.map_err(broken)?.into_inner();
-    Ok(UtxoStream { requests, responses, most })
+    Ok(UtxoStream { requests, responses, accepted })
 }
 
 /// A failed connection, in the words of Kaspa's client, which [`super::Refusal::of_text`] knows.

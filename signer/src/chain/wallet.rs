@@ -6,6 +6,8 @@ use igra_tx::{Coin, FeeRate, MINIMUM_SOMPI_PER_GRAM, Outpoint, kaspa};
 use kaspa_addresses::Address;
 use kaspa_grpc_client::GrpcClient;
 use kaspa_rpc_core::{RpcFeeEstimate, api::rpc::RpcApi};
+use prost::bytes::Bytes;
+use tokio::task::spawn_blocking;
 
 use super::{NodeError, rpc::Line, utxo_stream};
 
@@ -25,16 +27,21 @@ pub(super) struct Utxos {
 
 pub(super) async fn utxos(line: &Line, addresses: &[Address]) -> Result<Utxos, NodeError> {
     let entries = line.ask_utxos(METHOD, COINS_LIMIT, addresses).await?;
+    // Decoding a large wallet would hold up the other tasks of this thread.
+    let decoded = spawn_blocking(move || decode(entries)).await;
+    decoded.ok().flatten().ok_or(NodeError::Incomplete { method: METHOD, field: "whole UTXO" })
+}
+
+fn decode(entries: Vec<Bytes>) -> Option<Utxos> {
     let (mut coins, mut covenants) = (Vec::with_capacity(entries.len()), Vec::new());
     for entry in entries {
-        let (outpoint, entry) = utxo_stream::decode(&entry)
-            .ok_or(NodeError::Incomplete { method: METHOD, field: "whole UTXO" })?;
+        let (outpoint, entry) = utxo_stream::decode(&entry)?;
         covenants.extend(entry.covenant_id.map(|_| kaspa::from_outpoint(outpoint)));
         coins.extend(kaspa::coin(outpoint, &entry));
     }
     coins.sort_unstable_by_key(|coin: &Coin| coin.outpoint);
     covenants.sort_unstable();
-    Ok(Utxos { coins, covenants })
+    Some(Utxos { coins, covenants })
 }
 
 /// The fee per gram with which a transaction is accepted within about a minute.
