@@ -5,6 +5,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use anyhow::Context;
 use serde::Serialize;
 use tokio::time::{sleep, sleep_until};
 
@@ -120,7 +121,7 @@ impl<'a> Meter<'a> {
                 paid_per_second: (now.payments - before.payments) as f64 / seconds,
                 transactions_per_second: (now.transactions - before.transactions) as f64 / seconds,
                 event_to_submitted_ms: (!latencies.is_empty()).then(|| percentiles(latencies)),
-                utxos: self.node.utxos(&self.fleet.address()).await?.len(),
+                utxos: self.utxos().await?,
                 memory_mib: self.largest_mib(Signer::memory_kib),
                 signers_cores: cpu_now.saturating_sub(cpu).as_secs_f64() / seconds,
             };
@@ -128,6 +129,14 @@ impl<'a> Meter<'a> {
             intervals.push(interval);
             (before, cpu) = (now, cpu_now);
         }
+    }
+
+    /// The first signer's count. Listing a large wallet at the node would slow the payments that are measured.
+    async fn utxos(&self) -> anyhow::Result<usize> {
+        let metrics = self.fleet.signers[0].api.metrics().await?;
+        let is_count = |line: &&str| line.split([' ', '{']).next() == Some("igra_node_utxos");
+        let count = metrics.lines().find(is_count).and_then(|line| line.rsplit(' ').next()?.parse().ok());
+        count.context("the first signer has not read the wallet")
     }
 
     fn largest_mib(&self, kib: fn(&Signer) -> Option<u64>) -> u64 {
