@@ -124,17 +124,20 @@ impl Forward {
         let watched = self.accounts + LEAST_MARGIN.max(self.accounts / 10);
         let admin = Admin::start(self.metrics, self.accounts, watched).await?;
         let (deposits, depths) = (Deposits::of(group.wallet()), ForwardDepths::of(group));
-        Progress::new().done(format!(
+        let (progress, for_table) = (Progress::new(), deposits.clone());
+        progress.doing(format!("deriving {watched} deposit addresses"));
+        let table = spawn_blocking(move || Table::new(&for_table, watched)).await?;
+        progress.done(format!(
             "forwarding the deposits of accounts 0 to {} to {} at depth {}",
             watched - 1,
             group.wallet().address(),
             depths.deposit
         ));
-        let for_table = deposits.clone();
+        drop(progress);
         let mut running = Running {
             deposits,
             depths,
-            table: spawn_blocking(move || Table::new(&for_table, watched)).await?,
+            table,
             blocks: Blocks::new(depths.deposit),
             schedule: Schedule::default(),
             scan: Scan::new(watched),
