@@ -1,6 +1,6 @@
 //! Checks the transaction of a proposal: its form, its fee, and its coins.
 
-use igra_tx::{CheckError, Terms, check, check_again};
+use igra_tx::{CheckError, Terms, check_again};
 
 use crate::{
     facts::{Facts, tracked::Tracked},
@@ -13,7 +13,7 @@ impl<R: Rules> Facts<'_, R> {
     pub(crate) fn judge_transaction(&self, proposal: &Proposal) -> Result<(), Refusal> {
         let payments = self.events.payments(&proposal.events);
         let terms = self.terms(proposal, &payments);
-        check(&self.setup.group, &self.chain.view, proposal, &terms).map_err(|error| Refusal {
+        self.chain.check(&self.setup.group, proposal, &terms).map_err(|error| Refusal {
             outpoints: error.outpoints(),
             events: paid_otherwise(proposal, &payments, &error),
             ..Refusal::new(RefusalCode::Check, error.code())

@@ -1,14 +1,15 @@
-//! Drafts from a shortlist of coins if the wallet is large, because `igra_tx` looks at every coin that it is given.
+//! Drafts and checks with a shortlist of coins if the wallet is large, because `igra_tx` looks at every coin that it is
+//! given.
 //!
-//! A shortlist only guides the proposer. Members check a proposal against their whole wallet.
+//! A shortlist may change what the proposer drafts. It never changes the result of a check.
 
-use igra_tx::{ChainView, Draft, FeeLimits, MAX_INPUTS, ample_amount};
+use igra_tx::{ChainView, CheckError, Draft, FeeLimits, MAX_INPUTS, MAX_POOL, Terms, ample_amount};
 
 use super::Chain;
 use crate::prelude::*;
 
 /// A wallet with more coins is large. It is twice the largest pool.
-const LARGE: usize = 2 * igra_tx::MAX_POOL;
+const LARGE: usize = 2 * MAX_POOL;
 /// No draft looks at more of the largest or of the smallest coins: those of two transactions, and one more.
 const EXTREMES: usize = 2 * MAX_INPUTS + 1;
 /// The most coins among which a payment chooses.
@@ -86,6 +87,21 @@ impl Chain {
         igra_tx::divide_change(group, &shortlist, draft, limits, target)
     }
 
+    /// See [`igra_tx::check`]. Beside the inputs, it needs only the coins that are as large as a part of the change.
+    pub(crate) fn check(
+        &self,
+        group: &Group,
+        proposal: &Proposal,
+        terms: &Terms<'_>,
+    ) -> Result<(), CheckError> {
+        let Some(part) = proposal.change(group).get(1).filter(|_| self.is_large()) else {
+            return igra_tx::check(group, &self.view, proposal, terms);
+        };
+        let inputs = proposal.inputs.iter().filter_map(|coin| self.view.coins.get(&coin.outpoint));
+        let as_large = self.largest(part.amount).filter(|coin| coin.script == part.script).take(MAX_POOL);
+        igra_tx::check(group, &self.view_of(inputs.chain(as_large)), proposal, terms)
+    }
+
     /// A first payment or void of its events, from coins that could each pay it alone.
     fn draft_from_ample(&self, group: &Group, order: &Draft<'_>) -> Option<Proposal> {
         if !order.must_share.is_empty() {
@@ -139,7 +155,7 @@ fn older_half(mut coins: Vec<&Coin>) -> Vec<&Coin> {
 #[cfg(test)]
 mod tests {
     use igra_group::SOMPI_PER_KAS as KAS;
-    use igra_tx::{FeeRate, Terms};
+    use igra_tx::FeeRate;
     use proptest::{collection::vec, prelude::*};
 
     use super::*;
@@ -194,6 +210,33 @@ mod tests {
                 prop_assert!(short.outpoints().is_disjoint(&avoid));
                 prop_assert_eq!(igra_tx::check(&group, &chain.view, &short, &terms), Ok(()));
             }
+        }
+    }
+
+    #[test]
+    fn a_check_with_a_shortlist_has_the_result_of_a_check_with_the_whole_wallet() {
+        let (group, limits, due) = (group(3, 2, None), FeeLimits::default(), [event(1).payment]);
+        let terms = Terms { payments: &due, exit: None, successor: None, limits: &limits };
+        let (small_pool, _) = wallet(&group, &[900 * KAS]);
+        let payment = small_pool.draft(&group, &Draft::new(Purpose::Pay(&due), &limits)).unwrap();
+        let divided = small_pool.divide_change(&group, payment, &limits, 64);
+        let input = divided.inputs[0].outpoint;
+        let part = divided.change(&group)[1].amount.0;
+
+        for (large, expected) in [
+            (vec![900 * KAS], Ok(())),
+            (vec![900 * KAS; MAX_POOL - 1], Ok(())),
+            (vec![900 * KAS; MAX_POOL], Err(CheckError::NeedlessParts)),
+            ([vec![900 * KAS], vec![part; MAX_POOL - 1]].concat(), Err(CheckError::NeedlessParts)),
+            ([vec![900 * KAS], vec![part - 1; MAX_POOL]].concat(), Ok(())),
+            (vec![KAS], Err(CheckError::CoinDiffers(input))),
+        ] {
+            let (mut chain, _) = wallet(&group, &large);
+            assert_eq!(chain.check(&group, &divided, &terms), expected);
+            assert_eq!(igra_tx::check(&group, &chain.view, &divided, &terms), expected);
+
+            chain.view.coins.remove(&input);
+            assert_eq!(chain.check(&group, &divided, &terms), Err(CheckError::UnknownCoin(input)));
         }
     }
 
