@@ -11,7 +11,7 @@ use igra_group::Sompi;
 use serde::Serialize;
 use tokio::{
     sync::Semaphore,
-    time::{MissedTickBehavior, interval, sleep_until, timeout},
+    time::{MissedTickBehavior, interval_at, sleep_until, timeout},
 };
 
 use self::meter::{Meter, Totals};
@@ -20,6 +20,7 @@ use crate::{
     fleet::cpu_time,
     percentiles::{Percentiles, percentiles},
     progress::Progress,
+    up::fresh_address,
 };
 
 /// Followed events a second.
@@ -98,10 +99,32 @@ pub(crate) async fn measure(
     seconds: u32,
     progress: &Progress,
 ) -> anyhow::Result<Run> {
-    let (total, lasts) = (rate * seconds, Duration::from_secs(seconds.into()));
-    let (clients, meter) = (clients(fleet)?, Meter::start(fleet, node, recipient).await?);
-    let load = Load { fleet, recipient, clients, meter, rate, lasts };
-    let mut clock = interval(Duration::from_secs(1) / rate);
+    send(Load::new(fleet, node, recipient, rate, seconds).await?, progress).await
+}
+
+/// Sends the same load to two groups at once. They take turns, so that their payments do not compete for the machine.
+pub(crate) async fn compare(
+    [group, control]: [&Fleet; 2],
+    node: &Node,
+    rate: u32,
+    seconds: u32,
+    progress: &Progress,
+) -> anyhow::Result<[LoadReport; 2]> {
+    let (recipient, other) = (fresh_address(), fresh_address());
+    let mut first = Load::new(group, node, &recipient, rate, seconds).await?;
+    let mut second = Load::new(control, node, &other, rate, seconds).await?;
+    first.meter.start = second.meter.start;
+    second.meter.start += Duration::from_secs(1) / (2 * rate);
+    let of_control = progress.about("control group");
+    let (measured, floor) = tokio::try_join!(send(first, progress), send(second, &of_control))?;
+    Ok([measured.report, floor.report])
+}
+
+async fn send(load: Load<'_>, progress: &Progress) -> anyhow::Result<Run> {
+    let Load { rate, lasts, .. } = load;
+    let seconds = lasts.as_secs() as u32;
+    let total = rate * seconds;
+    let mut clock = interval_at(load.meter.start.into(), Duration::from_secs(1) / rate);
     clock.set_missed_tick_behavior(MissedTickBehavior::Burst);
     let ticks = stream::unfold((clock, 0), |(mut clock, number)| async move {
         clock.tick().await;
@@ -185,7 +208,18 @@ struct Usage {
     bench_cores: f64,
 }
 
-impl Load<'_> {
+impl<'a> Load<'a> {
+    async fn new(
+        fleet: &'a Fleet,
+        node: &'a Node,
+        recipient: &'a str,
+        rate: u32,
+        seconds: u32,
+    ) -> anyhow::Result<Self> {
+        let (clients, meter) = (clients(fleet)?, Meter::start(fleet, node, recipient).await?);
+        Ok(Self { fleet, recipient, clients, meter, rate, lasts: Duration::from_secs(seconds.into()) })
+    }
+
     /// None if the run ended before the request was sent.
     async fn one(&self, number: u32) -> Option<Event> {
         let offset = Duration::from_secs(1) * number / self.rate;

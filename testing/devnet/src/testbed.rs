@@ -55,6 +55,8 @@ pub struct TestbedOptions {
     pub final_depth: Option<u64>,
     /// None: the `igra-signer` beside this program.
     pub signer_bin: Option<PathBuf>,
+    /// Whether a second group with the same settings and funds uses the node, for comparison.
+    pub has_control: bool,
 }
 
 /// A node and a group that is ready to pay.
@@ -62,6 +64,8 @@ pub struct TestbedOptions {
 pub struct Testbed {
     pub node: Node,
     pub fleet: Fleet,
+    /// See [`TestbedOptions::has_control`].
+    pub control: Option<Fleet>,
     /// An address that has not been paid yet. The policy allows every address.
     pub recipient: String,
     profile: Profile,
@@ -79,6 +83,7 @@ impl TestbedOptions {
             pruning_depth: PRUNING_DEPTH,
             final_depth: None,
             signer_bin: None,
+            has_control: false,
         }
     }
 }
@@ -93,7 +98,9 @@ impl Testbed {
     ) -> anyhow::Result<Option<T>> {
         let profile = options.profile;
         let rpc = igra_ports::free_port()?;
-        let fleet = Fleet::prepare(fleet_options(options, format!("grpc://{rpc}"))?).await?;
+        let prepare = async || Fleet::prepare(fleet_options(options, format!("grpc://{rpc}"))?).await;
+        let fleet = prepare().await?;
+        let control = if options.has_control { Some(prepare().await?) } else { None };
         let memory = (profile != Profile::Quick).then_some(options.pruning_depth);
         let node = NodeOptions {
             rpc: Some(rpc),
@@ -101,9 +108,12 @@ impl Testbed {
             memory,
             ..NodeOptions::default()
         };
-        let mut testbed = Self { node: Node::start(node).await?, fleet, recipient: fresh_address(), profile };
+        let mut testbed =
+            Self { node: Node::start(node).await?, fleet, control, recipient: fresh_address(), profile };
         let whole = async {
-            testbed.start_signers(options).await?;
+            for fleet in std::iter::once(&mut testbed.fleet).chain(&mut testbed.control) {
+                start_signers(fleet, options).await?;
+            }
             testbed.fund(options.funds).await?;
             work(&mut testbed).await
         };
@@ -111,7 +121,10 @@ impl Testbed {
             outcome = whole => outcome.map(Some),
             () = stop => Ok(None),
         };
-        let stopped = testbed.fleet.stop().await;
+        let mut stopped = testbed.fleet.stop().await;
+        if let Some(control) = testbed.control {
+            stopped = stopped.and(control.stop().await);
+        }
         testbed.node.stop().await?;
         outcome.and_then(|result| stopped.map(|()| result))
     }
@@ -136,28 +149,15 @@ impl Testbed {
         Ok(pay)
     }
 
-    async fn start_signers(&mut self, options: &TestbedOptions) -> anyhow::Result<()> {
-        let (fleet, mut depths) = (&mut self.fleet, self.profile.depths());
-        depths.final_ = options.final_depth.unwrap_or(depths.final_);
-        for signer in &fleet.signers {
-            fleet.group = signer.change_config(|config| config.depths = depths)?.group()?;
-        }
-        fleet.require_approval()?;
-        fleet.change_policy(|policy| policy.destinations.anyone = true)?;
-        match self.profile {
-            Profile::Quick => fleet.start_signers()?,
-            Profile::Production | Profile::Prepared => start_secured(fleet, options.funds).await?,
-        }
-        fleet.await_ready(READY_WITHIN).await
-    }
-
     async fn fund(&self, funds: Sompi) -> anyhow::Result<()> {
-        if self.profile == Profile::Production {
-            self.node.deposit(&self.fleet.address(), funds).await?;
-            self.bury_deposits(1).await?;
-        } else {
-            self.add_utxos(Sompi(funds.0 / PREPARED_UTXOS as u64), PREPARED_UTXOS).await?;
+        let utxos = if self.profile == Profile::Production { 1 } else { PREPARED_UTXOS };
+        for fleet in self.fleets() {
+            match utxos {
+                1 => self.node.deposit(&fleet.address(), funds).await?,
+                _ => self.node.fund_many(&fleet.address(), Sompi(funds.0 / utxos as u64), utxos).await?,
+            }
         }
+        self.bury_deposits(utxos).await?;
         if self.profile != Profile::Quick {
             self.node.admit_strangers(STRANGERS).await?;
         }
@@ -172,9 +172,16 @@ impl Testbed {
         // In steps, so that the node prunes no block before the signers have read it.
         for _ in 0..10 {
             self.node.mine(self.profile.depths().deposit.div_ceil(10)).await?;
-            self.fleet.await_daa_score(self.node.state().await?.virtual_daa_score, within).await?;
+            let daa_score = self.node.state().await?.virtual_daa_score;
+            for fleet in self.fleets() {
+                fleet.await_daa_score(daa_score, within).await?;
+            }
         }
         Ok(())
+    }
+
+    fn fleets(&self) -> impl Iterator<Item = &Fleet> {
+        std::iter::once(&self.fleet).chain(&self.control)
     }
 }
 
@@ -191,6 +198,21 @@ impl Profile {
 pub(crate) fn igra_binary() -> anyhow::Result<PathBuf> {
     let igra = Some(signer_binary(None)?.with_file_name("igra")).filter(|igra| igra.is_file());
     igra.context("`igra` is not beside this program: build it with `cargo build --workspace`")
+}
+
+async fn start_signers(fleet: &mut Fleet, options: &TestbedOptions) -> anyhow::Result<()> {
+    let mut depths = options.profile.depths();
+    depths.final_ = options.final_depth.unwrap_or(depths.final_);
+    for signer in &fleet.signers {
+        fleet.group = signer.change_config(|config| config.depths = depths)?.group()?;
+    }
+    fleet.require_approval()?;
+    fleet.change_policy(|policy| policy.destinations.anyone = true)?;
+    match options.profile {
+        Profile::Quick => fleet.start_signers()?,
+        Profile::Production | Profile::Prepared => start_secured(fleet, options.funds).await?,
+    }
+    fleet.await_ready(READY_WITHIN).await
 }
 
 fn fleet_options(options: &TestbedOptions, kaspa_node: String) -> anyhow::Result<FleetOptions> {

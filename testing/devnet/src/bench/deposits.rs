@@ -20,11 +20,10 @@ use super::{LONE_RATE, Percentiles, funds_for};
 use crate::{
     Profile, Signer, Testbed, TestbedOptions,
     deposits::{self, Forwarder},
-    load::{self, WARM_UP},
+    load::{self, LoadReport, WARM_UP},
     percentiles::percentiles,
     progress::Progress,
     testbed::BLOCK_INTERVAL,
-    up::fresh_address,
 };
 
 /// It is too small to pay one of the benchmark's payments.
@@ -66,6 +65,7 @@ struct Figures {
     scan_seconds: Compared<f64>,
     forwards_per_second: Compared<f64>,
     depth_to_accepted_ms: Compared<Percentiles>,
+    payment_before_deposits_ms: Compared<Percentiles>,
     payment_while_forwarding_ms: Compared<Percentiles>,
     payment_after_pile_ms: Compared<Percentiles>,
     signer_peak_mib: Compared<f64>,
@@ -88,6 +88,7 @@ pub async fn run(plan: DepositsPlan, stop: impl Future<Output = ()>) -> anyhow::
     let payments = u64::from(LONE_RATE) * (WARM_UP.as_secs() + 3 * u64::from(plan.seconds));
     let options = TestbedOptions {
         size: (plan.threshold, plan.members),
+        has_control: true,
         ..TestbedOptions::new(plan.profile, funds_for(payments))
     };
     let progress = Progress::start();
@@ -133,20 +134,28 @@ impl Bench<'_> {
             scan_seconds,
             forwards_per_second,
             depth_to_accepted_ms,
-            payment_while_forwarding_ms: Compared { measured: during, floor: before },
-            payment_after_pile_ms: Compared { measured: after, floor: before },
+            payment_before_deposits_ms: before,
+            payment_while_forwarding_ms: during,
+            payment_after_pile_ms: after,
             signer_peak_mib: Compared { measured: self.signer_peak_mib(), floor: signer_before },
         })
     }
 
-    /// The latency of payments at a light load.
-    async fn pay(&self, when: &str, seconds: u32) -> anyhow::Result<Percentiles> {
-        let Testbed { fleet, node, .. } = self.testbed;
+    /// The latency of payments at a light load. The floor is that of the control group, which gets no deposits. Both pay at
+    /// the same time, because the speed of a machine drifts by more than the difference between them.
+    async fn pay(&self, when: &str, seconds: u32) -> anyhow::Result<Compared<Percentiles>> {
+        let Testbed { fleet, control, node, .. } = self.testbed;
+        let control = control.as_ref().context("the testbed has no control group")?;
         self.progress.say(format!("paying for {seconds} s {when}"));
-        let report = load::run(fleet, node, &fresh_address(), LONE_RATE, seconds, &self.progress).await?;
-        let (refused, unpaid) = (report.refused, report.not_submitted);
-        ensure!(refused + unpaid == 0, "{when}, {refused} requests were refused and {unpaid} were not paid");
-        Ok(report.event_to_submitted_ms)
+        let reports = load::compare([fleet, control], node, LONE_RATE, seconds, &self.progress).await?;
+        for LoadReport { refused, not_submitted: unpaid, .. } in &reports {
+            ensure!(
+                refused + unpaid == 0,
+                "{when}, {refused} requests were refused and {unpaid} were not paid"
+            );
+        }
+        let [measured, floor] = reports.map(|report| report.event_to_submitted_ms);
+        Ok(Compared { measured, floor })
     }
 
     /// Starts the forwarder, and measures the time until it has derived and scanned all addresses.
@@ -232,6 +241,7 @@ impl Figures {
         row("forwards a second", self.forwards_per_second);
         for (name, Compared { measured, floor }) in [
             ("depth → forward accepted", self.depth_to_accepted_ms),
+            ("payment before any deposit", self.payment_before_deposits_ms),
             ("payment while forwarding", self.payment_while_forwarding_ms),
             ("payment after the pile", self.payment_after_pile_ms),
         ] {
