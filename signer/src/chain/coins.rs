@@ -28,6 +28,9 @@ const SHARE: u32 = 10;
 /// The least pause between two reads, for each coin. However fast the node is, each read takes time from the payments.
 const PAUSE_PER_COIN: Duration = Duration::from_micros(100);
 
+/// The number of coins alone never makes the pause longer, because new coins cannot be spent until they are read.
+const LONGEST_PAUSE: Duration = Duration::from_secs(30);
+
 /// The chain waits this long for the coins, because most wallets are read quickly.
 const CHAIN_WAITS: Duration = Duration::from_millis(200);
 
@@ -252,7 +255,8 @@ impl Wallet {
 
 impl Read {
     fn of(coins: usize, work: Duration, virtual_daa: u64, at: Instant) -> Self {
-        Self { virtual_daa, at, pause: (work * SHARE).max(PAUSE_PER_COIN * coins as u32) }
+        let for_coins = (PAUSE_PER_COIN * coins as u32).min(LONGEST_PAUSE);
+        Self { virtual_daa, at, pause: for_coins.max(work * SHARE) }
     }
 
     fn is_fresh(&self, virtual_daa: u64) -> bool {
@@ -288,9 +292,13 @@ mod tests {
 
     #[test]
     fn the_pause_after_a_read_grows_with_the_wallet_and_with_the_work_of_the_node() {
-        for (coins, work_ms, pause_ms) in
-            [(100, 0, 10), (100, 5, 50), (90_000, 200, 9_000), (90_000, 2_000, 20_000)]
-        {
+        for (coins, work_ms, pause_ms) in [
+            (100, 0, 10),
+            (100, 5, 50),
+            (90_000, 200, 9_000),
+            (90_000, 2_000, 20_000),
+            (4_000_000, 1_000, 30_000),
+        ] {
             let read = Read::of(coins, Duration::from_millis(work_ms), 100, Instant::now());
 
             assert_eq!(read.pause, Duration::from_millis(pause_ms));
