@@ -1,7 +1,8 @@
 //! Reads a store that another process may be writing to.
 
-use std::{fmt, fs, path::Path, process, sync::Arc};
+use std::{fmt, fs, path::Path, process, sync::Arc, time::Duration};
 
+use backoff::ExponentialBackoffBuilder;
 use igra_core::{Family, Journal};
 use rocksdb::{ColumnFamily, ColumnFamilyDescriptor, Direction, IteratorMode, properties};
 
@@ -11,8 +12,11 @@ use crate::{exit::EXIT_STORAGE, log::in_one_line};
 /// Key and value.
 pub type StoredRow = (Box<[u8]>, Box<[u8]>);
 
-/// The running signer seldom flushes or compacts its store, so a second try nearly always works.
-const TRIES: usize = 5;
+/// How long a reader keeps trying. After a backup or a compaction, the signer replaces the tables of one family after
+/// another, so several attempts in a row can fail.
+const PATIENCE: Duration = Duration::from_secs(30);
+const FIRST_PAUSE: Duration = Duration::from_millis(10);
+const LONGEST_PAUSE: Duration = Duration::from_secs(1);
 
 /// A store for reading, as it was when it was opened. It does not show what a running signer writes later. Clones share
 /// it.
@@ -30,25 +34,17 @@ impl Store {
     }
 
     /// Opens the store in this folder for reading, even while a signer runs on it. Changes no file. Blocks until
-    /// RocksDB has replayed the log.
+    /// RocksDB has replayed the log, and for up to 30 seconds while the signer replaces its tables.
     ///
     /// # Errors
-    /// There is no store, it is damaged, or a newer program made it.
+    /// There is no store, it is damaged, a newer program made it, or the signer did not stop replacing tables.
     pub fn open_read_only(dir: &Path) -> Result<StoreReader, StoreError> {
         if !dir.join("CURRENT").exists() {
             return Err(StoreError::Missing { dir: dir.to_owned() });
         }
-        for _ in 0..TRIES {
-            let before = manifest(dir);
-            let opened = open(dir);
-            // If the signer moved rows from its log to a table meanwhile, this reader may have missed them in both.
-            if before.is_some() && before == manifest(dir) {
-                let db = opened?;
-                let identity = identity::read(&db, dir)?;
-                return Ok(StoreReader { db: Arc::new(db), dir: dir.into(), identity });
-            }
-        }
-        Err(StoreError::Busy { dir: dir.to_owned() })
+        let db = while_unchanged(dir, PATIENCE, || open(dir))?;
+        let identity = identity::read(&db, dir)?;
+        Ok(StoreReader { db: Arc::new(db), dir: dir.into(), identity })
     }
 }
 
@@ -118,6 +114,26 @@ impl fmt::Debug for StoreReader {
     }
 }
 
+/// Repeats `open` until the list of tables stays the same during an attempt. If the signer moves rows from its log to a
+/// table during an attempt, the reader may miss them in both.
+pub(super) fn while_unchanged<T>(
+    dir: &Path,
+    patience: Duration,
+    mut open: impl FnMut() -> Result<T, StoreError>,
+) -> Result<T, StoreError> {
+    let pauses = ExponentialBackoffBuilder::new()
+        .with_initial_interval(FIRST_PAUSE)
+        .with_max_interval(LONGEST_PAUSE)
+        .with_max_elapsed_time(Some(patience))
+        .build();
+    let attempt = || {
+        let before = manifest(dir);
+        let opened = open();
+        if before == manifest(dir) { Ok(opened) } else { Err(backoff::Error::transient(())) }
+    };
+    backoff::retry(pauses, attempt).unwrap_or_else(|_| Err(StoreError::Busy { dir: dir.to_owned() }))
+}
+
 fn open(dir: &Path) -> Result<Db, StoreError> {
     let cache = options::cache();
     let names = existing_families(dir)?;
@@ -127,10 +143,10 @@ fn open(dir: &Path) -> Result<Db, StoreError> {
 }
 
 /// Name and length of the file in which RocksDB lists its tables and logs. The file only grows, or another one replaces
-/// it.
-fn manifest(dir: &Path) -> Option<(String, u64)> {
+/// it. A damaged store may lack the file, or its name.
+fn manifest(dir: &Path) -> Option<(String, Option<u64>)> {
     let name = fs::read_to_string(dir.join("CURRENT")).ok()?;
-    let length = fs::metadata(dir.join(name.trim_end())).ok()?.len();
+    let length = fs::metadata(dir.join(name.trim_end())).ok().map(|file| file.len());
     Some((name, length))
 }
 

@@ -5,12 +5,13 @@ mod damage;
 use std::{
     io::{BufRead, BufReader},
     process::{Command, Stdio},
+    time::Duration,
 };
 
 use igra_core::{Family, Journal, Row, StoreWarnings};
 use igra_group::{Depths, GroupId, Network, Sompi};
 
-use super::{BACKUP_MARKER, Identity, SCHEMA, Store, StoreError, Terms};
+use super::{BACKUP_MARKER, Identity, SCHEMA, Store, StoreError, Terms, reader::while_unchanged};
 
 fn identity() -> Identity {
     let group = GroupId::from_bytes([7; 32]);
@@ -232,6 +233,42 @@ async fn a_reader_keeps_its_rows_when_the_signer_removes_their_tables() {
 
     let rows: Result<Vec<_>, _> = reader.rows(Family::Approval, b"").collect();
     assert_eq!(rows.unwrap().len(), 2);
+}
+
+#[test]
+fn a_reader_waits_until_the_signer_has_stopped_replacing_tables() {
+    let folder = tempfile::tempdir().unwrap();
+    let store = Store::open(folder.path(), &identity()).unwrap();
+    let mut attempts = 0;
+
+    let last = while_unchanged(folder.path(), Duration::from_secs(600), || {
+        attempts += 1;
+        if attempts <= 8 {
+            add_a_table(&store);
+        }
+        Ok(attempts)
+    });
+
+    assert!(last.unwrap() > 8);
+}
+
+#[test]
+fn a_reader_gives_up_on_a_signer_that_keeps_replacing_tables() {
+    let folder = tempfile::tempdir().unwrap();
+    let store = Store::open(folder.path(), &identity()).unwrap();
+
+    let opened = while_unchanged(folder.path(), Duration::from_millis(50), || {
+        add_a_table(&store);
+        Ok(())
+    });
+
+    assert!(matches!(opened, Err(StoreError::Busy { .. })));
+}
+
+fn add_a_table(store: &Store) {
+    let family = store.family(Family::Approval);
+    store.db.put_cf(family, b"a", b"1").unwrap();
+    store.db.flush_cf(family).unwrap();
 }
 
 #[test]

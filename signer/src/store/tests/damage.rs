@@ -125,6 +125,24 @@ async fn a_store_that_cannot_be_opened_names_the_steps_for_a_lost_volume() {
     }
 }
 
+#[tokio::test]
+async fn a_reader_does_not_take_a_damaged_store_for_a_busy_one() {
+    let damages: [fn(&Closed); 4] = [
+        |closed| closed.files("MANIFEST").iter().for_each(|file| fs::remove_file(file).unwrap()),
+        |closed| closed.files(".sst").iter().for_each(|file| fs::remove_file(file).unwrap()),
+        |closed| fs::write(closed.folder.path().join("CURRENT"), [0; 16]).unwrap(),
+        |closed| fs::write(closed.folder.path().join("CURRENT"), [0xff; 16]).unwrap(),
+    ];
+    for damage in damages {
+        let closed = Closed::new().await;
+        damage(&closed);
+
+        let error = Store::open_read_only(closed.folder.path()).unwrap_err();
+
+        assert!(["damaged", "open"].contains(&error.code()), "{}", in_one_line(&error));
+    }
+}
+
 /// The numbers show a lost end of the newest log. They would not show a hole in an older one.
 #[tokio::test]
 async fn no_promise_stays_in_an_older_log() {
