@@ -78,15 +78,18 @@ impl Statement {
         let progress = Progress::new();
         let (coverage, others) = self.best_coverage(from, to, &progress).await?;
         let missing = missing_part(&coverage);
-        match write(coverage, others, format, BufWriter::new(destination.out()), &progress).await {
-            Err(error) if is_closed_pipe(&error) => return Ok(()),
-            written => written.with_context(|| match &self.out {
-                Some(file) => format!("{} was not written: run the command again", file.display()),
-                None => "the statement is truncated: run the command again".to_owned(),
-            })?,
-        }
+        let summary =
+            match write(coverage, others, format, BufWriter::new(destination.out()), &progress).await {
+                Err(error) if is_closed_pipe(&error) => return Ok(()),
+                written => written.with_context(|| match &self.out {
+                    Some(file) => format!("{} was not written: run the command again", file.display()),
+                    None => "the statement is truncated: run the command again".to_owned(),
+                })?,
+            };
+        let report = |line| if missing.is_none() { progress.done(line) } else { progress.warn(line) };
+        report(summary);
         if let Some(file) = destination.keep(missing.is_none())? {
-            progress.done(format!("wrote {}", file.display()));
+            report(format!("wrote {}", file.display()));
         }
         match missing {
             Some(missing) => bail!("the statement is not complete: {missing}"),
@@ -176,13 +179,14 @@ fn missing_part(Coverage { head, reach, .. }: &Coverage) -> Option<String> {
     ))
 }
 
+/// Returns a line that says what the statement covers.
 async fn write(
     Coverage { mut signer, head, address, start, reach }: Coverage,
     others: Vec<Signer>,
     format: Format,
     out: impl Write + Send,
     progress: &Progress,
-) -> Result<()> {
+) -> Result<String> {
     let mut writer = Writer::begin(out, format, &head)?;
     let (mut totals, mut details) = (Totals::default(), Details::new(others, address));
     // A place in the feed, and the member's balance there.
@@ -219,14 +223,7 @@ async fn write(
         progress.warn(warning);
     }
     details.warn(progress);
-    progress.done(format!(
-        "{} items from {} to {}, by {}",
-        totals.items,
-        time(head.from),
-        time(head.to),
-        head.member
-    ));
-    Ok(())
+    Ok(format!("{} items from {} to {}, by {}", totals.items, time(head.from), time(head.to), head.member))
 }
 
 fn is_closed_pipe(error: &anyhow::Error) -> bool {

@@ -29,7 +29,7 @@ async fn a_workbook_up_to_today_has_typed_cells_and_a_running_balance() {
 
     let error = failure(&world, &format!("{export} --to $(date -u +%F) --member gamma")).await.1;
 
-    assert!(error.contains("is final only up to"), "{error}");
+    assert!(error.contains("is final only up to") && !error.contains('✓'), "{error}");
     let sheet = open_workbook::<Xlsx<_>, _>(&file).unwrap().worksheet_range("Statement").unwrap();
     let rows = |kind: &str| Vec::from_iter(sheet.rows().filter(|row| row[1] == kind));
     let (paid, deposits) = (rows("paid")[0], rows("deposit"));
@@ -67,7 +67,7 @@ async fn the_running_balance_is_known_on_both_sides_of_a_gap() {
     let from = format!("igra statement --member gamma --from $(date -u -d @{in_gap} +%FT%TZ)");
     let (rest, _) = failure(&world, &from).await;
 
-    assert!(error.contains("gamma cannot account"), "{error}");
+    assert!(error.contains("gamma cannot account") && !error.contains('✓'), "{error}");
     assert!(whole.contains(",deposit,7,,1007,") && whole.contains(&after), "{whole}");
     assert!(rest.contains(",opening,,,,") && rest.contains(&after), "{rest}");
     world.stop().await;
