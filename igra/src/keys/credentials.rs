@@ -142,8 +142,13 @@ impl Credentials {
             Err(error) if error.kind() == ErrorKind::NotFound => bail!(
                 "you have no token for this command on this machine: {} does not exist. `igra access{flag}` \
                  creates it, and prints an access request that the person who runs the group passes to \
-                 `igra token add{flag}`",
-                file.display()
+                 `igra token add{flag}`{}",
+                file.display(),
+                if name == TOKEN {
+                    ". For a service, save a token from `igra token new` in that file"
+                } else {
+                    ""
+                }
             ),
             Err(error) => Err(error).with_context(|| format!("could not read {}", file.display())),
         }

@@ -24,7 +24,7 @@ use crate::{
 };
 
 const POLL: Duration = Duration::from_secs(3);
-/// After this time, a load balancer may have other members, and the file may have another token.
+/// After this time, a load balancer may have other members.
 const SEARCH_AGAIN: Duration = Duration::from_secs(300);
 /// The next search begins after this time if too few members were found behind a load balancer.
 const SEARCH_SOON: Duration = Duration::from_secs(15);
@@ -60,8 +60,21 @@ pub async fn watch(
         reports.borrow_mut().keep(&Vec::from_iter(signers.iter().map(|signer| signer.member.as_str())));
         let until_search = if signers.len() < needed { SEARCH_SOON } else { SEARCH_AGAIN };
         let polls = signers.into_iter().map(|signer| poll(signer, group, reports));
-        let _ = timeout(until_search, join_all(polls)).await;
-        token = urls.token().unwrap_or(token);
+        tokio::select! {
+            _ = timeout(until_search, join_all(polls)) => {}
+            new = next_token(urls, &token, POLL) => token = new,
+        }
+    }
+}
+
+/// Waits until the token file has another token. A file that cannot be read changes nothing.
+async fn next_token(urls: &UrlFlags, current: &Option<Token>, interval: Duration) -> Option<Token> {
+    loop {
+        sleep(interval).await;
+        match urls.token() {
+            Ok(token) if token != *current => return token,
+            Ok(_) | Err(_) => {}
+        }
     }
 }
 
@@ -112,5 +125,37 @@ impl Reports {
     fn keep(&mut self, members: &[&str]) {
         self.capacities.keep(members);
         self.feeds.keep(members);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use clap::Parser;
+
+    use super::*;
+
+    #[derive(Parser)]
+    struct Flags {
+        #[command(flatten)]
+        urls: UrlFlags,
+    }
+
+    #[tokio::test]
+    async fn a_replaced_token_is_used_at_once_and_a_removed_one_is_kept() {
+        let folder = tempfile::tempdir().unwrap();
+        let (access, file) = (folder.path().to_str().unwrap(), folder.path().join("api.token"));
+        let Flags { urls } = Flags::parse_from(["igra", "--url", "http://127.0.0.1:1", "--access", access]);
+        fs::write(&file, "old").unwrap();
+        let old = urls.token().unwrap();
+        let next = || next_token(&urls, &old, Duration::from_millis(1));
+
+        assert!(timeout(Duration::from_millis(50), next()).await.is_err());
+        fs::remove_file(&file).unwrap();
+        assert!(timeout(Duration::from_millis(50), next()).await.is_err());
+        fs::write(&file, "new\n").unwrap();
+
+        assert_eq!(next().await.unwrap().as_str(), "new");
     }
 }
