@@ -13,7 +13,7 @@ use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 
 use self::{
-    bank::{Bank, GROUP, SUCCESSOR},
+    bank::{Bank, GROUP, SUCCESSOR, TIMELOCK_MINUTES},
     client::Client,
 };
 use crate::{node::Node, progress::Progress, recipient, s3::S3, shell::Shell, stage::Stage, wait::until};
@@ -29,6 +29,8 @@ const CANCELLED: [(&str, u64); 4] = [("mistake", 60), ("withdrawn", 61), ("unsen
 const STALE: (&str, u64) = ("stale", 62);
 const FUNDS_KAS: u64 = 2_000;
 const LATE_DEPOSIT_KAS: u64 = 33;
+/// A timelock that has only just begun must be able to end within this time.
+const TIMELOCK_WAIT_SECONDS: u64 = (TIMELOCK_MINUTES + 1) * 60;
 
 pub async fn a_group_lives_through_everything(stage: &Stage) -> Result<String> {
     let (shell, progress) = (Shell::new(stage, GROUP)?, Progress::new());
@@ -107,7 +109,7 @@ async fn a_member_loses_its_disk(bank: &Bank<'_>) -> Result<()> {
     let told = shell.run(&format!("{confirm} 2>&1 || true")).await?;
     ensure!(told.contains("gamma has a new database or does not respond"), "{told}");
     bank.is_paid(LARGE).await?;
-    until("the timelock to end at all members", 240, async || {
+    until("the timelock to end at all members", TIMELOCK_WAIT_SECONDS, async || {
         tokio::time::sleep(Duration::from_secs(3)).await;
         Ok(shell.run(confirm).await.map_err(|error| format!("{error:#}")))
     })
@@ -183,7 +185,7 @@ async fn a_member_is_replaced(bank: &Bank<'_>, client: &Client<'_>) -> Result<()
         "{told}"
     );
     bank.is_paid(LARGER).await?;
-    until("the timelock to allow the move", 120, async || {
+    until("the timelock to allow the move", TIMELOCK_WAIT_SECONDS, async || {
         Ok(shell.run(move_).await.map_err(|error| format!("{error:#}")))
     })
     .await?;

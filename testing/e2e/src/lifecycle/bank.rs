@@ -14,7 +14,7 @@ use crate::{forward::Forward, node::Node, owners::name_owners, recipient, shell:
 
 pub const GROUP: &str = "firm";
 pub const SUCCESSOR: &str = "firm2";
-const TIMELOCK: &str = "3m";
+pub const TIMELOCK_MINUTES: u64 = 3;
 /// They run throughout. A payment needs all three while delta is down.
 const STEADY: [&str; 3] = ["alpha", "beta", "gamma"];
 
@@ -29,7 +29,7 @@ impl<'a> Bank<'a> {
     pub async fn found(shell: Shell<'a>, node: Node) -> Result<Self> {
         let bank = Self { shell, node, landlord: recipient::new_address() };
         let (shell, endpoint) = (&bank.shell, bank.node.endpoint());
-        let owners = name_owners(shell, Some(TIMELOCK)).await?;
+        let owners = name_owners(shell, Some(&format!("{TIMELOCK_MINUTES}m"))).await?;
         let card = shell
             .run(&format!(
                 "igra init firm --network simnet --threshold 3 --members alpha,beta,gamma,delta --node {endpoint} \
