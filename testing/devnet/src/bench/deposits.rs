@@ -28,7 +28,10 @@ use crate::{
 
 /// It is too small to pay one of the benchmark's payments.
 const DEPOSIT: Sompi = Sompi(5 * SOMPI_PER_KAS);
+/// So many UTXOs are more than the group needs, so each payment spends one of them as a second input.
+const SMALL_PILE: u32 = 1_000;
 const SCANNED_WITHIN: Duration = Duration::from_secs(3_600);
+const SEEN_WITHIN: Duration = Duration::from_secs(120);
 
 /// The size of a run.
 #[derive(Clone, Debug, clap::Args)]
@@ -68,6 +71,7 @@ struct Figures {
     payment_before_deposits_ms: Compared<Percentiles>,
     payment_while_forwarding_ms: Compared<Percentiles>,
     payment_after_pile_ms: Compared<Percentiles>,
+    payment_against_small_pile_ms: Compared<Percentiles>,
     signer_peak_mib: Compared<f64>,
 }
 
@@ -85,7 +89,7 @@ struct Bench<'a> {
 
 /// Prints progress and a table to standard error and JSON to standard output, and stops the programs that it started.
 pub async fn run(plan: DepositsPlan, stop: impl Future<Output = ()>) -> anyhow::Result<()> {
-    let payments = u64::from(LONE_RATE) * (WARM_UP.as_secs() + 3 * u64::from(plan.seconds));
+    let payments = u64::from(LONE_RATE) * (WARM_UP.as_secs() + 4 * u64::from(plan.seconds));
     let options = TestbedOptions {
         size: (plan.threshold, plan.members),
         has_control: true,
@@ -126,6 +130,7 @@ impl Bench<'_> {
         let forwards_per_second = self.pile_up(&mut forwarder).await?;
         self.testbed.bury_deposits(self.plan.pile as usize).await?;
         let after = self.pay("after the pile", seconds).await?;
+        let against_small_pile = self.pay_against_small_pile().await?;
         Ok(Figures {
             forwarder_peak_mib: Compared {
                 measured: steady_mib.max(peak_mib(&forwarder)?),
@@ -137,12 +142,13 @@ impl Bench<'_> {
             payment_before_deposits_ms: before,
             payment_while_forwarding_ms: during,
             payment_after_pile_ms: after,
+            payment_against_small_pile_ms: against_small_pile,
             signer_peak_mib: Compared { measured: self.signer_peak_mib(), floor: signer_before },
         })
     }
 
-    /// The latency of payments at a light load. The floor is that of the control group, which gets no deposits. Both pay at
-    /// the same time, because the speed of a machine drifts by more than the difference between them.
+    /// The latency of payments at a light load. The floor is that of the control group. Both pay at the same time, because
+    /// the speed of a machine drifts by more than the difference between them.
     async fn pay(&self, when: &str, seconds: u32) -> anyhow::Result<Compared<Percentiles>> {
         let Testbed { fleet, control, node, .. } = self.testbed;
         let control = control.as_ref().context("the testbed has no control group")?;
@@ -224,6 +230,19 @@ impl Bench<'_> {
         Ok(Compared { measured: log.per_second(own)?, floor: log.per_second(plain)? })
     }
 
+    /// Gives the control group a small pile, so that its payments have two inputs too. The remaining difference is the cost
+    /// of the pile's size.
+    async fn pay_against_small_pile(&self) -> anyhow::Result<Compared<Percentiles>> {
+        let Testbed { control, node, .. } = self.testbed;
+        let control = control.as_ref().context("the testbed has no control group")?;
+        let utxos = (SMALL_PILE + LONE_RATE * self.plan.seconds) as usize;
+        self.progress.say(format!("giving the control group {utxos} small UTXOs"));
+        node.fund_many(&control.address(), DEPOSIT, utxos).await?;
+        control.await_coins(utxos, SEEN_WITHIN).await?;
+        self.testbed.bury_deposits(1).await?;
+        self.pay("against a small pile", self.plan.seconds).await
+    }
+
     fn signer_peak_mib(&self) -> f64 {
         let signers = self.testbed.fleet.signers.iter();
         signers.filter_map(Signer::peak_memory_kib).max().unwrap_or(0) as f64 / 1_024.0
@@ -244,6 +263,7 @@ impl Figures {
             ("payment before any deposit", self.payment_before_deposits_ms),
             ("payment while forwarding", self.payment_while_forwarding_ms),
             ("payment after the pile", self.payment_after_pile_ms),
+            ("payment against a small pile", self.payment_against_small_pile_ms),
         ] {
             row(&format!("{name}, p50 in ms"), Compared { measured: measured.p50, floor: floor.p50 });
             row(&format!("{name}, p95 in ms"), Compared { measured: measured.p95, floor: floor.p95 });
