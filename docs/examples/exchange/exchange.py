@@ -37,6 +37,7 @@ from igra_client import (
 )
 
 DATABASE = "exchange.db"
+REPAIR_GUIDE = "docs/guides/accept-deposits.md#if-the-ledger-lacks-items"
 MINIMUM_WITHDRAWAL_KAS = "1"
 # Each deposit becomes a UTXO that the house pays to consolidate. Without a fee, anybody could drain it by tiny deposits.
 DEPOSIT_FEE_KAS = "0.01"
@@ -47,6 +48,7 @@ DEADLINE_SECONDS = 24 * 3600
 # The extra hour is for payments that members have approved just before their deadline.
 RESTORE_PAUSE_SECONDS = DEADLINE_SECONDS + 3600
 MOST_PENDING = 250_000
+KINDS = ("deposit", "fee", "paid", "transfer", "void")
 # The final feed is an hour behind the chain. A ledger that is much further behind may be that of a backup.
 LONGEST_LAG_SECONDS = 2 * 3600
 # These refusals concern one withdrawal. Others, such as that of a wrong token, only delay withdrawals until you fix it.
@@ -91,6 +93,9 @@ CREATE TABLE IF NOT EXISTS pending (
 CREATE INDEX IF NOT EXISTS pending_by_expiry ON pending (expires);
 CREATE INDEX IF NOT EXISTS pending_by_account ON pending (account);
 """
+
+# Why the ledger may lack items. Each row stops new withdrawals until `resume` deletes it.
+PAUSES = "CREATE TABLE pauses (cause TEXT PRIMARY KEY, booked_through INTEGER NOT NULL)"
 
 BALANCES = """
 SELECT name AS customer, account,
@@ -150,6 +155,13 @@ class Exchange:
             raise ValueError(f"{path} is incomplete: run init again")
         if tuple(saved) != wallet:
             raise ValueError(f"{path} belongs to the group {saved[0]} and the source {saved[1]}: use those")
+        # A database from an earlier version of this program lacks the table, and may already lack items.
+        find_pauses = "SELECT 1 FROM sqlite_master WHERE name = 'pauses'"
+        if not self._row(find_pauses):
+            with self._transaction():
+                if not self._row(find_pauses):
+                    self.db.execute(PAUSES)
+                    self._pause_if_unbalanced()
 
     def open(self, name: str) -> dict[str, Any]:
         with self._transaction():
@@ -197,11 +209,47 @@ class Exchange:
 
     def _require_complete_ledger(self) -> None:
         """A database from a backup lacks withdrawals, whose amounts customers could withdraw again."""
+        self.require_no_pause()
         through, paused_until = self._row("SELECT through, paused_until FROM wallet")
         if through < (needed := max(paused_until, time.time() - LONGEST_LAG_SECONDS)):
             raise ValueError(f"withdrawals are paused until `run` has booked the feed up to {time.ctime(needed)}")
         if unknown := self._row(UNKNOWN_PAYMENT):
             raise ValueError(f"withdrawals are paused, because {unknown['key']} matches no withdrawal: assign it")
+
+    def require_no_pause(self) -> None:
+        causes, through = self._row("SELECT group_concat(cause, ' and '), min(booked_through) FROM pauses")
+        if causes:
+            raise ValueError(
+                f"withdrawals are paused, because {causes} (the feed was booked up to {time.ctime(through)}): book "
+                f"each missing item with `missed`, also items that cancel out, then run `resume`. See {REPAIR_GUIDE}"
+            )
+
+    def missed(self, key: str, sompi: int, id: str | None = None) -> Entry:
+        """Books an item that a person has found on the chain, unless it is a repetition. `id` is its withdrawal's."""
+        kind, _, transaction = key.partition(":")
+        if kind not in KINDS or not transaction:
+            raise ValueError(f"the key must start with one of {', '.join(KINDS)}, then a colon and the transaction")
+        if kind == "void" and (sompi or not id):
+            raise ValueError("the amount of a void must be 0, followed by the id of its withdrawal")
+        event = self.client.event_key(id) if id and kind in ("paid", "void") else None
+        fields = {"key": key, "kind": kind, "transaction": transaction, "event": event, "id": id}
+        unknown = dict.fromkeys(["source", "recipient", "memo", "origin", "via", "account", "deposit_outpoint"])
+        terms: dict[str, Any] = {**fields, **unknown}
+        item = Item(**terms, amount_sompi=sompi, time=0, daa_score=0, json={**fields, "amountSompi": str(sompi)})
+        with self._transaction():
+            if saved := self._row("SELECT * FROM ledger WHERE key = ? OR event = ?", key, event):
+                if json.loads(saved["item"]) != item.json:
+                    raise ValueError(f"{saved['key']} is already booked: {saved['item']}")
+                return Entry(saved["book"], saved["sompi"], saved["account"])
+            entry = self._book(item)
+            self._pause_if_unbalanced()
+        return entry
+
+    def resume(self) -> None:
+        """Only a person may call this: the books also add up if a missing deposit offsets a missing withdrawal."""
+        with self._transaction():
+            require_balanced(self.check()["difference"])
+            self.db.execute("DELETE FROM pauses")
 
     def restored(self, next_account: int) -> None:
         """Skips the accounts that the backup may lack, and waits until lost withdrawals have ended in the feed."""
@@ -258,17 +306,31 @@ class Exchange:
 
     def follow_final_feed(self, since: int | None, accept_unknown_until: int | None) -> None:
         (cursor,) = self._row("SELECT cursor FROM wallet")
-        for page in self.client.feed(cursor, since=since, accept_unknown_until=accept_unknown_until):
-            self.book(page)
+        feed = partial(self.client.feed, accept_unknown_until=accept_unknown_until)
+        # The client does not tell when `since` has skipped something, so it gets `since` only at that gap.
+        try:
+            for page in feed(cursor):
+                self.book(page)
+                cursor = page.cursor
+        except IgraError as error:
+            if since is None or error.code != "history_missing" or error.details.get("to") != since - 1:
+                raise
+            self.book(next(feed(cursor, since=since)), skipped_to=since)
+            log.warning("skipped a gap, so withdrawals are paused until you run `resume`: see %s", REPAIR_GUIDE)
 
-    def book(self, page: FeedPage) -> None:
+    def book(self, page: FeedPage, skipped_to: int | None = None) -> None:
         with self._transaction():
+            if skipped_to is not None:
+                self._pause(f"`run --since {skipped_to}` has skipped a gap")
+                self.db.execute("UPDATE wallet SET balance = NULL")
+            (balance,) = self._row("SELECT balance FROM wallet")
             entries = [(item.key, self._book(item)) for item in page.items if not self._is_booked(item)]
+            # Members that are behind the cursor return neither items nor a balance.
+            if page.items or page.balance_sompi not in (None, balance):
+                self.db.execute("UPDATE wallet SET balance = ?", (page.balance_sompi,))
+                self._pause_if_unbalanced()
             through = 0 if page.more else page.through
             self.db.execute("UPDATE wallet SET cursor = ?, through = max(through, ?)", (page.cursor, through))
-            # Members that are behind the cursor return neither items nor a balance.
-            if page.items or page.balance_sompi is not None:
-                self.db.execute("UPDATE wallet SET balance = ?", (page.balance_sompi,))
         for key, (book, sompi, account) in entries:
             log.info("booked %s: %+d for %s", key, sompi, book if account is None else f"account {account}")
 
@@ -290,7 +352,7 @@ class Exchange:
     def _entry(self, item: Item) -> Entry:
         """The entry for an item that ends no withdrawal."""
         sompi = item.amount_sompi
-        if sompi is None or item.kind not in ("deposit", "fee", "paid", "transfer", "void"):
+        if sompi is None or item.kind not in KINDS:
             return Entry("review", 0)
         if item.kind != "deposit":
             return Entry("house" if item.kind in ("fee", "void") else "review", -sompi)
@@ -328,6 +390,13 @@ class Exchange:
             self.db.execute("DELETE FROM pending WHERE expires < ?", (time.time(),))
             self.db.execute("DELETE FROM pending WHERE rowid <= (SELECT max(rowid) FROM pending) - ?", (MOST_PENDING,))
 
+    def _pause_if_unbalanced(self) -> None:
+        if self.check()["difference"]:
+            self._pause("the books did not match the feed's balance")
+
+    def _pause(self, cause: str) -> None:
+        self.db.execute("INSERT OR IGNORE INTO pauses SELECT ?, through FROM wallet", (cause,))
+
     def _add(self, key: str, entry: Entry) -> None:
         self.db.execute("INSERT INTO ledger (key, book, sompi, account) VALUES (?, ?, ?, ?)", (key, *entry))
 
@@ -354,6 +423,16 @@ def outcome(withdrawal: sqlite3.Row, item: Item) -> tuple[str, Entry]:
         return "paid", Entry("customers", 0, account)
     # Either a different request had the same id, or the members do not know what was paid.
     return "conflict", Entry("review", sompi - (item.amount_sompi or 0))
+
+
+def require_balanced(difference: int | None) -> None:
+    if difference is None:
+        raise ValueError("the feed's balance is unknown: start `run`, and wait until it has caught up")
+    if difference:
+        raise ValueError(
+            f"the books differ from the feed's balance by {difference:+d} sompi: "
+            f"book each missing item with `missed`. See {REPAIR_GUIDE}"
+        )
 
 
 def connect(create: bool = False) -> Exchange:
@@ -421,11 +500,16 @@ def main() -> None:
     add("init", help="create the database of a new exchange in the current directory")
     add("open", help="give customers an account and a deposit address").add_argument("names", nargs="+")
     running = add("run", help="book the feed and send withdrawals")
-    running.add_argument("--since", type=int, help="skip a gap")
+    running.add_argument("--since", type=int, help="skip the gap whose error names this time, and pause withdrawals")
     running.add_argument("--accept-unknown-until", type=int, help="book unconfirmed items up to this time for review")
     add("balances", help="show the balances of some customers, or of all").add_argument("names", nargs="*")
     add("withdraw", help="read lines of ID,CUSTOMER,ADDRESS,KAS from standard input")
-    add("check", help="fail unless the books add up to the feed's balance")
+    add("check", help="fail unless the books add up to the feed's balance, and nothing awaits `resume`")
+    missed = add("missed", help="book an item that the feed lacks")
+    missed.add_argument("key", help="KIND:TRANSACTION")
+    missed.add_argument("kas")
+    missed.add_argument("id", nargs="?", help="the withdrawal that the item has paid or voided")
+    add("resume", help="confirm that every missing item is booked, and accept withdrawals again")
     assign = add("assign", help="move an item from review to a customer, or to the house")
     assign.add_argument("key")
     assign.add_argument("name", nargs="?")
@@ -448,11 +532,15 @@ def main() -> None:
             exchange.assign(args.key, args.name)
         case "restored":
             exchange.restored(args.next_account)
+        case "missed":
+            print(json.dumps(exchange.missed(args.key, to_sompi(args.kas), args.id)._asdict()))
+        case "resume":
+            exchange.resume()
         case "check":
             totals = exchange.check()
             print(json.dumps(totals))
-            if totals["difference"] != 0:
-                sys.exit("the books do not match the feed: see docs/guides/accept-deposits.md#if-the-check-fails")
+            require_balanced(totals["difference"])
+            exchange.require_no_pause()
 
 
 if __name__ == "__main__":
@@ -460,8 +548,8 @@ if __name__ == "__main__":
     try:
         main()
     except FeedGap as gap:
-        sys.exit(f"{gap}\nTo skip the gap, pass --since {gap.since}")
-    except (IgraError, OSError, ValueError, sqlite3.Error) as error:
+        sys.exit(f"{gap}\nTo skip the gap, pass --since {gap.since}. That pauses withdrawals: see {REPAIR_GUIDE}")
+    except (IgraError, OSError, OverflowError, ValueError, sqlite3.Error) as error:
         sys.exit(str(error))
     except KeyboardInterrupt:
         sys.exit(130)

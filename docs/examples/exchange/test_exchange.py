@@ -2,6 +2,7 @@
 
 import json
 import logging
+import sqlite3
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, suppress
@@ -15,14 +16,17 @@ from exchange import DEPOSIT_FEE_KAS, LONGEST_LAG_SECONDS, RESEND_SECONDS, Excha
 from igra_client import (
     SOMPI_PER_KAS,
     Client,
+    FeedGap,
     FeedPage,
     Group,
     Item,
     Notice,
     OutcomeUnknown,
     Refused,
+    Unavailable,
     to_sompi,
 )
+from igra_client._feeds import pages
 from igra_client._models import read_item
 
 WALLET = json.loads((Path(__file__).parents[3] / "releases/deposit-addresses-1.json").read_bytes())["wallets"][0]
@@ -34,6 +38,7 @@ GROUP = Group(
 )
 KAS = SOMPI_PER_KAS
 RECIPIENT = GROUP.deposit_address(1)
+SINCE = 1_790_000_001
 
 
 def item(kind: str, name: str, kas: int | None, **fields: Any) -> Item:
@@ -71,6 +76,26 @@ class ExchangeTest(TestCase):
     def book(self, balance_kas: int | None, *items: Item, cursor: str = "c", more: bool = False) -> None:
         balance = None if balance_kas is None else balance_kas * KAS
         self.exchange.book(FeedPage(list(items), cursor, more, balance, int(time.time()) - 3600))
+
+    def follow(self, balance_kas: int | None, *, since: int | None = SINCE, gap: int | None = SINCE) -> None:
+        """Follows a feed without items, in which only `since=gap` leads to the cursor "end"."""
+        balance = None if balance_kas is None else balance_kas * KAS
+        self.queries = list[Any]()
+
+        def read_page(query: Any, wait: int) -> FeedPage:
+            if wait:
+                raise Unavailable("the test's feed ends here")
+            self.queries.append(query)
+            if gap and query["after"] != "end" and (query["since"] or 0) < gap:
+                raise FeedGap("pruned", "history_missing", {"to": gap - 1})
+            return FeedPage([], "end", False, balance, int(time.time()) - 3600)
+
+        feed = patch.object(self.client, "feed", lambda after, since=None, **_: pages(read_page, after, since))
+        with feed, suppress(Unavailable):
+            self.exchange.follow_final_feed(since, None)
+
+    def is_paused(self, cause: str) -> None:
+        self.assertRaisesRegex(ValueError, f"paused.*{cause}", self.exchange.withdraw, "next", "alice", RECIPIENT, KAS)
 
     def withdraw(self, kas: int = 4) -> str:
         return self.exchange.withdraw("w", "alice", RECIPIENT, kas * KAS)
@@ -313,6 +338,118 @@ class ExchangeTest(TestCase):
         with patch("time.time", return_value=now + 26 * 3600):
             self.book(10)
             self.assertEqual(self.withdraw(), "open")
+
+    def test_a_lost_withdrawal_in_a_skipped_gap_stops_others_until_it_is_booked(self) -> None:
+        self.exchange.restored(100)
+        self.assertRaises(FeedGap, self.follow, 3, since=None)
+        with patch("time.time", return_value=time.time() + 27 * 3600):
+            self.follow(3)
+            self.restart()
+            self.is_paused(f"--since {SINCE}")
+            self.assertRaisesRegex(ValueError, f"differ .* by \\+{7 * KAS} sompi", self.exchange.resume)
+
+            for _ in range(2):
+                self.exchange.missed("paid:lost", 6 * KAS, "lost")
+                self.exchange.missed("fee:lost", KAS)
+                self.exchange.resume()
+            self.is_paused("paid:lost")
+            self.exchange.assign("paid:lost", "alice")
+
+            self.has("alice", 4)
+            self.assertRaisesRegex(ValueError, "already paid", self.exchange.withdraw, "lost", "alice", RECIPIENT, KAS)
+            self.assertEqual(self.withdraw(), "open")
+
+    def test_a_gap_whose_items_cancel_out_still_needs_a_person(self) -> None:
+        self.follow(10)
+        self.has("alice", 10)
+        self.is_paused("--since")
+
+        for key, name in [("paid:lost", "alice"), ("deposit:lost", "bob")]:
+            self.exchange.missed(key, 6 * KAS)
+            self.exchange.assign(key, name)
+        self.is_paused("--since")
+        self.exchange.resume()
+        self.follow(10)
+
+        self.has("bob", 6)
+        self.assertEqual(self.withdraw(), "open")
+
+    def test_the_balance_from_before_a_gap_does_not_end_the_pause(self) -> None:
+        self.follow(None)
+
+        self.assertRaisesRegex(ValueError, "balance is unknown", self.exchange.resume)
+        self.is_paused("--since")
+
+    def test_a_gap_is_skipped_either_with_its_pause_or_not_at_all(self) -> None:
+        for change in ("INSERT ON pauses", "UPDATE ON wallet"):
+            self.exchange.db.execute(f"CREATE TEMP TRIGGER crash BEFORE {change} BEGIN SELECT raise(FAIL, ''); END")
+            self.assertRaises(sqlite3.Error, self.follow, 10)
+            self.restart()
+            self.assertRaises(FeedGap, self.follow, 10, since=None)
+            self.exchange.require_no_pause()
+
+    def test_since_pauses_nothing_without_a_gap_and_skips_no_other_gap(self) -> None:
+        for gap in (SINCE - 9, SINCE + 9):
+            self.assertRaises(FeedGap, self.follow, 10, gap=gap)
+        self.follow(10, gap=None)
+
+        self.assertEqual(self.withdraw(), "open")
+
+    def test_on_a_first_start_since_skips_only_a_gap(self) -> None:
+        self.path += "2"
+        self.restart(create=True)
+        self.follow(0, gap=None)
+        self.assertEqual([query["since"] for query in self.queries], [None])
+        self.exchange.require_no_pause()
+
+        self.path += "3"
+        self.restart(create=True)
+        self.assertRaises(FeedGap, self.follow, 0, since=SINCE + 9)
+        self.follow(0)
+        self.assertRaisesRegex(ValueError, "--since", self.exchange.require_no_pause)
+
+    def test_open_withdrawals_that_ended_in_a_gap_can_be_closed(self) -> None:
+        self.withdraw()
+        self.exchange.withdraw("x", "alice", RECIPIENT, KAS)
+        self.follow(6)
+
+        self.exchange.missed("paid:w", 4 * KAS, "w")
+        self.exchange.missed("void:x", 0, "x")
+        self.exchange.resume()
+
+        self.assertEqual(self.withdraw(), "paid")
+        self.has("alice", 6)
+
+    def test_a_bad_missed_item_books_nothing(self) -> None:
+        self.withdraw()
+        self.book(6, self.end("paid", 4))
+
+        for key, kas, id, cause in [
+            ("lost", 1, None, "must start with"),
+            ("withdrawal:x", 1, None, "must start with"),
+            ("deposit:first", 9, None, "already booked"),
+            ("paid:again", 4, "w", "already booked"),
+            ("void:x", 1, "x", "amount of a void"),
+        ]:
+            self.assertRaisesRegex(ValueError, cause, self.exchange.missed, key, kas * KAS, id)
+
+        self.has("alice", 6)
+
+    def test_a_lost_withdrawal_without_an_amount_stops_others_even_after_it_is_assigned(self) -> None:
+        self.book(4, item("paid", "lost", None))
+        self.exchange.assign("paid:lost", "alice")
+        self.book(None, deposit("a", 1))
+
+        self.is_paused("did not match")
+
+    def test_a_database_without_the_table_of_pauses_opens_and_is_compared_with_the_feed(self) -> None:
+        self.exchange.db.execute("DROP TABLE pauses")
+        self.restart()
+        self.assertEqual(self.withdraw(), "open")
+
+        self.exchange.db.executescript("DROP TABLE pauses; UPDATE wallet SET balance = 1")
+        self.restart()
+        self.is_paused("did not match")
 
     def test_false_notices_stop_neither_the_exchange_nor_a_withdrawal(self) -> None:
         self.exchange.show([Notice("settled", deposit(name, None, amountSompi=str(2**63 - 1))) for name in "ab"])
