@@ -23,6 +23,13 @@ def deposit(daa_score: int, **changes: Any) -> Json:
     return {**fields, "daaScore": daa_score, "via": "account", "account": 1, "depositOutpoint": "u:0", **changes}
 
 
+def spending(**amounts: str | None) -> Json:
+    """A page with one transaction, which has an item of each of these kinds."""
+    place = {"time": 20, "daaScore": 20, "transaction": "a" * 64}
+    items = [{**place, "key": kind, "kind": kind, "amountSompi": sompi} for kind, sompi in amounts.items()]
+    return page(40, *[{**it, "via": "own_payment"} if it["kind"] == "deposit" else it for it in items])
+
+
 def page(end: int, *items: Json, **changes: Any) -> Json:
     return {"items": items, "next": cursor(end), "more": False, "through": end, "balanceSompi": "10", **changes}
 
@@ -158,6 +165,51 @@ class AgreementTest(GroupTest):
 
             self.assertEqual((raised.exception.code, keys(read)), ("item_unconfirmed", ["d20"]))
             self.assertEqual({name: read.items[0].json[name] for name in lack}, lack)
+
+    def test_an_amount_on_which_two_members_differ_stops_the_feed_until_it_is_accepted_as_unknown(self) -> None:
+        known = spending(paid="5", fee="1")
+        cases: list[tuple[Json, Json, Json | Response]] = [
+            (known, spending(paid=None, fee="1"), error(503, "busy")),
+            (known, spending(paid=None, fee="1", transfer="5"), gap(20)),
+            (spending(paid=None, fee="1", transfer="5"), known, page(15)),
+            (spending(paid="5", fee="1", deposit="5"), spending(paid=None, fee="1"), error(503, "busy")),
+            (known, spending(paid="6", fee="1"), error(503, "busy")),
+        ]
+        for at, responses in enumerate(cases):
+            with self.subTest(at):
+                for member, response in zip(self.members, responses):
+                    member.on(FEED, response)
+                client = self.client(self.urls[:3], timeout=SHORT / 4)
+                with self.assertRaises(Unavailable) as raised:
+                    next(client.feed(cursor(15), accept_unknown_until=19))
+                stop = raised.exception
+                self.assertEqual((stop.code, stop.details), ("item_unconfirmed", {"key": "paid", "time": 20}))
+
+                read = next(client.feed(cursor(15), accept_unknown_until=20))
+
+                self.assertEqual([(it.key, it.amount_sompi) for it in read.items], [("paid", None), ("fee", 1)])
+                self.assertEqual(read.cursor, cursor(40))
+
+    def test_accepting_unknown_amounts_does_not_let_a_member_hide_an_item(self) -> None:
+        for lie, truth in [
+            (page(40, deposit(20, amountSompi=None)), page(40, deposit(20), deposit(20, key="other"))),
+            (spending(fee=None), spending(paid="5", fee="1")),
+            (spending(fee="1"), spending(fee="1", transfer="5")),
+        ]:
+            self.alpha.on(FEED, lie)
+            self.beta.on(FEED, truth)
+            feed = self.client(self.urls[:2], timeout=SHORT / 4).feed(cursor(15), accept_unknown_until=20)
+
+            self.assertRaisesRegex(Unavailable, "2 members must agree", next, feed)
+
+    def test_a_member_cannot_backdate_an_item_to_have_it_accepted(self) -> None:
+        self.beta.on(FEED, page(40, deposit(20)))
+        self.gamma.on(FEED, error(503, "busy"))
+        for lack in (UNKNOWN, {"amountSompi": None}):
+            self.alpha.on(FEED, page(40, deposit(20, time=-1, **lack)))
+
+            with self.assertRaisesRegex(Unavailable, "accept_unknown_until=20"):
+                next(self.client(self.urls[:3], timeout=SHORT / 4).feed(cursor(15)))
 
     def test_an_item_that_one_absent_member_could_not_complete_does_not_stop_the_feed(self) -> None:
         read = self.first_page(self.without_delta(timeout=SHORT), *[page(40, deposit(20, **UNKNOWN))] * 3)

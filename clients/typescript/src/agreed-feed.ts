@@ -57,19 +57,24 @@ function agreedPart(poll: Poll<Claim>, feed: AgreedFeed, query: Query, isPatient
     const witnesses = poll.results.filter(({ value }) => value.end >= place);
     if (!poll.isEnough(witnesses)) break;
     const versions = select(witnesses, (it) => it.items.get(place) ?? []);
-    const found = agreedTransaction(poll, versions);
-    if (!found) {
+    const agreed = agreedTransaction(poll, versions);
+    const found = agreed ?? sharedItems(poll, versions);
+    const absent = withoutGap - witnesses.length;
+    const lacking = found.filter(({ item }) =>
+      agreed ? mayBeCompleted(item, versions, poll.needed - absent) : item.amountSompi === null,
+    );
+    // Without an unknown amount, nothing would tell the caller that an item may be missing.
+    if (!agreed && lacking.length === 0) {
       isBlocked = true;
       break;
     }
     // A final item comes only once, so it is worth waiting for a member that is down or behind.
-    const absent = withoutGap - witnesses.length;
-    if (absent > 0 && found.some((it) => !it.isComplete)) {
-      const awaited = found.filter(({ item }) => mayBeCompleted(item, versions, poll.needed - absent));
-      const unaccepted = awaited.find(({ item }) => item.time > feed.acceptUnknownUntil);
+    if (!agreed || (absent > 0 && found.some((it) => !it.isComplete))) {
+      const times = lacking.map(({ item }) => ({ key: item.key, time: timeToAccept(poll, item, versions) }));
+      const unaccepted = times.find(({ time }) => time > feed.acceptUnknownUntil);
       if (items.length > 0 && (isPatient || unaccepted)) break;
       if (isPatient) return null;
-      if (unaccepted) throw unconfirmed(unaccepted.item, poll);
+      if (unaccepted) throw unconfirmed(unaccepted.key, unaccepted.time, poll);
     }
     items.push(...found.map((it) => it.item));
     [end, last] = [place, found.length > 0 ? place : last];
@@ -96,11 +101,29 @@ function agreedTransaction(poll: Poll<Claim>, versions: Vote<Item[]>[]) {
   return same[0]?.value.map((first, at) => agreedItem(poll, first, select(same, (items) => items[at] as Item)));
 }
 
+/** The items that enough members have in common, if they differ only in amounts and in the remainder. */
+function sharedItems(poll: Poll<Claim>, versions: Vote<Item[]>[]) {
+  const [same = []] = poll.agreeing(versions, (of) => of.filter((it) => !isRemainder(it)).map(identityOf));
+  const indexed = select(same, (of) => new Map(of.map((it) => [identityOf(it), it])));
+  const shared = [...(indexed[0]?.value ?? [])].filter(([identity]) => indexed.every((it) => it.value.has(identity)));
+  return shared.map(([identity, first]) => agreedItem(poll, first, select(indexed, (of) => of.get(identity) as Item)));
+}
+
+function identityOf({ key, kind, event, origin }: Item): string {
+  return JSON.stringify([key, kind, event, origin]);
+}
+
+/** A member derives this item from the other amounts, so a member that lacks one of them may add or omit it. */
+function isRemainder({ kind, via }: Item): boolean {
+  return kind === "transfer" || (kind === "deposit" && via === "own_payment");
+}
+
 /** An honest member may lack these fields, or have another time. A field without agreement is left unknown. */
 function agreedItem(poll: Poll<Claim>, first: Item, copies: Vote<Item>[]): { item: Item; isComplete: boolean } {
   const { key, kind, daaScore, transaction, event, origin } = first;
   const json: Json = { key, kind, daaScore, transaction, event, origin };
-  json.amountSompi = first.amountSompi?.toString() ?? null;
+  const isKnown = first.amountSompi !== null && copies.every(({ value }) => value.amountSompi === first.amountSompi);
+  json.amountSompi = isKnown ? String(first.amountSompi) : null;
   for (const field of ["source", "id", "recipient", "memo"] as const) json[field] = poll.one(copies, (it) => it[field]);
   const arrival = poll.one(copies, (it) => (it.via === "unknown" ? null : [it.via, it.account, it.depositOutpoint]));
   [json.via, json.account, json.depositOutpoint] = arrival ?? [null, null, null];
@@ -117,10 +140,16 @@ function mayBeCompleted(item: Item, versions: Vote<Item[]>[], needed: number): b
   return (item.via === "unknown" && isReported("account")) || (item.amountSompi === null && isReported("amountSompi"));
 }
 
-function unconfirmed({ key, time }: Item, poll: Poll<Claim>): Unavailable {
+/** The agreed time, or else the latest, so that one member cannot backdate an item into the accepted period. */
+function timeToAccept(poll: Poll<Claim>, item: Item, versions: Vote<Item[]>[]): number {
+  const times = select(versions, (of) => of.find((it) => it.key === item.key)?.time ?? null);
+  return poll.one(times, (time) => time) ?? Math.max(...times.flatMap(({ value }) => value ?? []));
+}
+
+function unconfirmed(key: string, time: number, poll: Poll<Claim>): Unavailable {
   const summary =
-    `the account or the amount of ${key} needs the confirmation of a member that is down or behind: bring ` +
-    `that member back, or accept the item without that field by passing acceptUnknownUntil: ${time}`;
+    `too few members confirm the account or the amount of ${key}: bring back any member that is down or behind, ` +
+    `or accept the item without that field by passing acceptUnknownUntil: ${time}`;
   return new Unavailable(unavailable(summary, poll.failures).message, "item_unconfirmed", { key, time });
 }
 

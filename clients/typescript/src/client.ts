@@ -167,8 +167,9 @@ export class Client {
    * Without a cursor, it starts at the Unix time `since`, or at the group's first transaction. With a cursor, `since`
    * only skips a gap: see FeedGap. After an error, call this again with the cursor that you have saved.
    *
-   * Throws Unavailable with the code `item_unconfirmed` at an item whose account or amount needs a member that is down.
-   * Items up to the Unix time `acceptUnknownUntil` are returned without those fields instead.
+   * Throws Unavailable with the code `item_unconfirmed` at an item whose account or amount needs a member that is down,
+   * or on whose amount too few members agree. Items up to the Unix time `acceptUnknownUntil` are returned without those
+   * fields instead. A transaction with an unknown amount may lack its `transfer` or `own_payment`.
    */
   feed(after?: string | null, { since, acceptUnknownUntil: until, signal }: FeedOptions = {}): AsyncGenerator<FeedPage> {
     const acceptUnknownUntil = until === undefined ? -1 : checkTime("acceptUnknownUntil", until);

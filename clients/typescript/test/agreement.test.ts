@@ -138,6 +138,57 @@ test("the feed stops at an item that an absent member could complete, until it i
   }
 });
 
+test("an amount on which two members differ stops the feed, until it is accepted as unknown", async (t) => {
+  const { members, urls, client } = await start(t);
+  const known = spending({ paid: "5", fee: "1" });
+  const cases = [
+    [known, spending({ paid: null, fee: "1" }), error(503, "busy")],
+    [known, spending({ paid: null, fee: "1", transfer: "5" }), gap(20)],
+    [spending({ paid: null, fee: "1", transfer: "5" }), known, page(15)],
+    [spending({ paid: "5", fee: "1", deposit: "5" }), spending({ paid: null, fee: "1" }), error(503, "busy")],
+    [known, spending({ paid: "6", fee: "1" }), error(503, "busy")],
+  ];
+  for (const responses of cases) {
+    responses.forEach((response, at) => members[at]?.on(FEED, response));
+    const reader = client(urls.slice(0, 3), { timeoutMs: SHORT / 4 });
+    const stop = { name: "Unavailable", code: "item_unconfirmed", details: { key: "paid", time: 20 } };
+    await assert.rejects(reader.feed(cursor(15), { acceptUnknownUntil: 19 }).next(), stop);
+
+    const read = (await reader.feed(cursor(15), { acceptUnknownUntil: 20 }).next()).value as FeedPage;
+
+    assert.deepEqual(read.items.map((it) => [it.key, it.amountSompi]), [["paid", null], ["fee", 1n]]);
+    assert.equal(read.cursor, cursor(40));
+  }
+});
+
+test("accepting unknown amounts does not let a member hide an item", async (t) => {
+  const { alpha, beta, urls, client } = await start(t);
+  const cases: [Json, Json][] = [
+    [page(40, [deposit(20, { amountSompi: null })]), page(40, [deposit(20), deposit(20, { key: "other" })])],
+    [spending({ fee: null }), spending({ paid: "5", fee: "1" })],
+    [spending({ fee: "1" }), spending({ fee: "1", transfer: "5" })],
+  ];
+  for (const [lie, truth] of cases) {
+    alpha.on(FEED, lie);
+    beta.on(FEED, truth);
+    const feed = client(urls.slice(0, 2), { timeoutMs: SHORT / 4 }).feed(cursor(15), { acceptUnknownUntil: 20 });
+
+    await assert.rejects(feed.next(), /Unavailable: 2 members must agree/);
+  }
+});
+
+test("a member cannot backdate an item to have it accepted", async (t) => {
+  const { alpha, beta, gamma, urls, client } = await start(t);
+  beta.on(FEED, page(40, [deposit(20)]));
+  gamma.on(FEED, error(503, "busy"));
+  for (const lack of [UNKNOWN, { amountSompi: null }]) {
+    alpha.on(FEED, page(40, [deposit(20, { time: -1, ...lack })]));
+    const feed = client(urls.slice(0, 3), { timeoutMs: SHORT / 4 }).feed(cursor(15));
+
+    await assert.rejects(feed.next(), /acceptUnknownUntil: 20/);
+  }
+});
+
 test("an item that one absent member could not complete does not stop the feed", async (t) => {
   const { firstPage, withoutDelta } = await start(t);
   const unknown = page(40, [deposit(20, UNKNOWN)]);
@@ -323,6 +374,13 @@ function cursor(daaScore: number): string {
 function deposit(daaScore: number, changes: Json = {}): Json {
   const fields = { key: `d${daaScore}`, kind: "deposit", time: daaScore, transaction: "a".repeat(64), amountSompi: "5" };
   return { ...fields, daaScore, via: "account", account: 1, depositOutpoint: "u:0", ...changes };
+}
+
+/** A page with one transaction, which has an item of each of these kinds. */
+function spending(amounts: Record<string, string | null>): Json {
+  const place = { time: 20, daaScore: 20, transaction: "a".repeat(64) };
+  const items = Object.entries(amounts).map(([kind, amountSompi]) => ({ ...place, key: kind, kind, amountSompi }));
+  return page(40, items.map((it) => (it.kind === "deposit" ? { ...it, via: "own_payment" } : it)));
 }
 
 function page(end: number, items: Json[] = [], changes: Json = {}): Json {

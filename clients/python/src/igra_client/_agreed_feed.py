@@ -61,21 +61,28 @@ class AgreedFeed:
             if not poll.is_enough(versions):
                 break
             transaction = _agreed_transaction(poll, versions)
-            if transaction is None:
-                is_blocked = True
-                break
-            found, is_complete = transaction
-            # A final item comes only once, so it is worth waiting for a member that is down or behind.
-            absent = without_gap - len(versions)
-            if absent and not is_complete:
-                awaited = (it for it in found if _may_be_completed(it, versions, poll.needed - absent))
-                unaccepted = next((it for it in awaited if it.time > self.accept_unknown_until), None)
+            if transaction:
+                found, is_complete = transaction
+                # A final item comes only once, so it is worth waiting for a member that is down or behind.
+                absent = without_gap - len(versions)
+                is_awaited = absent > 0 and not is_complete
+                unconfirmed = [it for it in found if absent and _may_be_completed(it, versions, poll.needed - absent)]
+            else:
+                found, is_awaited = _shared_items(poll, versions), True
+                unconfirmed = [it for it in found if it.amount_sompi is None]
+                # Without an unknown amount, nothing would tell the caller that an item may be missing.
+                if not unconfirmed:
+                    is_blocked = True
+                    break
+            if is_awaited:
+                times = ((it.key, _time_to_accept(poll, it, versions)) for it in unconfirmed)
+                unaccepted = next(((key, at) for key, at in times if at > self.accept_unknown_until), None)
                 if items and (is_patient or unaccepted):
                     break
                 if is_patient:
                     return None
                 if unaccepted:
-                    raise _unconfirmed(unaccepted, poll)
+                    raise _unconfirmed(*unaccepted, poll)
             items += found
             end, last = place, place if found else last
         if end == start and is_blocked:
@@ -106,11 +113,33 @@ def _agreed_transaction(poll: Poll[_Claim], versions: list[tuple[str, list[Item]
     return [item for item, _ in merged], all(is_complete for _, is_complete in merged)
 
 
+def _shared_items(poll: Poll[_Claim], versions: list[tuple[str, list[Item]]]) -> list[Item]:
+    """The items that enough members have in common, if they differ only in amounts and in the remainder."""
+    outlines = [(name, [_identity(it) for it in of if not _is_remainder(it)]) for name, of in versions]
+    agreed = poll.one(outlines)
+    if agreed is None:
+        return []
+    same = [version for version, (_, outline) in zip(versions, outlines, strict=True) if outline == agreed]
+    indexed = [(name, {_identity(it): it for it in of}) for name, of in same]
+    shared = [identity for identity in indexed[0][1] if all(identity in of for _, of in indexed)]
+    return [_agreed_item(poll, [(name, of[identity]) for name, of in indexed])[0] for identity in shared]
+
+
+def _identity(item: Item) -> tuple[str | None, ...]:
+    return item.key, item.kind, item.event, item.origin
+
+
+def _is_remainder(item: Item) -> bool:
+    """A member derives this item from the other amounts, so a member that lacks one of them may add or omit it."""
+    return item.kind == "transfer" or (item.kind == "deposit" and item.via == "own_payment")
+
+
 def _agreed_item(poll: Poll[_Claim], copies: list[tuple[str, Item]]) -> tuple[Item, bool]:
     """An honest member may lack these fields, or have another time. A field without agreement is left unknown."""
     first = copies[0][1]
     json: Json = {name: first.json.get(name) for name in ("key", "kind", "daaScore", "transaction", "event", "origin")}
-    json["amountSompi"] = None if first.amount_sompi is None else str(first.amount_sompi)
+    is_known = first.amount_sompi is not None and all(it.amount_sompi == first.amount_sompi for _, it in copies)
+    json["amountSompi"] = str(first.amount_sompi) if is_known else None
     for field in ("source", "id", "recipient", "memo"):
         json[field] = poll.one([(name, it.json.get(field)) for name, it in copies])
     arrivals = [(name, (it.via, it.account, it.deposit_outpoint)) for name, it in copies if it.via != "unknown"]
@@ -128,13 +157,19 @@ def _may_be_completed(item: Item, versions: list[tuple[str, list[Item]]], needed
     return (item.via == "unknown" and accounts >= needed) or (item.amount_sompi is None and amounts >= needed)
 
 
-def _unconfirmed(item: Item, poll: Poll[_Claim]) -> Unavailable:
+def _time_to_accept(poll: Poll[_Claim], item: Item, versions: list[tuple[str, list[Item]]]) -> int:
+    """The agreed time, or else the latest, so that one member cannot backdate an item into the accepted period."""
+    times = [(name, next((it.time for it in of if it.key == item.key), None)) for name, of in versions]
+    agreed = poll.one(times)
+    return max(at for _, at in times if at is not None) if agreed is None else agreed
+
+
+def _unconfirmed(key: str, at: int, poll: Poll[_Claim]) -> Unavailable:
     summary = (
-        f"the account or the amount of {item.key} needs the confirmation of a member that is down or behind: bring "
-        f"that member back, or accept the item without that field by passing accept_unknown_until={item.time}"
+        f"too few members confirm the account or the amount of {key}: bring back any member that is down or behind, "
+        f"or accept the item without that field by passing accept_unknown_until={at}"
     )
-    details = {"key": item.key, "time": item.time}
-    return Unavailable(str(unavailable(summary, poll.failures)), "item_unconfirmed", details)
+    return Unavailable(str(unavailable(summary, poll.failures)), "item_unconfirmed", {"key": key, "time": at})
 
 
 def _gap_end(poll: Poll[_Claim]) -> int:

@@ -152,7 +152,8 @@ class Client:
         `since` only skips a gap: see FeedGap. After an error, call this again with the cursor that you have saved.
 
         Raises Unavailable with the code `item_unconfirmed` at an item whose account or amount needs a member that is
-        down. Items up to the Unix time `accept_unknown_until` are returned without those fields instead.
+        down, or on whose amount too few members agree. Items up to the Unix time `accept_unknown_until` are returned
+        without those fields instead. A transaction with an unknown amount may lack its `transfer` or `own_payment`.
         """
         until = -1 if accept_unknown_until is None else check_time("accept_unknown_until", accept_unknown_until)
         feed: AgreedFeed | Feed[FeedPage] = AgreedFeed(self._members, self._timeout, self.group.id, until)
