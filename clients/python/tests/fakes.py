@@ -7,9 +7,11 @@ from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from itertools import cycle
 from pathlib import Path
+from random import SystemRandom
 from threading import Thread
 from typing import Any
 from unittest import TestCase
+from unittest.mock import patch
 from urllib.parse import parse_qsl, urlsplit
 
 from igra_client import Approver, Client, Group
@@ -80,6 +82,10 @@ class GroupTest(TestCase):
     group = GROUP
 
     def setUp(self) -> None:
+        # With equal random numbers, a payment request goes to the URLs in their order.
+        chance = patch.object(SystemRandom, "random", return_value=0.5)
+        self.chance = chance.start()
+        self.addCleanup(chance.stop)
         self.members = [Member(name, self.group) for name in NAMES[: len(self.group.public_keys)]]
         self.alpha, self.beta, self.gamma = self.members[:3]
         self.urls = [self.serve(member) for member in self.members]

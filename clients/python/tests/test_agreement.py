@@ -1,5 +1,6 @@
 """Tests a 3-of-4 group in which alpha is dishonest, often while delta is down."""
 
+from random import Random
 from typing import Any
 
 from fakes import HANG, SHORT, WALLETS, GroupTest, Json, Response, error, group_of
@@ -279,13 +280,17 @@ class AgreementTest(GroupTest):
 
         self.assertEqual(payment and payment.state, "held")
 
-    def test_a_repeated_request_goes_to_another_member(self) -> None:
+    def test_repetitions_of_a_request_reach_other_members(self) -> None:
         self.everywhere(PAY, view("paid"))
+        self.chance.side_effect = Random(1).random
         client = self.client()
 
-        events = {client.pay("rent", GROUP.address, 1).event for _ in range(2)}
+        for id in ["a", "b", "c", "d"] * 5:
+            self.assertEqual(client.pay(id, GROUP.address, 1).event, client.event_key(id))
+            self.client().pay("after a restart", GROUP.address, 1)
 
-        self.assertEqual((events, len(self.beta.got(PAY))), ({client.event_key("rent")}, 1))
+        at_honest_members = {request["id"] for member in self.members[1:] for request in member.got(PAY)}
+        self.assertEqual(at_honest_members, {"a", "b", "c", "d", "after a restart"})
 
     def test_a_refusal_needs_two_members_with_the_same_code(self) -> None:
         self.everywhere(PAY, view("verified"))

@@ -108,8 +108,8 @@ export class Client {
     const approve = async (key: Approver) => ({ approver: key.name, signature: hex(await key.sign(hash)) });
     const body = { ...request, approvals: await Promise.all(this.#approvers.map(approve)) };
     const call = { path: "/v1/events", read: (json: Json) => text(json, "event"), body };
-    // A dishonest member may drop or refuse every request, so a repetition goes to another one.
-    await this.#members.any(call, this.#deadline(options)).finally(() => this.#members.rotate());
+    // A dishonest member may drop every request, and a fixed rotation could bring each repetition back to it.
+    await this.#members.shuffled().any(call, this.#deadline(options));
     return { event: this.eventKey(id) };
   }
 

@@ -164,6 +164,13 @@ export class Members {
     return fork;
   }
 
+  /** The same members in a random order. A URL that has failed stays last. */
+  shuffled(): Members {
+    const [fork, ranked] = [this.fork(), this.#routes.map((route) => ({ route, rank: Math.random() }))];
+    fork.#routes = ranked.sort((one, other) => one.rank - other.rank).map(({ route }) => route);
+    return fork;
+  }
+
   /**
    * A URL has one vote, because a dishonest member can claim any name.
    *

@@ -271,14 +271,20 @@ test("a member has one vote at two URLs", async (t) => {
   assert.equal((await client(urls.with(3, await serve(alpha))).payment("rent"))?.state, "held");
 });
 
-test("a repeated request goes to another member", async (t) => {
-  const { beta, client, everywhere } = await start(t);
+test("repetitions of a request reach other members", async (t) => {
+  const { members, client, everywhere, chance } = await start(t);
   everywhere(PAY, view("paid"));
+  let seed = 1;
+  chance.mockImplementation(() => (seed = (seed * 48_271) % 2_147_483_647) / 2_147_483_647);
   const payer = client();
 
-  const [first, second] = [await payer.pay(RENT), await payer.pay(RENT)];
+  for (const id of "abcd".repeat(5)) {
+    assert.equal((await payer.pay({ ...RENT, id })).event, payer.eventKey(id));
+    await client().pay({ ...RENT, id: "after a restart" });
+  }
 
-  assert.deepEqual([first, second.event, beta.got(PAY).length], [second, payer.eventKey("rent"), 1]);
+  const atHonestMembers = new Set(members.slice(1).flatMap((member) => member.got(PAY).map((request) => request.id)));
+  assert.deepEqual(atHonestMembers, new Set(["a", "b", "c", "d", "after a restart"]));
 });
 
 test("a refusal needs two members with the same code", async (t) => {

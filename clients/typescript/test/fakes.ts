@@ -86,6 +86,8 @@ export class Member {
 
 /** The members, which stop with the test. `down` is a URL that refuses connections, and `hanging` never responds. */
 export async function startGroup(test: TestContext, group = GROUP) {
+  // With equal random numbers, a payment request goes to the URLs in their order.
+  const chance = test.mock.method(Math, "random", () => 0.5).mock;
   const listen = async (listener: RequestListener) => {
     const server = createServer(listener).listen(0, "127.0.0.1");
     test.after(() => server.close().closeAllConnections());
@@ -115,7 +117,7 @@ export async function startGroup(test: TestContext, group = GROUP) {
   const holder = connect(Number(new URL(hanging).port), "127.0.0.1").on("error", () => {});
   await once(holder, "connect");
   const down = `http://127.0.0.1:${holder.localPort}`;
-  return { members, alpha, beta, gamma, delta, urls, down, hanging, serve, client, trusting, everywhere };
+  return { members, alpha, beta, gamma, delta, urls, down, hanging, serve, client, trusting, everywhere, chance };
 }
 
 function read<T>(file: string): T {

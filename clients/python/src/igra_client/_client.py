@@ -94,11 +94,8 @@ class Client:
         digest = _signing.request_hash(request)
         request["approvals"] = [{"approver": key.name, "signature": key.sign(digest).hex()} for key in self._approvers]
         call = Call("/v1/events", lambda json: required(json, "event", str), body=request)
-        try:
-            self._members.any(call, Deadline(self._timeout))
-        finally:
-            # A dishonest member may drop or refuse every request, so a repetition goes to another one.
-            self._members.rotate()
+        # A dishonest member may drop every request, and a fixed rotation could bring each repetition back to it.
+        self._members.shuffled().any(call, Deadline(self._timeout))
         return Receipt(self.event_key(id))
 
     def payment(self, id: str) -> Payment | None:

@@ -4,6 +4,7 @@ import math
 import time
 from copy import copy
 from dataclasses import dataclass, field
+from random import SystemRandom
 
 from ._agreement import Poll
 from ._errors import OutcomeUnknown, Refused
@@ -138,6 +139,12 @@ class Members:
     def fork(self) -> "Members":
         """The same members, in an order that other callers do not rotate."""
         return copy(self)
+
+    def shuffled(self) -> "Members":
+        """The same members in a random order, whatever seed the application sets. A URL that has failed stays last."""
+        fork, chance = self.fork(), SystemRandom()
+        fork._routes = sorted(self._routes, key=lambda _: chance.random())
+        return fork
 
     def _agreed_refusals(self, failures: dict[str, Failure]) -> list[Failure]:
         refusals = [failure for failure in failures.values() if failure.is_refusal]
