@@ -11,6 +11,7 @@ mod checkpoints;
 mod compare;
 mod confirm;
 mod deliver;
+mod grace;
 mod leaves;
 mod members;
 mod origin;
@@ -255,6 +256,7 @@ impl Running {
             trust,
             dismissed: &self.courier.dismissed,
             requires_proofs: self.requires_proofs,
+            now: Instant::now(),
         };
         let (hearing, unconfirmed) = inquiry.hear(&reports, &mut self.members, &mut self.state).await;
         let lines = Vec::from_iter(

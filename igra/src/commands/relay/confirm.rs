@@ -14,6 +14,7 @@ use igra_events::{
     Bytes,
     hyperlane::{Delivery, Message, Numbered, Route},
 };
+use tokio::time::Instant;
 
 use super::{
     compare::{Hearing, MAX_UNFOUND, Report},
@@ -35,6 +36,7 @@ pub struct Inquiry<'a> {
     pub dismissed: &'a [HexBytes<32>],
     /// Whether every member can show proofs. Only the administrator knows: a dishonest member can pose as an older signer.
     pub requires_proofs: bool,
+    pub now: Instant,
 }
 
 /// The first message of a member that lacks a valid proof.
@@ -53,6 +55,8 @@ pub struct Unconfirmed {
 enum Flaw {
     #[error("has no valid proof of it")]
     Unproven,
+    #[error("does not respond to the request for its proof")]
+    Unanswered,
     #[error("too few members respond to check its proof")]
     Undecided,
     #[error("says that its signer is too old to prove it")]
@@ -80,6 +84,7 @@ impl Inquiry<'_> {
         let (mut credible, mut unconfirmed) = (Vec::new(), Vec::new());
         let (mut open, mut ignored) = (Vec::<Numbered>::new(), Vec::<Numbered>::new());
         for report in reports {
+            state.grace.end(report.place);
             let mut claims = report.value.unknown(self.dismissed, state);
             let is_shared = |it: &Numbered| count(reports, |other| other.has(it)) >= self.trust.witnesses();
             accepted.extend(claims.iter().copied().filter(is_shared));
@@ -109,12 +114,16 @@ impl Inquiry<'_> {
             } else if flaw == Flaw::Undecided {
                 open.push(message);
             } else {
+                if flaw == Flaw::Unanswered {
+                    state.grace.begin(report.place, message, self.now);
+                }
                 ignored.push(message);
             }
             if !is_believed || message.nonce < nonces.end {
                 unconfirmed.push(report.with(Unconfirmed { message, flaw }));
             }
         }
+        open.extend(state.grace.awaited(self.now).filter(|it| !state.messages.contains_key(&it.id)));
         // An ignored member counts as absent.
         if count(&credible, |_| true) < self.trust.needed() {
             open.extend(ignored);
@@ -152,7 +161,8 @@ impl Inquiry<'_> {
         let asked = Vec::from_iter(doubtful.iter().map(|it| it.claim));
         let payments =
             members.ask(&rpc::DELIVERED, |at| if at == place { Vec::new() } else { by_id(&asked) }).await;
-        let mut flaw = Flaw::Unproven;
+        let is_unanswered = claims.iter().any(|claim| replies.of(claim).is_empty());
+        let mut flaw = if is_unanswered { Flaw::Unanswered } else { Flaw::Unproven };
         for proof in &doubtful {
             let (named, paid) = (self.trust.validators(sources.of(&proof.claim)), payments.of(&proof.claim));
             validators.extend(named.iter().flatten().copied());

@@ -14,6 +14,7 @@ use igra_events::{Bytes, hyperlane::Numbered};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
+use super::grace::GracePeriods;
 use crate::terminal::{Output, now, time};
 
 const FORMAT: u32 = 1;
@@ -59,6 +60,9 @@ pub struct State {
     /// Every validator that enough members have ever named. An old message may have only the signatures of former ones.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub validators: BTreeSet<HexBytes<20>>,
+    /// They are not saved, because the members may have other places after a restart.
+    #[serde(skip)]
+    pub grace: GracePeriods,
     /// The places that had a flag when they last answered.
     pub flagged: BTreeSet<String>,
     pub messages: BTreeMap<HexBytes<32>, Pending>,
@@ -132,6 +136,7 @@ impl StateFile {
             unfound: BTreeSet::new(),
             has_searched: false,
             validators: BTreeSet::new(),
+            grace: GracePeriods::default(),
             flagged: BTreeSet::new(),
             messages: BTreeMap::new(),
         };

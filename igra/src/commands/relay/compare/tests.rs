@@ -1,4 +1,4 @@
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, time::Duration};
 
 use futures::FutureExt;
 use igra_api::{
@@ -11,10 +11,12 @@ use igra_events::{
 };
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::{Value, from_value, json};
+use tokio::time::Instant;
 
 use super::*;
 use crate::commands::relay::{
     confirm::Inquiry,
+    grace::{GRACE, GRACE_AGAIN_AFTER},
     members::{Ask, Replies},
     state::Pending,
     trust::{Reply, Trust, from_each},
@@ -153,13 +155,63 @@ fn a_report_is_not_passed_over_while_too_few_members_can_rule_it_out() {
 }
 
 #[test]
+fn a_member_that_fails_between_its_report_and_its_proof_is_awaited() {
+    for (group, others) in [(two_of_three(), 2), (three_of_four(), 2), (three_of_four(), 3)] {
+        for (nonce, start) in [(1, 2), (5, 5)] {
+            let (state, holder, others) = (&mut state(), has([reverted(nonce)]), vec![has([]); others]);
+            let failing = Member { calls_left: Some(0), ..holder.clone() };
+
+            assert_eq!(compared(state, group, &[others.clone(), vec![failing]].concat()), UNFINISHED);
+            assert_eq!(compared(state, group, &others), UNFINISHED, "while it is down");
+            assert_eq!(state.uncompared, Some(start..END));
+            let (standing, _) = compared(state, group, &[others, vec![holder]].concat());
+            assert_eq!(standing, Standing::Behind(named(&reverted(nonce))));
+        }
+    }
+}
+
+#[test]
+fn a_member_that_withholds_its_proofs_pauses_the_relay_only_once_in_an_hour() {
+    for (group, honest) in [(two_of_three(), 2), (three_of_four(), 3), (three_of_four(), 2)] {
+        let (state, honest) = (&mut state(), vec![has([read(2)]); honest]);
+        let mut round = |passed, liar: Member| {
+            state.uncompared = Some(2..END);
+            let members = [vec![liar], honest.clone()].concat();
+            let (hearing, alerts) = heard(state, Inquiry { now: group.now + passed, ..group }, &members);
+            assert!(state.unfound.is_empty());
+            (hearing.standing(state), alerts)
+        };
+        let withholding = |first| Member { calls_left: Some(0), ..cut((first..2_000).map(forged)) };
+
+        assert_eq!(round(Duration::ZERO, withholding(1)), (Standing::Unfinished, vec![0]));
+        assert_eq!(round(GRACE / 4, has([])), (Standing::Level, vec![]));
+        assert_eq!(round(GRACE / 2, withholding(3)), (Standing::Unfinished, vec![0]));
+        assert_eq!(round(GRACE, withholding(5)), (Standing::Level, vec![0]));
+        assert_eq!(round(GRACE * 2, withholding(7)), (Standing::Level, vec![0]));
+        assert_eq!(round(GRACE_AGAIN_AFTER, withholding(9)), (Standing::Unfinished, vec![0]));
+    }
+}
+
+#[test]
+fn a_member_is_no_longer_awaited_after_the_relay_has_read_its_message() {
+    let (state, group, others) = (&mut state(), two_of_three(), vec![has([]); 2]);
+    let failing = Member { calls_left: Some(0), ..has([read(END)]) };
+    let (before, _) = compared(state, group, &[others.clone(), vec![failing]].concat());
+
+    state.messages.insert(named(&read(END)).id, Pending::new(read(END), Some(END), HexBytes([0; 32])));
+    state.uncompared = Some(END..END + 1);
+
+    assert_eq!(before, Standing::Behind(named(&read(END))));
+    assert_eq!(compared(state, group, &others), LEVEL);
+}
+
+#[test]
 fn a_false_report_raises_an_alert_but_neither_stops_the_relay_nor_fills_its_state() {
     let showing = |claim: Numbered, message: Bytes| Member { messages: [(claim, message)].into(), ..has([]) };
     let mut foreign = reverted(5);
     foreign.0[9] = 1;
     let lies = [
         cut((1..2_000).map(forged)),
-        Member { calls_left: Some(0), ..cut((1..2_000).map(forged)) },
         Member { is_old: true, ..has([forged(5)]) },
         has([foreign]),
         showing(named(&forged(5)), reverted(5)),
@@ -221,7 +273,13 @@ fn a_message_that_has_ended_is_not_taken_for_undone_when_a_member_names_it_again
 }
 
 fn two_of_three() -> Inquiry<'static> {
-    Inquiry { route: ROUTE, trust: Trust::new(3, 2, 0), dismissed: &[], requires_proofs: true }
+    Inquiry {
+        route: ROUTE,
+        trust: Trust::new(3, 2, 0),
+        dismissed: &[],
+        requires_proofs: true,
+        now: Instant::now(),
+    }
 }
 
 fn three_of_four() -> Inquiry<'static> {
