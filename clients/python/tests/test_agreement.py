@@ -244,6 +244,14 @@ class AgreementTest(GroupTest):
             states = [it and (it.state, it.transaction) for it in seen]
             self.assertEqual(states, [("accepted", "t"), ("settled", "t"), ("paid", "t")])
 
+    def test_a_member_that_has_missed_a_cancel_does_not_hide_it(self) -> None:
+        self.everywhere(LOOKUP, view("denied", explanation={"reason": "cancelled", "text": "a mistake"}))
+        self.alpha.on(LOOKUP, view("held"))
+
+        payment = self.without_delta().payment("rent")
+
+        self.assertEqual(payment and (payment.state, payment.reason), ("denied", "cancelled"))
+
     def test_a_paid_request_confirms_a_settled_one_but_not_its_amount(self) -> None:
         self.everywhere(LOOKUP, error(404, "unknown_event"))
         self.alpha.on(LOOKUP, view("paid", amountSompi="99"))

@@ -76,7 +76,11 @@ export function agreedPayment(poll: Poll<Payment>): Payment | null {
       memo: poll.one(same, (it) => it.memo),
     };
   }
-  const payment = (poll.results.find(({ value }) => !outcomes.includes(value.state)) ?? poll.results[0])?.value;
+  // A member that was down may have missed a cancel, so the state that most members report wins.
+  const earlier = poll.results.filter(({ value }) => !outcomes.includes(value.state));
+  const support = ({ value }: Vote<Payment>) =>
+    new Set(earlier.filter((it) => it.value.state === value.state).map((it) => it.member)).size;
+  const payment = (earlier.toSorted((one, other) => support(other) - support(one))[0] ?? poll.results[0])?.value;
   if (!payment || !outcomes.includes(payment.state)) return payment ?? null;
   const explanation = `fewer than ${poll.needed} members agree that it is ${payment.state}`;
   return { ...payment, state: "unconfirmed", isPaid: false, isFinal: false, reason: "unconfirmed", explanation };

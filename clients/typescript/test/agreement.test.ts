@@ -229,6 +229,16 @@ test("an outcome needs two members", async (t) => {
   }
 });
 
+test("a member that has missed a cancel does not hide it", async (t) => {
+  const { alpha, withoutDelta, everywhere } = await start(t);
+  everywhere(LOOKUP, view("denied", { explanation: { reason: "cancelled", text: "a mistake" } }));
+  alpha.on(LOOKUP, view("held"));
+
+  const payment = await withoutDelta().payment("rent");
+
+  assert.deepEqual([payment?.state, payment?.reason], ["denied", "cancelled"]);
+});
+
 test("a paid request confirms a settled one, but not its amount", async (t) => {
   const { alpha, beta, client, everywhere } = await start(t);
   everywhere(LOOKUP, error(404, "unknown_event"));

@@ -67,9 +67,9 @@ def agreed_payment(poll: Poll[Payment]) -> Payment | None:
                     recipient=poll.one([(name, it.recipient) for name, it in same]),
                     memo=poll.one([(name, it.memo) for name, it in same]),
                 )
-    for _, payment in poll.results:
-        if payment.state not in ("settled", "paid", "void"):
-            return payment
+    # A member that was down may have missed a cancel, so the state that most members report wins.
+    if earlier := [it for _, it in poll.results if it.state not in ("settled", "paid", "void")]:
+        return max(earlier, key=lambda one: len({name for name, it in poll.results if it.state == one.state}))
     if not poll.results:
         return None
     payment = poll.results[0][1]
