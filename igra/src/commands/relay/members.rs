@@ -218,9 +218,7 @@ impl Ask for Members {
         for Reply { place, member_id, value: results } in all {
             for (key, value) in results {
                 match value {
-                    Err(refused)
-                        if !refused.is_about_request() && !refused.is(ErrorCode::MethodNotAllowed) =>
-                    {
+                    Err(refused) if !is_about_call(&refused) => {
                         let member = &mut self.all[place];
                         member.refusal = Some(quoted(&format!("{}: {refused}", member.signer.member)));
                     }
@@ -230,6 +228,13 @@ impl Ask for Members {
         }
         replies
     }
+}
+
+/// Any other refusal, such as a halt or a rate limit, counts as no response.
+fn is_about_call(refused: &Refusal) -> bool {
+    refused.is_about_request()
+        || refused.is(ErrorCode::MethodNotAllowed)
+        || refused.is(ErrorCode::UnknownEvent)
 }
 
 async fn list(signer: &mut Signer, route: Route, from: u32, wants_all: bool) -> Result<TakenMessages> {

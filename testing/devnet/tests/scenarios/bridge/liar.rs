@@ -188,6 +188,7 @@ impl Liar {
         };
         Some(match (lie, call["method"].as_str()?.strip_prefix("hyperlane.")?) {
             (Lie::Invents, "taken") => list((0..200).map(invented).collect(), 1, 0),
+            (Lie::Invents, "proof") => refusal(404, "unknown_event", String::new()),
             (Lie::Forges | Lie::PosesAsOld, "taken") => result(json!({
                 "more": false, "messages": [self.forge(&call["params"])], "member": "alpha", "membersNeeded": 2,
             })),
